@@ -114,7 +114,7 @@ final class StagePlanner {
                 ? Double.POSITIVE_INFINITY
                 : DistributeRequest.ONE_STAGE_BELOW_MS,
             root,
-            request.parted());
+            request.parted() ? DistributeRequest.PARTS_FROM_ROWS : Double.POSITIVE_INFINITY);
     return switch (QueryDistributor.distribute(wanted)) {
       case DistributeOutcome.Stages stages -> stages.plan();
       case DistributeOutcome.Unsupported unsupported ->

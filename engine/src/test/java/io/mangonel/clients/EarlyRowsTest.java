@@ -6,12 +6,21 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mangonel.client.ClientException;
 import io.mangonel.client.MangonelClient;
 import io.mangonel.client.QueryResult;
+import io.mangonel.planner.PlanRequest;
+import io.mangonel.planner.PlanResult;
+import io.mangonel.planner.Planner;
+import io.mangonel.planner.stage.StagePlan;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.BitSet;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.arrow.vector.BigIntVector;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.junit.jupiter.api.AfterAll;
@@ -19,6 +28,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rows of a large answer reach a client while the statement still runs. */
 @SuppressWarnings("NullAway.Init") // Set before all tests.
@@ -33,6 +45,17 @@ class EarlyRowsTest {
   @BeforeAll
   void start() throws IOException, SQLException {
     table = write(directory);
+    try (var plain = DriverManager.getConnection("jdbc:duckdb:");
+        var statement = plain.createStatement()) {
+      for (String copy :
+          List.of(
+              "COPY (FROM '{dir}/rows.parquet') TO '{dir}/rows.csv'",
+              "COPY (FROM '{dir}/rows.parquet') TO '{dir}/rows.json'",
+              "COPY (FROM '{dir}/rows.parquet' WHERE i >= 700000) TO '{dir}/last.parquet'",
+              "COPY (SELECT range AS k, 'name ' || range AS name FROM range(100)) TO '{dir}/names.parquet'")) {
+        statement.execute(here(copy));
+      }
+    }
     cluster = new ClientCluster(directory);
   }
 
@@ -64,18 +87,83 @@ class EarlyRowsTest {
         MangonelClient.Options.DEFAULTS.withTimeout(Duration.ofMinutes(2)));
   }
 
+  private static String here(String sql) {
+    return sql.replace("{dir}", directory.toString());
+  }
+
+  /** Each gives the rows of the table in their order. */
+  static Stream<String> scans() {
+    return Stream.of(
+        "'{dir}/rows.parquet'",
+        "'{dir}/rows.csv'",
+        "'{dir}/rows.json'",
+        "(FROM '{dir}/rows.parquet' WHERE i < 700000 UNION ALL FROM '{dir}/last.parquet')",
+        "(SELECT unnest([i]) AS i, t FROM '{dir}/rows.parquet')");
+  }
+
+  /** Each gives the rows of the table in any order. */
+  static Stream<String> joins() {
+    return Stream.of(
+        "'{dir}/rows.parquet' JOIN '{dir}/names.parquet' ON i % 100 = k",
+        "'{dir}/names.parquet' RIGHT JOIN '{dir}/rows.csv' ON i = k",
+        "'{dir}/rows.parquet' LEFT JOIN (SELECT k // 2 AS k, max(name) FROM '{dir}/names.parquet' GROUP BY 1) ON i = k",
+        "'{dir}/rows.parquet' WHERE i % 100 IN (SELECT k FROM '{dir}/names.parquet')");
+  }
+
+  @ParameterizedTest
+  @MethodSource("joins")
+  @ValueSource(strings = "(SELECT i, max(t) AS t FROM '{dir}/rows.parquet' GROUP BY i)")
+  void eachRowComesOnce(String from) {
+    for (String mode : List.of("auto", "hash")) {
+      try (var client =
+              MangonelClient.connect(
+                  "127.0.0.1:" + cluster.port(),
+                  MangonelClient.Options.DEFAULTS.with("mangonel_join_mode", mode));
+          var result = client.execute("SELECT i, t FROM " + here(from))) {
+        var seen = new BitSet();
+        long rows = 0;
+        while (result.next()) {
+          var numbers = (BigIntVector) result.batch().getVector(0);
+          for (int row = 0; row < numbers.getValueCount(); row++, rows++) {
+            seen.set((int) numbers.get(row));
+          }
+        }
+        assertThat(rows).as(mode).isEqualTo(ROWS).isEqualTo(seen.nextClearBit(0));
+      }
+    }
+  }
+
+  /**
+   * A join gives its rows in any order, so a part that a client has begun must not be made again.
+   */
   @Test
-  void allRowsComeInTheOrderOfTheFile() {
+  void onlyPartsWithAnOrderCountAsDeterministic() {
+    try (var planner = Planner.open(List.of(directory))) {
+      Function<String, StagePlan> root =
+          from -> {
+            var request =
+                new PlanRequest("FROM " + here(from), new TreeMap<>(), List.of(), "/", 2, 2);
+            return ((PlanResult.Query) planner.plan(request)).plan().stages().getLast();
+          };
+      assertThat(scans().map(root)).allMatch(stage -> stage.tasks() > 1 && stage.deterministic());
+      assertThat(joins().map(root)).allMatch(stage -> stage.tasks() > 1 && !stage.deterministic());
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("scans")
+  void allRowsComeInTheOrderOfTheFile(String from) {
     try (var client = connect();
-        var result = client.execute("SELECT i, t FROM " + table)) {
+        var result = client.execute("SELECT i, t FROM " + here(from))) {
       assertThat(rowsInOrder(result, 0, ROWS + 1)).isEqualTo(ROWS);
     }
   }
 
-  @Test
-  void theFirstRowsDoNotWaitForTheLast() {
+  @ParameterizedTest
+  @MethodSource({"scans", "joins"})
+  void theFirstRowsDoNotWaitForTheLast(String from) {
     try (var client = connect();
-        var result = client.execute(late(table))) {
+        var result = client.execute(late(here(from)))) {
       assertThat(result.next()).isTrue();
       assertThat(((BigIntVector) result.batch().getVector(0)).get(0)).isZero();
       result.cancel();

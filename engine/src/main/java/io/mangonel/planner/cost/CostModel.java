@@ -79,6 +79,22 @@ public record CostModel(int tasks) {
         + right.rows() * columns(right) * WRITE_NS;
   }
 
+  /** A stage that does nothing but take the rows of another one. */
+  public static double handOver(Estimate estimate) {
+    return STAGE_NS + estimate.rows() * columns(estimate) * (WRITE_NS + READ_NS);
+  }
+
+  /**
+   * One more task that reads a side of a join and builds its hash table.
+   *
+   * @param scannedRows rows that it reads for that, filtered or not
+   */
+  public static double rebuild(double scannedRows, Estimate estimate) {
+    return estimate.rows() > BROADCAST_ROWS_MAX
+        ? PROHIBITIVE_NS
+        : scan(scannedRows, estimate.columns().size()) + estimate.rows() * BUILD_NS;
+  }
+
   /** Reading input files once. */
   public static double scan(double rows, int columns) {
     return rows * Math.max(1, columns) * SCAN_NS;

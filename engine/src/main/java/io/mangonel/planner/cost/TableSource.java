@@ -36,7 +36,7 @@ public record TableSource(
    * @param path absolute
    * @param modifiedMs last modification, milliseconds since 1970
    * @param rowGroups the rows of each row group of a Parquet file, in order; empty for other
-   *     formats, which are read whole by one task
+   *     formats
    * @param keys by column of integers or dates what the footer proves of each row group, in order;
    *     only for columns by which the row groups are sorted, or nearly
    */

@@ -1,63 +1,73 @@
 package io.mangonel.planner.distribute;
 
 import io.mangonel.planner.cost.Cardinality;
-import io.mangonel.planner.cost.Estimate;
-import io.mangonel.planner.cost.TableSource;
-import io.mangonel.planner.ir.Relation;
-import io.mangonel.planner.split.ScanSplits;
-import io.mangonel.planner.stage.StageInput.FileSlice;
-import io.mangonel.planner.stage.StageOutput;
+import io.mangonel.planner.cost.CostModel;
+import io.mangonel.planner.split.Colocation;
+import io.mangonel.planner.split.GrowingParts;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides which answers are made in parts: large ones that need nothing but a scan of one table. A
- * client then has the first rows at once, and reads on while the other tasks run.
+ * Cuts a large answer into parts that grow, by the files of its {@link StreamedScans}. A client has
+ * the first rows at once, and reads on while the other tasks run.
+ *
+ * @param stages that compute the other sides of joins, in the order in which they can run
+ * @param answer what each task of the last stage computes
+ * @param parts what each of these tasks reads of the streamed tables
  */
-final class AnswerCut {
-  /** An answer below both is there soon enough as a whole. */
-  private static final double ROWS_MIN = 400_000;
+record AnswerCut(List<StageDraft> stages, Located answer, List<GrowingParts.Part> parts) {
+  /** The record of a job's end lists all parts of its answer, and must fit into one commit. */
+  static final int PARTS_MAX = 256;
 
-  private static final double BYTES_MIN = 32 << 20;
+  /** A row with more bytes in its file counts as several rows. */
+  private static final double ROW_BYTES = 84;
 
-  private AnswerCut() {}
-
-  /** What each task reads of the table, in the order of the answer; empty for any other answer. */
-  static Optional<List<List<FileSlice>>> of(DistributeRequest request) {
-    if (!request.parted() || !(request.root() instanceof StageOutput.Result)) {
-      return Optional.empty();
-    }
-    Relation below = request.relation();
-    while (below instanceof Relation.Filter || below instanceof Relation.Project) {
-      below = below.inputs().getFirst();
-    }
-    if (!(below instanceof Relation.Scan scan)) {
-      return Optional.empty();
-    }
-    TableSource source = request.tables().sources().get(scan.table());
-    if (source == null || !isLarge(source, source.statistics().rows())) {
-      return Optional.empty();
-    }
-    double rows = estimate(new Cardinality(request.tables()), request.relation()).rows();
-    return isLarge(source, rows)
-        ? Optional.of(ScanSplits.growing(source)).filter(parts -> parts.size() > 1)
-        : Optional.empty();
+  /**
+   * Empty when the answer is small or cannot stream, or when streaming it would cost more than it
+   * saves.
+   *
+   * @param tasks of a stage whose rows are divided
+   */
+  static Optional<AnswerCut> of(DistributeRequest request, int tasks) {
+    return StreamedScans.of(request.relation(), request.tables())
+        .filter(streamed -> isLarge(request, streamed, streamed.rows()))
+        .filter(streamed -> streamed.joins().isEmpty() || request.joinMode() != JoinMode.HASH)
+        .flatMap(streamed -> of(request, tasks, streamed));
   }
 
-  private static boolean isLarge(TableSource source, double rows) {
-    double all = source.files().stream().mapToDouble(TableSource.SourceFile::bytes).sum();
-    double share = rows / Math.max(1, source.statistics().rows());
-    return rows >= ROWS_MIN || share * all >= BYTES_MIN;
+  private static Optional<AnswerCut> of(
+      DistributeRequest request, int tasks, StreamedScans streamed) {
+    var cost = new CostModel(tasks);
+    var exchanges = new Exchanges(request.tables(), cost);
+    var distributor =
+        new Distributor(
+            exchanges,
+            new Cardinality(request.tables()),
+            cost,
+            request.joinMode(),
+            Colocation.none(),
+            streamed.joins());
+    Located answer = distributor.distribute(request.relation());
+    if (!isLarge(request, streamed, answer.estimate().rows())) {
+      return Optional.empty();
+    }
+    double repeatedNs =
+        distributor.sidesInEachTask().stream().mapToDouble(exchanges::rebuildCost).sum();
+    double affordable = 1 + CostModel.handOver(answer.estimate()) / Math.max(1, repeatedNs);
+    List<GrowingParts.Part> parts = GrowingParts.of(streamed.tables());
+    // One small part and one for each slot are the fewest that are both quick and parallel.
+    if (parts.size() < 2 || affordable < Math.min(tasks + 1, parts.size())) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new AnswerCut(
+            exchanges.drafts(),
+            answer,
+            GrowingParts.merged(parts, (int) Math.min(PARTS_MAX, affordable))));
   }
 
-  private static Estimate estimate(Cardinality cardinality, Relation relation) {
-    return switch (relation) {
-      case Relation.Scan scan -> cardinality.scan(scan);
-      case Relation.Filter filter ->
-          cardinality.filter(filter, estimate(cardinality, filter.input()));
-      case Relation.Project project ->
-          cardinality.project(project.expressions(), estimate(cardinality, project.input()));
-      default -> throw new IllegalArgumentException("not above one scan: " + relation);
-    };
+  private static boolean isLarge(DistributeRequest request, StreamedScans streamed, double rows) {
+    double rowBytes = streamed.bytes() / Math.max(1, streamed.rows());
+    return request.wantsParts(rows * Math.max(1, rowBytes / ROW_BYTES));
   }
 }

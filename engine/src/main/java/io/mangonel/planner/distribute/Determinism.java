@@ -65,6 +65,22 @@ final class Determinism {
     return isExact(relation) && relation.inputs().stream().allMatch(Determinism::isDeterministic);
   }
 
+  /**
+   * Whether the rows also come in the same order each time. Only then can a part of an answer be
+   * made again for a client that has some of it.
+   */
+  static boolean hasFixedOrder(Relation relation) {
+    boolean keepsOrder =
+        relation instanceof Relation.Scan
+            || relation instanceof Relation.Filter
+            || relation instanceof Relation.Project
+            || relation instanceof Relation.Unnest
+            || (relation instanceof Relation.SetOperation union
+                && union.kind() == Relation.SetKind.UNION
+                && union.all());
+    return keepsOrder && relation.inputs().stream().allMatch(Determinism::hasFixedOrder);
+  }
+
   private static boolean isExact(Relation relation) {
     return switch (relation) {
       case Relation.Scan scan -> areStable(scan.filters());

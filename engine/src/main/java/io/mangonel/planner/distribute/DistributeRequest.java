@@ -14,7 +14,8 @@ import java.util.List;
  * @param oneStageBelowMs a statement whose scans are estimated below this much CPU time runs as one
  *     stage in mode {@link JoinMode#AUTO}; 0 distributes all
  * @param root what becomes of its rows: a {@link StageOutput.Result} or a {@link StageOutput.Write}
- * @param parted whether an answer may have several parts
+ * @param partsFromRows an answer estimated at this many rows is made in several parts; infinite for
+ *     none
  */
 public record DistributeRequest(
     Relation relation,
@@ -25,7 +26,10 @@ public record DistributeRequest(
     JoinMode joinMode,
     double oneStageBelowMs,
     StageOutput root,
-    boolean parted) {
+    double partsFromRows) {
+  /** A smaller answer is there soon enough as a whole. */
+  public static final double PARTS_FROM_ROWS = 400_000;
+
   /** What exchanges and further stages cost at least, measured; below it they cannot pay. */
   public static final double ONE_STAGE_BELOW_MS = 150;
 
@@ -47,7 +51,14 @@ public record DistributeRequest(
         joinMode,
         oneStageBelowMs,
         new StageOutput.Result(),
-        true);
+        PARTS_FROM_ROWS);
+  }
+
+  /** Whether an answer of this many rows is to be made in parts. */
+  boolean wantsParts(double rows) {
+    return root instanceof StageOutput.Result
+        && Double.isFinite(partsFromRows)
+        && rows >= partsFromRows;
   }
 
   /** Whether each task may keep the rows it has: they go to files of a directory. */

@@ -13,6 +13,7 @@ import io.mangonel.planner.split.RangeSplit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -31,12 +32,21 @@ final class Distributor {
   private final int tasks;
   private final Map<Integer, Common> commons = new HashMap<>();
 
+  private final IdentityHashMap<Relation.Join, StreamedScans.Passage> passages =
+      new IdentityHashMap<>();
+  private final List<Located> sidesInEachTask = new ArrayList<>();
+
+  /**
+   * @param streamed joins of which one side must stay where it is
+   */
   Distributor(
       Exchanges exchanges,
       Cardinality cardinality,
       CostModel cost,
       JoinMode mode,
-      Colocation colocation) {
+      Colocation colocation,
+      List<StreamedScans.Passage> streamed) {
+    streamed.forEach(passage -> passages.put(passage.join(), passage));
     this.exchanges = exchanges;
     this.colocation = colocation;
     this.cardinality = cardinality;
@@ -67,10 +77,7 @@ final class Distributor {
       case Relation.Project project -> project(project, distribute(project.input()));
       case Relation.Aggregate aggregate ->
           aggregates.aggregate(aggregate, distribute(aggregate.input()));
-      case Relation.Join join -> {
-        Located left = distribute(join.left());
-        yield joins.join(join, left, distribute(join.right()));
-      }
+      case Relation.Join join -> join(join, distribute(join.left()), distribute(join.right()));
       case Relation.Sort sort -> {
         Located input = exchanges.gather(distribute(sort.input()));
         yield above(input, new Relation.Sort(input.relation(), sort.keys()));
@@ -93,6 +100,21 @@ final class Distributor {
       case Relation.Input input ->
           throw new IllegalStateException("input of a stage in a statement: " + input.name());
     };
+  }
+
+  private Located join(Relation.Join join, Located left, Located right) {
+    StreamedScans.Passage passage = passages.get(join);
+    if (passage == null) {
+      return joins.join(join, left, right);
+    }
+    Located other = exchanges.broadcast(passage.left() ? right : left);
+    sidesInEachTask.add(other);
+    return passage.left() ? joins.inPlace(join, left, other) : joins.inPlace(join, other, right);
+  }
+
+  /** The other sides of the streamed joins that were distributed. */
+  List<Located> sidesInEachTask() {
+    return List.copyOf(sidesInEachTask);
   }
 
   /** By ranges of its key, when the table is divided so and the scan gives the key. */

@@ -94,6 +94,23 @@ final class Exchanges {
     return Math.min(replicationCost(rows), cost.broadcast(rows.estimate()));
   }
 
+  /** What each further task pays to join with rows that {@link #broadcast} gave. */
+  double rebuildCost(Located rows) {
+    TableSource source =
+        source(rows.relation()) instanceof Relation.Scan scan
+            ? tables.sources().get(ReplicatedScans.table(scan.table()))
+            : null;
+    return CostModel.rebuild(
+        source == null ? rows.estimate().rows() : source.statistics().rows(), rows.estimate());
+  }
+
+  /** The relation below all filters and projections. */
+  private static Relation source(Relation relation) {
+    return relation instanceof Relation.Filter || relation instanceof Relation.Project
+        ? source(relation.inputs().getFirst())
+        : relation;
+  }
+
   /** Whether it is the output of a stage whose readers get all rows anyway. */
   private boolean isReadWhole(Relation relation) {
     return relation instanceof Relation.Input(var name, var _)
@@ -126,10 +143,7 @@ final class Exchanges {
    * What it costs that every task computes the rows from the input files; infinite if it cannot.
    */
   private double replicationCost(Located rows) {
-    Relation relation = rows.relation();
-    while (relation instanceof Relation.Filter || relation instanceof Relation.Project) {
-      relation = relation.inputs().getFirst();
-    }
+    Relation relation = source(rows.relation());
     if (!Determinism.isDeterministic(rows.relation())) {
       return Double.POSITIVE_INFINITY;
     }

@@ -49,12 +49,24 @@ final class JoinDistribution {
     if (join.joinType() == JoinType.POSITIONAL) {
       throw new Undistributable("positional join: it depends on the order of rows in files");
     }
+    return joined(join, place(join, left, right));
+  }
+
+  /** The join of sides that stay where they are: one is divided among tasks, the other in each. */
+  Located inPlace(Join join, Located left, Located right) {
+    return joined(
+        join,
+        new Sides(left, right, left.isPartitioned() ? Placement.AS_LEFT : Placement.AS_RIGHT));
+  }
+
+  private Located joined(Join join, Sides sides) {
+    Located left = sides.left();
+    Located right = sides.right();
     Estimate estimate = cardinality.join(join, left.estimate(), right.estimate());
-    Sides sides = place(join, left, right);
     Join relation =
         new Join(
-            sides.left().relation(),
-            sides.right().relation(),
+            left.relation(),
+            right.relation(),
             join.joinType(),
             join.conditions(),
             join.correlated(),
@@ -205,14 +217,14 @@ final class JoinDistribution {
     return Optional.of(new Alignment(function, order));
   }
 
-  private static boolean mayBroadcastRight(JoinType type) {
+  static boolean mayBroadcastRight(JoinType type) {
     return switch (type) {
       case INNER, LEFT, SINGLE, SEMI, ANTI, MARK, ASOF, ASOF_LEFT -> true;
       case RIGHT, FULL, RIGHT_SEMI, RIGHT_ANTI, POSITIONAL -> false;
     };
   }
 
-  private static boolean mayBroadcastLeft(JoinType type) {
+  static boolean mayBroadcastLeft(JoinType type) {
     return switch (type) {
       case INNER, RIGHT, RIGHT_SEMI, RIGHT_ANTI -> true;
       case LEFT, SINGLE, SEMI, ANTI, MARK, ASOF, ASOF_LEFT, FULL, POSITIONAL -> false;

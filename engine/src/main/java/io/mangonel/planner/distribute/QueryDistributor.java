@@ -13,7 +13,6 @@ import io.mangonel.planner.split.Colocation;
 import io.mangonel.planner.split.ScanSplits;
 import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.stage.QueryPlan.ResultColumn;
-import io.mangonel.planner.stage.StageInput.FileSlice;
 import io.mangonel.planner.stage.StageOutput;
 import io.mangonel.planner.stage.StagePlan;
 import java.util.ArrayList;
@@ -28,11 +27,11 @@ public final class QueryDistributor {
 
   public static DistributeOutcome distribute(DistributeRequest request) {
     try {
-      Optional<List<List<FileSlice>>> parts = AnswerCut.of(request);
-      if (parts.isPresent()) {
-        return new DistributeOutcome.Stages(inParts(request, parts.get()));
-      }
       int tasks = tasks(request);
+      Optional<AnswerCut> cut = AnswerCut.of(request, tasks);
+      if (cut.isPresent()) {
+        return new DistributeOutcome.Stages(inParts(request, cut.get(), tasks));
+      }
       return new DistributeOutcome.Stages(tasks == 1 ? oneStage(request) : stages(request, tasks));
     } catch (Undistributable e) {
       return new DistributeOutcome.Unsupported(e.reason());
@@ -93,22 +92,23 @@ public final class QueryDistributor {
   private static QueryPlan oneStage(DistributeRequest request) {
     StageWriter writer =
         new StageWriter(request.tables(), Colocation.none(), List.of(), request.prelude(), 1);
-    return plan(
-        request, List.of(writer.root(0, all(request, new Distribution.Single()), request.root())));
+    return plan(request, List.of(writer.root(0, forRoot(request, all(request)), request.root())));
   }
 
   /** Each task has a part of the answer, and a client reads them one after the other. */
-  private static QueryPlan inParts(DistributeRequest request, List<List<FileSlice>> parts) {
+  private static QueryPlan inParts(DistributeRequest request, AnswerCut cut, int tasks) {
     StageWriter writer =
         new StageWriter(
-            request.tables(), Colocation.none(), List.of(), request.prelude(), parts.size());
-    return plan(request, List.of(writer.parts(all(request, new Distribution.Random()), parts)));
+            request.tables(), Colocation.none(), cut.stages(), request.prelude(), tasks);
+    List<StagePlan> stages = new ArrayList<>(cut.stages().stream().map(writer::shuffle).toList());
+    stages.add(writer.parts(stages.size(), forRoot(request, cut.answer()), cut.parts()));
+    return plan(request, stages);
   }
 
-  private static Located all(DistributeRequest request, Distribution distribution) {
+  private static Located all(DistributeRequest request) {
     return new Located(
-        forRoot(request, request.relation()),
-        distribution,
+        request.relation(),
+        new Distribution.Single(),
         Cardinality.unknown(scannedRows(request), request.relation().types().size()));
   }
 
@@ -134,9 +134,17 @@ public final class QueryDistributor {
     Colocation colocation = Colocation.of(request.relation(), request.tables(), tasks);
     Distributor distributor =
         new Distributor(
-            exchanges, new Cardinality(request.tables()), cost, request.joinMode(), colocation);
+            exchanges,
+            new Cardinality(request.tables()),
+            cost,
+            request.joinMode(),
+            colocation,
+            List.of());
     Located rows = distributor.distribute(request.relation());
-    Located answer = request.apart() && rows.isPartitioned() ? rows : exchanges.gather(rows);
+    boolean apart =
+        request.apart()
+            || (request.wantsParts(rows.estimate().rows()) && tasks <= AnswerCut.PARTS_MAX);
+    Located answer = apart && rows.isPartitioned() ? rows : exchanges.gather(rows);
     return new Distributed(exchanges.drafts(), answer, colocation);
   }
 
@@ -149,15 +157,15 @@ public final class QueryDistributor {
             request.tables(), distributed.colocation(), drafts, request.prelude(), tasks);
     List<StagePlan> stages = new ArrayList<>();
     drafts.forEach(draft -> stages.add(writer.shuffle(draft)));
-    Located root =
-        new Located(forRoot(request, answer.relation()), answer.distribution(), answer.estimate());
-    stages.add(writer.root(drafts.size(), root, request.root()));
+    stages.add(writer.root(drafts.size(), forRoot(request, answer), request.root()));
     return plan(request, stages);
   }
 
   /** Files get the types that the statement has. */
-  private static Relation forRoot(DistributeRequest request, Relation relation) {
-    return request.root() instanceof StageOutput.Result ? forClients(relation) : relation;
+  private static Located forRoot(DistributeRequest request, Located rows) {
+    return request.root() instanceof StageOutput.Result
+        ? new Located(forClients(rows.relation()), rows.distribution(), rows.estimate())
+        : rows;
   }
 
   /** Casts the columns that do not reach a client as they are. */

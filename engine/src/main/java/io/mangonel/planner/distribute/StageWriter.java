@@ -10,6 +10,7 @@ import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.print.ExpressionPrinter;
 import io.mangonel.planner.print.SqlPrinter;
 import io.mangonel.planner.split.Colocation;
+import io.mangonel.planner.split.GrowingParts;
 import io.mangonel.planner.split.RangeSplit;
 import io.mangonel.planner.split.ReplicatedScans;
 import io.mangonel.planner.split.ScanSplits;
@@ -73,12 +74,17 @@ final class StageWriter {
   }
 
   /**
-   * The only stage of a statement, each of whose tasks gives a part of the answer.
+   * The last stage, each of whose tasks gives a part of the answer.
    *
-   * @param parts what each task reads of the only table
+   * @param parts what each task reads of the tables that it does not read whole
    */
-  StagePlan parts(Located rows, List<List<FileSlice>> parts) {
-    return stage(0, rows, new StageOutput.Result(), (_, _) -> parts);
+  StagePlan parts(int id, Located rows, List<GrowingParts.Part> parts) {
+    return stage(
+        id,
+        rows,
+        new StageOutput.Result(),
+        parts.size(),
+        (table, _) -> parts.stream().map(part -> part.of(table)).toList());
   }
 
   private StagePlan stage(int id, Located rows, StageOutput output) {
@@ -86,6 +92,7 @@ final class StageWriter {
         id,
         rows,
         output,
+        rows.isPartitioned() ? tasks : 1,
         hasOrderOfFiles(rows.relation(), output) ? ScanSplits::inOrder : ScanSplits::divided);
   }
 
@@ -93,8 +100,9 @@ final class StageWriter {
       int id,
       Located rows,
       StageOutput output,
+      int stageTasks,
       BiFunction<TableSource, Integer, List<List<FileSlice>>> divided) {
-    int stageTasks = rows.isPartitioned() ? tasks : 1;
+    boolean inParts = output instanceof StageOutput.Result && stageTasks > 1;
     SortedMap<String, SortedSet<String>> scanned = new TreeMap<>();
     SortedSet<Integer> read = new TreeSet<>();
     collect(rows.relation(), scanned, read);
@@ -108,7 +116,8 @@ final class StageWriter {
         SqlPrinter.print(names.renamed(rows.relation())),
         inputs,
         output,
-        Determinism.isDeterministic(rows.relation()),
+        Determinism.isDeterministic(rows.relation())
+            && (!inParts || Determinism.hasFixedOrder(rows.relation())),
         rows.estimate().rows());
   }
 
@@ -125,7 +134,8 @@ final class StageWriter {
       below = below.inputs().getFirst();
     }
     return below instanceof Relation.Scan
-        && output instanceof StageOutput.Shuffle(var _, Partitioning.None _);
+        && (output instanceof StageOutput.Result
+            || output instanceof StageOutput.Shuffle(var _, Partitioning.None _));
   }
 
   /** Which columns of which tables, and which stages, a stage reads. */

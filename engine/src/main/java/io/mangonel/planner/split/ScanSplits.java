@@ -77,14 +77,6 @@ public final class ScanSplits {
     return assigned;
   }
 
-  /**
-   * Each row in one task, and all rows in the order of the files: what the first tasks read is
-   * small, and each further one has more, up to a bound.
-   */
-  public static List<List<FileSlice>> growing(TableSource source) {
-    return isIndivisible(source) ? replicated(source, 1) : new GrowingParts(source.files()).all();
-  }
-
   /** Into how many parts at most the table can be divided. */
   public static int parts(TableSource source) {
     if (isIndivisible(source)) {

@@ -99,7 +99,8 @@ public final class PlanText {
     boolean ranges =
         scan.splits().stream().flatMap(List::stream).anyMatch(slice -> slice.range() != null);
     long used = scan.splits().stream().filter(slices -> !slices.isEmpty()).count();
-    return count(used, "part") + (ranges ? " by row groups" : "");
+    String unit = scan.function().equals(TaskSql.READ_PARQUET) ? " by row groups" : " by rows";
+    return count(used, "part") + (ranges ? unit : "");
   }
 
   private static boolean isReplicated(Scan scan) {

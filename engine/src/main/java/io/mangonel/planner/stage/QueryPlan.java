@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A statement cut into stages. The last stage is the root: it has a {@link StageOutput.Result},
- * each of its tasks a part of the answer, whose rows come in the order of the files; or one task
- * and a {@link StageOutput.Publish} for what the stage before it wrote.
+ * each of its tasks a part of the answer; or one task and a {@link StageOutput.Publish} for what
+ * the stage before it wrote.
  *
  * @param stages producers before consumers; {@code stages.get(i).id() == i}
  * @param columns the answer's columns from the bound plan: names may repeat or be empty

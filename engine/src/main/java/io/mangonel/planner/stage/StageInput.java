@@ -85,7 +85,7 @@ public sealed interface StageInput {
   /**
    * A file, or rows of it.
    *
-   * @param range row numbers of a Parquet file, or null for the whole file
+   * @param range its row numbers, or null for the whole file
    * @param cut whether rows whose keys are not in the task's range are left out: another task reads
    *     the file, too
    */
@@ -101,7 +101,10 @@ public sealed interface StageInput {
   record KeyCut(String column, KeyRanges ranges) {}
 
   /** First and last row number, both inclusive, counted from 0. */
-  record RowRange(long first, long last) {}
+  record RowRange(long first, long last) {
+    /** The last row of a range that goes to the end of its file. */
+    public static final long NO_END = Long.MAX_VALUE;
+  }
 
   /**
    * An input file as the plan saw it: a task compares before and after it reads.

@@ -29,7 +29,9 @@ public final class TaskSql {
   private static final String PARTITION_COLUMN = "partition";
 
   private static final String WITH = "WITH ";
-  private static final String READ_PARQUET = "read_parquet";
+
+  /** The only reader that can begin in the middle of a file. */
+  public static final String READ_PARQUET = "read_parquet";
 
   /** What follows the name of a table that is read. */
   private static final String TABLE_ALIAS = " AS t";
@@ -236,9 +238,15 @@ public final class TaskSql {
       return " WHERE " + by.ranges().condition(Sql.identifier(by.column()), task);
     }
     RowRange range = slice.range();
-    return range == null
-        ? ""
-        : " WHERE file_row_number BETWEEN " + range.first() + " AND " + range.last();
+    if (range == null) {
+      return "";
+    }
+    if (scan.function().equals(READ_PARQUET)) {
+      return " WHERE file_row_number BETWEEN " + range.first() + " AND " + range.last();
+    }
+    String limit =
+        range.last() == RowRange.NO_END ? "" : " LIMIT " + (range.last() + 1 - range.first());
+    return limit + " OFFSET " + range.first();
   }
 
   private static String read(Scan scan, List<String> files, String where) {
@@ -252,7 +260,9 @@ public final class TaskSql {
                       : "CAST(" + name + " AS " + column.type() + ") AS " + name;
                 })
             .collect(Collectors.joining(", "));
-    return "SELECT " + columns + " FROM " + call(scan, files) + where;
+    String select = "SELECT " + columns + " FROM " + call(scan, files) + where;
+    // Without parentheses a LIMIT would apply to all of a UNION.
+    return where.isEmpty() || scan.function().equals(READ_PARQUET) ? select : "(" + select + ")";
   }
 
   private static String call(Scan scan, List<String> files) {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * The statements of the dialect corpus over Parquet files of the same rows: distributed, they
@@ -49,6 +49,7 @@ class CorpusDistributedTest {
           "table",
           "window");
   private static final int COMPARED_MIN = 250;
+  private static final int JOINS_IN_PARTS_MIN = 20;
   private static final int PARTS = 3;
   private static final MathContext SIGNIFICANT = new MathContext(12);
   private static final Set<String> LOST =
@@ -120,23 +121,39 @@ class CorpusDistributedTest {
   }
 
   @ParameterizedTest
-  @EnumSource(JoinMode.class)
-  void answersAsDuckDb(JoinMode mode) throws SQLException, IOException {
+  @CsvSource({
+    "AUTO,2,false",
+    "HASH,2,false",
+    "BROADCAST,2,false",
+    "AUTO,1,true",
+    "AUTO,2,true",
+    "HASH,2,true"
+  })
+  void answersAsDuckDb(JoinMode mode, int slots, boolean inParts) throws SQLException, IOException {
     List<String> wrong = new ArrayList<>();
     int compared = 0;
+    int joinsInParts = 0;
     for (String file : FILES) {
       for (String sql : statements("/sql/" + file + ".sql")) {
-        if (planning.read(sql) instanceof ReadOutcome.Plan(var relation)
-            && QueryDistributor.distribute(Planning.request(relation, planning.tables(), 2, mode))
+        // The files have the rows in another order than the tables.
+        if (!sql.contains("POSITIONAL")
+            && planning.read(sql) instanceof ReadOutcome.Plan(var relation)
+            && QueryDistributor.distribute(
+                    Planning.request(relation, planning.tables(), slots, mode, inParts))
                 instanceof DistributeOutcome.Stages(var plan)) {
-          Path files = directory.resolve(mode + "-" + compared++);
-          Files.createDirectories(files);
+          Path files = Files.createTempDirectory(directory, "work");
+          compared++;
+          joinsInParts +=
+              plan.parts() > 1 && plan.stages().getLast().sql().contains("JOIN") ? 1 : 0;
           compare(sql, plan, files, wrong);
         }
       }
     }
     assertThat(wrong).isEmpty();
     assertThat(compared).isGreaterThanOrEqualTo(COMPARED_MIN);
+    assertThat(joinsInParts >= JOINS_IN_PARTS_MIN)
+        .as("%s joins in parts", joinsInParts)
+        .isEqualTo(inParts);
   }
 
   private void compare(String sql, QueryPlan plan, Path files, List<String> wrong)

@@ -15,6 +15,7 @@ import io.mangonel.planner.read.ReadOutcome;
 import io.mangonel.planner.source.ParquetFooters;
 import io.mangonel.planner.source.ParquetFooters.Footer;
 import io.mangonel.planner.stage.StageInput.Column;
+import io.mangonel.planner.stage.StageOutput;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -163,8 +164,25 @@ final class Planning implements AutoCloseable {
   }
 
   static DistributeRequest request(Relation relation, Tables tables, int slots, JoinMode mode) {
+    return request(relation, tables, slots, mode, false);
+  }
+
+  /**
+   * @param inParts whether even the smallest answer is made in parts
+   */
+  static DistributeRequest request(
+      Relation relation, Tables tables, int slots, JoinMode mode, boolean inParts) {
     List<String> names = new ArrayList<>(Collections.nCopies(relation.types().size(), "x"));
-    return new DistributeRequest(relation, names, tables, List.of(), slots, mode, 0);
+    return new DistributeRequest(
+        relation,
+        names,
+        tables,
+        List.of(),
+        slots,
+        mode,
+        0,
+        new StageOutput.Result(),
+        inParts ? 0 : DistributeRequest.PARTS_FROM_ROWS);
   }
 
   /** The rows of a statement as plain DuckDB has them. */

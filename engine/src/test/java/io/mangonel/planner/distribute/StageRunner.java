@@ -44,6 +44,7 @@ final class StageRunner {
   /** The rows of the answer. */
   List<List<String>> run(QueryPlan plan) throws SQLException, IOException {
     QueryPlan received = StagePlanCodec.decodeQuery(StagePlanCodec.encode(plan));
+    List<List<String>> answer = new ArrayList<>();
     for (StagePlan stage : received.stages()) {
       for (String statement : stage.prelude()) {
         executor.execute(statement);
@@ -51,16 +52,14 @@ final class StageRunner {
       for (int task = 0; task < stage.tasks(); task++) {
         String select = TaskSql.select(stage, task, inputs(stage, task));
         switch (stage.output()) {
-          case StageOutput.Result _ -> {
-            return executor.rows(select);
-          }
+          case StageOutput.Result _ -> answer.addAll(executor.rows(select));
           case StageOutput.Shuffle shuffle -> write(stage, task, shuffle, select);
           case StageOutput.Write _, StageOutput.Publish _ ->
               throw new IllegalArgumentException("it writes: " + stage);
         }
       }
     }
-    throw new IllegalStateException("no root stage");
+    return answer;
   }
 
   private Map<Integer, List<LocalFile>> inputs(StagePlan stage, int task) {

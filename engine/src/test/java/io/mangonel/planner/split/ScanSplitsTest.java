@@ -82,8 +82,16 @@ class ScanSplitsTest {
         }
         files.add(file("f" + i, random.nextLong(3L << 30), groups));
       }
-      List<List<FileSlice>> parts =
-          ScanSplits.growing(source("", files.toArray(SourceFile[]::new)));
+      TableSource table = source("", files.toArray(SourceFile[]::new));
+      List<List<FileSlice>> parts = growing(table, Integer.MAX_VALUE);
+      int partsMax = 2 + random.nextInt(9);
+      List<List<FileSlice>> fewer = growing(table, partsMax);
+      assertThat(rowsInOrder(files, fewer)).as("run %s", run).isEqualTo(rows);
+      assertThat(fewer)
+          .as("run %s", run)
+          .hasSizeLessThanOrEqualTo(partsMax)
+          .first()
+          .isEqualTo(parts.getFirst());
       assertThat(rowsInOrder(files, parts)).as("run %s", run).isEqualTo(rows);
       assertThat(parts).as("run %s", run).hasSizeLessThan(150);
     }
@@ -114,7 +122,8 @@ class ScanSplitsTest {
   @Test
   void theFirstPartsAreSmall() {
     Long[] groups = Collections.nCopies(120, 100_000L).toArray(Long[]::new);
-    List<List<FileSlice>> parts = ScanSplits.growing(source("", file("big", 480L << 20, groups)));
+    List<List<FileSlice>> parts =
+        growing(source("", file("big", 480L << 20, groups)), Integer.MAX_VALUE);
     assertThat(parts.subList(0, 4))
         .containsExactly(
             List.of(range("big", 0, 99_999)),
@@ -152,5 +161,11 @@ class ScanSplitsTest {
 
   private static FileSlice range(String path, long first, long last) {
     return new FileSlice(path, new RowRange(first, last));
+  }
+
+  private static List<List<FileSlice>> growing(TableSource table, int partsMax) {
+    return GrowingParts.merged(GrowingParts.of(List.of(table)), partsMax).stream()
+        .map(part -> part.of(table))
+        .toList();
   }
 }
