@@ -78,7 +78,11 @@ final class DefinitionStatements {
       case Bound bound -> {
         String columns = head.columns() == null ? namesWithDatabase(bound) : head.columns();
         String createSql =
-            "CREATE VIEW " + Sql.identifier(head.name()) + columns + " AS " + bound.executable();
+            "CREATE VIEW "
+                + Sql.identifier(head.name())
+                + columns
+                + " AS "
+                + bound.executable().edited();
         var view =
             new Definition(
                 DefinitionKind.VIEW, schema.get(), head.name(), createSql, head.temporary());

@@ -6,6 +6,7 @@ import io.mangonel.planner.bind.CatalogDatabase;
 import io.mangonel.planner.bind.StatementBinder;
 import io.mangonel.planner.bind.StatementBinder.SettingValue;
 import io.mangonel.planner.bind.StatementContext;
+import io.mangonel.planner.database.EngineBuild;
 import io.mangonel.planner.database.RejectedException;
 import io.mangonel.planner.database.SessionSettings;
 import io.mangonel.planner.ir.Sql;
@@ -13,9 +14,12 @@ import io.mangonel.planner.names.Definition;
 import io.mangonel.planner.names.Definitions;
 import io.mangonel.planner.stage.EngineSettings;
 import io.mangonel.planner.stage.PlanText;
+import io.mangonel.planner.stage.QueryPlan;
+import io.mangonel.planner.stage.SourceMap;
 import io.mangonel.planner.stage.StageOutput;
 import io.mangonel.planner.text.ErrorText;
 import io.mangonel.planner.text.StatementHead;
+import io.mangonel.planner.text.TextEdits;
 import io.mangonel.planner.text.TextEdits.Range;
 import io.mangonel.planner.text.Token;
 import io.mangonel.planner.text.Tokens;
@@ -64,7 +68,7 @@ public final class Planner implements AutoCloseable {
 
   /** The DuckDB of this process: plans and executors must be of the same version. */
   public String engineVersion() {
-    return binder.ask("SELECT version()").getFirst();
+    return EngineBuild.of(binder.ask("SELECT version()").getFirst());
   }
 
   /** The zone of this machine, by the name that DuckDB gives it. */
@@ -89,7 +93,10 @@ public final class Planner implements AutoCloseable {
   /** Never throws for a statement, whatever it is: a wrong one is {@link PlanResult.Rejected}. */
   public PlanResult plan(PlanRequest request) {
     try {
-      return planned(request);
+      PlanResult result = planned(request);
+      return result instanceof PlanResult.Rejected(String message)
+          ? new PlanResult.Rejected(binder.directories().explained(message))
+          : result;
     } catch (StackOverflowError e) {
       return new PlanResult.Rejected("the statement nests too deeply to be planned");
     }
@@ -149,7 +156,12 @@ public final class Planner implements AutoCloseable {
     }
     return switch (binder.bind(statement, context)) {
       case Bound bound ->
-          new PlanResult.Query(stages.plan(request, bound, new StageOutput.Result()));
+          new PlanResult.Query(
+              stages
+                  .plan(request, bound, new StageOutput.Result())
+                  .from(
+                      TextEdits.keeping(
+                          request.sql(), new Range(start, start + statement.length()))));
       case Invalid invalid -> rejected(request, invalid, start);
     };
   }
@@ -193,7 +205,12 @@ public final class Planner implements AutoCloseable {
       return rejected(request, obstacle.get(), copy.targetStart());
     }
     List<String> names = bound.columns().stream().map(column -> column.name()).toList();
-    return new PlanResult.Query(stages.plan(request, bound, target.output(names)));
+    QueryPlan plan = stages.plan(request, bound, target.output(names));
+    // The query of COPY name TO is not the user's text.
+    return new PlanResult.Query(
+        copy.named()
+            ? plan.withSources(stage -> SourceMap.ofCasts(stage.source().casts()))
+            : plan.from(TextEdits.keeping(request.sql(), copy.query())));
   }
 
   private PlanResult explain(PlanRequest request, StatementHead.Explain explain) {

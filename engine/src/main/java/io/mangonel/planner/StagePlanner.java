@@ -20,6 +20,7 @@ import io.mangonel.planner.read.FunctionStability;
 import io.mangonel.planner.read.PlanReader;
 import io.mangonel.planner.read.ReadOutcome;
 import io.mangonel.planner.stage.QueryPlan;
+import io.mangonel.planner.stage.SourceMap;
 import io.mangonel.planner.stage.StageInput.Column;
 import io.mangonel.planner.stage.StageInput.PinnedFile;
 import io.mangonel.planner.stage.StageOutput;
@@ -85,7 +86,7 @@ final class StagePlanner {
    */
   private static boolean hasLongConstants(Bound bound) {
     String json = bound.planJson();
-    long written = bound.executable().length();
+    long written = bound.executable().edited().length();
     for (String definition : bound.catalog()) {
       written += definition.length();
     }
@@ -116,7 +117,14 @@ final class StagePlanner {
             root,
             request.parted() ? DistributeRequest.PARTS_FROM_ROWS : Double.POSITIVE_INFINITY);
     return switch (QueryDistributor.distribute(wanted)) {
-      case DistributeOutcome.Stages stages -> stages.plan();
+      case DistributeOutcome.Stages stages ->
+          stages
+              .plan()
+              .withSources(
+                  stage ->
+                      stage.source().casts().isEmpty()
+                          ? SourceMap.NONE
+                          : stage.source().in(bound.planned(), bound.plannedStartBytes()));
       case DistributeOutcome.Unsupported unsupported ->
           whole(request, bound, unsupported.reason(), root);
     };
@@ -135,12 +143,14 @@ final class StagePlanner {
             .map(file -> new PinnedFile(file.path(), file.bytes(), file.modifiedMs()))
             .toList();
     return WholeStatement.plan(
-        new WholeStatement.Text(bound.executable(), prelude, catalog),
-        names,
-        types,
-        files,
-        oneLine(reason),
-        root);
+            new WholeStatement.Text(bound.executable().edited(), prelude, catalog),
+            names,
+            types,
+            files,
+            oneLine(reason),
+            root)
+        .withSources(
+            stage -> stage.id() == 0 ? SourceMap.NONE.in(bound.executable(), 0) : SourceMap.NONE);
   }
 
   private static String oneLine(String reason) {

@@ -52,11 +52,17 @@ public final class StagedFiles {
   /** Deletes the files of an attempt, and their job's hidden directory if they were its last. */
   static void delete(Path attempt) throws IOException {
     Optional<Path> staged = of(attempt);
-    if (staged.isEmpty()) {
-      return;
+    if (staged.isPresent()) {
+      discard(staged.get());
     }
-    ShuffleDirectory.delete(staged.get());
-    Path root = staged.get().getParent();
+  }
+
+  /**
+   * Deletes a directory of staged files, and its job's hidden directory if it was the last in it.
+   */
+  public static void discard(Path staged) throws IOException {
+    ShuffleDirectory.delete(staged);
+    Path root = staged.getParent();
     if (root != null) {
       try {
         Files.deleteIfExists(root);

@@ -52,7 +52,8 @@ class EarlyRowsTest {
               "COPY (FROM '{dir}/rows.parquet') TO '{dir}/rows.csv'",
               "COPY (FROM '{dir}/rows.parquet') TO '{dir}/rows.json'",
               "COPY (FROM '{dir}/rows.parquet' WHERE i >= 700000) TO '{dir}/last.parquet'",
-              "COPY (SELECT range AS k, 'name ' || range AS name FROM range(100)) TO '{dir}/names.parquet'")) {
+              "COPY (SELECT range AS k, 'name ' || range AS name FROM range(100)) TO"
+                  + " '{dir}/names.parquet'")) {
         statement.execute(here(copy));
       }
     }
@@ -106,7 +107,8 @@ class EarlyRowsTest {
     return Stream.of(
         "'{dir}/rows.parquet' JOIN '{dir}/names.parquet' ON i % 100 = k",
         "'{dir}/names.parquet' RIGHT JOIN '{dir}/rows.csv' ON i = k",
-        "'{dir}/rows.parquet' LEFT JOIN (SELECT k // 2 AS k, max(name) FROM '{dir}/names.parquet' GROUP BY 1) ON i = k",
+        "'{dir}/rows.parquet' LEFT JOIN (SELECT k // 2 AS k, max(name) FROM '{dir}/names.parquet'"
+            + " GROUP BY 1) ON i = k",
         "'{dir}/rows.parquet' WHERE i % 100 IN (SELECT k FROM '{dir}/names.parquet')");
   }
 

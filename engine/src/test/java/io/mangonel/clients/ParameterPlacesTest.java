@@ -33,9 +33,10 @@ class ParameterPlacesTest {
     Files.writeString(directory.resolve("numbers.csv"), "a,b\n1,x\n2,y\n");
     List<String> wrong = new ArrayList<>();
     List<String> cases = cases();
-    try (var loader =
-            new URLClassLoader(JdbcDriverTest.driverJars(), ClassLoader.getPlatformClassLoader());
-        ClientCluster cluster = new ClientCluster(directory);
+    // The loader stays open: threads of the driver load classes after its connection has ended.
+    var loader =
+        new URLClassLoader(JdbcDriverTest.driverJars(), ClassLoader.getPlatformClassLoader());
+    try (ClientCluster cluster = new ClientCluster(directory);
         Connection connection =
             JdbcDriverTest.newDriver(loader)
                 .connect(
@@ -51,6 +52,9 @@ class ParameterPlacesTest {
           wrong.add(one + "\n  gives " + given + "\n  and not " + expected);
         }
       }
+      String failing = "SELECT a + ?, b::INTEGER\nFROM '" + directory + "/numbers.csv' | 1";
+      assertThat(answer(connection, failing).getFirst())
+          .contains("LINE 1: SELECT a + ?, b::INTEGER\n" + " ".repeat(23) + "^".repeat(9));
     }
     assertThat(cases).hasSizeGreaterThan(40);
     assertThat(wrong).isEmpty();

@@ -61,7 +61,8 @@ final class Layout {
                   "shuffle",
                   "files")),
           Map.entry(
-              "executor.write", List.of("core", "core.task", "planner.stage", "shuffle", "files")),
+              "executor.write",
+              List.of("core", "core.task", "planner.stage", "planner.source", "shuffle", "files")),
           Map.entry(
               "executor.work", List.of("core", "core.agent", "core.task", "shuffle", "files")),
           Map.entry("flightsql.*", plus(SHELL, "flightsql.*", "scheduler.*", "web")),

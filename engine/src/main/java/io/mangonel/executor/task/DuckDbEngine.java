@@ -1,5 +1,6 @@
 package io.mangonel.executor.task;
 
+import io.mangonel.planner.database.EngineBuild;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.stage.EngineSettings;
 import java.nio.file.Path;
@@ -64,7 +65,7 @@ public final class DuckDbEngine implements AutoCloseable {
     try (Statement statement = instance.connection.createStatement();
         ResultSet row = statement.executeQuery("SELECT version()")) {
       row.next();
-      return new DuckDbEngine(config, instance, row.getString(1));
+      return new DuckDbEngine(config, instance, EngineBuild.of(row.getString(1)));
     }
   }
 
@@ -74,8 +75,7 @@ public final class DuckDbEngine implements AutoCloseable {
     properties.setProperty("memory_limit", bytes(config.memoryBytes()));
     properties.setProperty("temp_directory", config.spill().toString());
     // A COPY to Parquet that is interrupted while threads of these write its file may never end:
-    // the
-    // two wait for one another (DuckDB 2.0.0.1). Without them the query's own threads write.
+    // the two wait for one another (DuckDB 2.0.0.1). Without them the query's own threads write.
     properties.setProperty("async_threads", "0");
     properties.setProperty("max_expression_depth", Integer.toString(EngineSettings.TASK_DEPTH_MAX));
     properties.setProperty("autoinstall_known_extensions", "false");
@@ -86,8 +86,7 @@ public final class DuckDbEngine implements AutoCloseable {
     var instance = (DuckDBConnection) DriverManager.getConnection("jdbc:duckdb:", properties);
     try (Statement statement = instance.createStatement()) {
       // Without the threads above, a pipeline that may not be suspended, as in a recursive CTE,
-      // waits
-      // for ever for a read ahead in Parquet that nobody does; so nothing is read ahead.
+      // waits for ever for a read ahead in Parquet that nobody does; so nothing is read ahead.
       statement.execute("SET disable_parquet_prefetching = true");
       if (config.threads() > 1) {
         startThreads(instance, config.threads());
@@ -100,6 +99,8 @@ public final class DuckDbEngine implements AutoCloseable {
       List<String> allowed = new ArrayList<>(EngineSettings.OF_SESSIONS);
       allowed.addAll(EngineSettings.OF_MEASURING);
       statement.execute("SET allowed_configs = " + names(allowed));
+      // Kind and place of an error then come apart from its text, which may quote the user's data.
+      statement.execute("SET GLOBAL errors_as_json = true");
       statement.execute("SET lock_configuration = true");
       return new Instance(instance, given(statement));
     } catch (SQLException failed) {
@@ -164,7 +165,7 @@ public final class DuckDbEngine implements AutoCloseable {
     return names.stream().map(Sql::literal).collect(Collectors.joining(", ", "[", "]"));
   }
 
-  /** DuckDB's version, with a leading {@code v}. */
+  /** DuckDB's version, as {@link EngineBuild} names it. */
   public String version() {
     return version;
   }

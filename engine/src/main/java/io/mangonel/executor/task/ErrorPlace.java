@@ -1,24 +1,29 @@
 package io.mangonel.executor.task;
 
-import io.mangonel.planner.distribute.WholeStatement;
-import io.mangonel.planner.stage.StageOutput;
+import io.mangonel.planner.database.DuckDbError;
+import io.mangonel.planner.database.Json;
+import io.mangonel.planner.ir.Expression;
+import io.mangonel.planner.stage.SourceMap;
+import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.stage.StagePlan;
-import java.util.OptionalInt;
+import io.mangonel.planner.text.ErrorText;
+import io.mangonel.planner.text.TextEdits;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Where an error is, for the person who wrote the statement: DuckDB shows a line of what the task
- * runs, and names columns of it. A whole statement has the user's lines; the SQL of a stage has
- * none of them.
+ * Words an error for the person who wrote the statement: with that person's line and column names
+ * in place of those of the SQL that the task ran.
  */
 final class ErrorPlace {
-  private static final Pattern LINE =
-      Pattern.compile("\n\nLINE (\\d+): ([^\n]*)\n( *)(\\^+)\\s*\\z");
+  private static final String FROM_COLUMN = " when casting from source column ";
 
-  /** A column of a stage; one that a file has keeps its name. */
-  private static final Pattern STAGE_COLUMN =
-      Pattern.compile(" when casting from source column c\\d+(?=\\s*\\z)");
+  /** The end of a failed cast's message. A value that is quoted is followed by its target type. */
+  private static final Pattern SOURCE_COLUMN =
+      Pattern.compile(FROM_COLUMN + "(?!.*' to )([^\n]*)\\z");
+
+  private static final Pattern STAGE_COLUMN = Pattern.compile("\\bc\\d+\\b");
 
   /** With columns of a stage, or casts that nobody wrote. */
   private static final Pattern STAGE_EXPRESSION =
@@ -28,29 +33,49 @@ final class ErrorPlace {
 
   private ErrorPlace() {}
 
-  /** The message with the user's line, or without one. */
-  static String ofUser(String message, StagePlan plan) {
-    Matcher line = LINE.matcher(message);
-    boolean found = line.find();
-    OptionalInt before = WholeStatement.linesBefore(plan);
-    if (before.isEmpty()) {
-      String text = found ? message.substring(0, line.start()) : message;
-      text = STAGE_COLUMN.matcher(text).replaceFirst("");
-      return STAGE_EXPRESSION.matcher(text).replaceFirst("$1. ");
-    }
-    int written = plan.output() instanceof StageOutput.Write ? 1 : 0;
-    return found ? renumbered(message, line, before.getAsInt() + written) : message;
+  /**
+   * The message with the user's line, or without one.
+   *
+   * @param executed the SQL to which the error's position refers; empty when it is not the stage's
+   */
+  static String ofUser(DuckDbError error, String executed, StagePlan plan) {
+    TextEdits.Range range = executed.isEmpty() ? null : Json.location(error.location(), executed);
+    return plan.inputs().stream().anyMatch(StageInput.Files.class::isInstance)
+        ? inWholeStatement(error.message(), executed, range, plan.source())
+        : inStage(
+            error.message(),
+            range == null ? "" : executed.substring(range.start(), range.end()),
+            plan.source());
   }
 
-  private static String renumbered(String message, Matcher line, int before) {
-    String text = message.substring(0, line.start());
-    int number = Integer.parseInt(line.group(1)) - before;
-    if (number < 1) {
+  private static String inWholeStatement(
+      String message, String executed, TextEdits.@Nullable Range range, SourceMap source) {
+    String statement = source.rewritten();
+    int start = executed.indexOf(statement);
+    return range == null
+            || start < 0
+            || range.start() < start
+            || range.start() >= start + statement.length()
+        ? message
+        : source.withLine(message, range.shifted(-start));
+  }
+
+  private static String inStage(String message, String failed, SourceMap source) {
+    Expression.Origin origin = source.casts().get(SourceMap.key(failed));
+    String column =
+        origin == null || origin.column().isEmpty() ? "" : FROM_COLUMN + origin.column();
+    Matcher named = SOURCE_COLUMN.matcher(message);
+    boolean ours = named.find() && (origin != null || STAGE_COLUMN.matcher(named.group(1)).find());
+    String text = ours ? message.substring(0, named.start()) + column : message;
+    text = STAGE_EXPRESSION.matcher(text).replaceFirst("$1. ");
+    if (origin == null || origin.startBytes() < 0) {
       return text;
     }
-    String prefix = "LINE " + number + ": ";
-    int narrower = line.group(1).length() - Integer.toString(number).length();
-    int indent = Math.max(0, line.group(3).length() - narrower);
-    return text + "\n\n" + prefix + line.group(2) + "\n" + " ".repeat(indent) + line.group(4);
+    String planned = source.rewritten();
+    return source.withLine(
+        text,
+        new TextEdits.Range(
+            ErrorText.characterOf(planned, origin.startBytes()),
+            ErrorText.characterOf(planned, origin.startBytes() + origin.lengthBytes())));
   }
 }

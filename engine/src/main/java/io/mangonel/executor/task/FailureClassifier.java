@@ -2,58 +2,28 @@ package io.mangonel.executor.task;
 
 import io.mangonel.core.task.Failure;
 import io.mangonel.core.task.TaskAttemptId;
+import io.mangonel.planner.database.DuckDbError;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a message of DuckDB means for the task. Its errors have no codes: the words before the first
- * colon tell the kind, and a path tells whose file it was.
+ * Decides what an error of DuckDB means for the task. The kind of the error decides; of the text
+ * only the parts count that cannot be a user's value or file name.
  */
 final class FailureClassifier {
-  /** The statement or its data is wrong; another try gives the same. */
-  private static final List<String> USER_ERRORS =
-      List.of(
-          "Binder",
-          "Catalog",
-          "Parser",
-          "Syntax",
-          "Conversion",
-          "Out of Range",
-          "Invalid Input",
-          "Constraint",
-          "Invalid Type",
-          "Mismatch Type",
-          "Divide by Zero",
-          "Decimal",
-          "Expression",
-          "Sequence",
-          "Dependency",
-          "Settings",
-          "Invalid Configuration",
-          "Parameter Not Resolved",
-          "Parameter Not Allowed",
-          "Missing Extension",
-          "Extension Autoloading",
-          "Not implemented",
-          "Permission");
-
-  /** A limit of this machine, whatever the kind of error it shows up in. */
+  /** The system's words for a limit of this machine. They end the text of an IO error. */
   private static final List<String> EXHAUSTED =
       List.of(
           "No space left on device",
           "Disk quota exceeded",
-          "max_temp_directory_size",
           "Too many open files",
+          "Too many open files in system",
           "Cannot allocate memory");
 
-  /** An input that is not there, or may not be read, is the user's to put right. */
+  /** The system's words for an input that the user has to put right. */
   private static final List<String> MISSING =
-      List.of(
-          "No files found that match the pattern",
-          "No such file or directory",
-          "Permission denied",
-          "Is a directory");
+      List.of("No such file or directory", "Permission denied", "Is a directory");
 
   /** DuckDB's messages quote values, however long they are; a report is kept in the store. */
   static final int MESSAGE_CHARS_MAX = 64 << 10;
@@ -61,65 +31,46 @@ final class FailureClassifier {
   private FailureClassifier() {}
 
   /**
-   * @param message DuckDB's, with or without its kind in front
+   * @param told the error as the user is to read it
    * @param shuffleInputs absolute paths of the shuffle files the task read, and their producers
    */
-  static Failure classify(String message, Map<String, TaskAttemptId> shuffleInputs) {
-    Failure failure = failure(message, shuffleInputs);
-    return message.length() <= MESSAGE_CHARS_MAX
-        ? failure
-        : failure.withMessage(
-            message.substring(0, MESSAGE_CHARS_MAX)
+  static Failure classify(
+      DuckDbError error, String told, Map<String, TaskAttemptId> shuffleInputs) {
+    String message =
+        told.length() <= MESSAGE_CHARS_MAX
+            ? told
+            : told.substring(0, MESSAGE_CHARS_MAX)
                 + "... ("
-                + message.length()
-                + " characters in all)");
+                + told.length()
+                + " characters in all)";
+    Optional<Failure> ofShuffle =
+        shuffleInputs.entrySet().stream()
+            .filter(input -> error.text().contains(input.getKey()))
+            .findFirst()
+            .map(input -> new Failure.FetchFailed(input.getValue(), message));
+    return switch (error.kind()) {
+      case "INTERRUPT" -> new Failure.Killed(message);
+      case "Out of Memory" -> new Failure.ResourceExhausted(message);
+      case "IO", "" ->
+          hasCause(error, EXHAUSTED)
+              ? new Failure.ResourceExhausted(message)
+              : ofShuffle.orElse(
+                  isMissing(error) ? new Failure.UserError(message) : new Failure.Io(message));
+      // "Invalid" is the kind of what a library throws inside DuckDB, such as the reader of
+      // footers.
+      case "FATAL", "INTERNAL", "Invalid" -> ofShuffle.orElse(new Failure.Io(message));
+      case "Invalid Input" -> ofShuffle.orElse(new Failure.UserError(message));
+      default -> new Failure.UserError(message);
+    };
   }
 
-  private static Failure failure(String message, Map<String, TaskAttemptId> shuffleInputs) {
-    String kind = kind(message);
-    if (kind.equals("INTERRUPT")) {
-      return new Failure.Killed(message);
-    }
-    boolean wrong = USER_ERRORS.contains(kind);
-    if (kind.equals("Out of Memory")
-        || (!wrong && EXHAUSTED.stream().anyMatch(message::contains))) {
-      return new Failure.ResourceExhausted(message);
-    }
-    Optional<TaskAttemptId> producer = producer(message, shuffleInputs);
-    if (producer.isPresent()) {
-      return new Failure.FetchFailed(producer.get(), message);
-    }
-    if (kind.equals("IO") && MISSING.stream().anyMatch(message::contains)) {
-      return new Failure.UserError(message);
-    }
-    if (kind.equals("Permission") && message.contains("disabled by configuration")) {
-      return new Failure.UserError(
-          message.lines().findFirst().orElse(message) + " (allow its directory with --data-dirs)");
-    }
-    return wrong ? new Failure.UserError(message) : new Failure.Io(message);
+  private static boolean isMissing(DuckDbError error) {
+    return error.kind().equals("IO")
+        && (hasCause(error, MISSING) || error.text().startsWith("No files found that match"));
   }
 
-  /**
-   * Whether the instance that said so can no longer be used. DuckDB refuses everything after an
-   * internal error: the next statement is the first to be told so.
-   */
-  static boolean isFatal(String message) {
-    String kind = kind(message);
-    return kind.equals("FATAL")
-        || kind.equals("INTERNAL")
-        || (!USER_ERRORS.contains(kind) && message.contains("database has been invalidated"));
-  }
-
-  private static String kind(String message) {
-    int end = message.indexOf(" Error:");
-    return end < 0 ? "" : message.substring(0, end);
-  }
-
-  private static Optional<TaskAttemptId> producer(
-      String message, Map<String, TaskAttemptId> shuffleInputs) {
-    return shuffleInputs.entrySet().stream()
-        .filter(input -> message.contains(input.getKey()))
-        .map(Map.Entry::getValue)
-        .findFirst();
+  /** A file's name stands in quotes in front of the cause. */
+  private static boolean hasCause(DuckDbError error, List<String> causes) {
+    return causes.stream().anyMatch(error.text().strip()::endsWith);
   }
 }

@@ -59,7 +59,7 @@ final class OutputWriter {
       throws SQLException, IOException {
     Path file = shuffle.attemptDirectory(id).resolve(RESULT_FILE);
     try (Statement statement = stop.statement(connection);
-        DuckDBResultSet rows = (DuckDBResultSet) statement.executeQuery(select);
+        DuckDBResultSet rows = (DuckDBResultSet) FailedStatement.query(statement, select);
         BufferAllocator child = allocator.newChildAllocator("result", 0, Long.MAX_VALUE);
         ArrowReader reader = (ArrowReader) rows.arrowExportStream(child, limits.batchRows());
         ResultOutput output = new ResultOutput(file, limits.inlineBytesMax(parts))) {
@@ -108,7 +108,7 @@ final class OutputWriter {
     long count = 0;
     long spilled;
     try (Statement statement = stop.statement(connection);
-        ResultSet answer = statement.executeQuery(copy)) {
+        ResultSet answer = FailedStatement.query(statement, copy)) {
       if (answer.next()) {
         count = answer.getLong(1);
         for (Object path : (Object[]) answer.getArray(2).getArray()) {
@@ -158,7 +158,7 @@ final class OutputWriter {
     long count = 0;
     long spilled;
     try (Statement statement = stop.statement(connection);
-        ResultSet answer = statement.executeQuery(copy)) {
+        ResultSet answer = FailedStatement.query(statement, copy)) {
       if (answer.next()) {
         count = answer.getLong(1);
       }
@@ -188,7 +188,7 @@ final class OutputWriter {
     List<String> written = new ArrayList<>();
     long spilled;
     try (Statement statement = stop.statement(connection);
-        ResultSet answer = statement.executeQuery(copy)) {
+        ResultSet answer = FailedStatement.query(statement, copy)) {
       if (answer.next() && answer.getLong(1) > 0) {
         for (Object path : (Object[]) answer.getArray(2).getArray()) {
           written.add(path.toString());

@@ -1,6 +1,5 @@
 package io.mangonel.executor.task;
 
-import io.mangonel.planner.database.Errors;
 import io.mangonel.planner.text.UserNames;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -46,8 +45,7 @@ final class TaskCatalog implements AutoCloseable {
       }
     } catch (SQLException e) {
       catalog.close();
-      // Its lines are those of a definition, not of the statement.
-      throw Errors.isFatal(e) ? e : new SQLException(Errors.firstPart(e), e);
+      throw e;
     }
     return catalog;
   }

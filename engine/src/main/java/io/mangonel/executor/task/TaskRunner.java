@@ -11,6 +11,8 @@ import io.mangonel.executor.write.Publisher;
 import io.mangonel.executor.write.RefusedException;
 import io.mangonel.executor.write.Staging;
 import io.mangonel.files.FileProblem;
+import io.mangonel.planner.database.DuckDbError;
+import io.mangonel.planner.source.DataDirectories;
 import io.mangonel.planner.stage.StageOutput;
 import io.mangonel.planner.stage.StagePlan;
 import io.mangonel.planner.stage.TaskSql;
@@ -81,7 +83,7 @@ public final class TaskRunner {
       }
       outcome = runWithInputs(launch, task, links, stop);
     } catch (IOException failed) {
-      outcome = failed(FailureClassifier.classify(String.valueOf(failed.getMessage()), Map.of()));
+      outcome = failed(classify(DuckDbError.of(failed), "", task.plan(), List.of()));
     } catch (StackOverflowError tooDeep) {
       outcome = failed(new Failure.UserError("the statement nests too deeply to be run"));
     } catch (RuntimeException bug) {
@@ -95,7 +97,7 @@ public final class TaskRunner {
       }
     }
     if (outcome instanceof TaskOutcome.Failed) {
-      removeQuietly(launch.id());
+      removeQuietly(launch.id(), task.plan());
     }
     return outcome;
   }
@@ -187,22 +189,22 @@ public final class TaskRunner {
     } catch (RefusedException refused) {
       return failed(new Failure.UserError(String.valueOf(refused.getMessage())));
     } catch (SQLException failed) {
-      String message = String.valueOf(failed.getMessage());
-      if (FailureClassifier.isFatal(message)) {
+      var error = DuckDbError.of(failed);
+      if (error.isFatal()) {
         replaceEngine(session);
       }
-      return failed(classify(told(message, plan), inputs));
+      String executed = failed instanceof FailedStatement statement ? statement.sql() : "";
+      return failed(classify(error, executed, plan, inputs));
     }
   }
 
-  private static String told(String message, StagePlan plan) {
-    return Advice.here(UserNames.in(ErrorPlace.ofUser(message, plan)));
-  }
-
-  private static Failure classify(String message, List<LocalInput> inputs) {
+  private Failure classify(
+      DuckDbError error, String executed, StagePlan plan, List<LocalInput> inputs) {
+    String told = Advice.here(UserNames.in(ErrorPlace.ofUser(error, executed, plan)));
     Map<String, TaskAttemptId> producers = new TreeMap<>();
     inputs.forEach(input -> producers.put(input.path().toString(), input.producer()));
-    return FailureClassifier.classify(message, producers);
+    return FailureClassifier.classify(
+        error, new DataDirectories(dataDirectories).explained(told), producers);
   }
 
   private TaskOutput execute(
@@ -258,8 +260,11 @@ public final class TaskRunner {
     return new TaskOutcome.Failed(failure);
   }
 
-  private void removeQuietly(TaskAttemptId id) {
+  private void removeQuietly(TaskAttemptId id, StagePlan plan) {
     try {
+      if (plan.output() instanceof StageOutput.Write write) {
+        Staging.discard(write.target(), id, work.shuffle());
+      }
       work.shuffle().removeAttempt(id);
     } catch (IOException failed) {
       LOG.warn("cannot delete the files of {}: {}", id, failed.getMessage());

@@ -126,6 +126,9 @@ public final class Publisher {
   }
 
   private void checkTarget() throws IOException, RefusedException {
+    for (Path name : names.values()) {
+      staging.requireInside(name);
+    }
     if (target.directory()) {
       if (exists(path) && !Files.isDirectory(path)) {
         throw new RefusedException("'" + path + "' is a file, not a directory");
@@ -150,7 +153,7 @@ public final class Publisher {
       return files;
     }
     Files.walkFileTree(
-        path,
+        path.toRealPath(),
         new SimpleFileVisitor<Path>() {
           @Override
           public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes a) {
@@ -193,8 +196,9 @@ public final class Publisher {
     if (!exists(replaced)) {
       Files.createDirectory(replaced);
     }
+    Path real = path.toRealPath(); // The target may be a symbolic link to a directory.
     for (Path file : foreign) {
-      Path kept = replaced.resolve(path.relativize(file).toString().replace('/', '%'));
+      Path kept = replaced.resolve(real.relativize(file).toString().replace('/', '%'));
       try {
         Files.move(file, kept, StandardCopyOption.ATOMIC_MOVE);
       } catch (NoSuchFileException moved) {
@@ -202,7 +206,7 @@ public final class Publisher {
       }
     }
     Files.walkFileTree(
-        path,
+        real,
         new SimpleFileVisitor<Path>() {
           @Override
           public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes a) {
@@ -213,7 +217,7 @@ public final class Publisher {
           public FileVisitResult postVisitDirectory(Path directory, @Nullable IOException failure)
               throws IOException {
             try (var children = Files.list(directory)) {
-              if (!directory.equals(path) && children.findAny().isEmpty()) {
+              if (!directory.equals(real) && children.findAny().isEmpty()) {
                 Files.deleteIfExists(directory);
               }
             } catch (NoSuchFileException gone) {

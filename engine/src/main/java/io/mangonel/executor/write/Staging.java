@@ -3,6 +3,7 @@ package io.mangonel.executor.write;
 import io.mangonel.core.task.JobId;
 import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.files.FileProblem;
+import io.mangonel.planner.source.DataDirectories;
 import io.mangonel.planner.stage.WriteTarget;
 import io.mangonel.shuffle.ShuffleDirectory;
 import io.mangonel.shuffle.StagedFiles;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,6 +36,7 @@ public final class Staging {
 
   private final WriteTarget target;
   private final Path root;
+  private final DataDirectories directories;
 
   /**
    * @param dataDirectories where tasks may write
@@ -50,8 +53,38 @@ public final class Staging {
     if (!Files.isDirectory(parent)) {
       throw new RefusedException("there is no directory " + parent + " on the executor's machine");
     }
+    this.directories = new DataDirectories(dataDirectories);
+    requireInside(path);
     this.target = target;
-    this.root = parent.resolve(WriteTarget.HIDDEN + job.value());
+    this.root = root(target, job);
+  }
+
+  /** Refuses a path that a symbolic link leads out of the data directories. */
+  void requireInside(Path path) throws RefusedException {
+    Optional<String> refusal = directories.linkOut(path);
+    if (refusal.isPresent()) {
+      throw new RefusedException(refusal.get());
+    }
+  }
+
+  private static Path root(WriteTarget target, JobId job) {
+    return Path.of(target.parent(), WriteTarget.HIDDEN + job.value());
+  }
+
+  private static Path staged(WriteTarget target, TaskAttemptId attempt, ShuffleDirectory shuffle) {
+    return root(target, attempt.job())
+        .resolve(attempt.stage() + "." + shuffle.attemptDirectory(attempt).getFileName());
+  }
+
+  /**
+   * Deletes the files of a failed attempt without asking its note. When a cancel crosses a launch,
+   * the job's removal can delete the note before the attempt has made its files.
+   */
+  public static void discard(WriteTarget target, TaskAttemptId attempt, ShuffleDirectory shuffle)
+      throws IOException {
+    if (Files.isDirectory(root(target, attempt.job()), LinkOption.NOFOLLOW_LINKS)) {
+      StagedFiles.discard(staged(target, attempt, shuffle));
+    }
   }
 
   WriteTarget target() {
@@ -70,7 +103,7 @@ public final class Staging {
    */
   public Path create(TaskAttemptId attempt, ShuffleDirectory shuffle) throws IOException {
     Path own = shuffle.createAttempt(attempt);
-    Path staged = root.resolve(attempt.stage() + "." + own.getFileName());
+    Path staged = staged(target, attempt, shuffle);
     StagedFiles.note(own, staged);
     try {
       ShuffleDirectory.delete(staged);
@@ -125,7 +158,7 @@ public final class Staging {
   }
 
   static void forceOne(Path path) throws IOException {
-    boolean directory = Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS);
+    boolean directory = Files.isDirectory(path);
     StandardOpenOption how = directory ? StandardOpenOption.READ : StandardOpenOption.WRITE;
     try (FileChannel channel = FileChannel.open(path, how)) {
       channel.force(true);

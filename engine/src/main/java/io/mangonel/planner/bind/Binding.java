@@ -2,6 +2,7 @@ package io.mangonel.planner.bind;
 
 import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.stage.StageInput.Column;
+import io.mangonel.planner.text.TextEdits;
 import io.mangonel.planner.text.TextEdits.Range;
 import java.util.List;
 import java.util.SortedMap;
@@ -18,6 +19,8 @@ public sealed interface Binding {
    * @param whole why it must run whole; null when there is a plan
    * @param tables the tables its files became, by name
    * @param scope the schemas in which the plan's tables and views are found
+   * @param planned the statement over the tables
+   * @param plannedStartBytes the position that the plan gives to its first character
    * @param executable the statement with absolute paths, as an executor can run it
    * @param catalog the schemas, views and macros it needs: statements for a connection whose
    *     database is a new one, in order; the last says where names are looked up
@@ -28,7 +31,9 @@ public sealed interface Binding {
       @Nullable String whole,
       SortedMap<String, TableSource> tables,
       String scope,
-      String executable,
+      TextEdits planned,
+      int plannedStartBytes,
+      TextEdits executable,
       List<String> catalog)
       implements Binding {
     public Bound {

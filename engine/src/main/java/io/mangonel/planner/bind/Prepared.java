@@ -14,6 +14,7 @@ import io.mangonel.planner.names.Reference;
 import io.mangonel.planner.source.ShadowTables.Shadow;
 import io.mangonel.planner.text.ErrorText;
 import io.mangonel.planner.text.TextEdits;
+import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +24,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -177,6 +179,20 @@ record Prepared(
       }
     }
     return null;
+  }
+
+  /**
+   * How many spaces go in front of the statement when it is planned. DuckDB tells the positions of
+   * expressions without saying in which text, so the statement's own begin behind those of all
+   * views.
+   */
+  int indentation() {
+    return Stream.concat(
+            planningScope.statements().stream(),
+            parsed.queries().isEmpty() ? Stream.<String>empty() : Stream.of(planning.edited()))
+        .mapToInt(text -> text.getBytes(StandardCharsets.UTF_8).length)
+        .max()
+        .orElse(0);
   }
 
   /** Brings a connection to what the statement means by its settings, and by {@code now()}. */

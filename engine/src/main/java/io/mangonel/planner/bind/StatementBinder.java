@@ -15,6 +15,7 @@ import io.mangonel.planner.names.Definition;
 import io.mangonel.planner.names.DefinitionSet;
 import io.mangonel.planner.names.ParsedStatement;
 import io.mangonel.planner.source.DataDirectories;
+import io.mangonel.planner.source.ListingGuard;
 import io.mangonel.planner.stage.StageInput.Column;
 import io.mangonel.planner.text.SharedText;
 import io.mangonel.planner.text.TextEdits;
@@ -69,7 +70,18 @@ public final class StatementBinder implements AutoCloseable {
   /** Binds one statement that gives rows. */
   public Binding bind(String sql, StatementContext context) {
     try {
-      return with((here, connection) -> bind(here, connection, sql, context));
+      return with(
+          (here, connection) -> {
+            Binding binding = bind(here, connection, sql, context);
+            if (binding instanceof Bound bound) {
+              var listings = new ListingGuard(connection, directories);
+              listings.check(bound.executable().edited());
+              for (String definition : bound.catalog()) {
+                listings.check(definition);
+              }
+            }
+            return binding;
+          });
     } catch (RejectedException e) {
       return new Invalid(e.text(), e.range());
     }
@@ -214,6 +226,7 @@ public final class StatementBinder implements AutoCloseable {
           (here, connection) -> {
             connection.apply(settings);
             connection.searchIn(Scopes.NOTHING);
+            new ListingGuard(connection, directories).check(expression);
             String literal =
                 connection
                     .rows(
@@ -385,15 +398,16 @@ public final class StatementBinder implements AutoCloseable {
       StatementContext context)
       throws SQLException {
     String planning = prepared.planning().edited();
+    String indented = " ".repeat(prepared.indentation()) + planning;
     if (!prepared.repeatable() || planning.length() > Limits.CACHED_SQL_CHARACTERS_MAX) {
-      return connection.serializePlan(planning);
+      return connection.serializePlan(indented);
     }
     var key = new DescribeKey(planning, scope, SessionSettings.ofDuckDb(context.settings()));
     var known = here.plans.get(key);
     if (known.isPresent()) {
       return known.get();
     }
-    String json = connection.serializePlan(planning);
+    String json = connection.serializePlan(indented);
     if (!Json.isError(json) && json.length() <= Limits.CACHED_PLAN_CHARACTERS_MAX) {
       here.plans.put(key, json);
     }
@@ -446,7 +460,9 @@ public final class StatementBinder implements AutoCloseable {
         whole,
         prepared.tables(),
         scope,
-        prepared.executable().edited(),
+        prepared.planning(),
+        prepared.indentation(),
+        prepared.executable(),
         prepared.catalog());
   }
 

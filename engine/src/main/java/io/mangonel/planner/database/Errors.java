@@ -18,7 +18,7 @@ public final class Errors {
 
   /** Whether the database is of no use any more and has to be opened anew. */
   public static boolean isFatal(SQLException error) {
-    String message = String.valueOf(error.getMessage());
-    return message.contains("FATAL Error") || message.contains("database has been invalidated");
+    // The statement that meets an internal error is told so; the next one replaces the database.
+    return DuckDbError.of(error).kind().equals("FATAL");
   }
 }

@@ -79,7 +79,14 @@ public final class Json {
 
   /** Where in {@code sql} the error is, in characters; null when it does not say. */
   public static @Nullable Range location(JsonNode error, String sql) {
-    Matcher matcher = LOCATION.matcher(error.path("location").asText());
+    return location(error.path("location").asText(), sql);
+  }
+
+  /**
+   * @param location first byte and length, as {@code [13,5]}
+   */
+  public static @Nullable Range location(String location, String sql) {
+    Matcher matcher = LOCATION.matcher(location);
     if (!matcher.matches()) {
       return null;
     }

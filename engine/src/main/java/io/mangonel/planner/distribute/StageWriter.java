@@ -14,6 +14,7 @@ import io.mangonel.planner.split.GrowingParts;
 import io.mangonel.planner.split.RangeSplit;
 import io.mangonel.planner.split.ReplicatedScans;
 import io.mangonel.planner.split.ScanSplits;
+import io.mangonel.planner.stage.SourceMap;
 import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.stage.StageInput.Column;
 import io.mangonel.planner.stage.StageInput.FileSlice;
@@ -25,6 +26,7 @@ import io.mangonel.planner.stage.StageOutput.Partitioning;
 import io.mangonel.planner.stage.StagePlan;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -41,6 +43,9 @@ final class StageWriter {
   private final List<StageDraft> drafts;
   private final List<String> prelude;
   private final int tasks;
+
+  /** The casts that were printed for the stage that is being written. */
+  private final Map<Integer, Expression.Origin> casts = new TreeMap<>();
 
   StageWriter(
       Tables tables,
@@ -109,16 +114,24 @@ final class StageWriter {
     List<StageInput> inputs = new ArrayList<>();
     scanned.forEach((table, columns) -> inputs.add(scan(table, columns, stageTasks, divided)));
     read.forEach(producer -> inputs.add(exchange(drafts.get(producer))));
-    return new StagePlan(
-        id,
-        stageTasks,
-        prelude,
-        SqlPrinter.print(names.renamed(rows.relation())),
-        inputs,
-        output,
-        Determinism.isDeterministic(rows.relation())
-            && (!inParts || Determinism.hasFixedOrder(rows.relation())),
-        rows.estimate().rows());
+    var plan =
+        new StagePlan(
+            id,
+            stageTasks,
+            prelude,
+            SqlPrinter.print(names.renamed(rows.relation()), this::printed),
+            inputs,
+            output,
+            Determinism.isDeterministic(rows.relation())
+                && (!inParts || Determinism.hasFixedOrder(rows.relation())),
+            rows.estimate().rows());
+    SourceMap source = SourceMap.ofCasts(casts);
+    casts.clear();
+    return plan.withSource(source);
+  }
+
+  private void printed(String cast, Expression.Origin origin) {
+    casts.putIfAbsent(SourceMap.key(cast), origin);
   }
 
   /**
@@ -220,15 +233,15 @@ final class StageWriter {
     if (draft.keys().isEmpty()) {
       return "0";
     }
-    List<String> keys = draft.keys().stream().map(StageWriter::expression).toList();
+    List<String> keys = draft.keys().stream().map(this::expression).toList();
     return switch (draft.function()) {
       case PartitionFunction.HashOfKeys _ -> "hash(" + String.join(", ", keys) + ") % " + tasks;
       case PartitionFunction.RangesOfKey(var ranges) -> ranges.partition(keys.getFirst());
     };
   }
 
-  private static String expression(Expression expression) {
-    return new ExpressionPrinter(index -> "c" + index).print(expression);
+  private String expression(Expression expression) {
+    return new ExpressionPrinter(index -> "c" + index, this::printed).print(expression);
   }
 
   private static List<ColumnCarrier> carriers(List<DataType> types) {

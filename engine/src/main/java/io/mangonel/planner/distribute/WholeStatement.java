@@ -4,6 +4,7 @@ import io.mangonel.planner.carrier.ClientType;
 import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.stage.QueryPlan.ResultColumn;
+import io.mangonel.planner.stage.SourceMap;
 import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.stage.StageInput.PinnedFile;
 import io.mangonel.planner.stage.StageOutput;
@@ -11,7 +12,6 @@ import io.mangonel.planner.stage.StagePlan;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.OptionalInt;
 
 /** A statement as one task on one executor: always right, never parallel. */
 public final class WholeStatement {
@@ -21,14 +21,6 @@ public final class WholeStatement {
   private static final String AFTER = "\n) AS statement(";
 
   private WholeStatement() {}
-
-  /**
-   * How many lines a stage has before the user's first; empty when it has no line of the user's.
-   */
-  public static OptionalInt linesBefore(StagePlan stage) {
-    boolean whole = stage.inputs().stream().anyMatch(StageInput.Files.class::isInstance);
-    return whole ? OptionalInt.of(stage.sql().contains(AFTER) ? 1 : 0) : OptionalInt.empty();
-  }
 
   /**
    * @param sql one query, with absolute paths, without a semicolon
@@ -86,7 +78,17 @@ public final class WholeStatement {
     // The white list of what is deterministic is over relations, and this is a text (rule T7).
     boolean deterministic = false;
     StagePlan stage =
-        new StagePlan(0, 1, text.prelude, text.catalog, select, inputs, root, deterministic, 0);
+        new StagePlan(
+            0,
+            1,
+            text.prelude,
+            text.catalog,
+            select,
+            inputs,
+            root,
+            deterministic,
+            0,
+            SourceMap.NONE);
     return QueryPlan.of(List.of(stage), columns, reason, false);
   }
 

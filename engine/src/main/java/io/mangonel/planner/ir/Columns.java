@@ -117,8 +117,8 @@ public final class Columns {
     return switch (expression) {
       case Column column -> by.apply(column);
       case Constant constant -> constant;
-      case Cast(var operand, var tryCast, var type) ->
-          new Cast(replace(operand, by), tryCast, type);
+      case Cast(var operand, var tryCast, var type, var origin) ->
+          new Cast(replace(operand, by), tryCast, type, origin);
       case Case(var whens, var otherwise, var type) -> {
         List<When> replaced = new ArrayList<>();
         for (When when : whens) {

@@ -1,6 +1,7 @@
 package io.mangonel.planner.ir;
 
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +17,37 @@ public sealed interface Expression {
   /** A literal, as the SQL that makes exactly this value of exactly this type. */
   record Constant(String sql, DataType type) implements Expression {}
 
-  record Cast(Expression operand, boolean tryCast, DataType type) implements Expression {}
+  /**
+   * @param origin null for a cast that the planner added. It is only for error messages: casts from
+   *     different places are equal
+   */
+  record Cast(Expression operand, boolean tryCast, DataType type, @Nullable Origin origin)
+      implements Expression {
+    public Cast(Expression operand, boolean tryCast, DataType type) {
+      this(operand, tryCast, type, null);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Cast cast
+          && tryCast == cast.tryCast
+          && type.equals(cast.type)
+          && operand.equals(cast.operand);
+    }
+
+    @Override
+    public int hashCode() {
+      return Objects.hash(operand, tryCast, type);
+    }
+  }
+
+  /**
+   * The place of a cast in the text that DuckDB planned.
+   *
+   * @param startBytes negative when DuckDB does not tell it
+   * @param column the user's name of the operand; empty when the operand is no column
+   */
+  record Origin(int startBytes, int lengthBytes, String column) {}
 
   record Case(List<When> whens, Expression otherwise, DataType type) implements Expression {
     public Case {

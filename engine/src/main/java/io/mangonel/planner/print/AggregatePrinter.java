@@ -25,7 +25,7 @@ final class AggregatePrinter {
     boolean fits =
         input.phase == Phase.ROWS && !constants && Inline.fits(input, expressions, Kind.COMPUTED);
     Block block = fits ? input : printer.nest(input);
-    ExpressionPrinter expression = Inline.printer(block);
+    ExpressionPrinter expression = printer.over(block);
     List<String> groups =
         aggregate.groups().stream().map(group -> group(group, expression)).toList();
     List<Output> outputs = new ArrayList<>();

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.IntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -61,12 +62,22 @@ public final class ExpressionPrinter {
       Pattern.compile("CAST\\('(-?[0-9]{1,18})' AS BIGINT\\)");
 
   private final IntFunction<String> columns;
+  private final BiConsumer<String, Expression.Origin> casts;
 
   /**
    * @param columns the SQL of column {@code i}, which must be able to stand beside an operator
    */
   public ExpressionPrinter(IntFunction<String> columns) {
+    this(columns, (_, _) -> {});
+  }
+
+  /**
+   * @param casts is told the SQL and the origin of each printed cast that has one
+   */
+  public ExpressionPrinter(
+      IntFunction<String> columns, BiConsumer<String, Expression.Origin> casts) {
     this.columns = columns;
+    this.casts = casts;
   }
 
   /** The expression's SQL; not enclosed in parentheses where it stands alone. */
@@ -74,8 +85,7 @@ public final class ExpressionPrinter {
     return switch (expression) {
       case Column column -> columns.apply(column.index());
       case Constant constant -> constant.sql();
-      case Cast(var operand, var tryCast, var type) ->
-          (tryCast ? "TRY_CAST(" : "CAST(") + print(operand) + " AS " + type.sql() + ")";
+      case Cast cast -> printCast(cast);
       case Case when -> printCase(when);
       case Conjunction(var and, var operands, var type) ->
           String.join(and ? " AND " : " OR ", operands.stream().map(this::operand).toList());
@@ -126,6 +136,19 @@ public final class ExpressionPrinter {
   static String direction(SortKey key) {
     return (key.descending() ? "DESC" : "ASC")
         + (key.nullsFirst() ? " NULLS FIRST" : " NULLS LAST");
+  }
+
+  private String printCast(Cast cast) {
+    String sql =
+        (cast.tryCast() ? "TRY_CAST(" : "CAST(")
+            + print(cast.operand())
+            + " AS "
+            + cast.type().sql()
+            + ")";
+    if (cast.origin() != null) {
+      casts.accept(sql, cast.origin());
+    }
+    return sql;
   }
 
   private String printCase(Case when) {

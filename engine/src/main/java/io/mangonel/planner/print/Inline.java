@@ -15,11 +15,6 @@ import java.util.Map;
 final class Inline {
   private Inline() {}
 
-  static ExpressionPrinter printer(Block block) {
-    List<Output> outputs = block.outputs;
-    return new ExpressionPrinter(i -> outputs.get(i).sql());
-  }
-
   /**
    * Whether the expressions may contain the texts of the columns they read: work is not repeated,
    * and nothing beyond {@code most} moves.

@@ -143,11 +143,11 @@ final class JoinPrinter {
         condition.operator(), condition.left(), right, new DataType.Simple("BOOLEAN"));
   }
 
-  private static List<String> conditions(Join join, List<Output> both, int leftWidth) {
+  private List<String> conditions(Join join, List<Output> both, int leftWidth) {
     if (leftWidth != join.left().types().size()) {
       throw new IllegalArgumentException("left side of another width");
     }
-    ExpressionPrinter expression = new ExpressionPrinter(i -> both.get(i).sql());
+    ExpressionPrinter expression = printer.over(both);
     return expressions(join).stream().map(expression::operand).toList();
   }
 
@@ -192,7 +192,7 @@ final class JoinPrinter {
 
   private Block mark(Join join, Block input) {
     Block left = subqueryHost(join, input);
-    ExpressionPrinter leftPrinter = Inline.printer(left);
+    ExpressionPrinter leftPrinter = printer.over(left);
     List<JoinCondition> compared =
         join.conditions().subList(join.correlated(), join.conditions().size());
     List<Expression> values = compared.stream().map(JoinCondition::right).toList();
@@ -281,11 +281,11 @@ final class JoinPrinter {
       right = printer.nest(right);
     }
     List<Output> both = concat(left.outputs, right.outputs);
-    ExpressionPrinter expression = new ExpressionPrinter(i -> both.get(i).sql());
+    ExpressionPrinter expression = printer.over(both);
     for (JoinCondition condition : correlation) {
       right.where.add(expression.print(comparison(condition, left.outputs.size())));
     }
-    ExpressionPrinter rightPrinter = Inline.printer(right);
+    ExpressionPrinter rightPrinter = printer.over(right);
     Block queried = right;
     right.outputs = values.stream().map(v -> Inline.output(v, queried, rightPrinter)).toList();
     return Layout.subquery(right.render());

@@ -12,6 +12,7 @@ import io.mangonel.planner.print.Block.Output;
 import io.mangonel.planner.print.Block.Phase;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -25,17 +26,36 @@ public final class SqlPrinter {
 
   private final List<String> commons = new ArrayList<>();
   private final JoinPrinter joins = new JoinPrinter(this);
+  private final BiConsumer<String, Expression.Origin> casts;
   private int aliases;
 
-  private SqlPrinter() {}
+  private SqlPrinter(BiConsumer<String, Expression.Origin> casts) {
+    this.casts = casts;
+  }
 
   /** The relation's SQL, without a semicolon. */
   public static String print(Relation relation) {
-    SqlPrinter printer = new SqlPrinter();
+    return print(relation, (_, _) -> {});
+  }
+
+  /**
+   * @param casts is told the SQL and the origin of each printed cast that has one
+   */
+  public static String print(Relation relation, BiConsumer<String, Expression.Origin> casts) {
+    SqlPrinter printer = new SqlPrinter(casts);
     String query = printer.block(relation).render();
     return printer.commons.isEmpty()
         ? query
         : "WITH " + String.join(",\n", printer.commons) + "\n" + query;
+  }
+
+  /** Prints expressions with the texts of a block's columns in their places. */
+  ExpressionPrinter over(Block block) {
+    return over(block.outputs);
+  }
+
+  ExpressionPrinter over(List<Output> columns) {
+    return new ExpressionPrinter(i -> columns.get(i).sql(), casts);
   }
 
   String nextAlias() {
@@ -103,7 +123,7 @@ public final class SqlPrinter {
     }
     Block block = new Block(Sql.identifier(scan.table()) + " AS " + alias, outputs);
     block.soleSource = true;
-    ExpressionPrinter printer = Inline.printer(block);
+    ExpressionPrinter printer = over(block);
     scan.filters().forEach(condition -> block.where.add(conjunct(printer, condition)));
     return block;
   }
@@ -124,7 +144,7 @@ public final class SqlPrinter {
       block.where.add("false");
       return block;
     }
-    ExpressionPrinter printer = Inline.printer(new Block("", List.of()));
+    ExpressionPrinter printer = over(new Block("", List.of()));
     if (values.rows().size() == 1) {
       List<Expression> row = values.rows().getFirst();
       return new Block("", row.stream().map(cell -> Inline.output(cell, printer)).toList());
@@ -150,7 +170,7 @@ public final class SqlPrinter {
             ? Inline.fits(input, conditions, Kind.SUBQUERY)
             : input.phase == Phase.GROUPED && Inline.fits(input, conditions, Kind.COMPUTED);
     Block block = fits ? input : nest(input);
-    ExpressionPrinter printer = Inline.printer(block);
+    ExpressionPrinter printer = over(block);
     List<String> clause = block.phase == Phase.GROUPED ? block.having : block.where;
     for (Expression condition : conditions) {
       String sql = conjunct(printer, condition);
@@ -176,7 +196,7 @@ public final class SqlPrinter {
         open && Inline.fits(input, expressions, Kind.VOLATILE) && keepsOrder(input, expressions)
             ? input
             : nest(input);
-    ExpressionPrinter printer = Inline.printer(block);
+    ExpressionPrinter printer = over(block);
     List<Output> outputs = new ArrayList<>();
     for (Expression expression : expressions) {
       outputs.add(Inline.output(expression, block, printer));
@@ -219,8 +239,8 @@ public final class SqlPrinter {
   }
 
   /** A constant orders nothing, and a number would mean a column's position. */
-  private static void addOrder(Block block, List<SortKey> keys) {
-    ExpressionPrinter printer = Inline.printer(block);
+  private void addOrder(Block block, List<SortKey> keys) {
+    ExpressionPrinter printer = over(block);
     for (SortKey key : keys) {
       Output output = Inline.output(key.expression(), block, printer);
       if (output.kind() != Kind.CONSTANT) {
@@ -261,7 +281,7 @@ public final class SqlPrinter {
     distinct.order().forEach(key -> expressions.add(key.expression()));
     fits = fits && input.phase == Phase.ROWS && Inline.fits(input, expressions, Kind.CONSTANT);
     Block block = fits ? input : nest(input);
-    ExpressionPrinter printer = Inline.printer(block);
+    ExpressionPrinter printer = over(block);
     List<String> on = distinct.on().stream().map(printer::print).toList();
     block.distinct = "DISTINCT ON (" + String.join(", ", on) + ")";
     addOrder(block, distinct.order());
@@ -274,7 +294,7 @@ public final class SqlPrinter {
     boolean fits =
         input.phase == Phase.ROWS && input.isStable() && Inline.fits(input, calls, Kind.COMPUTED);
     Block block = fits ? input : nest(input);
-    ExpressionPrinter printer = Inline.printer(block);
+    ExpressionPrinter printer = over(block);
     List<Output> outputs = new ArrayList<>(block.outputs);
     calls.forEach(call -> outputs.add(new Output(printer.operand(call), Kind.COMPUTED)));
     block.outputs = List.copyOf(outputs);

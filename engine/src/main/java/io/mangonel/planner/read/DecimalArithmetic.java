@@ -67,7 +67,7 @@ final class DecimalArithmetic {
       literal(value.stripTrailingZeros()).ifPresent(alternatives::add);
       literal(value).ifPresent(alternatives::add);
     }
-    if (operand instanceof Cast(var inner, var tryCast, var target)
+    if (operand instanceof Cast(var inner, var tryCast, var target, var _)
         && !tryCast
         && target instanceof Decimal wide
         && inner.type() instanceof Decimal narrow

@@ -60,11 +60,26 @@ final class ExpressionReader {
           case "BOUND_CASE" -> caseOf(fields);
           case "BOUND_CONJUNCTION" -> conjunction(kind, fields);
           case "BOUND_OPERATOR" -> operation(kind, fields);
-          case "BOUND_FUNCTION" -> new FunctionReader(this, stability).read(kind, fields);
+          case "BOUND_FUNCTION" ->
+              withOrigin(new FunctionReader(this, stability).read(kind, fields), json);
           default -> throw new UnsupportedPlan("expression " + fields.text("expression_class"));
         };
     fields.end();
     return read;
+  }
+
+  /** A failed cast is the only error at run time for which DuckDB shows a place. */
+  private static Expression withOrigin(Expression expression, JsonNode json) {
+    if (!(expression instanceof Cast cast) || cast.tryCast()) {
+      return expression;
+    }
+    JsonNode start = json.path("query_location");
+    var origin =
+        new Expression.Origin(
+            start.canConvertToInt() ? start.intValue() : -1,
+            json.path("query_location_length").asInt(),
+            json.path("children").path(0).path("alias").asText());
+    return new Cast(cast.operand(), false, cast.type(), origin);
   }
 
   List<SortKey> sortKeys(List<JsonNode> orders) {

@@ -1,13 +1,25 @@
 package io.mangonel.planner.source;
 
 import io.mangonel.planner.database.RejectedException;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Where input files may be. */
 public final class DataDirectories {
+  /** DuckDB's refusal of a path; it follows symbolic links when it opens a file. */
+  private static final Pattern REFUSAL =
+      Pattern.compile(
+          "Permission Error: Cannot access (?:file|directory) \"(.*?)\" - file system operations"
+              + " are disabled by configuration",
+          Pattern.DOTALL);
+
   private final List<Path> directories;
 
   public DataDirectories(List<Path> directories) {
@@ -35,18 +47,73 @@ public final class DataDirectories {
     String absolute = normalize(path.startsWith("/") ? path : workingDirectory + "/" + path);
     Path fixed = Path.of(fixedPart(absolute));
     if (directories.stream().noneMatch(fixed::startsWith)) {
-      String allowed = directories.stream().map(Path::toString).collect(Collectors.joining(", "));
       String where = absolute.equals(pattern) ? "" : " (" + absolute + ")";
-      throw new RejectedException(
-          "'"
-              + pattern
-              + "'"
-              + where
-              + " is outside the data directories ("
-              + allowed
-              + "): start Mangonel with --data-dirs to allow it");
+      throw new RejectedException(outside("'" + pattern + "'" + where + " is"));
     }
+    requireInside(fixed);
     return absolute;
+  }
+
+  private String outside(String subject) {
+    String allowed = directories.stream().map(Path::toString).collect(Collectors.joining(", "));
+    return subject
+        + " outside the data directories ("
+        + allowed
+        + "): start Mangonel with --data-dirs to allow it";
+  }
+
+  /** Refuses a path that a symbolic link leads out of the data directories. */
+  public void requireInside(Path path) throws RejectedException {
+    Optional<String> refusal = linkOut(path);
+    if (refusal.isPresent()) {
+      throw new RejectedException(refusal.get());
+    }
+  }
+
+  /**
+   * The refusal of a path that a symbolic link leads outside. It names the link, and nothing behind
+   * it.
+   */
+  public Optional<String> linkOut(Path path) {
+    Path absolute = path.toAbsolutePath();
+    Path link = null;
+    for (Path step = absolute;
+        step != null && !directories.contains(step);
+        step = step.getParent()) {
+      if (Files.isSymbolicLink(step) && !isReallyInside(step)) {
+        link = step;
+      }
+    }
+    return link == null || isReallyInside(absolute)
+        ? Optional.empty()
+        : Optional.of(outside("the symbolic link '" + link + "' leads"));
+  }
+
+  private boolean isReallyInside(Path path) {
+    return directories.stream().map(DataDirectories::real).anyMatch(real(path)::startsWith);
+  }
+
+  /** The path without symbolic links, as far as it exists. */
+  private static Path real(Path path) {
+    try {
+      return path.toRealPath();
+    } catch (IOException missing) {
+      Path parent = path.getParent();
+      return parent == null ? path : real(parent).resolve(String.valueOf(path.getFileName()));
+    }
+  }
+
+  /** The message with DuckDB's refusal of a path, if it has one, in words that say what to do. */
+  public String explained(String message) {
+    return REFUSAL
+        .matcher(message)
+        .replaceFirst(
+            refusal -> {
+              String path = refusal.group(1).replace('\0', ' ');
+              return Matcher.quoteReplacement(
+                  "Permission Error: "
+                      + linkOut(Path.of(path)).orElse(outside("'" + path + "' is")));
+            });
   }
 
   /** The directories in front of the first segment with a wildcard; all of it without one. */

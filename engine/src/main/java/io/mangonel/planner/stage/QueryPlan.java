@@ -1,8 +1,10 @@
 package io.mangonel.planner.stage;
 
 import io.mangonel.core.graph.EdgeKind;
+import io.mangonel.planner.text.TextEdits;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,6 +78,21 @@ public record QueryPlan(
   /** Whether it is there for what it writes: its answer is a number of rows. */
   public boolean writes() {
     return stages.getLast().output() instanceof StageOutput.Publish;
+  }
+
+  /** The same plan with another source map for each stage. */
+  public QueryPlan withSources(Function<StagePlan, SourceMap> source) {
+    return new QueryPlan(
+        stages.stream().map(stage -> stage.withSource(source.apply(stage))).toList(),
+        columns,
+        fallback,
+        analyze,
+        small);
+  }
+
+  /** The same plan, whose errors are shown in the text of which these edits made its statement. */
+  public QueryPlan from(TextEdits edits) {
+    return withSources(stage -> stage.source().from(edits));
   }
 
   /** How many parts the answer has. */

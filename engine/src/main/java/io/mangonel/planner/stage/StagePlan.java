@@ -2,6 +2,7 @@ package io.mangonel.planner.stage;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * One stage as an executor runs it. Every task runs the same {@code sql}; what differs are the rows
@@ -19,6 +20,7 @@ import java.util.List;
  * @param output what becomes of its rows
  * @param deterministic whether two attempts of a task give the same rows
  * @param estimatedRows of all tasks together; for EXPLAIN only
+ * @param source where its errors are in the user's statement
  */
 public record StagePlan(
     int id,
@@ -29,8 +31,10 @@ public record StagePlan(
     List<StageInput> inputs,
     StageOutput output,
     boolean deterministic,
-    double estimatedRows) {
+    double estimatedRows,
+    SourceMap source) {
   public StagePlan {
+    source = Objects.requireNonNullElse(source, SourceMap.NONE); // The codec adds it afterwards.
     prelude = List.copyOf(prelude);
     catalog = List.copyOf(catalog);
     inputs = List.copyOf(inputs);
@@ -41,7 +45,12 @@ public record StagePlan(
     List<String> measuring = new ArrayList<>(prelude);
     measuring.addAll(EngineSettings.MEASURING);
     return new StagePlan(
-        id, tasks, measuring, catalog, sql, inputs, output, deterministic, estimatedRows);
+        id, tasks, measuring, catalog, sql, inputs, output, deterministic, estimatedRows, source);
+  }
+
+  public StagePlan withSource(SourceMap other) {
+    return new StagePlan(
+        id, tasks, prelude, catalog, sql, inputs, output, deterministic, estimatedRows, other);
   }
 
   /** A stage that names nothing of a catalogue. */
@@ -54,6 +63,16 @@ public record StagePlan(
       StageOutput output,
       boolean deterministic,
       double estimatedRows) {
-    this(id, tasks, prelude, List.of(), sql, inputs, output, deterministic, estimatedRows);
+    this(
+        id,
+        tasks,
+        prelude,
+        List.of(),
+        sql,
+        inputs,
+        output,
+        deterministic,
+        estimatedRows,
+        SourceMap.NONE);
   }
 }

@@ -14,10 +14,15 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
+import java.util.function.BiFunction;
 
 /**
  * Plans as bytes: JSON whose first field is the format version. Plans are stored with their job and
  * sent to executors, so bytes of every older version stay readable.
+ *
+ * <p>The source maps of the stages follow as a second JSON value. A version that does not know them
+ * stops reading after the first, so it still runs the plan.
  */
 public final class StagePlanCodec {
   /**
@@ -55,25 +60,26 @@ public final class StagePlanCodec {
   }
 
   public static byte[] encode(QueryPlan plan) {
-    return write(plan, plan.parts() > 1 ? HEAD_OF_PARTS : HEAD);
+    return write(plan, plan.stages(), plan.parts() > 1 ? HEAD_OF_PARTS : HEAD);
   }
 
   public static byte[] encode(StagePlan plan) {
-    return write(plan, HEAD);
+    return write(plan, List.of(plan), HEAD);
   }
 
   /**
    * @throws IllegalArgumentException when the bytes are of a newer format, or no plan at all
    */
   public static QueryPlan decodeQuery(byte[] bytes) {
-    return read(bytes, QueryPlan.class);
+    return read(
+        bytes, QueryPlan.class, (plan, sources) -> plan.withSources(stage -> sources[stage.id()]));
   }
 
   /**
    * @throws IllegalArgumentException when the bytes are of a newer format, or no plan at all
    */
   public static StagePlan decodeStage(byte[] bytes) {
-    return read(bytes, StagePlan.class);
+    return read(bytes, StagePlan.class, (plan, sources) -> plan.withSource(sources[0]));
   }
 
   private static void addCatalog(JsonNode plan) {
@@ -83,20 +89,25 @@ public final class StagePlanCodec {
   }
 
   /** A JSON object whose first field is the format. */
-  private static byte[] write(Object plan, byte[] head) {
+  private static byte[] write(Object plan, List<StagePlan> stages, byte[] head) {
     try {
       byte[] fields = MAPPER.writeValueAsBytes(plan);
       var out = new ByteArrayOutputStream(head.length + fields.length);
       out.writeBytes(head);
       out.write(fields, 1, fields.length - 1);
+      List<SourceMap> sources = stages.stream().map(StagePlan::source).toList();
+      if (!sources.stream().allMatch(SourceMap.NONE::equals)) {
+        out.writeBytes(MAPPER.writeValueAsBytes(sources));
+      }
       return out.toByteArray();
     } catch (JsonProcessingException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  private static <T> T read(byte[] bytes, Class<T> type) {
-    return isOfCurrentFormat(bytes) ? readFields(bytes, type) : readOlder(bytes, type);
+  private static <T> T read(
+      byte[] bytes, Class<T> type, BiFunction<T, SourceMap[], T> withSources) {
+    return isOfCurrentFormat(bytes) ? readFields(bytes, type, withSources) : readOlder(bytes, type);
   }
 
   private static boolean isOfCurrentFormat(byte[] bytes) {
@@ -108,9 +119,13 @@ public final class StagePlanCodec {
   }
 
   /** Without a tree in between: a small statement waits for it. */
-  private static <T> T readFields(byte[] bytes, Class<T> type) {
-    try {
-      return MAPPER.readValue(bytes, type);
+  private static <T> T readFields(
+      byte[] bytes, Class<T> type, BiFunction<T, SourceMap[], T> withSources) {
+    try (var parser = MAPPER.createParser(bytes)) {
+      T plan = MAPPER.readValue(parser, type);
+      return parser.nextToken() == null
+          ? plan
+          : withSources.apply(plan, MAPPER.readValue(parser, SourceMap[].class));
     } catch (IOException e) {
       throw new IllegalArgumentException("not a plan: " + e.getMessage(), e);
     }
@@ -139,7 +154,7 @@ public final class StagePlanCodec {
     }
   }
 
-  @JsonIgnoreProperties(FORMAT_FIELD)
+  @JsonIgnoreProperties({FORMAT_FIELD, "source"})
   private interface Versioned {}
 
   @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "is")

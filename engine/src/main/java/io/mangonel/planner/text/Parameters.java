@@ -91,12 +91,17 @@ public final class Parameters {
    * @param literals expressions as SQL, one for each parameter
    */
   public String bound(List<String> literals) {
-    return replaced(number -> literals.get(number - 1)).edited();
+    return binding(literals).edited();
+  }
+
+  /** The edits that {@link #bound} makes. */
+  public TextEdits binding(List<String> literals) {
+    return replaced(number -> literals.get(number - 1));
   }
 
   /** An error of the statement with values, about the statement as it was written. */
   public String errorAsWritten(String message, List<String> literals) {
-    return ErrorText.aboutOriginal(message, replaced(number -> literals.get(number - 1)));
+    return ErrorText.aboutOriginal(message, binding(literals));
   }
 
   private TextEdits replaced(IntFunction<String> text) {

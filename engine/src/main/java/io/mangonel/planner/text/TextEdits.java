@@ -9,7 +9,7 @@ import java.util.List;
  */
 public final class TextEdits {
   /** {@code start} inclusive, {@code end} exclusive, in the old text. */
-  private record Edit(int start, int end, String replacement) {}
+  public record Edit(int start, int end, String replacement) {}
 
   private final String original;
   private final List<Edit> edits = new ArrayList<>();
@@ -20,11 +20,24 @@ public final class TextEdits {
 
   /** Replacements must not overlap; their order does not matter. */
   public void replace(int start, int end, String replacement) {
-    int at = 0;
-    while (at < edits.size() && edits.get(at).start < start) {
-      at++;
+    int at = edits.size();
+    while (at > 0 && edits.get(at - 1).start >= start) {
+      at--;
     }
     edits.add(at, new Edit(start, end, replacement));
+  }
+
+  /** The edits that leave only a range of a text. */
+  public static TextEdits keeping(String original, Range range) {
+    var edits = new TextEdits(original);
+    edits.replace(0, range.start(), "");
+    edits.replace(range.end(), original.length(), "");
+    return edits;
+  }
+
+  /** The replacements in the order of the text. */
+  public List<Edit> edits() {
+    return List.copyOf(edits);
   }
 
   public String original() {

@@ -405,6 +405,11 @@ final class Submissions {
               statement.values().isEmpty()
                   ? message
                   : Parameters.of(statement.sql()).errorAsWritten(message, statement.values()));
+      case Planning.Outcome.Planned(PlanResult.Query(var plan))
+          when !statement.values().isEmpty() ->
+          new Answer.Ok<>(
+              new PlanResult.Query(
+                  plan.from(Parameters.of(statement.sql()).binding(statement.values()))));
       case Planning.Outcome.Planned(PlanResult result) -> new Answer.Ok<>(result);
       case Planning.Outcome.ParameterTypes _ -> throw new IllegalStateException("asked for a plan");
       case Planning.Outcome.Overloaded(String message) -> new Answer.Retryable<>(message);

@@ -2,8 +2,7 @@ package io.mangonel.executor.task;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mangonel.planner.distribute.WholeStatement;
-import io.mangonel.planner.ir.DataType;
+import io.mangonel.planner.database.DuckDbError;
 import io.mangonel.planner.stage.StageOutput;
 import io.mangonel.planner.stage.StagePlan;
 import java.sql.DriverManager;
@@ -13,7 +12,6 @@ import org.junit.jupiter.api.Test;
 
 /** What DuckDB itself says of the SQL that a task runs, and what its user is told. */
 final class ErrorPlaceTest {
-  private static final String LINES = "SELECT 1,\n  s::INTEGER\nFROM (VALUES ('x')) t(s)";
 
   @Test
   void theSqlOfAStageIsNotShown() {
@@ -39,14 +37,6 @@ final class ErrorPlaceTest {
   }
 
   @Test
-  void aWholeStatementKeepsItsLines() {
-    String place = "\n\nLINE 2:   s::INTEGER\n           ^^^^^^^^^";
-    assertThat(told(whole("INTEGER"))).endsWith(place);
-    assertThat(whole("BIT").sql()).startsWith("SELECT c0, CAST(");
-    assertThat(told(whole("BIT"))).endsWith(place);
-  }
-
-  @Test
   void whatIsQuotedOfAValueStays() {
     String value = "a\n\nLINE 3: b when casting from source column c1 c";
     String sql = "SELECT CAST(t.c1 AS INTEGER) FROM (VALUES ('" + value + "')) t(c1)";
@@ -58,24 +48,13 @@ final class ErrorPlaceTest {
     return new StagePlan(0, 1, List.of(), sql, List.of(), new StageOutput.Result(), true, 1);
   }
 
-  private static StagePlan whole(String type) {
-    return WholeStatement.plan(
-            new WholeStatement.Text(LINES, List.of(), List.of()),
-            List.of("1", "s"),
-            List.of(new DataType.Simple("INTEGER"), new DataType.Simple(type)),
-            List.of(),
-            "a test",
-            new StageOutput.Result())
-        .stages()
-        .getFirst();
-  }
-
   private static String told(StagePlan plan) {
     try (var duckDb = DriverManager.getConnection("jdbc:duckdb:");
         var statement = duckDb.createStatement()) {
+      statement.execute("SET errors_as_json = true");
       statement.execute(plan.sql());
     } catch (SQLException e) {
-      return ErrorPlace.ofUser(String.valueOf(e.getMessage()), plan);
+      return ErrorPlace.ofUser(DuckDbError.of(e), plan.sql(), plan);
     }
     throw new AssertionError("no error: " + plan.sql());
   }

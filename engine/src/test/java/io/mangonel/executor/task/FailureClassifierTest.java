@@ -1,22 +1,53 @@
 package io.mangonel.executor.task;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mangonel.core.task.Failure;
-import io.mangonel.core.task.Incarnation;
-import io.mangonel.core.task.JobId;
-import io.mangonel.core.task.TaskAttemptId;
+import io.mangonel.planner.database.DuckDbError;
+import io.mangonel.planner.database.Errors;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Every message here is DuckDB 2.0's own. */
+/**
+ * Provokes DuckDB's errors in a task, so that a version that renames their kinds is noticed. Full
+ * disks, internal errors and lost shuffle files are provoked in {@link ResourcesTest} and {@link
+ * TaskRunnerTest}.
+ */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class FailureClassifierTest {
-  private static final TaskAttemptId PRODUCER =
-      new TaskAttemptId(new JobId("j"), 0, 0, 3, 1, new Incarnation("s"), 0);
-  private static final Map<String, TaskAttemptId> SHUFFLE =
-      Map.of("/node/inputs/7/0.parquet", PRODUCER);
+  @TempDir static Path directory;
+  private TaskHarness harness;
+
+  @BeforeAll
+  void open() throws IOException, SQLException {
+    harness = new TaskHarness(directory, 128L << 20, 1L << 20);
+    Files.writeString(harness.data.resolve("text.parquet"), "this is no Parquet file");
+    Files.writeString(harness.data.resolve("footer.parquet"), "PAR1????????\b\0\0\0PAR1");
+  }
+
+  @AfterAll
+  void close() throws IOException, SQLException {
+    harness.close();
+  }
+
+  private Failure fail(String sql) {
+    return harness.fail(
+        Plans.result(sql.replace("{dir}", harness.data.toString())), Plans.id("j", 0, 0));
+  }
 
   @ParameterizedTest
   @CsvSource(
@@ -24,68 +55,85 @@ final class FailureClassifierTest {
       quoteCharacter = '`',
       textBlock =
           """
-      UserError         | Binder Error: Referenced column "nope" not found in FROM clause!
-      UserError         | Catalog Error: Table with name nosuch does not exist!
-      UserError         | Parser Error: syntax error at or near "SELEC"
-      UserError         | Conversion Error: Could not convert string 'x' to INT32
-      UserError         | Out of Range Error: Overflow in addition of INT8 (127 + 1)!
-      UserError         | Invalid Input Error: More than one row returned by a subquery
-      UserError         | Invalid Input Error: No magic bytes found at end of file '/data/a.parquet'
-      UserError         | IO Error: No files found that match the pattern "/data/none.parquet"
-      UserError         | IO Error: Cannot open file "/data/a.csv": No such file or directory
-      UserError         | IO Error: Cannot open file "/data/a.csv": Permission denied
-      UserError         | Permission Error: Loading external extensions is disabled
-      UserError         | Not implemented Error: Unimplemented cast
-      ResourceExhausted | Out of Memory Error: failed to allocate data of size 16.0 MiB (277 used)
-      ResourceExhausted | IO Error: Could not write file "/node/spill/x": No space left on device
-      ResourceExhausted | IO Error: Cannot open file "/data/a.parquet": Too many open files
-      ResourceExhausted | Out of Memory Error: failed to offload data block (max_temp_directory_size)
-      Io                | IO Error: Could not read from file "/data/a.parquet": Input/output error
-      Io                | INTERNAL Error: Attempted to dereference unique_ptr that is NULL!
-      Io                | FATAL Error: Failed: database has been invalidated
-      Io                | Connection closed
-      FetchFailed       | IO Error: Cannot open file "/node/inputs/7/0.parquet": No such file
-      FetchFailed       | Invalid Input Error: No magic bytes found at end of file '/node/inputs/7/0.parquet'
-      Killed            | INTERRUPT Error: Interrupted!
+      UserError         | Binder          | SELECT nope
+      UserError         | Catalog         | FROM nosuch
+      UserError         | Parser          | SELECT FROM FROM
+      UserError         | Conversion      | SELECT 'x'::INTEGER
+      UserError         | Out of Range    | SELECT 127::TINYINT + 1::TINYINT
+      UserError         | Invalid Input   | SELECT (FROM range(2))
+      UserError         | Invalid Input   | FROM '{dir}/text.parquet'
+      UserError         | IO              | FROM '{dir}/none.parquet'
+      UserError         | Permission      | FROM read_csv('{dir}/../other.csv')
+      UserError         | Not implemented | SELECT date_part('year', TIME '10:00:00')
+      ResourceExhausted | Out of Memory   | SELECT list(range) FROM range(100000000)
+      Io                | Invalid         | FROM '{dir}/footer.parquet'
       """)
-  void kindFollowsFromTheMessage(String kind, String message) {
-    Failure failure = FailureClassifier.classify(message, SHUFFLE);
-    assertThat(failure.getClass().getSimpleName()).isEqualTo(kind);
-    assertThat(failure.message()).isEqualTo(message);
-    if (failure instanceof Failure.FetchFailed fetch) {
-      assertThat(fetch.producer()).isEqualTo(PRODUCER);
+  void theKindDecides(String expected, String kind, String sql) {
+    Failure failure = fail(sql);
+    assertThat(failure.message()).startsWith(kind + " Error: ");
+    assertThat(failure.getClass().getSimpleName()).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "FATAL Error: the database has been invalidated",
+        "INTERNAL Error: x",
+        "INTERRUPT Error: Interrupted!",
+        "x: Too many open files",
+        "No space left on device",
+        "max_temp_directory_size",
+        "{\"exception_type\":\"FATAL\",\"exception_message\":\"x\"}"
+      })
+  void aUsersTextDecidesNothing(String text) throws SQLException {
+    for (String template :
+        List.of(
+            "SELECT '%s'::INTEGER",
+            "SELECT error('%s')", "FROM read_csv('{dir}/%s')", "SELECT strptime('1', '%s')")) {
+      String sql = template.replace("%s", text);
+      try (var before = harness.engine.connect()) {
+        assertThat(fail(sql)).as(sql).isInstanceOf(Failure.UserError.class);
+        try (var after = harness.engine.connect()) {
+          assertThat(after.instance()).as(sql).isSameAs(before.instance());
+        }
+      }
+      try (var planning = DriverManager.getConnection("jdbc:duckdb:");
+          var statement = planning.createStatement()) {
+        assertThatThrownBy(() -> statement.execute(sql))
+            .isInstanceOfSatisfying(
+                SQLException.class, e -> assertThat(Errors.isFatal(e)).isFalse());
+      }
+    }
+  }
+
+  @Test
+  void anInterruptedStatementWasKilled() throws SQLException {
+    try (var session = harness.engine.connect();
+        var statement = session.connection().createStatement()) {
+      statement.setQueryTimeout(1);
+      assertThatThrownBy(
+              () -> statement.execute("SELECT sum(hash(range)) FROM range(1000000000000)"))
+          .isInstanceOfSatisfying(
+              SQLException.class,
+              e ->
+                  assertThat(FailureClassifier.classify(DuckDbError.of(e), "", Map.of()))
+                      .isInstanceOf(Failure.Killed.class));
     }
   }
 
   @Test
   void aForbiddenFileNamesTheSettingThatWouldAllowIt() {
-    String message =
-        "Permission Error: Cannot access file \"/etc/passwd\" - file system operations are"
-            + " disabled by configuration\n\nLINE 1: FROM read_csv('/etc/passwd')";
-    assertThat(FailureClassifier.classify(message, SHUFFLE))
-        .isEqualTo(
-            new Failure.UserError(
-                "Permission Error: Cannot access file \"/etc/passwd\" - file system operations"
-                    + " are disabled by configuration (allow its directory with --data-dirs)"));
+    assertThat(fail("FROM read_csv('{dir}/../other.csv')").message())
+        .contains("other.csv", "--data-dirs");
   }
 
   @Test
   void aValueOfAnyLengthIsQuotedInPart() {
-    String value = "x".repeat(2_000_000);
-    String message = "Conversion Error: Could not convert string '" + value + "' to INT32";
-    Failure failure = FailureClassifier.classify(message, SHUFFLE);
+    Failure failure = fail("SELECT repeat('x', 2000000)::INTEGER");
     assertThat(failure).isInstanceOf(Failure.UserError.class);
     assertThat(failure.message())
         .startsWith("Conversion Error: Could not convert string 'xxx")
-        .endsWith("xxx... (" + message.length() + " characters in all)")
+        .endsWith("xxx... (2000054 characters in all)")
         .hasSizeLessThan(70_000);
-  }
-
-  @Test
-  void onlyAFatalErrorEndsTheInstance() {
-    assertThat(FailureClassifier.isFatal("FATAL Error: Failed to create checkpoint")).isTrue();
-    assertThat(FailureClassifier.isFatal("IO Error: the database has been invalidated")).isTrue();
-    assertThat(FailureClassifier.isFatal("INTERNAL Error: Information loss")).isTrue();
-    assertThat(FailureClassifier.isFatal("IO Error: a fatal looking one")).isFalse();
   }
 }

@@ -1,6 +1,8 @@
 package io.mangonel.executor.task;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.mangonel.core.graph.EdgeKind;
 import io.mangonel.core.task.Failure;
@@ -8,8 +10,11 @@ import io.mangonel.core.task.InputLocation;
 import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.core.task.TaskOutcome;
 import io.mangonel.core.task.TaskOutput;
+import io.mangonel.planner.database.Errors;
 import io.mangonel.planner.stage.StageOutput;
 import io.mangonel.planner.stage.StagePlan;
+import io.mangonel.planner.stage.WriteTarget;
+import io.mangonel.shuffle.ShuffleDirectory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -17,6 +22,8 @@ import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -187,6 +194,38 @@ final class ResourcesTest {
       assertThat(failure.message()).startsWith("INTERNAL Error");
       // Nobody else is told "database has been invalidated".
       harness.succeed(Plans.result("SELECT 1 AS c0"), Plans.id("j", 1, 0));
+      // The planner knows such an instance by the error of its next statement.
+      try (Connection planning = DriverManager.getConnection("jdbc:duckdb:")) {
+        assertThatThrownBy(() -> planning.createStatement().execute("FROM '" + poison + "'"))
+            .hasMessageStartingWith("INTERNAL");
+        assertThatThrownBy(() -> planning.createStatement().execute("SELECT 1"))
+            .isInstanceOfSatisfying(
+                SQLException.class, e -> assertThat(Errors.isFatal(e)).isTrue());
+      }
+    }
+  }
+
+  /** The removal of a cancelled job can take the note of a task that has just begun. */
+  @Test
+  void aKilledWriteLeavesNothingAlthoughItsNoteIsGone() throws Exception {
+    try (var harness = new TaskHarness(directory, MEMORY_BYTES, ROOM_BYTES)) {
+      var target =
+          new WriteTarget(
+              harness.data + "/out.csv",
+              false,
+              WriteTarget.IfExists.OVERWRITE,
+              harness.data.toString(),
+              "csv");
+      var write = new StageOutput.Write(target, List.of("n"), "FORMAT csv", "");
+      TaskAttemptId id = Plans.id("j", 0, 0);
+      var stop = new TaskStop();
+      var outcome = harness.start(Plans.stage(0, 1, "SELECT sleep_ms(600000)", write), id, stop);
+      await().atMost(Duration.ofMinutes(1)).until(stop::isRunning);
+      assertThat(harness.data).isNotEmptyDirectory();
+      ShuffleDirectory.delete(harness.work.shuffle().jobDirectory(id.job()));
+      stop.stop(new Failure.Killed("cancelled"));
+      assertThat(outcome.get(1, TimeUnit.MINUTES)).isInstanceOf(TaskOutcome.Failed.class);
+      assertThat(harness.data).isEmptyDirectory();
     }
   }
 

@@ -3,13 +3,18 @@ package io.mangonel.planner.stage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.mangonel.core.graph.EdgeKind;
+import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.stage.QueryPlan.ResultColumn;
 import io.mangonel.planner.stage.StageInput.Column;
 import io.mangonel.planner.stage.StageInput.FileSlice;
 import io.mangonel.planner.stage.StageInput.KeyCut;
 import io.mangonel.planner.stage.StageInput.PinnedFile;
 import io.mangonel.planner.stage.StageInput.RowRange;
+import io.mangonel.planner.text.TextEdits;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.List;
@@ -224,5 +229,22 @@ class StagePlanCodecTest {
 
   private static String text(byte[] bytes) {
     return new String(bytes, StandardCharsets.UTF_8);
+  }
+
+  /** An older version reads one JSON value, and refuses fields that it does not know. */
+  @Test
+  void sourceMapsFollowThePlanAsItWasWithoutThem() throws IOException {
+    var bare =
+        new StagePlan(0, 1, List.of(), "SELECT 1", List.of(), new StageOutput.Result(), true, 1);
+    var source =
+        SourceMap.ofCasts(Map.of(7, new Expression.Origin(3, 4, "s")))
+            .in(TextEdits.keeping(" SELECT s::INT;", new TextEdits.Range(1, 14)), 0);
+    StagePlan mapped = bare.withSource(source);
+    byte[] bytes = StagePlanCodec.encode(mapped);
+    assertThat(bytes).startsWith(StagePlanCodec.encode(bare));
+    assertThat(new ObjectMapper().readValue(bytes, JsonNode.class).has("source")).isFalse();
+    assertThat(StagePlanCodec.decodeStage(bytes)).isEqualTo(mapped);
+    var plan = new QueryPlan(List.of(mapped), List.of(), null, false);
+    assertThat(StagePlanCodec.decodeQuery(StagePlanCodec.encode(plan))).isEqualTo(plan);
   }
 }
