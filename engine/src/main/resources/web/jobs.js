@@ -28,7 +28,7 @@ export async function cancel(id) {
 export const badge = (state) => h('span', {class: `badge ${state.toLowerCase()}`, 'data-state': state},
     LABELS[state] ?? state);
 
-function progress(job) {
+function progress() {
   const bar = h('progress', {max: '1', value: '0'});
   return h('div', {class: 'progress'}, bar, h('span', {class: 'progress-text'}));
 }
@@ -49,7 +49,7 @@ function row(job) {
     sql: h('td', {class: 'c-sql'}, h('a', {href: `#/jobs/${encodeURIComponent(job.id)}`, class: 'sql-line'})),
     submitted: h('td', {class: 'c-time'}),
     duration: h('td', {class: 'num c-duration'}),
-    tasks: h('td', {class: 'c-tasks'}, progress(job)),
+    tasks: h('td', {class: 'c-tasks'}, progress()),
     rows: h('td', {class: 'num c-rows'}),
     who: h('td', {class: 'c-who'}),
     act: h('td', {class: 'c-act'}),

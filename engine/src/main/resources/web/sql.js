@@ -1,6 +1,6 @@
 // The SQL editor: one statement at a time, its rows a page at a time.
 
-import {announce, copyButton, h, show, text} from './dom.js';
+import {announce, copyButton, h, show} from './dom.js';
 import {ApiError, getWithStatus, post} from './api.js';
 import {badge, cancel} from './jobs.js';
 import {count, duration, short} from './format.js';
