@@ -2,6 +2,8 @@ package io.mangonel.web;
 
 import com.sun.net.httpserver.HttpExchange;
 import java.io.IOException;
+import java.util.List;
+import java.util.stream.Stream;
 
 /** Answers on the wire, and the bounds of the JDK's server. */
 final class HttpExchanges {
@@ -24,6 +26,8 @@ final class HttpExchanges {
     byte[] body = reply.body().toByteArray();
     var headers = exchange.getResponseHeaders();
     headers.set("Content-Type", reply.contentType());
+    // Our client reads it to say that it was given the wrong port.
+    headers.set("Server", "mangonel");
     headers.set("X-Content-Type-Options", "nosniff");
     headers.set("Referrer-Policy", "no-referrer");
     // Kept, but asked for each time: an unchanged answer costs no body.
@@ -33,7 +37,7 @@ final class HttpExchanges {
     if (status == HttpReply.OK) {
       String tag = reply.headers().getOrDefault("ETag", StaticFiles.tag(body));
       headers.set("ETag", tag);
-      if (tag.equals(exchange.getRequestHeaders().getFirst("If-None-Match"))) {
+      if (isCached(exchange, tag)) {
         status = HttpReply.NOT_MODIFIED;
       }
     }
@@ -45,5 +49,17 @@ final class HttpExchanges {
     if (!bodiless) {
       exchange.getResponseBody().write(body);
     }
+  }
+
+  /**
+   * If-None-Match is a list that is compared weakly (RFC 9110, 13.1.2): proxies that compress add
+   * W/.
+   */
+  private static boolean isCached(HttpExchange exchange, String tag) {
+    return List.of("GET", "HEAD").contains(exchange.getRequestMethod())
+        && exchange.getRequestHeaders().getOrDefault("If-None-Match", List.of()).stream()
+            .flatMap(header -> Stream.of(header.split(",", -1)))
+            .map(String::strip)
+            .anyMatch(List.of(tag, "W/" + tag, "*")::contains);
   }
 }

@@ -72,6 +72,6 @@ final class StaticFiles {
   static String tag(byte[] bytes) {
     var checksum = new CRC32C();
     checksum.update(bytes);
-    return '"' + bytes.length + "-" + HexFormat.of().toHexDigits((int) checksum.getValue()) + '"';
+    return "\"" + bytes.length + "-" + HexFormat.of().toHexDigits((int) checksum.getValue()) + '"';
   }
 }

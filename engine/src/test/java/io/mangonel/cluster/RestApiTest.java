@@ -273,6 +273,13 @@ class RestApiTest {
         .doesNotContain("unsafe");
     assertThat(page.headers().firstValue("X-Content-Type-Options")).contains("nosniff");
     String tag = page.headers().firstValue("ETag").orElseThrow();
+    assertThat(tag).matches("\"[^\"]+\"");
+    assertThat(send(request("/api/jobs").build()).headers().firstValue("ETag").orElseThrow())
+        .matches("\"[^\"]+\"");
+    assertThat(send(request("/").header("If-None-Match", "\"x\", W/" + tag).build()).statusCode())
+        .isEqualTo(304);
+    assertThat(send(request("/").header("If-None-Match", "\"x\"").build()).statusCode())
+        .isEqualTo(200);
     var again = request("/").header("If-None-Match", tag);
     HttpResponse<String> unchanged = send(again.build());
     assertThat(unchanged.statusCode()).isEqualTo(304);
