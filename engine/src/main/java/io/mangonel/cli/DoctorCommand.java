@@ -14,6 +14,7 @@ import io.mangonel.cli.options.DirectoryOptions;
 import io.mangonel.cli.options.EngineOptions;
 import io.mangonel.cli.options.OptionRanges;
 import io.mangonel.cli.options.PortOptions;
+import io.mangonel.cli.terminal.Printable;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -89,7 +90,10 @@ final class DoctorCommand implements Callable<Integer> {
     findings.addAll(PeerChecks.run(peers));
     spec.commandLine()
         .getOut()
-        .println(format == AdminFormat.json ? json(findings) : text(findings));
+        .println(
+            format == AdminFormat.json
+                ? Printable.json(json(findings))
+                : Printable.lines(text(findings)));
     return findings.stream().anyMatch(finding -> finding.grade() == Grade.fail)
         ? CommandFailure.FAILED
         : 0;

@@ -3,6 +3,7 @@ package io.mangonel.cli;
 import io.mangonel.cli.client.AdminReports;
 import io.mangonel.cli.client.SchedulerConnection;
 import io.mangonel.cli.options.ClientOptions;
+import io.mangonel.cli.terminal.Printable;
 import io.mangonel.flightsql.AdminActions;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -30,7 +31,8 @@ final class ExecutorsCommand {
               defaultValue = "table",
               description = "${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
           AdminFormat format) {
-    String json = SchedulerConnection.ask(client.addresses(), AdminActions.EXECUTORS_LIST, "");
-    System.out.println(format == AdminFormat.json ? json : AdminReports.executors(json));
+    String json = SchedulerConnection.ask(client, AdminActions.EXECUTORS_LIST, "");
+    System.out.println(
+        format == AdminFormat.json ? Printable.json(json) : AdminReports.executors(json));
   }
 }

@@ -3,6 +3,7 @@ package io.mangonel.cli;
 import io.mangonel.cli.client.AdminReports;
 import io.mangonel.cli.client.SchedulerConnection;
 import io.mangonel.cli.options.ClientOptions;
+import io.mangonel.cli.terminal.Printable;
 import io.mangonel.flightsql.AdminActions;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -28,8 +29,8 @@ final class JobsCommand {
               defaultValue = "table",
               description = "${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
           AdminFormat format) {
-    String json = SchedulerConnection.listJobs(client.addresses());
-    print(format == AdminFormat.json ? json : AdminReports.jobs(json));
+    String json = SchedulerConnection.ask(client, AdminActions.JOBS_LIST, "");
+    print(format == AdminFormat.json ? Printable.json(json) : AdminReports.jobs(json));
   }
 
   @Command(
@@ -46,8 +47,8 @@ final class JobsCommand {
           AdminFormat format,
       @Parameters(paramLabel = "ID", description = "The job's id, as 'jobs list' prints it.")
           String id) {
-    String json = SchedulerConnection.ask(client.addresses(), AdminActions.JOBS_SHOW, id);
-    print(format == AdminFormat.json ? json : AdminReports.job(json));
+    String json = SchedulerConnection.ask(client, AdminActions.JOBS_SHOW, id);
+    print(format == AdminFormat.json ? Printable.json(json) : AdminReports.job(json));
   }
 
   @Command(mixinStandardHelpOptions = true, name = "cancel", header = "Ask for the end of a job.")
@@ -55,7 +56,7 @@ final class JobsCommand {
       @Mixin ClientOptions client,
       @Parameters(paramLabel = "ID", description = "The job's id, as 'jobs list' prints it.")
           String id) {
-    String json = SchedulerConnection.ask(client.addresses(), AdminActions.JOBS_CANCEL, id);
+    String json = SchedulerConnection.ask(client, AdminActions.JOBS_CANCEL, id);
     print(AdminReports.cancelled(id, AdminReports.read(json).path("state").asText()));
   }
 

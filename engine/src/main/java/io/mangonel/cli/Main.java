@@ -7,6 +7,7 @@ import io.mangonel.cli.options.CommandFailure;
 import io.mangonel.cli.process.ServerStart;
 import io.mangonel.cli.settings.ConfigFile;
 import io.mangonel.cli.settings.Settings;
+import io.mangonel.cli.terminal.Printable;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -66,6 +67,9 @@ public final class Main {
   private static final Set<String> ENGINE_COMMANDS =
       Set.of("demo", "sql", "standalone", "scheduler", "executor", "rehearse");
 
+  /** These explain a failed connection themselves, so gRPC must not print stack traces for it. */
+  private static final Set<String> CLIENTS = Set.of("jobs", "executors", "schedulers", "doctor");
+
   private static final Set<String> SERVERS = Set.of("standalone", "scheduler", "executor");
 
   /**
@@ -94,6 +98,9 @@ public final class Main {
 
   public static void main(String[] args) {
     ServerLogging.silence();
+    if (args.length > 0 && CLIENTS.contains(args[0])) {
+      ServerLogging.silenceLibraries();
+    }
     Thread.setDefaultUncaughtExceptionHandler(Main::uncaught);
     if (args.length > 0 && ENGINE_COMMANDS.contains(args[0])) {
       Optional<String> unsupported = Platform.unsupportedHere();
@@ -208,7 +215,16 @@ public final class Main {
     if (e instanceof UnmatchedArgumentException unmatched && !unmatched.isUnknownOption()) {
       message = unknownCommand(unmatched, command).orElse(message);
     }
-    command.getErr().println("error: " + explained(oneLine(message), command));
+    // A misspelled option that is required is reported as missing, with its name.
+    String hint =
+        e instanceof UnmatchedArgumentException unmatched
+            ? unmatched.getUnmatched().stream()
+                .findFirst()
+                .flatMap(first -> Suggestions.meant(first, command))
+                .map(meant -> "; did you mean " + meant + "?")
+                .orElse("")
+            : "";
+    command.getErr().println("error: " + explained(oneLine(message), command) + hint);
     command.getErr().println("see: " + command.getCommandSpec().qualifiedName() + " --help");
     return CommandFailure.USAGE;
   }
@@ -251,6 +267,6 @@ public final class Main {
   }
 
   private static String oneLine(String message) {
-    return message.replaceAll("\\s*\\R\\s*", " ");
+    return Printable.line(message.replaceAll("\\s*\\R\\s*", " "));
   }
 }

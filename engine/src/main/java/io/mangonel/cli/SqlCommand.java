@@ -6,6 +6,7 @@ import io.mangonel.cli.options.ClientOptions.HostAndPort;
 import io.mangonel.cli.options.CommandFailure;
 import io.mangonel.cli.options.DataOptions;
 import io.mangonel.cli.options.Duration;
+import io.mangonel.cli.options.RetryOptions;
 import io.mangonel.cli.script.Fragments;
 import io.mangonel.cli.shell.Shell;
 import io.mangonel.cli.sql.Interpreter;
@@ -94,14 +95,7 @@ final class SqlCommand implements Callable<Integer> {
               + " --set mangonel_statement_timeout_ms says.")
   private @Nullable String timeout;
 
-  @Option(
-      names = "--retry-ms",
-      paramLabel = "N",
-      defaultValue = "60000",
-      description =
-          "How long to wait for a scheduler that goes away meanwhile; the statements are not run"
-              + " twice. Default: ${DEFAULT-VALUE}.")
-  private long retryMs = 60_000;
+  @Mixin private RetryOptions retry = new RetryOptions();
 
   @Option(
       names = "--keep-going",
@@ -151,9 +145,7 @@ final class SqlCommand implements Callable<Integer> {
       throw CommandFailure.usage(
           Files.exists(file) ? "cannot read " + file : "there is no file " + file);
     }
-    if (retryMs < 0) {
-      throw CommandFailure.usage("--retry-ms must not be negative, it is " + retryMs);
-    }
+    var _ = retry.checkedMs();
     var _ = addresses();
     var _ = allSettings();
   }
@@ -176,7 +168,7 @@ final class SqlCommand implements Callable<Integer> {
     PrintStream err = System.err;
     try (Output output = new Output(screen, format, timing ? Timing.ON : Timing.AUTO);
         StatementRunner runner =
-            new StatementRunner(addresses, allSettings(), retryMs, output, screen, err);
+            new StatementRunner(addresses, allSettings(), retry.checkedMs(), output, screen, err);
         Interruption _ = new Interruption(runner)) {
       Interpreter interpreter = new Interpreter(runner, output, err, shell);
       if (shell) {

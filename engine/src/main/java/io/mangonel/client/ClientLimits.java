@@ -5,7 +5,16 @@ final class ClientLimits {
   /** Batches that have arrived and are not read yet. */
   static final long ARROW_BYTES_MAX = 2L << 30;
 
+  /** How long a server may take to accept a connection and to complete the HTTP/2 handshake. */
   static final long CONNECT_TIMEOUT_MS = 10_000;
+
+  /** The same while other addresses have not been tried yet. */
+  static final long CONNECT_BRIEFLY_MS = 3_000;
+
+  /** How long a server that is not a scheduler may take to show what it is. */
+  static final int PROBE_TIMEOUT_MS = 2_000;
+
+  static final int PROBE_BYTES_MAX = 2_048;
 
   /** A call without a word for so long asks whether the scheduler is still there. */
   static final long KEEPALIVE_TIME_MS = 10_000;
@@ -13,7 +22,7 @@ final class ClientLimits {
   /** Without an answer to that it counts as gone. */
   static final long KEEPALIVE_TIMEOUT_MS = 5_000;
 
-  /** While rows are awaited and there are other schedulers, whether this one is there is asked. */
+  /** How often a client that waits, and knows other schedulers, checks that this one is there. */
   static final long PRESENCE_EVERY_MS = 1_000;
 
   static final long PRESENCE_TIMEOUT_MS = 2_000;

@@ -2,7 +2,10 @@ package io.mangonel.client;
 
 import io.mangonel.client.ClientException.Kind;
 import io.mangonel.wire.HostPort;
+import java.math.BigDecimal;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.UUID;
@@ -11,8 +14,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.apache.arrow.flight.FlightInfo;
 import org.apache.arrow.flight.FlightRuntimeException;
+import org.apache.arrow.flight.FlightStatusCode;
 import org.apache.arrow.flight.FlightStream;
 import org.jspecify.annotations.Nullable;
 
@@ -51,7 +56,7 @@ public final class ClientSession implements AutoCloseable {
    * @param addresses schedulers, at least one; the first that answers is asked
    * @param directory what relative paths are relative to, absolute
    * @param settings of all statements
-   * @param retryMs how long to try again once a scheduler that was in reach is not any more
+   * @param retryMs how long to try again while no scheduler answers, also at the first call
    */
   public record Setup(
       List<HostPort> addresses,
@@ -154,7 +159,7 @@ public final class ClientSession implements AutoCloseable {
       FlightStream answer =
           to.open(to.send(earlier, UUID.randomUUID().toString(), false, Sends.NONE));
       try {
-        while (answer.next()) {
+        while (to.next(answer)) {
           answer.getRoot().clear();
         }
       } finally {
@@ -190,7 +195,20 @@ public final class ClientSession implements AutoCloseable {
    * @param question asked once per connection; has to be harmless when asked twice
    */
   public <T> T ask(Function<SchedulerLink, T> question) {
-    return exchange("", question);
+    abandoned = false;
+    return exchange("", to -> askOrGiveUp(to, question));
+  }
+
+  /** A scheduler that lets the deadline of a question pass is left like one that is down. */
+  private static <T> T askOrGiveUp(SchedulerLink to, Function<SchedulerLink, T> question) {
+    try {
+      return question.apply(to);
+    } catch (FlightRuntimeException e) {
+      if (e.status().code() == FlightStatusCode.TIMED_OUT && !LinkFailures.isAnswered(e)) {
+        to.channel().breakOff();
+      }
+      throw e;
+    }
   }
 
   /** Asks once; empty without an answer. */
@@ -215,63 +233,85 @@ public final class ClientSession implements AutoCloseable {
   <T> T exchange(String jobId, Function<SchedulerLink, T> exchange) {
     var patience = new Patience();
     while (true) {
-      HostPort asked = setup.addresses.get(address);
+      SchedulerLink asked = connect();
+      asked.channel().connectWithin(patience.connectTimeoutMs());
       try {
-        T answer = exchange.apply(connect());
+        T answer = exchange.apply(asked);
         contacted = true;
         return answer;
       } catch (FlightRuntimeException e) {
-        if (abandoned) {
-          // A send that was interrupted leaves its mark on the thread.
-          var _ = Thread.interrupted();
-          disconnect();
-          throw new ClientException(
-              Kind.ABANDONED,
-              "not waiting any longer; the statement may still run: see 'mangonel jobs list'",
-              jobId,
-              e);
-        }
-        if (!LinkFailures.isOutOfReach(e)) {
+        endIfAbandoned(e, jobId);
+        Miss miss = asked.channel().explain(e).orElse(null);
+        if (miss == null) {
           contacted = true;
-          throw LinkFailures.exception(e, asked, jobId);
+          throw LinkFailures.exception(e, asked.address(), jobId);
         }
         disconnect();
-        patience.use(e, asked, jobId);
+        patience.use(e, asked.address(), miss, jobId);
+        endIfAbandoned(e, jobId);
       }
     }
   }
 
-  /** How long one exchange is tried again. */
+  private void endIfAbandoned(FlightRuntimeException e, String jobId) {
+    if (abandoned) {
+      // A send that was interrupted leaves its mark on the thread.
+      var _ = Thread.interrupted();
+      disconnect();
+      throw new ClientException(
+          Kind.ABANDONED,
+          "not waiting any longer; the statement may still run: see 'mangonel jobs list'",
+          jobId,
+          e);
+    }
+  }
+
+  /** The tries of one exchange: every address once, then round after round until the time is up. */
   private final class Patience {
+    private final Map<HostPort, Miss> misses = new LinkedHashMap<>();
     private long brokenNs;
     private long pauseMs = ClientLimits.PAUSE_MIN_MS;
     private int failures;
 
+    long connectTimeoutMs() {
+      boolean othersUntried = failures + 1 < setup.addresses.size();
+      return othersUntried ? ClientLimits.CONNECT_BRIEFLY_MS : ClientLimits.CONNECT_TIMEOUT_MS;
+    }
+
     /** Returns when the next try is due; throws the failure when there is none. */
-    void use(FlightRuntimeException e, HostPort asked, String jobId) {
-      contacted |= !LinkFailures.isRefused(e);
-      failures++;
-      if (!contacted) {
-        // Nobody has ever answered: only another address is worth a try.
-        if (failures >= setup.addresses.size()) {
-          throw LinkFailures.exception(e, asked, jobId);
+    void use(FlightRuntimeException e, HostPort asked, Miss miss, String jobId) {
+      misses.put(asked, miss);
+      if (failures++ == 0) {
+        brokenNs = System.nanoTime();
+        if (contacted) {
+          announce("the scheduler at " + asked + " does not answer");
         }
+      }
+      if (failures < setup.addresses.size()) {
         return;
       }
-      long nowNs = System.nanoTime();
-      if (brokenNs == 0) {
-        brokenNs = nowNs;
-        if (setup.retryMs > 0) {
-          notices.accept(
-              "the scheduler at %s does not answer; trying again for up to %d s"
-                  .formatted(asked, TimeUnit.MILLISECONDS.toSeconds(setup.retryMs)));
-        }
+      // A port at which a scheduler has answered may be another program's only for a moment.
+      boolean hopeless = !contacted && misses.values().stream().allMatch(Miss::foreign);
+      if (hopeless
+          || TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - brokenNs) >= setup.retryMs) {
+        throw new ClientException(Kind.UNREACHABLE, nobodyAnswers(), jobId, e);
       }
-      if (nowNs - brokenNs >= TimeUnit.MILLISECONDS.toNanos(setup.retryMs)) {
-        throw LinkFailures.exception(e, asked, jobId);
+      if (!contacted && failures == setup.addresses.size()) {
+        announce(nobodyAnswers());
       }
-      if (failures >= setup.addresses.size()) {
-        pause();
+      pause();
+    }
+
+    private String nobodyAnswers() {
+      return misses.entrySet().stream()
+          .map(tried -> tried.getValue().at(tried.getKey().toString()))
+          .collect(Collectors.joining(", ", "no scheduler answers at ", ""));
+    }
+
+    private void announce(String trouble) {
+      if (setup.retryMs > 0) {
+        String seconds = BigDecimal.valueOf(setup.retryMs, 3).stripTrailingZeros().toPlainString();
+        notices.accept(trouble + "; trying again for up to " + seconds + " s");
       }
     }
 

@@ -41,8 +41,17 @@ public final class LinkFailures {
 
   /** Whether nobody listens there: nothing was sent. */
   static boolean isRefused(FlightRuntimeException e) {
+    return isCausedBy(e, ConnectException.class) || isCausedBy(e, UnknownHostException.class);
+  }
+
+  /** Whether the failure is a scheduler's own answer. */
+  static boolean isAnswered(FlightRuntimeException e) {
+    return has(e, ClientHeaders.ANSWERED);
+  }
+
+  static boolean isCausedBy(FlightRuntimeException e, Class<? extends Throwable> kind) {
     for (Throwable cause = e.getCause(); cause != null; cause = cause.getCause()) {
-      if (cause instanceof ConnectException || cause instanceof UnknownHostException) {
+      if (kind.isInstance(cause)) {
         return true;
       }
     }

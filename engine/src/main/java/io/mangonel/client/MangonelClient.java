@@ -27,7 +27,7 @@ public final class MangonelClient implements AutoCloseable {
   /**
    * What may be set.
    *
-   * @param retry how long to try again once a scheduler that was in reach is not any more
+   * @param retry how long to try again while no scheduler answers, also at the first call
    * @param timeout of each statement, counted by the scheduler; zero for none
    * @param directory what relative paths in statements are relative to
    * @param settings of all statements, as with {@code SET}

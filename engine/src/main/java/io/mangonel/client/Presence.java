@@ -6,10 +6,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the scheduler whether it is still there while its rows are awaited, and breaks the
- * connection when it says nothing, so that reading goes on at another one. gRPC by itself asks no
- * sooner than after ten seconds: a scheduler that stands still, whose jobs others have taken over
- * by then, would hold an answer up for fifteen.
+ * Asks the scheduler whether it is still there while an answer is awaited, and breaks the
+ * connection when it says nothing, so that the client goes on at another one. gRPC by itself asks
+ * no sooner than after ten seconds: a scheduler that stands still, whose jobs others have taken
+ * over by then, would hold an answer up for fifteen.
  */
 final class Presence implements AutoCloseable {
   private final Supplier<@Nullable SchedulerLink> connection;
@@ -38,7 +38,7 @@ final class Presence implements AutoCloseable {
         boolean silent = open != null && open.isAwaiting() && !open.isPresent();
         silences = silent ? silences + 1 : 0;
         if (open != null && silences == ClientLimits.SILENCES_MAX) {
-          open.abandon();
+          open.channel().breakOff();
           silences = 0;
         }
       }

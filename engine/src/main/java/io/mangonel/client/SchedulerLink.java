@@ -1,10 +1,8 @@
 package io.mangonel.client;
 
-import io.grpc.netty.NettyChannelBuilder;
 import io.mangonel.flightsql.ClientHeaders;
 import io.mangonel.wire.ArrowMemory;
 import io.mangonel.wire.HostPort;
-import io.netty.channel.ChannelOption;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.channels.Channels;
@@ -16,6 +14,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.apache.arrow.flight.Action;
 import org.apache.arrow.flight.CallHeaders;
 import org.apache.arrow.flight.CallOption;
@@ -52,6 +51,7 @@ public final class SchedulerLink implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SchedulerLink.class);
 
   private final BufferAllocator allocator = new RootAllocator(ClientLimits.ARROW_BYTES_MAX);
+  private final LinkChannel channel;
   private final FlightClient flight;
   private final FlightSqlClient sql;
   private final HostPort address;
@@ -62,18 +62,8 @@ public final class SchedulerLink implements AutoCloseable {
   private SchedulerLink(HostPort address, CallHeaders headers) {
     this.address = address;
     this.headers = new HeaderCallOption(headers);
-    flight =
-        FlightGrpcUtils.createFlightClient(
-            allocator,
-            NettyChannelBuilder.forAddress(address.host(), address.port())
-                .usePlaintext()
-                .maxInboundMessageSize(Integer.MAX_VALUE)
-                .withOption(
-                    ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) ClientLimits.CONNECT_TIMEOUT_MS)
-                // A scheduler that stands still must not be waited for when there are others.
-                .keepAliveTime(ClientLimits.KEEPALIVE_TIME_MS, TimeUnit.MILLISECONDS)
-                .keepAliveTimeout(ClientLimits.KEEPALIVE_TIMEOUT_MS, TimeUnit.MILLISECONDS)
-                .build());
+    channel = new LinkChannel(address.host(), address.port());
+    flight = FlightGrpcUtils.createFlightClient(allocator, channel.grpc());
     sql = new FlightSqlClient(flight);
   }
 
@@ -98,8 +88,23 @@ public final class SchedulerLink implements AutoCloseable {
     return address;
   }
 
+  LinkChannel channel() {
+    return channel;
+  }
+
+  /** Makes a call that has no deadline; {@link Presence} watches it. */
+  private <T> T awaited(Supplier<T> call) {
+    awaiting = true;
+    try {
+      return call.get();
+    } finally {
+      awaiting = false;
+    }
+  }
+
   /** The JSON that this scheduler answers to one of {@code AdminActions}. */
   public String ask(String action, String body) {
+    channel.awaitConnection();
     Iterator<Result> results =
         flight.doAction(
             new Action(action, body.getBytes(StandardCharsets.UTF_8)),
@@ -111,6 +116,7 @@ public final class SchedulerLink implements AutoCloseable {
 
   /** Starts a statement; each call starts another job. */
   public FlightInfo send(String statement) {
+    channel.awaitConnection();
     return sql.execute(statement, headers);
   }
 
@@ -132,11 +138,13 @@ public final class SchedulerLink implements AutoCloseable {
     if (sessionChanged) {
       once.insert(ClientHeaders.SESSION_CHANGED, "yes");
     }
-    return sql.execute(statement, headers, new HeaderCallOption(once));
+    channel.awaitConnection();
+    return awaited(() -> sql.execute(statement, headers, new HeaderCallOption(once)));
   }
 
   /** Waits for the end of the job and opens its rows, from the first. Close it. */
   public FlightStream open(FlightInfo info) {
+    channel.awaitConnection();
     FlightStream stream = sql.getStream(info.getEndpoints().getFirst().getTicket(), headers);
     receiving = stream;
     return stream;
@@ -154,16 +162,11 @@ public final class SchedulerLink implements AutoCloseable {
 
   /** Waits for the next batch of what {@link #open} opened. */
   boolean next(FlightStream stream) {
-    awaiting = true;
-    try {
-      return stream.next();
-    } finally {
-      awaiting = false;
-    }
+    return awaited(stream::next);
   }
 
   /**
-   * Whether somebody waits for rows now. When nobody does, rows that have come may fill the
+   * Whether somebody waits for an answer now. When nobody does, rows that have come may fill the
    * connection, and {@link #isPresent} would be answered only after them. From any thread.
    */
   boolean isAwaiting() {
@@ -212,6 +215,7 @@ public final class SchedulerLink implements AutoCloseable {
 
   /** The tables and views there are, in the scheduler's order. */
   public List<TableEntry> tables() {
+    channel.awaitConnection();
     CallOption brief = CallOptions.timeout(ClientLimits.ADMIN_TIMEOUT_MS, TimeUnit.MILLISECONDS);
     FlightInfo info = sql.getTables(null, null, null, List.of(), true, headers, brief);
     List<TableEntry> tables = new ArrayList<>();

@@ -5,8 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mangonel.cli.settings.Settings;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -60,14 +64,63 @@ class CommandLineTest {
     assertThat(outcome.out()).isEmpty();
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "sql --urll h:1, --url",
+    "sql --ulr=h:1, --url",
+    "sql -url h:1, --url",
+    "sql --host h, --url",
+    "sql h:1, --url",
+    "sql SELECT, -c",
+    "sql -e SELECT, -c",
+    "sql report.sql, -f",
+    "sql --retry 1, --retry-ms",
+    "jobs list --urll h:1, --url",
+    "jobs show --urll h:1 id, --url",
+    "executors list h:1, --url",
+    "doctor --uri h:1, --url",
+    "standalone --data-dir d, --data-dirs",
+    "sqll, sql",
+    "jobs lst, list"
+  })
+  void aSlipGetsASuggestion(String line, String meant) {
+    Outcome outcome = run(line.split(" "));
+    assertThat(outcome.err()).contains("; did you mean " + meant + "?\n");
+    assertThat(outcome.exitCode()).isEqualTo(2);
+  }
+
   @Test
-  void aSchedulerOutOfReachIsAFailureThatSaysWhatToDo() {
-    Outcome outcome = run("sql", "--url", "127.0.0.1:1", "-c", "SELECT 1");
-    assertThat(outcome.err())
-        .isEqualTo(
-            "error: no scheduler answers at 127.0.0.1:1: start one with 'mangonel standalone', or"
-                + " name another with --url\n");
-    assertThat(outcome.exitCode()).isEqualTo(1);
+  void whatResemblesNothingGetsNoSuggestion() {
+    assertThat(run("sql", "--frobnicate").err()).doesNotContain("did you mean");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "sql -c 1",
+    "jobs list",
+    "jobs show x",
+    "jobs cancel x",
+    "executors list",
+    "schedulers list"
+  })
+  void aCommandWaitsForItsSchedulersAndThenNamesThemAll(String command) throws Exception {
+    // Ports that are bound without listening refuse connections, and nobody else can take them.
+    try (Socket first = new Socket();
+        Socket second = new Socket()) {
+      first.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+      second.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+      String urls = "127.0.0.1:" + first.getLocalPort() + ",127.0.0.1:" + second.getLocalPort();
+      long startNs = System.nanoTime();
+      Outcome outcome = run((command + " --retry-ms 300 --url " + urls).split(" "));
+      assertThat(Duration.ofNanos(System.nanoTime() - startNs))
+          .isGreaterThan(Duration.ofMillis(300));
+      assertThat(outcome.err())
+          .isEqualTo(
+              "error: no scheduler answers at "
+                  + urls.replace(",", ", ")
+                  + ": start one with 'mangonel standalone', or name another with --url\n");
+      assertThat(outcome.exitCode()).isEqualTo(1);
+    }
   }
 
   @Test

@@ -144,7 +144,8 @@ class JavaClientTest {
     try (MangonelClient client = MangonelClient.connect(nobody + "," + address())) {
       assertThat(client.execute("SELECT 42 AS answer").readAll().toString()).isEqualTo("[[42]]");
     }
-    try (MangonelClient client = MangonelClient.connect(nobody)) {
+    try (MangonelClient client =
+        MangonelClient.connect(nobody, MangonelClient.Options.DEFAULTS.withRetry(Duration.ZERO))) {
       assertThatThrownBy(() -> client.execute("SELECT 42"))
           .isInstanceOfSatisfying(
               ClientException.class, e -> assertThat(e.kind()).isEqualTo(Kind.UNREACHABLE));

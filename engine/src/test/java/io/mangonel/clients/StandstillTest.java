@@ -95,4 +95,21 @@ class StandstillTest {
       }
     }
   }
+
+  @Test
+  void aStatementGoesToAnotherSchedulerSoonerThanTheConnectionBreaks(@TempDir Path own)
+      throws IOException {
+    try (ClientCluster cluster = new ClientCluster(own);
+        Relay relay = new Relay(cluster.port());
+        MangonelClient client =
+            MangonelClient.connect(
+                "127.0.0.1:" + relay.server.getLocalPort() + ",127.0.0.1:" + cluster.port())) {
+      assertThat(client.execute("SELECT 1").readAll()).containsExactly(List.of(1));
+      relay.still = true;
+      Instant start = Instant.now();
+      assertThat(client.execute("SELECT 2").readAll()).containsExactly(List.of(2));
+      assertThat(relay.held).isTrue();
+      assertThat(Duration.between(start, Instant.now())).isLessThan(CONNECTION_BREAKS);
+    }
+  }
 }

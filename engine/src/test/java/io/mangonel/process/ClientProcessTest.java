@@ -185,4 +185,45 @@ class ClientProcessTest {
       assertThat(sql.errors().lines()).singleElement().asString().contains("timeout of 300 ms");
     }
   }
+
+  @Test
+  void commandsThatStartWhileTheSchedulerIsDownWaitForIt() throws Exception {
+    cluster().scheduler().kill();
+    try (MangonelProcess sql = mangonel("sql", "-c", "SELECT 7 AS n", "--format", "csv");
+        MangonelProcess jobs = mangonel("jobs", "list")) {
+      try {
+        await()
+            .atMost(WAIT)
+            .until(
+                () ->
+                    sql.errors().contains("trying again")
+                        && jobs.errors().contains("trying again"));
+      } finally {
+        cluster().startSchedulerAgain();
+      }
+      assertThat(exitCode(sql)).as(sql.errors()).isZero();
+      assertThat(sql.output()).isEqualTo("n\n7\n");
+      assertThat(exitCode(jobs)).as(jobs.errors()).isZero();
+    }
+  }
+
+  @Test
+  void otherPeoplesTextIsShownAsText() throws Exception {
+    String statement = "SELECT error('\033[2J\233' || i) FROM range(1) t(i)";
+    String shown = "\\x1B[2J\\x9B";
+    Path file = Files.writeString(directory.resolve("escapes.sql"), statement);
+    try (MangonelProcess sql = mangonel("sql", "-f", file.toString())) {
+      assertThat(exitCode(sql)).isEqualTo(1);
+      assertThat(sql.errors()).contains(shown).doesNotContain("\033", "\233");
+    }
+    String id = jobs(statement).getFirst().path("id").asText();
+    for (String command : List.of("jobs list", "jobs show " + id, "jobs list --format json")) {
+      try (MangonelProcess jobs = mangonel(command.split(" "))) {
+        assertThat(exitCode(jobs)).isZero();
+        assertThat(jobs.output())
+            .contains(command.endsWith("json") ? "\\u001B[2J\\u009B" : shown)
+            .doesNotContain("\033", "\233");
+      }
+    }
+  }
 }

@@ -3,6 +3,7 @@ package io.mangonel.cli.client;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.mangonel.cli.terminal.Printable;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -117,7 +118,7 @@ public final class AdminReports {
     if (!job.path("stages").isEmpty()) {
       text.append('\n').append(stages(job.path("stages")));
     }
-    return text.toString().stripTrailing();
+    return Printable.lines(text.toString().stripTrailing());
   }
 
   /** One line per stage. */

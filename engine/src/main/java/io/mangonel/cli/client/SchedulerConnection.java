@@ -1,5 +1,6 @@
 package io.mangonel.cli.client;
 
+import io.mangonel.cli.options.ClientOptions;
 import io.mangonel.cli.options.ClientOptions.HostAndPort;
 import io.mangonel.cli.options.CommandFailure;
 import io.mangonel.client.LinkFailures;
@@ -8,6 +9,7 @@ import io.mangonel.flightsql.AdminActions;
 import java.io.IOException;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Function;
 import org.apache.arrow.flight.FlightInfo;
 import org.apache.arrow.flight.FlightRuntimeException;
@@ -34,20 +36,28 @@ public final class SchedulerConnection implements AutoCloseable {
         address, SchedulerLink.forStatements(address.hostPort(), session, directory, settings));
   }
 
-  /** The JSON that the first scheduler in reach answers. */
+  /** The JSON that the first scheduler in reach answers; each is tried once. */
   public static String ask(List<HostAndPort> addresses, String action, String body) {
-    CommandFailure last = CommandFailure.usage("no scheduler named");
-    for (HostAndPort address : addresses) {
-      try (SchedulerLink link = SchedulerLink.plain(address.hostPort())) {
-        return link.ask(action, body);
-      } catch (FlightRuntimeException e) {
-        last = failure(e, address);
-        if (!LinkFailures.isOutOfReach(e)) {
-          throw last;
-        }
-      }
+    return ask(addresses, 0, action, body);
+  }
+
+  /** The same for a command, which waits for a scheduler as long as its options say. */
+  public static String ask(ClientOptions options, String action, String body) {
+    return ask(options.addresses(), options.retryMs(), action, body);
+  }
+
+  private static String ask(List<HostAndPort> addresses, long retryMs, String action, String body) {
+    if (addresses.isEmpty()) {
+      throw CommandFailure.usage("no scheduler named");
     }
-    throw last;
+    try (var session =
+        new StatementSession(
+            addresses,
+            new TreeMap<>(),
+            retryMs,
+            notice -> System.err.println("mangonel: " + notice))) {
+      return session.askPatiently(action, body);
+    }
   }
 
   /** Whether a scheduler is in reach there. */
@@ -74,14 +84,14 @@ public final class SchedulerConnection implements AutoCloseable {
 
   /** Starts a statement; the answer comes with {@link #read}. */
   public FlightInfo execute(String statement) {
-    return ask(to -> to.send(statement));
+    return call(to -> to.send(statement));
   }
 
   /** Waits for the end of the job and reads all rows of its answer. */
   public void read(FlightInfo info, BatchReader reader) throws IOException {
-    FlightStream stream = ask(to -> to.open(info));
+    FlightStream stream = call(to -> to.open(info));
     try {
-      while (ask(to -> stream.next())) {
+      while (call(to -> stream.next())) {
         reader.read(stream.getRoot());
       }
     } finally {
@@ -89,7 +99,7 @@ public final class SchedulerConnection implements AutoCloseable {
     }
   }
 
-  private <T> T ask(Function<SchedulerLink, T> question) {
+  private <T> T call(Function<SchedulerLink, T> question) {
     try {
       return question.apply(link);
     } catch (FlightRuntimeException e) {

@@ -36,7 +36,7 @@ public final class StatementSession implements AutoCloseable {
   /**
    * @param addresses schedulers, at least one; the first that answers is asked
    * @param settings of all statements
-   * @param retryMs how long to try again once a scheduler that was in reach is not any more
+   * @param retryMs how long to try again while no scheduler answers, also at the first call
    * @param notices takes one line for a person each time that begins
    */
   public StatementSession(

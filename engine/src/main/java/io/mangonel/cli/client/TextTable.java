@@ -1,7 +1,9 @@
 package io.mangonel.cli.client;
 
+import io.mangonel.cli.terminal.Printable;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Lines of text in columns, two spaces apart; columns of numbers are aligned to the right. */
 public final class TextTable {
@@ -17,7 +19,7 @@ public final class TextTable {
     if (cells.length != header.size()) {
       throw new IllegalArgumentException(cells.length + " cells for " + header.size() + " columns");
     }
-    rows.add(List.of(cells));
+    rows.add(Stream.of(cells).map(Printable::line).toList());
     return this;
   }
 

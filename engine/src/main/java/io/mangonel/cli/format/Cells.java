@@ -1,5 +1,6 @@
 package io.mangonel.cli.format;
 
+import io.mangonel.cli.terminal.Printable;
 import io.mangonel.rows.Value;
 import io.mangonel.rows.ValueText;
 import org.apache.arrow.vector.types.pojo.ArrowType;
@@ -17,7 +18,7 @@ final class Cells {
   static String cell(Value value) {
     return value instanceof Value.Text(String text) && text.equals(NULL)
         ? "'" + NULL + "'"
-        : printable(ValueText.text(value));
+        : Printable.line(ValueText.text(value));
   }
 
   static boolean isNumber(Field field) {
@@ -31,36 +32,5 @@ final class Cells {
 
   static String dimmed(String text) {
     return DIM + text + PLAIN;
-  }
-
-  /** One value is one line, and sends nothing to the terminal but characters. */
-  static String printable(String text) {
-    if (text.chars().noneMatch(Cells::isUnprintable)) {
-      return text;
-    }
-    StringBuilder escaped = new StringBuilder();
-    text.chars()
-        .forEach(
-            c -> {
-              switch (c) {
-                case '\n' -> escaped.append("\\n");
-                case '\r' -> escaped.append("\\r");
-                case '\t' -> escaped.append("\\t");
-                default -> {
-                  if (isUnprintable(c)) {
-                    escaped.append(String.format(c < 0x100 ? "\\x%02X" : "\\u%04X", c));
-                  } else {
-                    escaped.append((char) c);
-                  }
-                }
-              }
-            });
-    return escaped.toString();
-  }
-
-  /** Controls, and what makes a terminal write from right to left. */
-  private static boolean isUnprintable(int c) {
-    boolean direction = (c >= 0x202A && c <= 0x202E) || (c >= 0x2066 && c <= 0x2069);
-    return Character.isISOControl(c) || direction || c == 0x2028 || c == 0x2029;
   }
 }

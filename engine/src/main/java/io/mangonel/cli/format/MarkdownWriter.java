@@ -1,5 +1,6 @@
 package io.mangonel.cli.format;
 
+import io.mangonel.cli.terminal.Printable;
 import io.mangonel.rows.ArrowValues;
 import java.io.IOException;
 import java.io.Writer;
@@ -51,7 +52,7 @@ final class MarkdownWriter implements RowWriter {
     begun = true;
     out.write(
         fields.stream()
-            .map(field -> escaped(Cells.printable(field.getName())))
+            .map(field -> escaped(Printable.line(field.getName())))
             .collect(Collectors.joining(" | ", "| ", " |\n")));
     out.write(
         fields.stream()

@@ -1,5 +1,6 @@
 package io.mangonel.cli.format;
 
+import io.mangonel.cli.terminal.Printable;
 import io.mangonel.cli.terminal.TextWidth;
 import io.mangonel.rows.ArrowValues;
 import io.mangonel.rows.Value;
@@ -20,8 +21,7 @@ final class RecordWriter implements RowWriter {
   private long rows;
 
   RecordWriter(Schema schema, Writer out, TableLayout layout) {
-    this.names =
-        schema.getFields().stream().map(field -> Cells.printable(field.getName())).toList();
+    this.names = schema.getFields().stream().map(field -> Printable.line(field.getName())).toList();
     this.out = out;
     this.layout = layout;
     this.nameWidth = names.stream().mapToInt(TextWidth::width).max().orElse(0);

@@ -1,5 +1,6 @@
 package io.mangonel.cli.format;
 
+import io.mangonel.cli.terminal.Printable;
 import io.mangonel.cli.terminal.TextWidth;
 import io.mangonel.rows.ArrowValues;
 import io.mangonel.rows.Value;
@@ -41,7 +42,7 @@ final class TableWriter implements RowWriter {
     this.layout = layout;
     this.wanted =
         fields.stream()
-            .mapToInt(field -> TextWidth.width(Cells.printable(field.getName())))
+            .mapToInt(field -> TextWidth.width(Printable.line(field.getName())))
             .toArray();
   }
 
@@ -97,7 +98,7 @@ final class TableWriter implements RowWriter {
     }
     begun = true;
     widths = Widths.fit(fields, wanted, layout.columnsMax());
-    line(fields.stream().map(field -> new Cell(Cells.printable(field.getName()), false)).toList());
+    line(fields.stream().map(field -> new Cell(Printable.line(field.getName()), false)).toList());
     StringBuilder rule = new StringBuilder();
     for (int width : widths.widths()) {
       rule.append(rule.isEmpty() ? "" : "+").append("-".repeat(width + 2));

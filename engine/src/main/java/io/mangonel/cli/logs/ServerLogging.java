@@ -16,8 +16,10 @@ import io.mangonel.cli.logs.LogOptions.LogFormat;
 import io.mangonel.cli.options.BuildVersion;
 import io.mangonel.cli.options.CommandFailure;
 import io.mangonel.cli.options.DirectoryOptions;
+import io.mangonel.cli.terminal.Printable;
 import io.mangonel.files.FileProblem;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -132,7 +134,14 @@ public final class ServerLogging {
   }
 
   private static Encoder<ILoggingEvent> text() {
-    PatternLayoutEncoder encoder = new PatternLayoutEncoder();
+    PatternLayoutEncoder encoder =
+        new PatternLayoutEncoder() {
+          @Override
+          public byte[] encode(ILoggingEvent event) {
+            // Logs are read on terminals, and they name users' files.
+            return Printable.lines(getLayout().doLayout(event)).getBytes(StandardCharsets.UTF_8);
+          }
+        };
     encoder.setPattern(PATTERN);
     return encoder;
   }

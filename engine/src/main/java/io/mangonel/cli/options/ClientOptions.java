@@ -2,6 +2,7 @@ package io.mangonel.cli.options;
 
 import io.mangonel.wire.HostPort;
 import java.util.List;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Which scheduler a command asks. */
@@ -15,6 +16,12 @@ public final class ClientOptions {
       description =
           "Scheduler to ask; of several, the first that answers. Default: 127.0.0.1:32010.")
   private List<String> urls = List.of();
+
+  @Mixin private RetryOptions retry = new RetryOptions();
+
+  public long retryMs() {
+    return retry.checkedMs();
+  }
 
   /** {@code host:port}, at least one. */
   public List<HostAndPort> addresses() {
@@ -33,7 +40,7 @@ public final class ClientOptions {
       String host = colon < 0 || bracketed ? address : address.substring(0, colon);
       String port = colon < 0 || bracketed ? String.valueOf(PORT) : address.substring(colon + 1);
       boolean ambiguous = host.contains(":") && !host.startsWith("[");
-      if (host.isEmpty()
+      if (!host.matches("[\\w.-]+|\\[[\\w:.%-]+]")
           || ambiguous
           || !port.matches("[0-9]{1,5}")
           || Integer.parseInt(port) > 65_535) {

@@ -1,5 +1,7 @@
 package io.mangonel.cli.options;
 
+import io.mangonel.cli.terminal.Printable;
+
 /** A command cannot go on; the message is for a person and says what to do. */
 public final class CommandFailure extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -16,7 +18,8 @@ public final class CommandFailure extends RuntimeException {
   private final int exitCode;
 
   private CommandFailure(int exitCode, String message) {
-    super(message, null, false, false);
+    // Messages quote statements, values and file names.
+    super(Printable.lines(message), null, false, false);
     this.exitCode = exitCode;
   }
 

@@ -2,7 +2,6 @@ package io.mangonel.cli.settings;
 
 import io.mangonel.cli.options.CommandFailure;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -21,9 +20,6 @@ import picocli.CommandLine.Model.OptionSpec;
  * is {@code MANGONEL_HTTP_PORT}), then the file, for the command before for all.
  */
 public final class Settings implements IDefaultValueProvider {
-  /** A key further away than this is no slip of the fingers. */
-  private static final int DISTANCE_MAX = 4;
-
   private final Map<String, String> environment;
   private final @Nullable ConfigFile file;
 
@@ -123,29 +119,7 @@ public final class Settings implements IDefaultValueProvider {
   }
 
   private static String nearest(String key, Collection<String> known) {
-    return known.stream()
-        .filter(name -> distance(key, name) <= Math.min(DISTANCE_MAX, key.length() / 2))
-        .min(Comparator.comparingInt((String name) -> distance(key, name)).thenComparing(n -> n))
-        .map(name -> ", did you mean '" + name + "'?")
-        .orElse("");
-  }
-
-  /** Levenshtein's. */
-  private static int distance(String from, String to) {
-    int[] row = new int[to.length() + 1];
-    for (int j = 0; j <= to.length(); j++) {
-      row[j] = j;
-    }
-    for (int i = 1; i <= from.length(); i++) {
-      int diagonal = row[0];
-      row[0] = i;
-      for (int j = 1; j <= to.length(); j++) {
-        int replaced = diagonal + (from.charAt(i - 1) == to.charAt(j - 1) ? 0 : 1);
-        diagonal = row[j];
-        row[j] = Math.min(replaced, 1 + Math.min(row[j], row[j - 1]));
-      }
-    }
-    return row[to.length()];
+    return Spelling.nearest(key, known).map(name -> ", did you mean '" + name + "'?").orElse("");
   }
 
   /**

@@ -3,6 +3,7 @@ package io.mangonel.cli.shell;
 import io.mangonel.cli.options.CommandFailure;
 import io.mangonel.cli.sql.Interpreter;
 import io.mangonel.cli.sql.StatementRunner;
+import io.mangonel.cli.terminal.Printable;
 import io.mangonel.cli.terminal.Screen;
 import java.io.IOError;
 import java.io.IOException;
@@ -60,7 +61,7 @@ public final class Shell {
     try (Terminal terminal = terminal();
         NativeSignals _ = new NativeSignals(terminal)) {
       terminal.handle(Signal.INT, _ -> interrupt());
-      terminal.writer().println(greeting);
+      terminal.writer().println(Printable.lines(greeting));
       terminal.flush();
       LineReader reader = reader(terminal);
       while (!interpreter.hasQuit()) {

@@ -2,6 +2,7 @@ package io.mangonel.cli.shell;
 
 import io.mangonel.cli.format.Format;
 import io.mangonel.cli.sql.ShellCommand;
+import io.mangonel.cli.terminal.Printable;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -108,12 +109,17 @@ final class ShellCompleter implements Completer {
   private static void add(
       List<String> values, String word, String end, String group, List<Candidate> candidates) {
     for (String value : values) {
-      if (value.regionMatches(true, 0, word, 0, word.length())) {
+      if (value.regionMatches(true, 0, word, 0, word.length()) && isTypable(value)) {
         boolean blank = end.equals(" ");
         String text = blank ? value : value + end;
         candidates.add(new Candidate(text, value, group, null, null, null, blank));
       }
     }
+  }
+
+  /** A name with control characters is not offered: the terminal would obey them. */
+  private static boolean isTypable(String name) {
+    return Printable.line(name).equals(name);
   }
 
   private void files(String word, String end, List<Candidate> candidates) {
@@ -125,7 +131,7 @@ final class ShellCompleter implements Completer {
       for (Path path : found) {
         String name = path.getFileName().toString();
         boolean hidden = name.startsWith(".") && !start.startsWith(".");
-        if (hidden || !name.startsWith(start)) {
+        if (hidden || !name.startsWith(start) || !isTypable(name)) {
           continue;
         }
         boolean folder = Files.isDirectory(path);

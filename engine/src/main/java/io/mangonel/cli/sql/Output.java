@@ -3,6 +3,7 @@ package io.mangonel.cli.sql;
 import io.mangonel.cli.format.Format;
 import io.mangonel.cli.format.TableLayout;
 import io.mangonel.cli.options.CommandFailure;
+import io.mangonel.cli.terminal.Printable;
 import io.mangonel.cli.terminal.Screen;
 import io.mangonel.cli.terminal.TextWidth;
 import io.mangonel.files.FileProblem;
@@ -45,7 +46,21 @@ public final class Output implements AutoCloseable {
     this.rowsMax = terminal ? TERMINAL_ROWS_MAX : Long.MAX_VALUE;
   }
 
-  Writer writer() {
+  /**
+   * Where rows go. Files and pipes get CSV and JSON unchanged; the other formats escape each cell.
+   */
+  Writer rows() {
+    if (!isTerminal()) {
+      return writer();
+    }
+    return switch (format) {
+      case csv -> Printable.writer(standard, Printable::lines);
+      case json, ndjson -> Printable.writer(standard, Printable::json);
+      case table, markdown -> standard;
+    };
+  }
+
+  private Writer writer() {
     Writer open = file;
     return open == null ? standard : open;
   }
@@ -54,7 +69,7 @@ public final class Output implements AutoCloseable {
   void say(String text) {
     int columnsMax = isTerminal() ? screen.columns() : Integer.MAX_VALUE;
     try {
-      for (String line : text.split("\n", -1)) {
+      for (String line : Printable.lines(text).split("\n", -1)) {
         writer().write(TextWidth.cut(line, columnsMax) + "\n");
       }
       writer().flush();

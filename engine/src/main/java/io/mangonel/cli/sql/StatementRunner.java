@@ -5,6 +5,7 @@ import io.mangonel.cli.client.StatementSession;
 import io.mangonel.cli.format.Footer;
 import io.mangonel.cli.format.RowWriter;
 import io.mangonel.cli.options.ClientOptions.HostAndPort;
+import io.mangonel.cli.terminal.Printable;
 import io.mangonel.cli.terminal.Screen;
 import io.mangonel.flightsql.AdminActions;
 import java.io.IOException;
@@ -27,7 +28,7 @@ public final class StatementRunner implements AutoCloseable {
 
   /**
    * @param settings of all statements
-   * @param retryMs how long to wait for a scheduler that goes away meanwhile
+   * @param retryMs how long to wait while no scheduler answers
    * @param err takes progress, and lines for a person
    */
   public StatementRunner(
@@ -48,7 +49,7 @@ public final class StatementRunner implements AutoCloseable {
   }
 
   private void notice(String text) {
-    String line = "mangonel: " + text;
+    String line = "mangonel: " + Printable.line(text);
     Progress shown = progress;
     if (shown == null) {
       err.println(line);
@@ -78,7 +79,7 @@ public final class StatementRunner implements AutoCloseable {
       Schema schema = info.getSchemaOptional().orElse(new Schema(List.of()));
       boolean rows = !schema.getFields().isEmpty() && print != Print.NOTHING;
       if (rows || print == Print.ALWAYS) {
-        RowWriter writer = output.format().writer(schema, output.writer(), output.layout());
+        RowWriter writer = output.format().writer(schema, output.rows(), output.layout());
         read(info, writer, shown);
         RunReport report = report(job, startNs, rows && (output.isTimed() || writer.isFull()));
         end(writer, report, shown);

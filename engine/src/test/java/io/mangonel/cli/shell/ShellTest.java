@@ -297,4 +297,21 @@ class ShellTest {
     await().atMost(MAX).until(() -> server.output().endsWith("\n"));
     return server;
   }
+
+  @Test
+  void noFormatAndNoMessageSendsControlsOfTheDataToTheTerminal() throws Exception {
+    StringBuilder script =
+        new StringBuilder("CREATE VIEW \"v\033[9z\" AS SELECT '\033[9z\233' AS \"c\033[9z\";\n");
+    for (String format : List.of("table", "json", "ndjson", "markdown", "csv")) {
+      script.append("\\format ").append(format).append("\nFROM \"v\033[9z\";\n");
+    }
+    script.append("\\d\n\\jobs\n\\o kept.csv\nFROM \"v\033[9z\";\n\\o\n");
+    script.append("SELECT error('the' || ' end\033[9z');\n");
+    Files.writeString(directory.resolve("controls.sql"), script);
+    PseudoTerminal shell = shell(Map.of("TERM", "xterm"), 2 * COLUMNS);
+    shell.type("\\i controls.sql\n");
+    awaitText(shell, "the end\\x1B[9z");
+    assertThat(shell.raw()).doesNotContain("\033[9z", "\233");
+    assertThat(directory.resolve("kept.csv")).hasContent("c\033[9z\n\033[9z\233\n");
+  }
 }

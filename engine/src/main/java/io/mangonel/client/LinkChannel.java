@@ -1,0 +1,115 @@
+package io.mangonel.client;
+
+import io.grpc.ConnectivityState;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.NettyChannelBuilder;
+import io.netty.channel.ChannelOption;
+import java.net.ConnectException;
+import java.net.UnknownHostException;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.apache.arrow.flight.CallStatus;
+import org.apache.arrow.flight.FlightRuntimeException;
+import org.apache.arrow.flight.FlightStatusCode;
+
+/**
+ * The gRPC channel of a {@link SchedulerLink}. It connects within a bound, and explains why a call
+ * reached no scheduler.
+ */
+final class LinkChannel {
+  private final String host;
+  private final int port;
+  private final ManagedChannel channel;
+  private volatile long connectTimeoutMs = ClientLimits.CONNECT_TIMEOUT_MS;
+  private volatile boolean everConnected;
+  private volatile boolean silent;
+
+  LinkChannel(String host, int port) {
+    this.host = host;
+    this.port = port;
+    channel =
+        NettyChannelBuilder.forAddress(host, port)
+            .usePlaintext()
+            .maxInboundMessageSize(Integer.MAX_VALUE)
+            .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) ClientLimits.CONNECT_TIMEOUT_MS)
+            .keepAliveTime(ClientLimits.KEEPALIVE_TIME_MS, TimeUnit.MILLISECONDS)
+            .keepAliveTimeout(ClientLimits.KEEPALIVE_TIMEOUT_MS, TimeUnit.MILLISECONDS)
+            .build();
+  }
+
+  ManagedChannel grpc() {
+    return channel;
+  }
+
+  void connectWithin(long timeoutMs) {
+    connectTimeoutMs = timeoutMs;
+  }
+
+  /**
+   * Returns when the connection is made or has failed; the next call then reports the failure. The
+   * kernel accepts connections for a stopped process, and gRPC alone would wait for its handshake
+   * for ever.
+   */
+  void awaitConnection() {
+    long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(connectTimeoutMs);
+    ConnectivityState state = channel.getState(true);
+    while (state == ConnectivityState.IDLE || state == ConnectivityState.CONNECTING) {
+      var changed = new CountDownLatch(1);
+      channel.notifyWhenStateChanged(state, changed::countDown);
+      try {
+        long leftNs = endNs - System.nanoTime();
+        if (leftNs <= 0 || !changed.await(leftNs, TimeUnit.NANOSECONDS)) {
+          breakOff();
+          throw CallStatus.UNAVAILABLE
+              .withCause(new ConnectException("no handshake within " + connectTimeoutMs + " ms"))
+              .toRuntimeException();
+        }
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw CallStatus.CANCELLED.withCause(e).toRuntimeException();
+      }
+      state = channel.getState(true);
+    }
+    if (state == ConnectivityState.READY) {
+      everConnected = true;
+    }
+  }
+
+  /**
+   * Gives up a server that stays silent: all calls fail as on a broken connection. Any thread may
+   * call it.
+   */
+  void breakOff() {
+    silent = true;
+    channel.shutdownNow();
+  }
+
+  /** Says why a call reached no scheduler; the result is empty when it did reach one. */
+  Optional<Miss> explain(FlightRuntimeException e) {
+    if (LinkFailures.isAnswered(e)) {
+      return Optional.empty();
+    }
+    if (silent) {
+      return Optional.of(Miss.SILENT);
+    }
+    if (LinkFailures.isRefused(e)) {
+      return Optional.of(
+          LinkFailures.isCausedBy(e, UnknownHostException.class) ? Miss.UNKNOWN_HOST : Miss.DOWN);
+    }
+    if (!everConnected && channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
+      return Optional.of(
+          ForeignServer.at(host, port).map(Miss::answeredBy).orElse(Miss.NO_HANDSHAKE));
+    }
+    if (LinkFailures.isOutOfReach(e)) {
+      return Optional.of(Miss.DOWN);
+    }
+    // gRPC has no status code for an HTTP/2 answer that is not gRPC, only this description.
+    if (String.valueOf(e.status().description()).startsWith("HTTP status code ")) {
+      return Optional.of(Miss.answeredBy(ForeignServer.HTTP));
+    }
+    return e.status().code() == FlightStatusCode.UNIMPLEMENTED
+        ? Optional.of(Miss.answeredBy(ForeignServer.behind(channel)))
+        : Optional.empty();
+  }
+}
