@@ -322,6 +322,19 @@ class RestApiTest {
   }
 
   @Test
+  void metricsCallACompletedJobAsTheApiDoesAndKeepTheOlderName() throws Exception {
+    rows(job("SELECT count(*) + 1 FROM 'a.csv'"), "");
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .untilAsserted(
+            () ->
+                assertThat(send(request("/metrics").build()).body())
+                    .containsPattern(
+                        "(?s)mangonel_jobs\\{state=\"COMPLETED\"} ([1-9]\\S*)\\R"
+                            + ".*mangonel_jobs\\{state=\"FINISHED\"} \\1\\R"));
+  }
+
+  @Test
   void metricsCountWhatWasDone() throws Exception {
     rows(job("SELECT count(*) FROM 'a.csv'"), "");
     String text = send(request("/metrics").build()).body();

@@ -62,7 +62,7 @@ public final class SchedulerMetrics {
       counter("mangonel_task_output_bytes", "Bytes that tasks wrote for others or as a result.");
   private final Counter outputRows = counter("mangonel_task_output_rows", "Rows that tasks wrote.");
   private final Counter resultRows =
-      counter("mangonel_result_rows", "Rows of the results of jobs that finished.");
+      counter("mangonel_result_rows", "Rows of the results of completed jobs.");
   private final Counter commits =
       counter("mangonel_commits", "Transactions sent to the state store, by outcome.", "outcome");
   private final Histogram commitSeconds =

@@ -17,7 +17,7 @@ final class Gauges {
   static void register(SchedulerMetrics metrics, SchedulerRun run) {
     metrics.gauge(
         "mangonel_jobs",
-        "Jobs that have not ended, or are still kept, by state.",
+        "Jobs that have not ended, or are still kept, by state. FINISHED repeats COMPLETED.",
         "state",
         callback -> {
           Map<JobView.Phase, Integer> counts = new EnumMap<>(JobView.Phase.class);
@@ -29,6 +29,8 @@ final class Gauges {
               .orElse(List.of())
               .forEach(line -> counts.merge(line.phase(), 1, Integer::sum));
           counts.forEach((phase, count) -> callback.call(count, phase.name()));
+          // COMPLETED is the word of the API and the page; existing dashboards read FINISHED.
+          callback.call(counts.getOrDefault(JobView.Phase.FINISHED, 0), "COMPLETED");
         });
     metrics.gauge(
         "mangonel_executor_slots",
