@@ -3,17 +3,14 @@ package io.mangonel.cli;
 import io.mangonel.cli.options.ClientOptions.HostAndPort;
 import io.mangonel.cli.options.CommandFailure;
 import io.mangonel.cli.options.EngineOptions;
+import io.mangonel.cli.process.ScratchDirectory;
 import io.mangonel.executor.ExecutorConfig;
 import io.mangonel.executor.ExecutorServer;
 import io.mangonel.scheduler.SchedulerConfig;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -96,26 +93,12 @@ final class EmbeddedCluster implements AutoCloseable {
 
   private static Path temporaryDirectory() {
     try {
-      Path directory = Files.createTempDirectory("mangonel-sql-");
-      // Also when the process is interrupted.
-      Runtime.getRuntime().addShutdownHook(new Thread(() -> delete(directory), "temporary files"));
-      return directory;
+      return ScratchDirectory.create("sql");
     } catch (IOException e) {
       throw CommandFailure.failed(
           "cannot write to the temporary directory "
               + System.getProperty("java.io.tmpdir")
               + ": set another in MANGONEL_JAVA_OPTS with -Djava.io.tmpdir");
-    }
-  }
-
-  private static void delete(Path directory) {
-    try (Stream<Path> paths = Files.walk(directory)) {
-      for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
-        Files.deleteIfExists(path);
-      }
-    } catch (IOException | UncheckedIOException e) {
-      // Somebody else's temporary files now: the process ends.
-      return;
     }
   }
 

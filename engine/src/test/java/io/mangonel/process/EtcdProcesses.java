@@ -60,7 +60,7 @@ final class EtcdProcesses implements AutoCloseable {
     }
   }
 
-  private static Path executable() {
+  static Path executable() {
     Optional<Path> found = LocalEtcd.executable();
     if (found.isEmpty()) {
       String message = "no etcd on the PATH (Debian: etcd-server)";

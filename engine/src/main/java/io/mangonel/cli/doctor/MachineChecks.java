@@ -2,10 +2,9 @@ package io.mangonel.cli.doctor;
 
 import com.sun.management.OperatingSystemMXBean;
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.mangonel.cli.process.ScratchDirectory;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -83,18 +82,8 @@ public final class MachineChecks {
   }
 
   private static String rocksDb() throws IOException {
-    Path directory = Files.createTempDirectory("mangonel-doctor-");
-    try {
-      NativeLibraryLoader.getInstance().loadLibrary(directory.toString());
-      return "loads";
-    } finally {
-      try (var files = Files.list(directory)) {
-        for (Path file : files.toList()) {
-          Files.delete(file);
-        }
-      }
-      Files.delete(directory);
-    }
+    NativeLibraryLoader.getInstance().loadLibrary(ScratchDirectory.create("doctor").toString());
+    return "loads";
   }
 
   private static String arrow() {

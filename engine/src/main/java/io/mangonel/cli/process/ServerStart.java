@@ -1,5 +1,7 @@
 package io.mangonel.cli.process;
 
+import io.mangonel.planner.database.NativeLibrary;
+import org.apache.arrow.c.jni.JniLoader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,6 +23,8 @@ public final class ServerStart {
             () -> {
               OptimizingCompiler.stepBack();
               loadDriver();
+              loadArrow();
+              ScratchDirectory.sweep();
             });
   }
 
@@ -33,6 +37,16 @@ public final class ServerStart {
       Class.forName("org.duckdb.DuckDBDriver");
     } catch (ClassNotFoundException | LinkageError e) {
       LOG.debug("whoever opens DuckDB will say why that fails", e);
+    }
+  }
+
+  /** Arrow would unpack its library at the first statement, and {@code kill -9} would leave it. */
+  private static void loadArrow() {
+    try {
+      JniLoader.get().ensureLoaded();
+      NativeLibrary.deleteUnpacked();
+    } catch (LinkageError | RuntimeException e) {
+      LOG.debug("whoever uses Arrow's library will say why it does not load", e);
     }
   }
 }

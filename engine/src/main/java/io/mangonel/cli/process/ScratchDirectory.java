@@ -1,0 +1,96 @@
+package io.mangonel.cli.process;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Directories below the temporary directory that last as long as their process. The process holds a
+ * lock in each, so the next start can recognize and delete those that {@code kill -9} left.
+ */
+public final class ScratchDirectory {
+  private static final Logger LOG = LoggerFactory.getLogger(ScratchDirectory.class);
+  private static final String PREFIX = "mangonel-";
+  private static final String LOCK = "scratch.lock";
+
+  /** This process's locks. A sweep must not open these files: closing one releases its lock. */
+  private static final Map<Path, FileChannel> HELD = new HashMap<>();
+
+  private ScratchDirectory() {}
+
+  /** Creates a directory that is deleted when the process exits, also by a signal. */
+  public static synchronized Path create(String purpose) throws IOException {
+    sweep();
+    Path directory = Files.createTempDirectory(temporary(), PREFIX + purpose + "-");
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> delete(directory), "temporary files"));
+    // The file gets its name only when it is locked, so that no sweep finds it free before.
+    Path unnamed = directory.resolve(LOCK + ".new");
+    FileChannel lock =
+        FileChannel.open(unnamed, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+    HELD.put(directory, lock);
+    lock.lock();
+    Files.move(unnamed, directory.resolve(LOCK));
+    return directory;
+  }
+
+  /** Deletes this user's directories whose processes are gone. */
+  static synchronized void sweep() {
+    try (DirectoryStream<Path> found = Files.newDirectoryStream(temporary(), PREFIX + "*")) {
+      for (Path directory : found) {
+        if (!HELD.containsKey(directory) && isAbandoned(directory)) {
+          delete(directory);
+        }
+      }
+    } catch (IOException | DirectoryIteratorException e) {
+      LOG.debug("the temporary directory is not swept: {}", e.toString());
+    }
+  }
+
+  private static Path temporary() {
+    return Path.of(System.getProperty("java.io.tmpdir"));
+  }
+
+  private static boolean isAbandoned(Path directory) {
+    try {
+      if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)
+          || !Files.getOwner(directory, LinkOption.NOFOLLOW_LINKS)
+              .getName()
+              .equals(System.getProperty("user.name"))) {
+        return false;
+      }
+      try (FileChannel lock = FileChannel.open(directory.resolve(LOCK), StandardOpenOption.WRITE)) {
+        return lock.tryLock() != null;
+      }
+    } catch (IOException notOurs) {
+      return false;
+    }
+  }
+
+  /** The lock goes last, so that the next sweep finishes a deletion that was interrupted. */
+  private static void delete(Path directory) {
+    Path lock = directory.resolve(LOCK);
+    try (Stream<Path> paths = Files.walk(directory)) {
+      for (Path path : paths.skip(1).sorted(Comparator.reverseOrder()).toList()) {
+        if (!path.equals(lock)) {
+          Files.deleteIfExists(path);
+        }
+      }
+      Files.deleteIfExists(lock);
+      Files.deleteIfExists(directory);
+    } catch (IOException | UncheckedIOException e) {
+      LOG.debug("{} stays until the next sweep: {}", directory, e.toString());
+    }
+  }
+}
