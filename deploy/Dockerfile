@@ -5,12 +5,13 @@ FROM eclipse-temurin:25-jre
 
 RUN groupadd --system --gid 10001 mangonel \
  && useradd --system --uid 10001 --gid mangonel --home-dir /var/lib/mangonel --shell /usr/sbin/nologin mangonel \
- && mkdir -p /opt/mangonel /var/lib/mangonel /data \
- && chown mangonel:mangonel /var/lib/mangonel
+ && mkdir -p /opt/mangonel /var/lib/mangonel /data /output \
+ && chown mangonel:mangonel /var/lib/mangonel /data /output
 
-# It unpacks itself into a folder with the version in its name.
-ADD engine/target/mangonel-*.tar.gz /opt/mangonel/
-RUN ln -s "$(ls -d /opt/mangonel/mangonel-*)/bin/mangonel" /usr/local/bin/mangonel \
+# The archive is named exactly, because engine/target may also hold those of earlier versions.
+ARG VERSION=0.1.0-SNAPSHOT
+ADD engine/target/mangonel-${VERSION}.tar.gz /opt/mangonel/
+RUN ln -s /opt/mangonel/mangonel-${VERSION}/bin/mangonel /usr/local/bin/mangonel \
  && mangonel --version
 
 USER mangonel

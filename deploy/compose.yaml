@@ -1,6 +1,8 @@
 # A scheduler on RocksDB and two executors. From this folder, after `mvn package`:
 #     docker compose up --build
 # There is no authentication: ports are published on this machine's loopback only. Put tables into ./data.
+# COPY can always write to /output, a volume that all three share: docker compose cp scheduler:/output .
+# It can write to /data when the containers' user may write to ./data: setfacl -m u:10001:rwx data
 name: mangonel
 
 x-server: &server
@@ -41,7 +43,7 @@ x-executor: &executor
     - --http-port=8080
     - --work-dir=/var/lib/mangonel/work
     - --memory=2GB
-    - --data-dirs=/data
+    - --data-dirs=/data,/output
   # Running tasks may end: 30 s of draining, and what closing takes.
   stop_grace_period: 45s
 
@@ -56,26 +58,27 @@ services:
       - --bind=0.0.0.0
       - --insecure
       - --state=rocksdb:/var/lib/mangonel/state
-      - --data-dirs=/data
+      - --data-dirs=/data,/output
     ports: ["127.0.0.1:32010:32010", "127.0.0.1:8080:8080"]
-    volumes: ["scheduler:/var/lib/mangonel", "./data:/data:ro"]
+    volumes: ["scheduler:/var/lib/mangonel", "./data:/data", "output:/output"]
     # Ready means that executors are there, too: /healthz is whether to restart it.
     healthcheck: *probe
     stop_grace_period: 20s
 
   executor-1:
     <<: *executor
-    volumes: ["executor-1:/var/lib/mangonel", "./data:/data:ro"]
+    volumes: ["executor-1:/var/lib/mangonel", "./data:/data", "output:/output"]
     healthcheck: *probe
     depends_on: [scheduler]
 
   executor-2:
     <<: *executor
-    volumes: ["executor-2:/var/lib/mangonel", "./data:/data:ro"]
+    volumes: ["executor-2:/var/lib/mangonel", "./data:/data", "output:/output"]
     healthcheck: *probe
     depends_on: [scheduler]
 
 volumes:
+  output:
   scheduler:
   executor-1:
   executor-2:

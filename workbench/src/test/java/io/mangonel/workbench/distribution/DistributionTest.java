@@ -28,7 +28,7 @@ class DistributionTest {
   @TempDir Path directory;
 
   /** The archive of this build: none of its classes is newer. */
-  private static Optional<Path> archive() throws IOException {
+  static Optional<Path> archive() throws IOException {
     Path target = Path.of("").toAbsolutePath().resolveSibling("engine").resolve("target");
     Path classes = target.resolve("classes");
     if (!Files.isDirectory(classes)) {
