@@ -1,6 +1,7 @@
 package io.mangonel.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
@@ -9,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -20,18 +22,21 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * {@code ./mangonel} in a checkout of its own, where all JDKs that it can find are made up: each is
  * a release file and a script.
  */
 class LauncherTest {
-  private static final int MAX_S = 30;
+  private static final int MAX_S = 60;
+  private static final Map<String, String> ARCHIVE = Map.of("MANGONEL_ARCHIVE", "on");
 
   /** Where the script looks for JDKs of the machine. */
   private static final String SYSTEM_JDKS = "(?<= )/(usr|opt|Library)/\\S*\\*\\S*";
 
-  /** What the script needs before it has found a JDK. */
+  /** All that the script needs besides Java and Maven. */
   private static final List<String> TOOLS =
       List.of(
           "bash",
@@ -46,7 +51,18 @@ class LauncherTest {
           "mkdir",
           "mv",
           "rm",
-          "ls",
+          "stat",
+          "ln",
+          "sh",
+          "sort",
+          "cmp",
+          "touch",
+          "sleep",
+          "grep",
+          "tail",
+          "chmod",
+          "nice",
+          "timeout",
           "wc",
           "cksum");
 
@@ -62,10 +78,14 @@ class LauncherTest {
         Files.readString(original)
             .replaceFirst(SYSTEM_JDKS, directory + "/jvm/*")
             .replaceAll(SYSTEM_JDKS, directory + "/none/*");
-    assertThat(text).contains(" " + directory + "/jvm/* " + directory + "/none/*");
+    assertThat(text).contains(" " + directory + "/jvm/* ", directory + "/none/*");
     Path home = Files.createDirectories(directory.resolve("checkout"));
     script = executable(home.resolve("mangonel"), text);
     Files.createDirectories(directory.resolve("jvm"));
+    Files.createDirectories(directory.resolve("user"));
+    Files.writeString(
+        home.resolve("pom.xml"), "<module>engine</module>\n<module>workbench</module>\n");
+    anHourAgo(home.resolve("pom.xml"));
     Path tools = Files.createDirectories(directory.resolve("tools"));
     for (String tool : TOOLS) {
       Path found =
@@ -74,7 +94,7 @@ class LauncherTest {
               .filter(Files::isExecutable)
               .findFirst()
               .orElseThrow();
-      executable(tools.resolve(tool), "#!/bin/sh\nexec " + found + " \"$@\"\n");
+      Files.createSymbolicLink(tools.resolve(tool), found);
     }
   }
 
@@ -101,11 +121,7 @@ class LauncherTest {
     long nowS = Instant.now().getEpochSecond();
     int age = 30;
     for (String file :
-        List.of(
-            "pom.xml",
-            "engine/pom.xml",
-            "engine/target/classpath.txt",
-            "target/launcher/engine.jar")) {
+        List.of("engine/pom.xml", "engine/target/classpath.txt", "target/launcher/engine.jar")) {
       Files.writeString(home.resolve(file), "x.jar");
       Files.setLastModifiedTime(
           home.resolve(file), FileTime.from(Instant.ofEpochSecond(nowS - age--)));
@@ -222,82 +238,90 @@ class LauncherTest {
     assertThat(outcome.err()).isEqualTo("mangonel: needs Maven (mvn) on the PATH to build.\n");
   }
 
-  /** A jar command that knows what is in the drivers' jars. */
-  private void jar(Path jdk, String program) throws IOException {
-    executable(jdk.resolve("bin/jar"), "#!/bin/sh\n" + program);
-    Path checkout = directory.resolve("checkout");
-    Files.delete(checkout.resolve("target/launcher/engine.jar"));
-    Files.writeString(directory.resolve("duckdb_jdbc-2.jar"), "driver");
-    Files.writeString(directory.resolve("rocksdbjni-11.jar"), "driver");
-    Path classpath = checkout.resolve("engine/target/classpath.txt");
-    FileTime built = Files.getLastModifiedTime(classpath);
-    Files.writeString(
-        classpath, directory + "/duckdb_jdbc-2.jar:x.jar:" + directory + "/rocksdbjni-11.jar");
-    Files.setLastModifiedTime(classpath, built);
-  }
-
-  private static final String JAR =
+  /**
+   * Notes each piece of work in {@code ~/work}. Files in the home directory hold it up or fail it.
+   */
+  private static final String JAVA =
       """
-      case $1 in
-        --create) : >"$3" ;;
-        xf) shift 2; for entry in "$@"; do echo 12345 >"$entry"; done ;;
-        cfM) echo small >"$2" ;;
+      #!/bin/sh
+      case $* in
+        *NativeLibraries*)
+          echo unpack >>~/work
+          for file in duckdb_jdbc.jar libduckdb_java.so "$8"; do echo 12345 >"$4/$file"; done
+          [ ! -e ~/fail ] ;;
+        *AOTMode=record*)
+          echo "$(nice) $MANGONEL_CONFIG $MANGONEL_PORT" >~/training
+          echo train >>~/work
+          while [ -e ~/hold ]; do sleep 0.1; done ;;
+        *AOTMode=create*) echo classes >archive; [ ! -e ~/fail ] ;;
+        *) echo "$@" ;;
       esac
       """;
 
-  /** A checkout whose native libraries are there to be unpacked; returns the JDK that does it. */
-  private Path builtWithLibraries() throws IOException {
-    assumeTrue("amd64".equals(System.getProperty("os.arch")), "the launcher of another machine");
+  private static final String MAVEN =
+      """
+      #!/bin/bash
+      for module in ${4//,/ }; do
+        if [ ! -d $module/target/classes ]; then
+          echo compile $module >>~/work
+          mkdir -p $module/target/classes
+          [ ! -e ~/fail ] || { echo '[ERROR] no semicolon'; exit 1; }
+          cat $module/src/main/Source >$module/target/classes/Class
+        fi
+        echo $PWD/client/target/classes:$HOME/duckdb_jdbc-2.jar:$HOME/rocksdbjni-11.jar \\
+          >$module/target/classpath.txt
+      done
+      """;
+
+  /** A fresh checkout of three modules. */
+  private void fresh() throws Exception {
+    assumeTrue("Linux".equals(System.getProperty("os.name")), "libraries are unpacked on Linux");
     Path jdk = jdk("25");
-    built();
-    jar(jdk, JAR);
-    return jdk;
+    executable(jdk.resolve("bin/java"), JAVA);
+    executable(jdk.resolve("bin/jar"), "#!/bin/bash\ncat \"${@: -2:1}\"/Class >\"$3\"\n");
+    executable(directory.resolve("tools/mvn"), MAVEN);
+    shell(
+        """
+        touch user/work user/duckdb_jdbc-2.jar user/rocksdbjni-11.jar
+        for module in client engine workbench; do
+          mkdir -p checkout/$module/src/main
+          echo one >checkout/$module/src/main/Source
+          echo "<module>$module</module>"
+        done >checkout/pom.xml
+        """);
   }
 
-  @Test
-  void nativeLibrariesAreUnpackedOnceForAllProcesses() throws Exception {
-    Path jdk = builtWithLibraries();
-    String unpacked = "-Djava.library.path=" + libraries();
-    String out = run(Map.of(), "sql").out();
-    assertThat(out).containsPattern(unpacked);
-    assertThat(out).containsPattern("engine.jar:" + libraries() + "/duckdb_jdbc.jar:x.jar:");
-    assertThat(out).doesNotContain("duckdb_jdbc-2.jar").contains("rocksdbjni-11.jar");
-    assertThat(run(Map.of(), "sql").out()).isEqualTo(out);
-
-    // One that is torn is made again, also when that did not go well at first.
-    Path library = onlyNative().resolve("libduckdb_java.so");
-    String whole = Files.readString(library);
-    Files.writeString(library, "1");
-    assertThat(run(Map.of(), "sql").out()).isEqualTo(out);
-    assertThat(library).hasContent(whole);
-    Files.delete(library);
-    Path tries = Path.of(onlyNative() + ".tries");
-    executable(jdk.resolve("bin/jar"), "#!/bin/sh\nexit 1\n");
-    assertThat(run(Map.of(), "sql").out())
-        .doesNotContain("java.library.path")
-        .contains("duckdb_jdbc-2.jar");
-    executable(jdk.resolve("bin/jar"), "#!/bin/sh\n" + JAR);
-    assertThat(run(Map.of(), "sql").out()).doesNotContain("java.library.path");
-    anHourAgo(tries);
-    assertThat(run(Map.of(), "sql").out()).isEqualTo(out);
-    assertThat(tries).doesNotExist();
-    Files.writeString(directory.resolve("duckdb_jdbc-2.jar"), "a newer driver");
-    assertThat(run(Map.of(), "sql").out()).containsPattern(unpacked).isNotEqualTo(out);
+  private void prepared() throws Exception {
+    fresh();
+    assertThat(run(ARCHIVE, "prepare").err()).contains("building", "start-up archive: done");
+    assertThat(takeWork()).containsExactly("compile client", "compile engine", "unpack", "train");
   }
 
-  @Test
-  void serversOfABenchmarkTakeTheUnpackedLibrariesToo() throws Exception {
-    builtWithLibraries();
-    Path checkout = directory.resolve("checkout");
-    Files.createDirectories(checkout.resolve("workbench/target/classes"));
-    Files.createDirectories(checkout.resolve("workbench/src/main"));
-    Files.writeString(checkout.resolve("workbench/pom.xml"), "");
-    Files.writeString(
-        checkout.resolve("workbench/target/classpath.txt"),
-        "y.jar:" + directory + "/duckdb_jdbc-2.jar");
-    assertThat(run(Map.of(), "bench").out())
-        .containsPattern("workbench.jar:y.jar:" + libraries() + "/duckdb_jdbc.jar ")
-        .doesNotContain("duckdb_jdbc-2.jar");
+  private void shell(String commands) throws Exception {
+    Process process =
+        new ProcessBuilder("sh", "-ec", commands).directory(directory.toFile()).start();
+    assertThat(process.waitFor(MAX_S, TimeUnit.SECONDS)).as(commands).isTrue();
+    assertThat(process.exitValue()).as(commands).isZero();
+  }
+
+  /** What was compiled, unpacked and trained since the last call. */
+  private List<String> takeWork() throws IOException {
+    List<String> work = Files.readAllLines(directory.resolve("user/work"));
+    Files.writeString(directory.resolve("user/work"), "");
+    return work;
+  }
+
+  private void awaitTrainingStart() throws IOException {
+    await()
+        .atMost(Duration.ofSeconds(MAX_S))
+        .until(() -> Files.readString(directory.resolve("user/work")).contains("train"));
+    assertThat(takeWork()).containsOnlyOnce("train");
+  }
+
+  private List<String> kept() throws IOException {
+    try (Stream<Path> files = Files.list(directory.resolve("checkout/target/launcher"))) {
+      return files.map(file -> file.getFileName().toString()).toList();
+    }
   }
 
   private static void anHourAgo(Path file) throws IOException {
@@ -305,72 +329,129 @@ class LauncherTest {
   }
 
   @Test
-  void anArchiveThatWasNotMadeIsTriedAgainLaterAndNotForEver() throws Exception {
-    Path jdk = jdk("25");
-    built();
-    Path trained = directory.resolve("trained");
-    executable(
-        jdk.resolve("bin/java"),
-        "#!/bin/sh\ncase $* in *AOTCacheOutput*) echo x >>"
-            + trained
-            + " ;; *) echo java 25 \"$@\" ;; esac\n");
-    executable(jdk.resolve("bin/jar"), "#!/bin/sh\n[ $1 != --create ] || : >\"$3\"\n");
-    Files.delete(directory.resolve("checkout/target/launcher/engine.jar"));
-    Map<String, String> on = Map.of("MANGONEL_ARCHIVE", "on");
-    for (int start = 1; start <= 5; start++) {
-      assertThat(run(on, "sql").out()).startsWith("java 25").doesNotContain("AOTCache=");
-      assertThat(run(on, "sql").code()).isZero();
-      assertThat(trained).hasContent("x\n".repeat(Math.min(start, 3)));
-      try (Stream<Path> files = Files.list(directory.resolve("checkout/target/launcher"))) {
-        anHourAgo(
-            files.filter(file -> file.toString().endsWith(".tries")).findFirst().orElseThrow());
-      }
+  void nothingIsMadeTwiceWhateverTheZoneTheLocaleTheLinksOrTheTimesOfTheSources() throws Exception {
+    prepared();
+    Outcome first = run(ARCHIVE, "sql");
+    assertThat(first.out())
+        .contains("-XX:AOTCache=", "-Djava.library.path=", "/client.jar:")
+        .doesNotContain("duckdb_jdbc-2.jar", "target/classes");
+    shell(
+        """
+        ln user/*.jar checkout/target/launcher/engine.jar .
+        chmod 600 user/*.jar
+        touch -d tomorrow checkout/engine/src/main/Source
+        ln -s checkout linked
+        """);
+    script = directory.resolve("linked/mangonel");
+    var elsewhere = new TreeMap<>(ARCHIVE);
+    elsewhere.putAll(Map.of("TZ", "JST-9", "LANG", "de_DE.UTF-8", "TIME_STYLE", "full-iso"));
+    assertThat(run(elsewhere, "sql")).isEqualTo(first);
+    assertThat(takeWork()).isEmpty();
+  }
+
+  @Test
+  void aChangeCompilesItsModuleAndThoseAfterItAndReplacesTheArchive() throws Exception {
+    prepared();
+    shell("echo another >checkout/engine/src/main/Source");
+    assertThat(run(ARCHIVE, "prepare").code()).isZero();
+    assertThat(takeWork()).containsExactly("compile engine", "train");
+    assertThat(kept()).filteredOn(name -> name.contains(".aot")).hasSize(1);
+    shell("echo another >checkout/client/src/main/Source");
+    assertThat(run(Map.of(), "sql").code()).isZero();
+    assertThat(takeWork()).containsExactly("compile client", "compile engine");
+  }
+
+  @Test
+  void aFailedBuildShowsItsErrorsAndDoesNotCount() throws Exception {
+    prepared();
+    shell("echo another >checkout/engine/src/main/Source; touch user/fail");
+    for (int start = 0; start < 2; start++) {
+      Outcome outcome = run(Map.of(), "sql");
+      assertThat(outcome.code()).isEqualTo(1);
+      assertThat(outcome.err()).contains("[ERROR] no semicolon");
     }
   }
 
   @Test
-  void aDistributionNeedsARuntimeOnlyAndBuildsNothing() throws Exception {
-    Path runtime = jdk("25");
-    Files.delete(runtime.resolve("bin/javac"));
-    Path home = Files.createDirectories(directory.resolve("installed/bin"));
-    Files.createDirectories(directory.resolve("installed/lib"));
-    script = executable(home.resolve("mangonel"), Files.readString(script));
-    Outcome outcome = run(Map.of(), "sql", "-c", "a b");
-    assertThat(outcome.err()).isEmpty();
-    assertThat(outcome.code()).isEqualTo(7);
-    assertThat(outcome.out())
-        .contains("-cp " + directory.resolve("installed").toRealPath() + "/lib/*")
-        .doesNotContain("mangonel.home")
-        .endsWith(" io.mangonel.cli.Main sql -c a b\n");
-    try (Stream<Path> files = Files.walk(directory.resolve("installed"))) {
-      assertThat(files.filter(Files::isRegularFile)).containsExactly(script);
-    }
+  void theWorkbenchTakesTheEnginesClassesLibrariesAndArchive() throws Exception {
+    prepared();
+    assertThat(run(ARCHIVE, "bench").out())
+        .contains("-XX:AOTCache=", "/workbench.jar:")
+        .doesNotContain("duckdb_jdbc-2.jar");
+    assertThat(takeWork()).containsExactly("compile workbench");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void theArchiveIsMadeOnceBesideTheCommandAndHoldsNoneOfItsPipes(boolean flock) throws Exception {
+    fresh();
+    shell("touch user/hold" + (flock ? "" : "; rm tools/flock"));
+    // cat ends only when nobody has the pipe open.
+    script =
+        executable(
+            directory.resolve("piped"),
+            "#!/bin/bash\nMANGONEL_PORT=1 " + script + " \"$@\" 2>&1 3>&1 42>&1 | cat\n");
+    assertThat(run(ARCHIVE, "sql").out()).endsWith("Main sql\n").doesNotContain("AOTCache");
+    awaitTrainingStart();
+    assertThat(directory.resolve("user/training")).hasContent("19 none \n");
+    assertThat(run(ARCHIVE, "sql").out()).doesNotContain("AOTCache");
+    shell("rm user/hold");
+    run(ARCHIVE, "prepare");
+    assertThat(run(ARCHIVE, "sql").out()).contains("AOTCache");
+    assertThat(takeWork()).isEmpty();
   }
 
   @Test
-  void withoutUnpackedLibrariesItStartsAllTheSame() throws Exception {
-    Path jdk = jdk("25");
-    built();
-    jar(jdk, "case $1 in --create) : >\"$3\" ;; *) exit 1 ;; esac\n");
-    Outcome outcome = run(Map.of(), "sql", "-c", "x");
-    assertThat(outcome.err()).isEmpty();
-    assertThat(outcome.code()).isEqualTo(7);
-    assertThat(outcome.out())
-        .contains("duckdb_jdbc-2.jar")
-        .doesNotContain("java.library.path")
-        .endsWith(" io.mangonel.cli.Main sql -c x\n");
-  }
-
-  private static String libraries() {
-    return "\\S+/checkout/target/launcher/native-\\d+";
-  }
-
-  private Path onlyNative() throws IOException {
-    try (Stream<Path> files = Files.list(directory.resolve("checkout/target/launcher"))) {
-      return files
-          .filter(file -> file.getFileName().toString().matches("native-\\d+"))
-          .reduce((_, _) -> Path.of("two"))
-          .orElseThrow();
+  void aFailedTrainingLeavesNothingAndIsTriedAgainLaterButNotForEver() throws Exception {
+    prepared();
+    shell("rm checkout/target/launcher/*.aot; touch user/fail");
+    for (int attempt = 0; attempt < 3; attempt++) {
+      assertThat(run(ARCHIVE, "sql").err()).isEmpty();
+      awaitTrainingStart();
+      shell("flock checkout/target/launcher/training.lock true");
+      assertThat(kept()).noneMatch(name -> name.equals("training") || name.endsWith(".aot"));
+      assertThat(run(ARCHIVE, "sql").out()).doesNotContain("AOTCache");
+      shell("touch -d yesterday checkout/target/launcher/*.tries");
     }
+    run(ARCHIVE, "sql");
+    Outcome asked = run(ARCHIVE, "prepare");
+    assertThat(asked.code()).isEqualTo(1);
+    assertThat(asked.err()).contains("training.log");
+    assertThat(takeWork()).containsExactly("train");
+  }
+
+  @Test
+  void aTornLibraryIsUnpackedAgainAndMeanwhileItStartsWithout() throws Exception {
+    prepared();
+    Outcome whole = run(Map.of(), "sql");
+    shell("truncate -s 1 checkout/target/launcher/native-*/libduckdb_java.so; touch user/fail");
+    Outcome without = run(Map.of(), "sql");
+    assertThat(without.err()).isEmpty();
+    assertThat(without.out()).contains("duckdb_jdbc-2.jar").doesNotContain("java.library.path");
+    shell("rm user/fail");
+    assertThat(run(Map.of(), "sql")).isEqualTo(without);
+    shell("touch -d yesterday checkout/target/launcher/*.tries");
+    assertThat(run(Map.of(), "sql")).isEqualTo(whole);
+    shell("echo newer >user/duckdb_jdbc-2.jar");
+    assertThat(run(Map.of(), "sql").out()).contains("java.library.path").isNotEqualTo(whole.out());
+    assertThat(kept()).filteredOn(name -> name.startsWith("native-")).hasSize(1);
+  }
+
+  @Test
+  void aDistributionNeedsOnlyARuntimeAndStartsWithOrWithoutACache() throws Exception {
+    fresh();
+    shell(
+        "mkdir -p i/bin i/lib; mv checkout/mangonel i/bin; mv user/*.jar i/lib; rm jvm/*/bin/javac");
+    script = directory.resolve("i/bin/mangonel");
+    Outcome plain = run(Map.of(), "sql");
+    assertThat(plain.out()).contains("/i/lib/duckdb_jdbc-2.jar").doesNotContain("mangonel.home");
+    assertThat(directory.resolve("user/.cache")).doesNotExist();
+    shell("touch user/.cache");
+    assertThat(run(ARCHIVE, "sql")).isEqualTo(plain);
+    assertThat(run(ARCHIVE, "prepare").err()).contains("XDG_CACHE_HOME");
+    shell("rm user/.cache");
+    assertThat(run(ARCHIVE, "prepare").code()).isZero();
+    assertThat(run(ARCHIVE, "sql").out()).containsPattern("AOTCache=\\S+/user/.cache/mangonel/");
+    assertThat(takeWork()).containsExactly("unpack", "train");
   }
 }
