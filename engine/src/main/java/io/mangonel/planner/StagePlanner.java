@@ -1,6 +1,7 @@
 package io.mangonel.planner;
 
 import io.mangonel.planner.bind.Binding.Bound;
+import io.mangonel.planner.bind.Sampling;
 import io.mangonel.planner.bind.StatementBinder;
 import io.mangonel.planner.bind.TypeText;
 import io.mangonel.planner.cost.TableSource;
@@ -27,6 +28,7 @@ import io.mangonel.planner.stage.StageOutput;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,6 +58,13 @@ final class StagePlanner {
    * @param root what becomes of its rows
    */
   QueryPlan plan(PlanRequest request, Bound bound, StageOutput root) {
+    return plan(request, bound, root, false);
+  }
+
+  /**
+   * @param sampled whether it was bound over the samples that it needs
+   */
+  private QueryPlan plan(PlanRequest request, Bound bound, StageOutput root, boolean sampled) {
     String reason = bound.whole();
     if (reason != null) {
       return whole(request, bound, reason, root);
@@ -65,8 +74,17 @@ final class StagePlanner {
     }
     try {
       return switch (reader.read(bound.planJson())) {
-        case ReadOutcome.Plan plan ->
-            distribute(request, bound, ColumnPruning.prune(plan.relation()), root);
+        case ReadOutcome.Plan plan -> {
+          Relation relation = ColumnPruning.prune(plan.relation());
+          Optional<Bound> better =
+              sampled
+                  ? Optional.empty()
+                  : Sampling.improve(
+                      binder, bound, relation, Planner.context(request, request.definitions()));
+          yield better.isPresent()
+              ? plan(request, better.get(), root, true)
+              : distribute(request, bound, relation, root);
+        }
         case ReadOutcome.Unsupported unsupported ->
             whole(request, bound, unsupported.reason(), root);
         case ReadOutcome.NoPlan none -> whole(request, bound, none.message(), root);
@@ -172,7 +190,7 @@ final class StagePlanner {
       return 1;
     }
     TableSource source = bound.tables().get(scan.table());
-    if (source == null || source.statistics().rows() == 0) {
+    if (source == null || !isSampled(relation, source)) {
       return 1;
     }
     String table = Sql.identifier(scan.table());
@@ -182,5 +200,17 @@ final class StagePlanner {
     return sampled > 0 && !Double.isNaN(kept)
         ? Math.min(1, Math.max(ROWS_KEPT_MIN, kept) / sampled)
         : 1;
+  }
+
+  /**
+   * A column that is not sampled is NULL in the sample, where a filter on it would keep nothing.
+   */
+  private static boolean isSampled(Relation filtered, TableSource source) {
+    return ColumnPruning.prune(new Relation.Project(filtered, List.of()))
+        .scans()
+        .getFirst()
+        .columns()
+        .stream()
+        .allMatch(column -> column == null || source.statistics().columns().containsKey(column));
   }
 }

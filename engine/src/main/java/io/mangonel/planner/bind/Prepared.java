@@ -175,7 +175,7 @@ record Prepared(
     }
     for (Shadow shadow : used) {
       if (shadow.whole() != null) {
-        return shadow.source().name() + ": " + shadow.whole();
+        return shadow.whole();
       }
     }
     return null;

@@ -1,5 +1,6 @@
 package io.mangonel.planner.bind;
 
+import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.names.Definition;
 import java.util.List;
 import java.util.Locale;
@@ -19,6 +20,15 @@ final class UnknownTable {
       return message;
     }
     String name = matcher.group(2).toLowerCase(Locale.ROOT);
+    if (name.matches(".*\\.(xlsx?|ods)")) {
+      return matcher.group(1) + "\nSpreadsheets cannot be read here: save the sheet as CSV.";
+    }
+    if (name.matches(".*\\.(txt|dat|log|tab|psv|out|gzip|gz|zst)")) {
+      return matcher.group(1)
+          + "\nThe ending of this name tells no format. Name the reader: read_csv("
+          + Sql.literal(matcher.group(2))
+          + "), read_json or read_parquet.";
+    }
     String best = "";
     int bestDistance = Math.max(2, name.length() / 2);
     for (Definition view : views) {

@@ -10,11 +10,11 @@ import java.util.Set;
 public final class ClientType {
   /**
    * Arrow has no such type, or DuckDB's export changes the value: UHUGEINT does not fit Arrow's
-   * 128-bit decimal, TIME WITH TIME ZONE loses its offset, BIT and BIGNUM become DuckDB's internal
-   * bytes. A HUGEINT is an exact DECIMAL(38,0) there and stays.
+   * 128-bit decimal, TIME WITH TIME ZONE loses its offset, BIT, BIGNUM and VARIANT become DuckDB's
+   * internal bytes. A HUGEINT is an exact DECIMAL(38,0) there and stays.
    */
   private static final Set<String> AS_TEXT =
-      Set.of("UHUGEINT", "BIGNUM", "BIT", "TIME WITH TIME ZONE");
+      Set.of("UHUGEINT", "BIGNUM", "BIT", "VARIANT", "TIME WITH TIME ZONE");
 
   private ClientType() {}
 
@@ -25,6 +25,9 @@ public final class ClientType {
       case DataType.Simple(var name) when name.equals("NULL") -> new DataType.Simple("INTEGER");
       // The type of row(), by which no cast can name it.
       case DataType.Simple(var name) when name.equals("TUPLE") -> new DataType.Struct(List.of());
+      // DuckDB cannot export a coordinate system without its extension for them.
+      case DataType.Simple(var name) when name.startsWith("GEOMETRY(") ->
+          new DataType.Simple("GEOMETRY");
       case DataType.Simple simple -> simple;
       case DataType.Decimal decimal -> decimal;
       // Dictionaries and unions are the two corners of Arrow that clients lack.

@@ -2,6 +2,7 @@ package io.mangonel.planner.cost;
 
 import io.mangonel.planner.stage.StageInput.Column;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -17,6 +18,8 @@ import java.util.TreeMap;
  *     makes the table indivisible
  * @param columns every column, in order, with its type
  * @param files in a stable order; none for an empty table
+ * @param irregular the columns that some files lack, or have with another type. DuckDB reads them
+ *     by the first file, so only a task that has all files reads them right
  */
 public record TableSource(
     String name,
@@ -24,8 +27,21 @@ public record TableSource(
     String options,
     List<Column> columns,
     List<SourceFile> files,
-    TableStatistics statistics) {
+    TableStatistics statistics,
+    Set<String> irregular) {
+  /** A table whose files all have the same columns. */
+  public TableSource(
+      String name,
+      String function,
+      String options,
+      List<Column> columns,
+      List<SourceFile> files,
+      TableStatistics statistics) {
+    this(name, function, options, columns, files, statistics, Set.of());
+  }
+
   public TableSource {
+    irregular = Set.copyOf(irregular);
     columns = List.copyOf(columns);
     files = List.copyOf(files);
   }
@@ -75,7 +91,7 @@ public record TableSource(
 
   /**
    * @param rows exact or estimated
-   * @param columns by column name; a column that is missing is unknown
+   * @param columns by column name; a column that is missing was not sampled
    */
   public record TableStatistics(double rows, SortedMap<String, ColumnStatistics> columns) {
     public TableStatistics {

@@ -5,10 +5,22 @@ public final class Limits {
   /** Rows of a table that the planning database holds. */
   public static final int SAMPLE_ROWS_MAX = 50_000;
 
+  /** Bytes of one table's sample. A table with many columns gets fewer rows. */
+  public static final long SAMPLE_BYTES_MAX = 64L << 20;
+
+  /** Bytes of all tables together; the least recently used table goes first. */
+  public static final long SAMPLES_BYTES_MAX = 512L << 20;
+
+  /** Time for reading a sample. After it the statement is planned without one. */
+  public static final int SAMPLE_TIMEOUT_SECONDS = 5;
+
+  /** Characters of a text that a sample keeps. */
+  public static final int SAMPLE_TEXT_CHARACTERS_MAX = 256;
+
   /** Places of a big Parquet table that the sample is taken from. */
   public static final int SAMPLE_CHUNKS = 8;
 
-  /** Columns of a sample that one statement measures. */
+  /** Columns of a table that are sampled. */
   public static final int SAMPLE_COLUMNS_MAX = 64;
 
   /** Tables that the planning database holds; the least recently used one goes first. */

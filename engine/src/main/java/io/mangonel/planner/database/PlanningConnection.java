@@ -60,8 +60,12 @@ public final class PlanningConnection implements AutoCloseable {
   }
 
   public void execute(String sql) throws SQLException {
+    execute(sql, Limits.STATEMENT_TIMEOUT_SECONDS);
+  }
+
+  public void execute(String sql, int timeoutSeconds) throws SQLException {
     try (Statement statement = connection.createStatement()) {
-      statement.setQueryTimeout(Limits.STATEMENT_TIMEOUT_SECONDS);
+      statement.setQueryTimeout(timeoutSeconds);
       statement.execute(sql);
     }
   }

@@ -25,8 +25,8 @@ public final class PlanningDatabase implements AutoCloseable {
   public static final String FILES = "memory.files";
 
   /**
-   * The optimizers whose plans can be serialised and cut. All others are off: DESIGN section 3 has
-   * what breaks with each.
+   * The optimizers whose plans can be serialised and cut. The others draw conclusions from the rows
+   * of a sample, or make operators that have no JSON form.
    */
   private static final Set<String> OPTIMIZERS =
       Set.of(
@@ -97,9 +97,9 @@ public final class PlanningDatabase implements AutoCloseable {
         .toList();
   }
 
-  /** Makes tables; one thread at a time, under a lock of the tables' owner. */
-  public PlanningConnection builder() {
-    return builder;
+  /** Opens a connection without any session's settings and macros. The caller closes it. */
+  public PlanningConnection connect() throws SQLException {
+    return new PlanningConnection(((DuckDBConnection) root).duplicate());
   }
 
   /** Makes views; one thread at a time, under a lock of the views' owner. */

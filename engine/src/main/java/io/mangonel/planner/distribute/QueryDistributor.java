@@ -41,7 +41,7 @@ public final class QueryDistributor {
   /** As many tasks as slots, but no more than the biggest table has parts. */
   private static int tasks(DistributeRequest request) {
     int parts = 1;
-    for (Relation.Scan scan : scans(request)) {
+    for (Relation.Scan scan : request.relation().scans()) {
       TableSource source = request.tables().sources().get(scan.table());
       if (source != null) {
         parts = Math.max(parts, ScanSplits.parts(source));
@@ -54,7 +54,7 @@ public final class QueryDistributor {
   /** Estimated CPU time of all scans. */
   private static double scanMs(DistributeRequest request) {
     double ns = 0;
-    for (Relation.Scan scan : scans(request)) {
+    for (Relation.Scan scan : request.relation().scans()) {
       TableSource source = request.tables().sources().get(scan.table());
       if (source != null) {
         ns += CostModel.scan(source.statistics().rows(), scan.columns().size());
@@ -63,30 +63,17 @@ public final class QueryDistributor {
     return ns / NS_PER_MS;
   }
 
-  private static List<Relation.Scan> scans(DistributeRequest request) {
-    List<Relation.Scan> scans = new ArrayList<>();
-    collectScans(request.relation(), scans);
-    return scans;
-  }
-
   /**
    * Of the largest table. A statement in one stage is not estimated step by step, nor is its filter
    * tried on a sample: that would take as long as all other planning of a look-up, for a figure
    * that only EXPLAIN shows.
    */
   private static double scannedRows(DistributeRequest request) {
-    return scans(request).stream()
+    return request.relation().scans().stream()
         .map(scan -> request.tables().sources().get(scan.table()))
         .mapToDouble(source -> source == null ? 1 : source.statistics().rows())
         .max()
         .orElse(1);
-  }
-
-  private static void collectScans(Relation relation, List<Relation.Scan> scans) {
-    if (relation instanceof Relation.Scan scan) {
-      scans.add(scan);
-    }
-    relation.inputs().forEach(input -> collectScans(input, scans));
   }
 
   private static QueryPlan oneStage(DistributeRequest request) {

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 /** Short names for the tables in a stage's SQL: {@code lineitem} for a path of that directory. */
 final class ScanNames {
   private static final Pattern WORD = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
-  private static final Pattern EXTENSION = Pattern.compile("\\.[A-Za-z0-9]{1,8}$");
+  private static final Pattern EXTENSION = Pattern.compile("(\\.[A-Za-z0-9]{1,8})?(#[0-9]+)?$");
 
   /** The names of stages' outputs, and what SQL would read as something else. */
   private static final Pattern TAKEN = Pattern.compile("(s|t|c|cte)[0-9]+|task|carried");

@@ -179,7 +179,17 @@ final class StageWriter {
       throw new Undistributable("columns of table " + source.name() + " that are in no file");
     }
     if (read.isEmpty()) {
-      read = List.of(source.columns().getFirst());
+      read =
+          List.of(
+              source.columns().stream()
+                  .filter(column -> !source.irregular().contains(column.name()))
+                  .findFirst()
+                  .orElse(source.columns().getFirst()));
+    }
+    for (Column column : read) {
+      if (source.irregular().contains(column.name())) {
+        throw new Undistributable("its files differ in the column " + column.name());
+      }
     }
     Optional<RangeSplit> ranges = colocation.of(table);
     List<List<FileSlice>> splits =

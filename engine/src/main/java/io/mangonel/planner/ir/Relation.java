@@ -3,6 +3,7 @@ package io.mangonel.planner.ir;
 import io.mangonel.planner.ir.Expression.AggregateCall;
 import io.mangonel.planner.ir.Expression.ComparisonOperator;
 import io.mangonel.planner.ir.Expression.SortKey;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -283,5 +284,19 @@ public sealed interface Relation {
 
   private static List<DataType> append(List<DataType> first, List<DataType> second) {
     return java.util.stream.Stream.concat(first.stream(), second.stream()).toList();
+  }
+
+  /** Returns all scans in this relation, from left to right. */
+  default List<Scan> scans() {
+    List<Scan> scans = new ArrayList<>();
+    collectScans(this, scans);
+    return scans;
+  }
+
+  private static void collectScans(Relation relation, List<Scan> scans) {
+    if (relation instanceof Scan scan) {
+      scans.add(scan);
+    }
+    relation.inputs().forEach(input -> collectScans(input, scans));
   }
 }

@@ -11,8 +11,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -23,9 +25,13 @@ public final class ParquetFooters {
    * @param ranges the number of integers or days between the smallest and the largest value, by
    *     column
    * @param keys what is proven of each row group, in order; see {@link FooterKeys}
+   * @param heavy the columns whose values are too large to be sampled
    */
   public record Footer(
-      List<Long> rowGroups, Map<String, Range> ranges, SortedMap<String, List<KeyBounds>> keys) {
+      List<Long> rowGroups,
+      Map<String, Range> ranges,
+      SortedMap<String, List<KeyBounds>> keys,
+      Set<String> heavy) {
     long rows() {
       return rowGroups.stream().mapToLong(Long::longValue).sum();
     }
@@ -38,7 +44,18 @@ public final class ParquetFooters {
     }
   }
 
-  private final LruCache<Stamp, Footer> footers = new LruCache<>(Limits.FOOTERS_MAX);
+  /** The bounds of columns that all cached footers hold together: some 200 MB of heap. */
+  private static final long BOUNDS_MAX = 2_000_000;
+
+  /** DuckDB reads 2,048 values at once, however few are asked for. */
+  private static final int HEAVY_VALUE_BYTES = 4_096;
+
+  private final LruCache<Stamp, Footer> footers =
+      new LruCache<>(
+          Limits.FOOTERS_MAX,
+          BOUNDS_MAX,
+          footer ->
+              footer.ranges().size() + (footer.keys().size() + 1L) * footer.rowGroups().size());
 
   /** One footer per file, in order. A broken file is an error that names it. */
   List<Footer> read(PlanningConnection connection, List<Stamp> files) throws SQLException {
@@ -58,7 +75,7 @@ public final class ParquetFooters {
     return files.stream().map(file -> found.getOrDefault(file, EMPTY)).toList();
   }
 
-  private static final Footer EMPTY = new Footer(List.of(), Map.of(), new TreeMap<>());
+  private static final Footer EMPTY = new Footer(List.of(), Map.of(), new TreeMap<>(), Set.of());
 
   private static Map<String, Footer> load(PlanningConnection connection, List<Stamp> files)
       throws SQLException {
@@ -74,7 +91,9 @@ public final class ParquetFooters {
         + " date_diff('day', DATE '1970-01-01', try_cast(stats_min_value AS DATE)))"
         + " AS smallest, coalesce(try_cast(stats_max_value AS DOUBLE),"
         + " date_diff('day', DATE '1970-01-01', try_cast(stats_max_value AS DATE)))"
-        + " AS largest, "
+        + " AS largest, total_uncompressed_size > "
+        + HEAVY_VALUE_BYTES
+        + " * greatest(2048, row_group_num_rows), "
         + FooterKeys.COLUMNS
         + " FROM parquet_metadata("
         + list
@@ -88,6 +107,7 @@ public final class ParquetFooters {
   public static Map<String, Footer> parse(List<List<@Nullable String>> metadata) {
     var groups = new HashMap<String, TreeMap<Long, Long>>();
     var ranges = new HashMap<String, Map<String, Range>>();
+    var heavy = new HashMap<String, Set<String>>();
     var keys = new HashMap<String, FooterKeys>();
     for (List<@Nullable String> row : metadata) {
       String file = String.valueOf(row.getFirst());
@@ -101,7 +121,10 @@ public final class ParquetFooters {
         var range = new Range(Double.parseDouble(smallest), Double.parseDouble(largest));
         ranges.computeIfAbsent(file, name -> new TreeMap<>()).merge(column, range, Range::and);
       }
-      keys.computeIfAbsent(file, name -> new FooterKeys()).add(column, row.subList(6, row.size()));
+      if (Boolean.parseBoolean(row.get(6))) {
+        heavy.computeIfAbsent(file, _ -> new TreeSet<>()).add(column);
+      }
+      keys.computeIfAbsent(file, name -> new FooterKeys()).add(column, row.subList(7, row.size()));
     }
     var result = new HashMap<String, Footer>();
     groups.forEach(
@@ -111,7 +134,8 @@ public final class ParquetFooters {
                 new Footer(
                     List.copyOf(rows.values()),
                     ranges.getOrDefault(file, Map.of()),
-                    keys.getOrDefault(file, new FooterKeys()).proven(rows.size()))));
+                    keys.getOrDefault(file, new FooterKeys()).proven(rows.size()),
+                    heavy.getOrDefault(file, Set.of()))));
     return result;
   }
 }

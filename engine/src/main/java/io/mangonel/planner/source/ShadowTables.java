@@ -1,7 +1,6 @@
 package io.mangonel.planner.source;
 
 import io.mangonel.planner.cost.TableSource;
-import io.mangonel.planner.cost.TableSource.KeyBounds;
 import io.mangonel.planner.cost.TableSource.SourceFile;
 import io.mangonel.planner.cost.TableSource.TableStatistics;
 import io.mangonel.planner.database.Limits;
@@ -15,32 +14,46 @@ import io.mangonel.planner.source.ParquetFooters.Footer;
 import io.mangonel.planner.stage.StageInput.Column;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * The tables of the planning database that stand for files: same columns, a sample of the rows. A
- * table is made anew, under another name, when its files change.
+ * The tables of the planning database that stand for files. A table has the files' columns and no
+ * rows, until a statement needs estimates for some of the columns. A table never changes: new
+ * files, or a sample of more columns, make a new one under another name.
  */
 public final class ShadowTables {
+  private static final Logger LOG = LoggerFactory.getLogger(ShadowTables.class);
+
   /** A table with a name longer than this is named by the start of it. */
   private static final int NAME_CHARACTERS_MAX = 200;
+
+  /** The heap that a table takes for each of its files. */
+  private static final long FILE_BYTES = 512;
 
   /**
    * @param source what the files are, under the table's name
    * @param stamps the files it was made from
    * @param whole why one task has to read all of it, or null
+   * @param tried the columns for which a sample was taken or has failed; null if none was asked for
+   * @param sampleBytes an estimate of its memory in DuckDB
    */
-  public record Shadow(TableSource source, List<Stamp> stamps, @Nullable String whole) {
+  public record Shadow(
+      FileCall call,
+      TableSource source,
+      List<Stamp> stamps,
+      @Nullable String whole,
+      @Nullable Set<String> tried,
+      long sampleBytes) {
     public String qualifiedName() {
       return qualified(source.name());
     }
@@ -49,128 +62,201 @@ public final class ShadowTables {
   private final PlanningDatabase database;
   private final FileListing listing = new FileListing();
   private final ParquetFooters footers = new ParquetFooters();
-  private final LruCache<FileCall, Shadow> shadows = new LruCache<>(Limits.SHADOW_TABLES_MAX);
-  private final ReentrantLock building = new ReentrantLock();
-  private final Set<String> usedNames = new HashSet<>();
+  private final ParquetSchemas schemas = new ParquetSchemas();
+  private final LruCache<FileCall, Shadow> shadows =
+      new LruCache<>(
+          Limits.SHADOW_TABLES_MAX,
+          Limits.SAMPLES_BYTES_MAX,
+          shadow -> shadow.sampleBytes + shadow.stamps.size() * FILE_BYTES);
+  private final AtomicLong versions = new AtomicLong();
+
+  /** The files that a thread is sampling. Other statements do not wait for it. */
+  private final Set<FileCall> sampling = ConcurrentHashMap.newKeySet();
 
   public ShadowTables(PlanningDatabase database) {
     this.database = database;
   }
 
   /**
-   * The table for some files as they are now.
+   * Returns the table for some files as they are at this moment. Statements that ask for new files
+   * at the same time each make one, and the last stays.
    *
-   * @param retired gets the names of tables that are no longer found; to be dropped when no
-   *     statement uses them
+   * @param retired gets the names of replaced tables, to be dropped when no statement uses them
    */
   public Shadow resolve(PlanningConnection connection, FileCall call, List<String> retired)
       throws RejectedException, SQLException {
     List<Stamp> stamps = listing.list(connection, call.patterns());
-    Optional<Shadow> known = current(call, stamps);
+    Optional<Shadow> known = shadows.get(call).filter(shadow -> shadow.stamps.equals(stamps));
     if (known.isPresent()) {
       return known.get();
     }
-    lock(call);
-    try {
-      known = current(call, stamps);
-      if (known.isPresent()) {
-        return known.get();
+    try (PlanningConnection builder = database.connect()) {
+      return keep(describe(builder, call, stamps), retired);
+    }
+  }
+
+  /**
+   * Replaces a table by one that has a sample of these columns, too.
+   *
+   * @return whether the statement should be bound again, because its table has been replaced
+   */
+  public boolean sample(String table, Set<String> columns, List<String> retired)
+      throws SQLException {
+    Shadow old =
+        shadows.values().stream()
+            .filter(shadow -> shadow.source.name().equals(table))
+            .findFirst()
+            .orElse(null);
+    if (old == null) {
+      return true;
+    }
+    if ((old.tried != null && old.tried.containsAll(columns)) || !sampling.add(old.call)) {
+      return false;
+    }
+    try (PlanningConnection builder = database.connect()) {
+      Set<String> wanted = new LinkedHashSet<>(columns);
+      if (old.tried != null && old.tried.size() + wanted.size() <= Limits.SAMPLE_COLUMNS_MAX) {
+        wanted.addAll(old.source.statistics().columns().keySet());
       }
-      Shadow built = build(call, stamps);
-      for (Shadow old : shadows.put(call, built)) {
-        retired.add(old.qualifiedName());
+      Shadow sampled = sampled(builder, old, wanted);
+      synchronized (shadows) {
+        // The files may have changed meanwhile, and the old table may be retired.
+        if (shadows.get(old.call).filter(now -> now.source.name().equals(table)).isPresent()) {
+          keep(sampled, retired);
+        } else {
+          retired.add(sampled.qualifiedName());
+        }
       }
-      return built;
+      return true;
     } finally {
-      building.unlock();
+      sampling.remove(old.call);
     }
   }
 
-  private Optional<Shadow> current(FileCall call, List<Stamp> stamps) {
-    return shadows.get(call).filter(shadow -> shadow.stamps.equals(stamps));
+  private Shadow keep(Shadow shadow, List<String> retired) {
+    shadows.put(shadow.call, shadow).stream()
+        .map(Shadow::qualifiedName)
+        .filter(name -> !name.equals(shadow.qualifiedName()))
+        .forEach(retired::add);
+    return shadow;
   }
 
-  private void lock(FileCall call) throws RejectedException {
-    try {
-      if (building.tryLock(Limits.CONNECTION_WAIT_MS, TimeUnit.MILLISECONDS)) {
-        return;
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-    throw new RejectedException(call.displayName() + " is still being looked at: try again");
-  }
-
-  private Shadow build(FileCall call, List<Stamp> stamps) throws SQLException {
-    PlanningConnection builder = database.builder();
+  /** Reads only footers, or the head that DuckDB sniffs. */
+  private Shadow describe(PlanningConnection builder, FileCall call, List<Stamp> stamps)
+      throws SQLException {
     boolean parquet = call.function().equals(FileFormats.PARQUET);
-    List<Footer> read = parquet ? footers.read(builder, stamps) : List.of();
-    String name = newName(call);
-    var sample = new TableSample(builder, qualified(name));
-    long exactRows = read.stream().mapToLong(Footer::rows).sum();
-    fill(builder, sample, name, call, stamps, read, exactRows);
-    List<Column> columns = sample.columns();
-    double rows = parquet ? (double) exactRows : estimatedRows(sample, columns, stamps);
-    var statistics =
-        new TableStatistics(rows, new TreeMap<>(sample.statistics(columns, read, rows)));
+    List<Footer> read = footers(builder, call, stamps);
     var files = new ArrayList<SourceFile>();
     for (int i = 0; i < stamps.size(); i++) {
       Stamp stamp = stamps.get(i);
-      List<Long> groups = parquet ? read.get(i).rowGroups() : List.of();
-      SortedMap<String, List<KeyBounds>> keys =
-          parquet ? read.get(i).keys() : Collections.emptySortedMap();
-      files.add(new SourceFile(stamp.path(), stamp.bytes(), stamp.modifiedMs(), groups, keys));
+      files.add(
+          parquet
+              ? new SourceFile(
+                  stamp.path(),
+                  stamp.bytes(),
+                  stamp.modifiedMs(),
+                  read.get(i).rowGroups(),
+                  read.get(i).keys())
+              : new SourceFile(stamp.path(), stamp.bytes(), stamp.modifiedMs(), List.of()));
     }
-    var split = SplitOptions.of(builder, call, stamps, columns);
-    var source =
-        new TableSource(name, call.function(), split.options(), columns, files, statistics);
-    return new Shadow(source, List.copyOf(stamps), split.whole());
+    String name = createEmpty(builder, call, call.sql());
+    try {
+      List<Column> columns = builder.describe(qualified(name));
+      double rows =
+          parquet
+              ? read.stream().mapToDouble(Footer::rows).sum()
+              : TextRowEstimate.of(stamps, columns.size());
+      var split = SplitOptions.of(builder, call, stamps, columns);
+      Set<String> irregular =
+          parquet && split.whole() == null ? schemas.irregular(builder, stamps, columns) : Set.of();
+      var source =
+          new TableSource(
+              name,
+              call.function(),
+              split.options(),
+              columns,
+              files,
+              new TableStatistics(rows, new TreeMap<>()),
+              irregular);
+      String whole = split.whole() == null ? null : shortName(call) + ": " + split.whole();
+      return new Shadow(
+          call, source, List.copyOf(stamps), whole, null, TableSample.bytes(columns.size(), 0));
+    } catch (SQLException e) {
+      builder.execute("DROP TABLE " + qualified(name));
+      throw e;
+    }
   }
 
-  private static void fill(
-      PlanningConnection builder,
-      TableSample sample,
-      String name,
-      FileCall call,
-      List<Stamp> stamps,
-      List<Footer> read,
-      long exactRows)
+  /**
+   * A sample that cannot be read costs only estimates: the old table stays, and remembers the try.
+   */
+  private Shadow sampled(PlanningConnection builder, Shadow old, Set<String> wanted)
       throws SQLException {
-    boolean big = exactRows > Limits.SAMPLE_ROWS_MAX;
-    if (big && call.options().isEmpty()) {
-      try {
-        sample.createFromPlaces(call.sql(), stamps, read);
-        return;
-      } catch (SQLException e) {
-        // Files that differ in their columns, perhaps: the first rows will do as a sample.
-        builder.execute("DROP TABLE IF EXISTS " + qualified(name));
-      }
+    TableSource source = old.source;
+    List<Footer> read = footers(builder, old.call, old.stamps);
+    List<Column> columns =
+        source.columns().stream()
+            .filter(column -> wanted.contains(column.name()) && TableSample.canHold(column))
+            .filter(column -> !source.irregular().contains(column.name()))
+            .filter(
+                column -> read.stream().noneMatch(footer -> footer.heavy().contains(column.name())))
+            .limit(Limits.SAMPLE_COLUMNS_MAX)
+            .toList();
+    Set<String> tried = new HashSet<>(wanted);
+    if (old.tried != null && wanted.containsAll(source.statistics().columns().keySet())) {
+      tried.addAll(old.tried);
     }
-    sample.createFromStart(call.sql());
+    String name = createEmpty(builder, old.call, old.qualifiedName());
+    try {
+      var sample = new TableSample(builder, qualified(name));
+      boolean complete = sample.fill(old.call, source, columns);
+      long held = sample.rows();
+      double rows = complete ? (double) held : Math.max((double) held, source.statistics().rows());
+      var statistics = new TableStatistics(rows, sample.statistics(columns, read, rows));
+      double valueBytes =
+          statistics.columns().values().stream()
+              .mapToDouble(TableSource.ColumnStatistics::bytes)
+              .sum();
+      return new Shadow(
+          old.call,
+          new TableSource(
+              name,
+              source.function(),
+              source.options(),
+              source.columns(),
+              source.files(),
+              statistics,
+              source.irregular()),
+          old.stamps,
+          old.whole,
+          tried,
+          TableSample.bytes(source.columns().size(), held) + (long) (held * valueBytes));
+    } catch (SQLException e) {
+      LOG.debug("{} is planned without a sample: {}", name, e.getMessage());
+      builder.execute("DROP TABLE " + qualified(name));
+      return new Shadow(old.call, source, old.stamps, old.whole, tried, old.sampleBytes);
+    }
   }
 
-  /** A text file's rows, from its size and the length of the rows seen. */
-  private static double estimatedRows(TableSample sample, List<Column> columns, List<Stamp> stamps)
+  private List<Footer> footers(PlanningConnection builder, FileCall call, List<Stamp> stamps)
       throws SQLException {
-    long sampled = sample.rows();
-    if (sampled < Limits.SAMPLE_ROWS_MAX) {
-      return (double) sampled;
-    }
-    double bytes = stamps.stream().mapToDouble(Stamp::bytes).sum();
-    return Math.max((double) sampled, bytes / sample.textBytesPerRow(columns));
+    return call.function().equals(FileFormats.PARQUET) ? footers.read(builder, stamps) : List.of();
   }
 
-  /** Names are never used twice: a plan in the making may still read the table that had one. */
-  private String newName(FileCall call) {
-    String display = call.displayName();
-    if (display.length() > NAME_CHARACTERS_MAX) {
-      display = display.substring(0, NAME_CHARACTERS_MAX) + "...";
-    }
-    String name = display;
-    for (int version = 2; !usedNames.add(name.toLowerCase(Locale.ROOT)); version++) {
-      name = display + "#" + version;
-    }
+  /** Names are never used twice, because a plan in the making may still read the old table. */
+  private String createEmpty(PlanningConnection builder, FileCall call, String like)
+      throws SQLException {
+    String name = shortName(call) + "#" + versions.incrementAndGet();
+    builder.execute(
+        "CREATE TABLE " + qualified(name) + " AS SELECT * FROM " + like + " WHERE false");
     return name;
+  }
+
+  private static String shortName(FileCall call) {
+    String name = call.displayName();
+    return name.length() > NAME_CHARACTERS_MAX
+        ? name.substring(0, NAME_CHARACTERS_MAX) + "..."
+        : name;
   }
 
   private static String qualified(String name) {

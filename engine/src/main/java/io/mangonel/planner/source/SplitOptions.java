@@ -5,12 +5,12 @@ import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.source.FileListing.Stamp;
 import io.mangonel.planner.stage.StageInput.Column;
-import io.mangonel.planner.text.Token;
-import io.mangonel.planner.text.Tokens;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +24,11 @@ record SplitOptions(String options, @Nullable String whole) {
   static SplitOptions of(
       PlanningConnection connection, FileCall call, List<Stamp> files, List<Column> columns)
       throws SQLException {
+    if (files.stream().anyMatch(file -> FileFormats.isGlob(file.path()))
+        && (files.size() > 1 || !call.patterns().contains(files.getFirst().path()))) {
+      // A task that is given such a name would read all files that match it.
+      return new SplitOptions(call.options(), "the name of one of its files has * ? or [ in it");
+    }
     if (call.function().equals(FileFormats.PARQUET)) {
       boolean splittable = files.size() == 1 || call.hasOnlySplittableOptions();
       String reason = "its Parquet files are read with options that need all of them at once";
@@ -43,13 +48,12 @@ record SplitOptions(String options, @Nullable String whole) {
 
   /** The partition columns that DuckDB found in the paths, with the types it gave them. */
   private static String hive(FileCall call, List<Stamp> files, List<Column> columns) {
-    var keys = new TreeSet<String>();
-    for (String segment : files.getFirst().path().split("/", -1)) {
-      if (segment.indexOf('=') > 0) {
-        keys.add(segment.substring(0, segment.indexOf('=')));
-      }
-    }
-    if (keys.isEmpty() || call.hasOption("hive_partitioning") || call.hasOption("hive_types")) {
+    Set<Set<String>> all = files.stream().map(SplitOptions::hiveKeys).collect(Collectors.toSet());
+    // DuckDB takes directories for partitions only if all files have the same keys.
+    Set<String> keys = all.size() == 1 ? all.iterator().next() : Set.of();
+    if (all.stream().allMatch(Set::isEmpty)
+        || call.hasOption("hive_partitioning")
+        || call.hasOption("hive_types")) {
       return "";
     }
     var types = new ArrayList<String>();
@@ -63,25 +67,29 @@ record SplitOptions(String options, @Nullable String whole) {
         : ", hive_partitioning = true, hive_types = {" + String.join(", ", types) + "}";
   }
 
+  /** Only directories are partitions: a file that is named {@code id=1.parquet} is none. */
+  private static Set<String> hiveKeys(Stamp file) {
+    var keys = new TreeSet<String>();
+    for (String segment : file.path().substring(0, file.path().lastIndexOf('/')).split("/", -1)) {
+      int equals = segment.indexOf('=');
+      if (equals > 0 && equals == segment.lastIndexOf('=')) {
+        keys.add(segment.substring(0, equals));
+      }
+    }
+    return keys;
+  }
+
   /** The dialect and the types that were detected, when they are the same in every file. */
   private static SplitOptions csv(PlanningConnection connection, FileCall call, List<Stamp> files) {
     String different = "its CSV files differ, or are read with options that need all at once";
-    if (files.size() > Limits.CSV_FILES_SNIFFED_MAX || files.getFirst().path().indexOf('=') >= 0) {
+    if (files.size() > Limits.CSV_FILES_SNIFFED_MAX
+        || files.stream().anyMatch(file -> !hiveKeys(file).isEmpty())) {
       return new SplitOptions(call.options(), different);
     }
     String agreed = null;
     try {
       for (Stamp file : files) {
-        String prompt =
-            connection
-                .rows(
-                    "SELECT \"Prompt\" FROM sniff_csv("
-                        + Sql.literal(file.path())
-                        + call.options()
-                        + ")")
-                .getFirst()
-                .getFirst();
-        String options = optionsOf(String.valueOf(prompt));
+        String options = sniffed(connection, call, file);
         if (agreed != null && !agreed.equals(options)) {
           return new SplitOptions(call.options(), different);
         }
@@ -91,14 +99,53 @@ record SplitOptions(String options, @Nullable String whole) {
       // Options that the sniffer does not take.
       return new SplitOptions(call.options(), different);
     }
-    return new SplitOptions(agreed == null ? "" : agreed, null);
+    // With options of the user's each task sniffs for itself, and finds what was found here.
+    return new SplitOptions(
+        agreed == null || !call.options().isEmpty() ? call.options() : agreed, null);
   }
 
-  /** From {@code FROM read_csv('path', a=1, b=2);} the part {@code , a=1, b=2}. */
-  private static String optionsOf(String prompt) {
-    List<Token> tokens = Tokens.of(prompt);
-    int end = prompt.lastIndexOf(')');
-    boolean hasOptions = tokens.size() > 4 && tokens.get(4).isSymbol(',');
-    return hasOptions ? prompt.substring(tokens.get(4).start(), end) : "";
+  /**
+   * Writes what DuckDB detects in a file as options. Its own text for that, the column Prompt, does
+   * not escape the names in the header.
+   */
+  private static String sniffed(PlanningConnection connection, FileCall call, Stamp file)
+      throws SQLException {
+    var rows =
+        connection.rows(
+            """
+    SELECT unnest("Columns", recursive := true), "SkipRows", "HasHeader", "Delimiter", "Quote",
+      "Escape", "NewLineDelimiter", "Comment", "DateFormat", "TimestampFormat"
+    FROM sniff_csv(%s%s)"""
+                .formatted(Sql.literal(file.path()), call.options()));
+    if (rows.isEmpty()) {
+      throw new SQLException("no columns in " + file.path());
+    }
+    List<String> names =
+        List.of(
+            "skip",
+            "header",
+            "delim",
+            "quote",
+            "escape",
+            "new_line",
+            "comment",
+            "dateformat",
+            "timestampformat");
+    var options = new StringBuilder(", auto_detect = false");
+    for (int i = 0; i < names.size(); i++) {
+      String value = rows.getFirst().get(i + 2);
+      if (value != null) {
+        String sql = i < 2 ? value : Sql.literal(value.equals("(empty)") ? "" : value);
+        options.append(", ").append(names.get(i)).append(" = ").append(sql);
+      }
+    }
+    return options
+        + rows.stream()
+            .map(
+                column ->
+                    Sql.literal(String.valueOf(column.get(0)))
+                        + ": "
+                        + Sql.literal(String.valueOf(column.get(1))))
+            .collect(Collectors.joining(", ", ", columns = {", "}"));
   }
 }

@@ -1,10 +1,10 @@
 package io.mangonel.planner.source;
 
+import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.cost.TableSource.ColumnStatistics;
 import io.mangonel.planner.database.Limits;
 import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.ir.Sql;
-import io.mangonel.planner.source.FileListing.Stamp;
 import io.mangonel.planner.source.ParquetFooters.Footer;
 import io.mangonel.planner.source.ParquetFooters.Range;
 import io.mangonel.planner.stage.StageInput.Column;
@@ -14,14 +14,28 @@ import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Fills a table of the planning database with some rows of its files, and measures them. */
+/**
+ * Fills some columns of an empty table with rows of its files, and measures them. The others are
+ * NULL.
+ */
 final class TableSample {
   private static final int CHUNK_ROWS = Limits.SAMPLE_ROWS_MAX / Limits.SAMPLE_CHUNKS;
 
   /** Above this growth from chunk to chunk a column is taken to keep growing at that rate. */
   private static final double GROWING = 0.9;
+
+  /** What DuckDB allocates for a column of a table with few rows, or none. */
+  private static final long COLUMN_BYTES = 8 << 10;
+
+  /** What it allocates for each value, NULL or not, apart from the characters of texts. */
+  private static final long VALUE_BYTES = 12;
+
+  /** Up to this many rows a column takes no whole blocks. */
+  private static final long VECTOR_ROWS = 2_048;
 
   private final PlanningConnection connection;
   private final String table;
@@ -34,21 +48,72 @@ final class TableSample {
     this.table = table;
   }
 
-  /** The first rows of a call; all of them when there are few. */
-  void createFromStart(String call) throws SQLException {
-    connection.execute(
-        "CREATE TABLE " + table + " AS SELECT * FROM " + call + " LIMIT " + Limits.SAMPLE_ROWS_MAX);
+  /** Returns whether a column has values of bounded size that can be counted. */
+  static boolean canHold(Column column) {
+    return !isNested(column.type()) && (!isText(column) || column.type().equals("VARCHAR"));
   }
 
-  /** Rows from places all over big Parquet files: only the pages there are read. */
-  void createFromPlaces(String call, List<Stamp> files, List<Footer> footers) throws SQLException {
-    connection.execute("CREATE TABLE " + table + " AS SELECT * FROM " + call + " LIMIT 0");
+  /** Estimates the memory of a table, without the characters of its texts. */
+  static long bytes(int columns, long rows) {
+    long allocated = rows == 0 ? 0 : rows <= VECTOR_ROWS ? VECTOR_ROWS : Limits.SAMPLE_ROWS_MAX;
+    return columns * (COLUMN_BYTES + allocated * VALUE_BYTES);
+  }
+
+  /**
+   * Reads the sample within a bounded time.
+   *
+   * @param sampled may be empty: the number of rows still decides the order of joins
+   * @return whether it has all rows of the files
+   */
+  boolean fill(FileCall call, TableSource source, List<Column> sampled) throws SQLException {
+    long textBytes =
+        sampled.stream().filter(TableSample::isText).count()
+            * Limits.SAMPLE_TEXT_CHARACTERS_MAX
+            * Limits.SAMPLE_ROWS_MAX;
+    boolean fits =
+        bytes(source.columns().size(), Limits.SAMPLE_ROWS_MAX) <= Limits.SAMPLE_BYTES_MAX
+            && textBytes <= Limits.SAMPLES_BYTES_MAX / 2;
+    long rowsMax = fits ? Limits.SAMPLE_ROWS_MAX : VECTOR_ROWS;
+    String select = "SELECT " + values(source, sampled) + " FROM ";
+    boolean inPlaces =
+        fits
+            && call.function().equals(FileFormats.PARQUET)
+            && call.options().isEmpty()
+            && source.statistics().rows() > rowsMax;
+    String rows =
+        inPlaces
+            ? places(source).stream().map(select::concat).collect(Collectors.joining(" UNION ALL "))
+            : select + call.sql();
+    connection.execute(
+        "INSERT INTO " + table + " BY NAME " + rows + " LIMIT " + rowsMax,
+        Limits.SAMPLE_TIMEOUT_SECONDS);
+    return !inPlaces && rows() < rowsMax;
+  }
+
+  private static String values(TableSource source, List<Column> sampled) {
+    List<String> values = new ArrayList<>();
+    for (Column column : sampled) {
+      String name = Sql.identifier(column.name());
+      values.add(
+          isText(column)
+              ? "left(" + name + ", " + Limits.SAMPLE_TEXT_CHARACTERS_MAX + ") AS " + name
+              : name);
+    }
+    return values.isEmpty()
+        ? "NULL AS " + Sql.identifier(source.columns().getFirst().name())
+        : String.join(", ", values);
+  }
+
+  /** Returns the heads of row groups from all over Parquet files. Only their pages are read. */
+  private static List<String> places(TableSource source) {
     var places = new ArrayList<String>();
-    for (int file = 0; file < files.size(); file++) {
+    for (TableSource.SourceFile file : source.files()) {
       long row = 0;
-      for (long rows : footers.get(file).rowGroups()) {
+      for (long rows : file.rowGroups()) {
         places.add(
-            Sql.literal(files.get(file).path())
+            "read_parquet("
+                + Sql.literal(file.path())
+                + source.options()
                 + ") WHERE file_row_number BETWEEN "
                 + row
                 + " AND "
@@ -57,30 +122,13 @@ final class TableSample {
       }
     }
     int chunks = Math.min(Limits.SAMPLE_CHUNKS, places.size());
-    for (int i = 0; i < chunks; i++) {
-      String place = places.get((int) ((long) i * places.size() / chunks));
-      connection.execute("INSERT INTO " + table + " BY NAME SELECT * FROM read_parquet(" + place);
-    }
-  }
-
-  List<Column> columns() throws SQLException {
-    return connection.describe(table);
+    return IntStream.range(0, chunks)
+        .mapToObj(i -> places.get((int) ((long) i * places.size() / chunks)))
+        .toList();
   }
 
   long rows() throws SQLException {
     return count("SELECT count(*) FROM " + table);
-  }
-
-  /** Average length of a row as text, in bytes: to guess how many rows a text file has. */
-  double textBytesPerRow(List<Column> columns) throws SQLException {
-    var lengths = new ArrayList<String>();
-    for (Column column : columns) {
-      String name = Sql.identifier(column.name());
-      lengths.add("coalesce(avg(strlen(" + name + "::VARCHAR)), 0) + 1");
-    }
-    String sum = String.join(" + ", lengths);
-    String answer = connection.rows("SELECT " + sum + " FROM " + table).getFirst().getFirst();
-    return answer == null ? 1 : Math.max(1, Double.parseDouble(answer));
   }
 
   /**
@@ -90,13 +138,8 @@ final class TableSample {
       List<Column> columns, List<Footer> footers, double rows) throws SQLException {
     var statistics = new TreeMap<String, ColumnStatistics>();
     double sampled = (double) rows();
-    if (sampled == 0) {
-      return statistics;
-    }
-    List<Column> measured = columns.stream().filter(column -> !isNested(column.type())).toList();
-    for (int from = 0; from < measured.size(); from += Limits.SAMPLE_COLUMNS_MAX) {
-      int to = Math.min(measured.size(), from + Limits.SAMPLE_COLUMNS_MAX);
-      measure(measured.subList(from, to), footers, sampled, rows, statistics);
+    if (sampled > 0 && !columns.isEmpty()) {
+      measure(columns, footers, sampled, rows, statistics);
     }
     return statistics;
   }

@@ -102,7 +102,8 @@ final class Planning implements AutoCloseable {
     for (Path file : files) {
       Footer footer =
           footers.getOrDefault(
-              file.toString(), new Footer(List.of(), Map.of(), Collections.emptySortedMap()));
+              file.toString(),
+              new Footer(List.of(), Map.of(), Collections.emptySortedMap(), Set.of()));
       sourceFiles.add(
           new SourceFile(file.toString(), Files.size(file), 0, footer.rowGroups(), footer.keys()));
     }

@@ -1,0 +1,76 @@
+package io.mangonel.planner.bind;
+
+import io.mangonel.planner.bind.Binding.Bound;
+import io.mangonel.planner.cost.TableSource;
+import io.mangonel.planner.database.RejectedException;
+import io.mangonel.planner.ir.Relation;
+import io.mangonel.planner.prune.ColumnPruning;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Takes the samples that a statement's estimates need. A sample that fails never fails the
+ * statement.
+ */
+public final class Sampling {
+  private Sampling() {}
+
+  /**
+   * Samples the columns by which the statement filters, joins, groups or sorts.
+   *
+   * @return the statement bound over the new samples; empty if its tables have not changed
+   */
+  public static Optional<Bound> improve(
+      StatementBinder binder, Bound bound, Relation relation, StatementContext context) {
+    // These are the columns that are read even if nobody wants a value of the answer.
+    List<Relation.Scan> scans =
+        ColumnPruning.prune(new Relation.Project(relation, List.of())).scans();
+    Map<String, Set<String>> wanted = new TreeMap<>();
+    for (Relation.Scan scan : scans) {
+      Set<String> columns = wanted.computeIfAbsent(scan.table(), _ -> new TreeSet<>());
+      scan.columns().stream().filter(Objects::nonNull).forEach(columns::add);
+    }
+    wanted
+        .entrySet()
+        .removeIf(
+            table -> {
+              TableSource source = bound.tables().get(table.getKey());
+              return source == null
+                  || (table.getValue().isEmpty()
+                      ? scans.size() == 1
+                      : source.statistics().columns().keySet().containsAll(table.getValue()));
+            });
+    return !wanted.isEmpty()
+            && sample(binder, wanted)
+            && binder.bind(bound.planned().original(), context) instanceof Bound again
+            && again.columns().equals(bound.columns())
+        ? Optional.of(again)
+        : Optional.empty();
+  }
+
+  private static boolean sample(StatementBinder binder, Map<String, Set<String>> wanted) {
+    try {
+      return binder.with(
+          (here, _) -> {
+            var retired = new ArrayList<String>();
+            boolean replaced = false;
+            try {
+              for (var table : wanted.entrySet()) {
+                replaced |= here.tables.sample(table.getKey(), table.getValue(), retired);
+              }
+            } finally {
+              here.retireTables(retired);
+            }
+            return replaced;
+          });
+    } catch (RejectedException noEstimates) {
+      return false;
+    }
+  }
+}
