@@ -86,14 +86,15 @@ final class ExecutorCommand implements Callable<Integer> {
       names = "--work-dir",
       paramLabel = "D",
       description =
-          "Its own directory: node id, shuffle files, spilled data. Default: work/PORT below --dir.")
+          "Directory for its id, shuffle files and spilled data. Default: work/PORT below --dir.")
   private @Nullable Path workDirectory;
 
   @Option(
       names = "--mode",
       paramLabel = "MODE",
       defaultValue = "push",
-      description = "${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
+      description =
+          "push: schedulers send tasks; pull: the executor asks for them. Default: ${DEFAULT-VALUE}.")
   private Mode mode = Mode.push;
 
   /** Made by picocli. */

@@ -165,12 +165,16 @@ class JavaClientTest {
     }
   }
 
-@Test
-void variantsAndGeometriesWithACoordinateSystemArrive() {
-try (MangonelClient client = MangonelClient.connect(address());
- QueryResult result = client.execute("SELECT {'a': [1]}::VARIANT, 'POINT(0 0)'::GEOMETRY('OGC:CRS84')")) {
- assertThat(result.next()).isTrue();
- assertThat(result.batch().getVector(0).getObject(0)).hasToString("{'a': [1]}");
- assertThat((byte[]) result.batch().getVector(1).getObject(0)).hasSize(21).startsWith(1, 1, 0, 0, 0);
-} }
+  @Test
+  void variantsAndGeometriesWithACoordinateSystemArrive() {
+    try (MangonelClient client = MangonelClient.connect(address());
+        QueryResult result =
+            client.execute("SELECT {'a': [1]}::VARIANT, 'POINT(0 0)'::GEOMETRY('OGC:CRS84')")) {
+      assertThat(result.next()).isTrue();
+      assertThat(result.batch().getVector(0).getObject(0)).hasToString("{'a': [1]}");
+      assertThat((byte[]) result.batch().getVector(1).getObject(0))
+          .hasSize(21)
+          .startsWith(1, 1, 0, 0, 0);
+    }
+  }
 }

@@ -14,7 +14,7 @@ public final class EtcdOptions {
       paramLabel = "TEXT",
       defaultValue = EtcdAccess.Settings.STANDARD_PREFIX,
       description =
-          "What every key in etcd begins with: schedulers with the same one are one cluster."
+          "Prefix of all keys in etcd. Schedulers with the same prefix form one cluster."
               + " Default: ${DEFAULT-VALUE}.")
   private String prefix = EtcdAccess.Settings.STANDARD_PREFIX;
 
@@ -30,7 +30,7 @@ public final class EtcdOptions {
   @Option(
       names = "--etcd-ca",
       paramLabel = "FILE",
-      description = "Who signed etcd's certificate (PEM). Default: whom the Java runtime trusts.")
+      description = "Authority that signed etcd's certificate (PEM). Default: Java's trust store.")
   private @Nullable Path authority;
 
   @Option(

@@ -22,8 +22,8 @@ public final class JobOptions {
       paramLabel = "N",
       defaultValue = "1000",
       description =
-          "Jobs that run at a time; further ones wait, those of the session with the fewest running"
-              + " first. Small queries never wait. Default: ${DEFAULT-VALUE}.")
+          "Most jobs that run at once. The session with the fewest running jobs is next."
+              + " Small queries never wait. Default: ${DEFAULT-VALUE}.")
   private int running = 1_000;
 
   @Option(
@@ -31,7 +31,7 @@ public final class JobOptions {
       paramLabel = "N",
       defaultValue = "5000",
       description =
-          "Jobs that wait so; further statements are turned away, to be tried again later."
+          "Most jobs that wait to run. Further statements get a retryable error."
               + " Default: ${DEFAULT-VALUE}.")
   private int queued = 5_000;
 
@@ -40,8 +40,8 @@ public final class JobOptions {
       paramLabel = "TIME",
       defaultValue = NO_TIME,
       description =
-          "When a statement fails whose session does not set mangonel_statement_timeout_ms, counted"
-              + " from its submit; 0 for never. Default: ${DEFAULT-VALUE}.")
+          "Time limit of a statement from its submit, unless its session sets"
+              + " mangonel_statement_timeout_ms; 0 for none. Default: ${DEFAULT-VALUE}.")
   private String statementTimeout = NO_TIME;
 
   /** In milliseconds. */

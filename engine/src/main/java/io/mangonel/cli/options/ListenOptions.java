@@ -15,7 +15,7 @@ public final class ListenOptions {
 
   @Option(
       names = "--insecure",
-      description = "Allow --bind on other than loopback although there is no authentication.")
+      description = "Allow --bind beyond loopback, although there is no authentication.")
   private boolean insecure;
 
   /** The address; refuses one that others can reach, unless that was asked for. */

@@ -10,8 +10,8 @@ public final class TimeZoneOptions {
       names = "--time-zone",
       paramLabel = "ZONE",
       description =
-          "Time zone of sessions that set none, like Europe/Berlin; one for all schedulers over one"
-              + " store. Default: what they have, else this machine's.")
+          "Time zone of sessions that set none, like Europe/Berlin. All schedulers share it."
+              + " Default: the stored zone, else this machine's.")
   private @Nullable String timeZone;
 
   /** The value, or null for none; refuses what is no zone. */

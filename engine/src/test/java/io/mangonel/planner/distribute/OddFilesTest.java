@@ -49,8 +49,8 @@ class OddFilesTest {
     Path path = directory.resolve(file);
     Files.createDirectories(path.resolveSibling(""));
     Path written = work.resolve("new" + file.substring(file.lastIndexOf('.')));
-plain.execute("COPY (" + query + ") TO " + Sql.literal(written.toString()));
-Files.move(written, path);
+    plain.execute("COPY (" + query + ") TO " + Sql.literal(written.toString()));
+    Files.move(written, path);
   }
 
   private String here(String sql) {
