@@ -1,13 +1,12 @@
 package io.mangonel.executor;
 
 import io.mangonel.core.agent.AgentEffect;
+import io.mangonel.core.message.ToScheduler.JobsAdopted;
 import io.mangonel.executor.work.AttemptRecords;
 import io.mangonel.executor.work.WorkDirectory;
 import io.mangonel.shuffle.ShuffleDirectory;
 import java.io.IOException;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -22,7 +21,6 @@ final class AgentEffects {
   private final SchedulerLinks links;
   private final ShuffleDirectory shuffle;
   private final AttemptRecords records;
-  private final List<Thread> goodbyes = new CopyOnWriteArrayList<>();
   private final CountDownLatch drained = new CountDownLatch(1);
 
   AgentEffects(Tasks tasks, AgentEndpoint endpoint, SchedulerLinks links, WorkDirectory work) {
@@ -47,54 +45,27 @@ final class AgentEffects {
           delete("job " + remove.job(), () -> shuffle.removeJob(remove.job()));
       case AgentEffect.RemoveAttemptData remove ->
           delete("attempt " + remove.attempt(), () -> records.remove(remove.attempt()));
-      case AgentEffect.Register register -> links.register(register);
-      case AgentEffect.SendHeartbeat heartbeat -> links.heartbeat(heartbeat);
-      case AgentEffect.SendOffer offer -> links.offer(offer);
-      case AgentEffect.SendStatuses statuses -> links.statuses(statuses);
+      case AgentEffect.Send(var to, var message) -> links.send(to, message);
       case AgentEffect.AskJobs ask -> links.askJobs(ask);
       case AgentEffect.LookForSchedulers _ -> links.lookForSchedulers();
-      case AgentEffect.SayLeaving leaving -> {
-        Optional<Thread> sent = links.leave(leaving);
-        if (leaving.gone()) {
-          sent.ifPresent(goodbyes::add);
-        }
-      }
       case AgentEffect.Drained _ -> drained.countDown();
-      case AgentEffect.AnswerSlots _,
-          AgentEffect.AnswerLaunch _,
-          AgentEffect.AnswerInventory _,
-          AgentEffect.AnswerOtherIncarnation _ -> {}
+      case AgentEffect.Respond _, AgentEffect.AnswerOtherIncarnation _ -> {}
     }
   }
 
   private void answer(AgentEffect effect) {
-    switch (effect) {
-      case AgentEffect.AnswerSlots slots -> endpoint.answer(slots.call(), slots);
-      case AgentEffect.AnswerLaunch launch -> endpoint.answer(launch.call(), launch);
-      case AgentEffect.AnswerInventory inventory -> answer(inventory);
-      case AgentEffect.AnswerOtherIncarnation other -> endpoint.answer(other.call(), other);
-      case AgentEffect.RunTask _,
-          AgentEffect.InterruptTask _,
-          AgentEffect.RemoveJobData _,
-          AgentEffect.RemoveAttemptData _,
-          AgentEffect.Register _,
-          AgentEffect.SendHeartbeat _,
-          AgentEffect.SendOffer _,
-          AgentEffect.SendStatuses _,
-          AgentEffect.AskJobs _,
-          AgentEffect.LookForSchedulers _,
-          AgentEffect.SayLeaving _,
-          AgentEffect.Drained _ -> {}
+    if (effect instanceof AgentEffect.Respond(long call, var response)) {
+      if (response instanceof JobsAdopted inventory) {
+        LOG.info(
+            "adopted by a scheduler: {} jobs, {} tasks running, {} ended",
+            inventory.jobs().size(),
+            inventory.running().size(),
+            inventory.ended().size());
+      }
+      endpoint.answer(call, effect);
+    } else if (effect instanceof AgentEffect.AnswerOtherIncarnation(long call)) {
+      endpoint.answer(call, effect);
     }
-  }
-
-  private void answer(AgentEffect.AnswerInventory inventory) {
-    LOG.info(
-        "adopted by a scheduler: {} jobs, {} tasks running, {} ended",
-        inventory.jobs().size(),
-        inventory.running().size(),
-        inventory.ended().size());
-    endpoint.answer(inventory.call(), inventory);
   }
 
   private interface Deletion {
@@ -122,9 +93,7 @@ final class AgentEffects {
   boolean awaitDrained(long waitMs, long goodbyeMs) {
     try {
       boolean done = drained.await(waitMs, TimeUnit.MILLISECONDS);
-      for (Thread goodbye : goodbyes) {
-        goodbye.join(goodbyeMs);
-      }
+      links.awaitGoodbyes(goodbyeMs);
       return done;
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();

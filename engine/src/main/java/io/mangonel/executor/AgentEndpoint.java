@@ -2,6 +2,16 @@ package io.mangonel.executor;
 
 import io.mangonel.core.agent.AgentEffect;
 import io.mangonel.core.agent.AgentEvent;
+import io.mangonel.core.message.ToExecutor.AcknowledgeStatuses;
+import io.mangonel.core.message.ToExecutor.AdoptJobs;
+import io.mangonel.core.message.ToExecutor.CancelReservations;
+import io.mangonel.core.message.ToExecutor.CancelTasks;
+import io.mangonel.core.message.ToExecutor.RemoveJobData;
+import io.mangonel.core.message.ToExecutor.ReserveSlots;
+import io.mangonel.core.message.ToScheduler;
+import io.mangonel.core.message.ToScheduler.JobsAdopted;
+import io.mangonel.core.message.ToScheduler.LaunchAnswered;
+import io.mangonel.core.message.ToScheduler.SlotsReserved;
 import io.mangonel.core.suspicion.Sighting;
 import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.ExecutorReservation;
@@ -18,18 +28,10 @@ import io.mangonel.wire.HostPort;
 import io.mangonel.wire.Reply;
 import io.mangonel.wire.Waits;
 import io.mangonel.wire.executor.ExecutorEndpoint;
-import io.mangonel.wire.executor.ExecutorMessages.JobAdoption;
-import io.mangonel.wire.executor.ExecutorMessages.JobEpoch;
-import io.mangonel.wire.executor.ExecutorMessages.JobInventory;
-import io.mangonel.wire.executor.ExecutorMessages.JobRemoval;
 import io.mangonel.wire.executor.ExecutorMessages.LaunchBatch;
 import io.mangonel.wire.executor.ExecutorMessages.Peer;
 import io.mangonel.wire.executor.ExecutorMessages.PlanBytes;
 import io.mangonel.wire.executor.ExecutorMessages.ShuffleDescription;
-import io.mangonel.wire.executor.ExecutorMessages.SlotAnswer;
-import io.mangonel.wire.executor.ExecutorMessages.SlotRequest;
-import io.mangonel.wire.executor.ExecutorMessages.TaskCancel;
-import io.mangonel.wire.scheduler.SchedulerMessages;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -94,29 +96,14 @@ final class AgentEndpoint implements ExecutorEndpoint {
   }
 
   @Override
-  public SlotAnswer reserveSlots(SlotRequest request) {
-    AgentEffect.AnswerSlots answer =
-        ask(
-            AgentEffect.AnswerSlots.class,
-            call ->
-                new AgentEvent.SlotsRequested(
-                    call,
-                    request.target(),
-                    request.scheduler(),
-                    request.request(),
-                    request.wanted(),
-                    request.ttlMs()));
-    long nowMs = clockMs.getAsLong();
-    List<ExecutorReservation> granted =
-        answer.granted().stream()
-            .map(reservation -> SchedulerMessages.sent(reservation, nowMs))
-            .toList();
-    return new SlotAnswer(answer.request(), granted, answer.waiting());
+  public SlotsReserved reserveSlots(ReserveSlots request) {
+    return ask(SlotsReserved.class, call -> new AgentEvent.Received(call, request))
+        .shifted(-clockMs.getAsLong());
   }
 
   @Override
-  public void cancelReservations(Incarnation scheduler, List<String> reservations) {
-    tell(new AgentEvent.ReservationsCancelled(scheduler, reservations));
+  public void cancelReservations(CancelReservations cancel) {
+    tell(new AgentEvent.Received(cancel));
   }
 
   @Override
@@ -130,12 +117,13 @@ final class AgentEndpoint implements ExecutorEndpoint {
       throw new Reply.Rejection("too many launches wait for their answer");
     }
     undecided.putAll(works);
-    AgentEffect.AnswerLaunch answer =
+    LaunchAnswered answer =
         ask(
-            AgentEffect.AnswerLaunch.class,
+            LaunchAnswered.class,
             call ->
-                new AgentEvent.LaunchRequested(
-                    call, batch.target(), batch.scheduler(), batch.launches(), polled));
+                polled
+                    ? new AgentEvent.Polled(call, batch.message())
+                    : new AgentEvent.Received(call, batch.message()));
     // The accepted ones were taken before the answer; the rest will never run.
     works.keySet().forEach(undecided::remove);
     return answer.answers();
@@ -143,15 +131,15 @@ final class AgentEndpoint implements ExecutorEndpoint {
 
   /** Work that was polled for; reservations it does not use are free again at once. */
   void acceptPolled(LaunchBatch batch, List<ExecutorReservation> offered) {
-    if (!batch.launches().isEmpty()) {
+    if (!batch.message().launches().isEmpty()) {
       launch(batch, true);
     }
     Set<String> used = new HashSet<>();
-    batch.launches().forEach(launch -> used.add(launch.reservation()));
+    batch.message().launches().forEach(launch -> used.add(launch.reservation()));
     List<String> unused =
         offered.stream().map(ExecutorReservation::id).filter(id -> !used.contains(id)).toList();
     if (!unused.isEmpty()) {
-      tell(new AgentEvent.ReservationsCancelled(batch.scheduler(), unused));
+      tell(new AgentEvent.Received(new CancelReservations(batch.message().scheduler(), unused)));
     }
   }
 
@@ -165,7 +153,7 @@ final class AgentEndpoint implements ExecutorEndpoint {
       peers.put(peer.executor(), peer.address());
     }
     Map<TaskAttemptId, TaskWork> works = new HashMap<>();
-    for (TaskLaunch launch : batch.launches()) {
+    for (TaskLaunch launch : batch.message().launches()) {
       TaskAttemptId id = launch.id();
       StagePlan plan = plans.get(key(id.job().value(), id.stage()));
       if (plan == null) {
@@ -196,42 +184,26 @@ final class AgentEndpoint implements ExecutorEndpoint {
   }
 
   @Override
-  public void cancelTasks(TaskCancel cancel) {
+  public void cancelTasks(CancelTasks cancel) {
     checkTarget(cancel.target());
-    tell(
-        new AgentEvent.CancelRequested(
-            cancel.target(), cancel.job(), cancel.epoch(), cancel.attempts()));
+    tell(new AgentEvent.Received(cancel));
   }
 
   @Override
-  public JobInventory adoptJobs(JobAdoption adoption) {
-    List<AgentEvent.JobEpoch> jobs =
-        adoption.jobs().stream()
-            .map(job -> new AgentEvent.JobEpoch(job.job(), job.epoch()))
-            .toList();
-    AgentEffect.AnswerInventory answer =
-        ask(
-            AgentEffect.AnswerInventory.class,
-            call ->
-                new AgentEvent.AdoptRequested(
-                    call, adoption.target(), adoption.scheduler(), jobs, adoption.gone()));
-    List<JobEpoch> refused =
-        answer.refused().stream().map(job -> new JobEpoch(job.job(), job.epoch())).toList();
-    return new JobInventory(answer.jobs(), refused, answer.running(), answer.ended());
+  public JobsAdopted adoptJobs(AdoptJobs adoption) {
+    return ask(JobsAdopted.class, call -> new AgentEvent.Received(call, adoption));
   }
 
   @Override
-  public void removeJobData(JobRemoval removal) {
+  public void removeJobData(RemoveJobData removal) {
     checkTarget(removal.target());
-    for (JobEpoch job : removal.jobs()) {
-      tell(new AgentEvent.RemoveRequested(removal.target(), job.job(), job.epoch()));
-    }
+    tell(new AgentEvent.Received(removal));
   }
 
   @Override
-  public void acknowledgeStatuses(Incarnation target, List<TaskAttemptId> attempts) {
-    checkTarget(target);
-    tell(new AgentEvent.StatusesAcknowledged(attempts));
+  public void acknowledgeStatuses(AcknowledgeStatuses acknowledgement) {
+    checkTarget(acknowledgement.target());
+    tell(new AgentEvent.Received(acknowledgement));
   }
 
   @Override
@@ -281,17 +253,18 @@ final class AgentEndpoint implements ExecutorEndpoint {
     }
   }
 
-  private <T extends AgentEffect> T ask(Class<T> answerType, LongFunction<AgentEvent> event) {
+  private <T extends ToScheduler.Response> T ask(
+      Class<T> answerType, LongFunction<AgentEvent> event) {
     long call = calls.incrementAndGet();
     CompletableFuture<AgentEffect> answer = new CompletableFuture<>();
     waiting.put(call, answer);
     try {
       tell(event.apply(call));
       AgentEffect effect = Waits.get(answer, limits.callWaitMs());
-      if (effect instanceof AgentEffect.AnswerOtherIncarnation) {
-        throw otherIncarnation();
+      if (effect instanceof AgentEffect.Respond(_, var response)) {
+        return answerType.cast(response);
       }
-      return answerType.cast(effect);
+      throw otherIncarnation();
     } catch (TimeoutException slow) {
       throw new IllegalStateException("the agent did not answer in time", slow);
     } catch (InterruptedException interrupted) {

@@ -18,7 +18,6 @@ import org.slf4j.LoggerFactory;
 final class AgentLoop {
   private static final Logger LOG = LoggerFactory.getLogger(AgentLoop.class);
 
-  private final AgentCore core;
   private final LongSupplier clockMs;
   private final long tickMs;
   private final Limits limits;
@@ -26,8 +25,7 @@ final class AgentLoop {
   private @Nullable Thread thread;
   private volatile boolean stopped;
 
-  AgentLoop(AgentCore core, LongSupplier clockMs, long tickMs, Limits limits) {
-    this.core = core;
+  AgentLoop(LongSupplier clockMs, long tickMs, Limits limits) {
     this.clockMs = clockMs;
     this.tickMs = tickMs;
     this.limits = limits;
@@ -38,8 +36,8 @@ final class AgentLoop {
    * @param perform does what the core wants; must neither block nor throw
    * @param died told when the loop ends by a bug: the process is of no more use
    */
-  void start(Consumer<List<AgentEffect>> perform, Consumer<String> died) {
-    thread = Thread.ofPlatform().name("agent-loop").start(() -> run(perform, died));
+  void start(AgentCore core, Consumer<List<AgentEffect>> perform, Consumer<String> died) {
+    thread = Thread.ofPlatform().name("agent-loop").start(() -> run(core, perform, died));
   }
 
   /** Hands in an event; blocks while the queue is full. False once the loop has stopped. */
@@ -56,7 +54,7 @@ final class AgentLoop {
     return false;
   }
 
-  private void run(Consumer<List<AgentEffect>> perform, Consumer<String> died) {
+  private void run(AgentCore core, Consumer<List<AgentEffect>> perform, Consumer<String> died) {
     long tickedAtMs = clockMs.getAsLong();
     List<AgentEvent> round = new ArrayList<>();
     try {

@@ -2,6 +2,8 @@ package io.mangonel.executor;
 
 import io.mangonel.core.agent.AgentCore;
 import io.mangonel.core.agent.AgentEvent;
+import io.mangonel.core.agent.Recovered;
+import io.mangonel.core.record.ExecutorInfo;
 import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.Incarnation;
 import io.mangonel.core.task.TaskLaunch;
@@ -19,8 +21,6 @@ import io.mangonel.wire.HostPort;
 import io.mangonel.wire.executor.ExecutorClient;
 import io.mangonel.wire.executor.ExecutorPeerService;
 import io.mangonel.wire.scheduler.SchedulerClient;
-import io.mangonel.wire.scheduler.SchedulerMessages.Mode;
-import io.mangonel.wire.scheduler.SchedulerMessages.Registration;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -51,6 +51,7 @@ public final class ExecutorServer implements AutoCloseable {
   private final DuckDbEngine engine;
   private final BufferAllocator allocator = new RootAllocator();
   private final Channels channels = new Channels();
+  private final AgentCore core;
   private final AgentLoop loop;
   private final Tasks tasks;
   private final AgentEffects effects;
@@ -79,16 +80,9 @@ public final class ExecutorServer implements AutoCloseable {
     Incarnation incarnation =
         new Incarnation(work.executor() + "-" + UUID.randomUUID().toString().substring(0, 8));
     LongSupplier clockMs = monotonicClock();
-    AgentCore core =
-        new AgentCore(
-            work.executor(),
-            incarnation,
-            config.slots(),
-            config.pull(),
-            limits.agent(),
-            work.records().recover());
+    List<Recovered> recovered = work.records().recover();
     Checksums checksums = new Checksums();
-    loop = new AgentLoop(core, clockMs, limits.agent().tickMs(), limits);
+    loop = new AgentLoop(clockMs, limits.agent().tickMs(), limits);
     Consumer<AgentEvent> agent = loop::submit;
     SchedulerClient client = new SchedulerClient(channels);
     directory =
@@ -96,15 +90,11 @@ public final class ExecutorServer implements AutoCloseable {
     AgentEndpoint endpoint =
         new AgentEndpoint(loop, incarnation, work, checksums, directory, clockMs, limits);
     server = listen(config, endpoint);
+    ExecutorInfo info = info(config, incarnation);
+    core = new AgentCore(info, limits.agent(), recovered);
     links =
         new SchedulerLinks(
-            registration(config, incarnation),
-            client,
-            directory,
-            endpoint,
-            new SchedulerLinks.Listeners(agent, this::fail),
-            clockMs,
-            limits);
+            info, config, client, directory, endpoint, agent, this::fail, clockMs, limits);
     ExecutorClient peers = new ExecutorClient(channels);
     cache = new FetchCache(work.fetched(), limits.fetchCacheBytesMax(), peers);
     ShuffleReader reader =
@@ -179,7 +169,7 @@ public final class ExecutorServer implements AutoCloseable {
       work.close();
       throw failed;
     }
-    executor.loop.start(executor.effects::perform, executor::fail);
+    executor.loop.start(executor.core, executor.effects::perform, executor::fail);
     executor.directory.start();
     LOG.info(
         "executor {} on port {}: {} slots, {} threads, {} MB memory, DuckDB {}",
@@ -251,21 +241,18 @@ public final class ExecutorServer implements AutoCloseable {
     };
   }
 
-  private Registration registration(ExecutorConfig config, Incarnation incarnation)
-      throws IOException {
+  private ExecutorInfo info(ExecutorConfig config, Incarnation incarnation) throws IOException {
     InetAddress bind = InetAddress.getByName(config.bind());
     String host =
         bind.isAnyLocalAddress() ? InetAddress.getLocalHost().getHostAddress() : config.bind();
-    return new Registration(
+    return new ExecutorInfo(
         work.executor(),
         incarnation,
-        new HostPort(host, server.port()),
+        host,
+        server.port(),
         config.slots(),
-        config.threads(),
-        config.memoryBytes(),
         engine.version(),
-        config.pull() ? Mode.PULL : Mode.PUSH,
-        List.of());
+        config.pull());
   }
 
   private static LongSupplier monotonicClock() {

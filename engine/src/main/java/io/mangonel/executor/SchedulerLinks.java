@@ -2,7 +2,15 @@ package io.mangonel.executor;
 
 import io.mangonel.core.agent.AgentEffect;
 import io.mangonel.core.agent.AgentEvent;
-import io.mangonel.core.task.ExecutorReservation;
+import io.mangonel.core.message.TaskUpdate;
+import io.mangonel.core.message.ToExecutor.AcknowledgeStatuses;
+import io.mangonel.core.message.ToScheduler;
+import io.mangonel.core.message.ToScheduler.Heartbeat;
+import io.mangonel.core.message.ToScheduler.Leaving;
+import io.mangonel.core.message.ToScheduler.Offer;
+import io.mangonel.core.message.ToScheduler.Register;
+import io.mangonel.core.message.ToScheduler.TaskUpdates;
+import io.mangonel.core.record.ExecutorInfo;
 import io.mangonel.core.task.Incarnation;
 import io.mangonel.core.task.JobId;
 import io.mangonel.core.task.TaskAttemptId;
@@ -13,21 +21,15 @@ import io.mangonel.wire.Reply;
 import io.mangonel.wire.Turns;
 import io.mangonel.wire.executor.ExecutorMessages.LaunchBatch;
 import io.mangonel.wire.scheduler.SchedulerClient;
-import io.mangonel.wire.scheduler.SchedulerMessages;
-import io.mangonel.wire.scheduler.SchedulerMessages.Departure;
 import io.mangonel.wire.scheduler.SchedulerMessages.HeartbeatAnswer;
-import io.mangonel.wire.scheduler.SchedulerMessages.HeartbeatMessage;
-import io.mangonel.wire.scheduler.SchedulerMessages.OfferAnswer;
 import io.mangonel.wire.scheduler.SchedulerMessages.Registration;
 import io.mangonel.wire.scheduler.SchedulerMessages.RegistrationAnswer;
-import io.mangonel.wire.scheduler.SchedulerMessages.SlotOffer;
 import io.mangonel.wire.scheduler.SchedulerMessages.StatusAnswer;
-import io.mangonel.wire.scheduler.SchedulerMessages.StatusReport;
-import io.mangonel.wire.scheduler.SchedulerMessages.StatusUpdate;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
@@ -42,7 +44,8 @@ import org.slf4j.LoggerFactory;
 final class SchedulerLinks {
   private static final Logger LOG = LoggerFactory.getLogger(SchedulerLinks.class);
 
-  private final Registration template;
+  private final ExecutorInfo self;
+  private final ExecutorConfig config;
   private final SchedulerClient client;
   private final SchedulerDirectory directory;
   private final AgentEndpoint endpoint;
@@ -52,7 +55,8 @@ final class SchedulerLinks {
   private final Limits limits;
   private final CountDownLatch registered = new CountDownLatch(1);
   private final Map<Lane, Semaphore> lanes = new ConcurrentHashMap<>();
-  private final Turns<Incarnation, AgentEffect.Report> turns;
+  private final Turns<Incarnation, TaskUpdate> turns;
+  private final List<Thread> goodbyes = new CopyOnWriteArrayList<>();
 
   private enum Kind {
     REGISTER,
@@ -67,27 +71,26 @@ final class SchedulerLinks {
   private record Lane(Incarnation scheduler, Kind kind) {}
 
   /**
-   * How the links talk back.
-   *
-   * @param agent takes events
-   * @param refused told when a scheduler will never accept this executor
+   * @param agent takes the events that answers cause
+   * @param refused is told when a scheduler will never accept this executor
    */
-  record Listeners(Consumer<AgentEvent> agent, Consumer<String> refused) {}
-
   SchedulerLinks(
-      Registration template,
+      ExecutorInfo self,
+      ExecutorConfig config,
       SchedulerClient client,
       SchedulerDirectory directory,
       AgentEndpoint endpoint,
-      Listeners listeners,
+      Consumer<AgentEvent> agent,
+      Consumer<String> refused,
       LongSupplier clockMs,
       Limits limits) {
-    this.template = template;
+    this.self = self;
+    this.config = config;
     this.client = client;
     this.directory = directory;
     this.endpoint = endpoint;
-    this.agent = listeners.agent();
-    this.refused = listeners.refused();
+    this.agent = agent;
+    this.refused = refused;
     this.clockMs = clockMs;
     this.limits = limits;
     int waitingMax = io.mangonel.wire.Limits.STATUSES_PER_MESSAGE_MAX;
@@ -102,22 +105,20 @@ final class SchedulerLinks {
     return registered;
   }
 
-  void register(AgentEffect.Register effect) {
-    send(effect.scheduler(), Kind.REGISTER, 1, peer -> register(peer, effect));
+  void send(Incarnation to, ToScheduler.Request message) {
+    switch (message) {
+      case Register register -> start(to, Kind.REGISTER, 1, peer -> register(peer, register));
+      case Heartbeat beat -> start(to, Kind.HEARTBEAT, 1, peer -> heartbeat(to, peer, beat));
+      case Offer offer -> start(to, Kind.OFFER, self.slots(), peer -> offer(peer, offer));
+      case TaskUpdates updates -> statuses(to, updates);
+      case Leaving last when last.gone() ->
+          start(to, Kind.GONE, 1, peer -> client.leave(peer, last)).ifPresent(goodbyes::add);
+      case Leaving leaving -> start(to, Kind.LEAVE, 1, peer -> client.leave(peer, leaving));
+    }
   }
 
-  private void register(HostPort peer, AgentEffect.Register effect) {
-    Registration registration =
-        new Registration(
-            template.executor(),
-            template.incarnation(),
-            template.address(),
-            template.slots(),
-            template.threads(),
-            template.memoryBytes(),
-            template.engineVersion(),
-            template.mode(),
-            effect.outputs());
+  private void register(HostPort peer, Register message) {
+    var registration = new Registration(message, config.threads(), config.memoryBytes(), true);
     Reply<RegistrationAnswer> reply = client.registerExecutor(peer, registration);
     if (!(reply instanceof Reply.Answered<RegistrationAnswer> answered)) {
       LOG.warn("scheduler {} did not answer the registration: {}", peer, reply);
@@ -134,26 +135,16 @@ final class SchedulerLinks {
     }
   }
 
-  void heartbeat(AgentEffect.SendHeartbeat effect) {
-    HeartbeatMessage heartbeat =
-        new HeartbeatMessage(
-            template.executor(), template.incarnation(), effect.attempts(), effect.freeSlots());
-    send(
-        effect.scheduler(),
-        Kind.HEARTBEAT,
-        1,
-        peer -> {
-          if (client.heartbeat(peer, heartbeat)
-              instanceof Reply.Answered<HeartbeatAnswer> answered) {
-            directory.learn(answered.value().schedulers());
-            boolean same = answered.value().scheduler().equals(effect.scheduler());
-            if (same && answered.value().registered()) {
-              registered.countDown();
-            } else if (same) {
-              agent.accept(new AgentEvent.RegistrationAsked(effect.scheduler()));
-            }
-          }
-        });
+  private void heartbeat(Incarnation scheduler, HostPort peer, Heartbeat heartbeat) {
+    if (client.heartbeat(peer, heartbeat) instanceof Reply.Answered<HeartbeatAnswer> answered) {
+      directory.learn(answered.value().schedulers());
+      boolean same = answered.value().scheduler().equals(scheduler);
+      if (same && answered.value().registered()) {
+        registered.countDown();
+      } else if (same) {
+        agent.accept(new AgentEvent.RegistrationAsked(scheduler));
+      }
+    }
   }
 
   void lookForSchedulers() {
@@ -161,7 +152,7 @@ final class SchedulerLinks {
   }
 
   void askJobs(AgentEffect.AskJobs effect) {
-    send(
+    start(
         effect.scheduler(),
         Kind.JOBS,
         1,
@@ -173,70 +164,34 @@ final class SchedulerLinks {
         });
   }
 
-  /** Returns what can be waited for, if it was sent. */
-  Optional<Thread> leave(AgentEffect.SayLeaving effect) {
-    var departure = new Departure(template.executor(), template.incarnation(), effect.gone());
-    return send(
-        effect.scheduler(),
-        effect.gone() ? Kind.GONE : Kind.LEAVE,
-        1,
-        peer -> client.leave(peer, departure));
-  }
-
-  void offer(AgentEffect.SendOffer effect) {
-    send(
-        effect.scheduler(),
-        Kind.OFFER,
-        template.slots(),
-        peer -> {
-          switch (template.mode()) {
-            case PUSH -> push(peer, effect);
-            case PULL -> pull(peer, effect);
-          }
-        });
-  }
-
-  private void push(HostPort peer, AgentEffect.SendOffer effect) {
-    if (client.offerSlots(peer, offerOf(effect.reservations()))
-        instanceof Reply.Answered<OfferAnswer> answered) {
-      List<String> declined = answered.value().declined();
-      if (!declined.isEmpty()) {
-        agent.accept(new AgentEvent.ReservationsCancelled(effect.scheduler(), declined));
-      }
+  /** Waits for the last message to each scheduler, up to {@code waitMs} for each. */
+  void awaitGoodbyes(long waitMs) throws InterruptedException {
+    for (Thread goodbye : goodbyes) {
+      goodbye.join(waitMs);
     }
   }
 
-  private void pull(HostPort peer, AgentEffect.SendOffer effect) {
-    if (client.pollWork(peer, offerOf(effect.reservations()))
-        instanceof Reply.Answered<LaunchBatch> answered) {
+  private void offer(HostPort peer, Offer offer) {
+    Offer sent = offer.shifted(-clockMs.getAsLong());
+    if (!self.pull()) {
+      client.offerSlots(peer, sent);
+    } else if (client.pollWork(peer, sent) instanceof Reply.Answered<LaunchBatch> answered) {
       try {
-        endpoint.acceptPolled(answered.value(), effect.reservations());
+        endpoint.acceptPolled(answered.value(), offer.reservations());
       } catch (Reply.Rejection rejected) {
         LOG.warn("work polled from {} is not done: {}", peer, rejected.getMessage());
       }
     }
   }
 
-  private SlotOffer offerOf(List<ExecutorReservation> reservations) {
-    long nowMs = clockMs.getAsLong();
-    return new SlotOffer(
-        template.executor(),
-        template.incarnation(),
-        reservations.stream()
-            .map(reservation -> SchedulerMessages.sent(reservation, nowMs))
-            .toList());
-  }
-
   /**
    * Small answers and errors go at once: somebody waits for them (rule D12). The others go together
    * when many tasks end.
    */
-  void statuses(AgentEffect.SendStatuses effect) {
-    Incarnation scheduler = effect.scheduler();
-    List<AgentEffect.Report> patient =
-        effect.reports().stream().filter(SchedulerLinks::canWait).toList();
-    List<AgentEffect.Report> urgent =
-        effect.reports().stream().filter(report -> !canWait(report)).toList();
+  private void statuses(Incarnation scheduler, TaskUpdates message) {
+    List<TaskUpdate> patient = message.updates().stream().filter(SchedulerLinks::canWait).toList();
+    List<TaskUpdate> urgent =
+        message.updates().stream().filter(report -> !canWait(report)).toList();
     if (!urgent.isEmpty()) {
       statuses(scheduler, peer -> report(peer, urgent));
     }
@@ -246,36 +201,27 @@ final class SchedulerLinks {
   }
 
   private void statuses(Incarnation scheduler, Consumer<HostPort> message) {
-    var _ = send(scheduler, Kind.STATUSES, limits.statusCallsMax(), message);
+    var _ = start(scheduler, Kind.STATUSES, limits.statusCallsMax(), message);
   }
 
-  private static boolean canWait(AgentEffect.Report report) {
+  private static boolean canWait(TaskUpdate report) {
     return report.status().outcome() instanceof TaskOutcome.Succeeded(TaskOutput output)
         && output.inline().isEmpty();
   }
 
-  private void report(HostPort peer, List<AgentEffect.Report> reports) {
-    long nowMs = clockMs.getAsLong();
-    List<StatusReport> sent =
-        reports.stream()
-            .map(
-                report ->
-                    new StatusReport(
-                        report.status(),
-                        report.followUp() == null
-                            ? null
-                            : SchedulerMessages.sent(report.followUp(), nowMs)))
-            .toList();
-    StatusUpdate update = new StatusUpdate(template.executor(), template.incarnation(), sent);
+  private void report(HostPort peer, List<TaskUpdate> reports) {
+    var update =
+        new TaskUpdates(self.id(), self.incarnation(), reports).shifted(-clockMs.getAsLong());
     if (client.updateTaskStatus(peer, update) instanceof Reply.Answered<StatusAnswer> answered) {
       List<TaskAttemptId> acknowledged = answered.value().acknowledged();
       if (!acknowledged.isEmpty()) {
-        agent.accept(new AgentEvent.StatusesAcknowledged(acknowledged));
+        agent.accept(
+            new AgentEvent.Received(new AcknowledgeStatuses(self.incarnation(), acknowledged)));
       }
     }
   }
 
-  private Optional<Thread> send(
+  private Optional<Thread> start(
       Incarnation scheduler, Kind kind, int atOnceMax, Consumer<HostPort> message) {
     HostPort peer = directory.addressOf(scheduler).orElse(null);
     if (peer == null) {

@@ -3,6 +3,8 @@ package io.mangonel.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.mangonel.core.message.ToScheduler.Register;
+import io.mangonel.core.record.ExecutorInfo;
 import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.Incarnation;
 import io.mangonel.core.task.JobId;
@@ -17,7 +19,6 @@ import io.mangonel.wire.Channels;
 import io.mangonel.wire.HostPort;
 import io.mangonel.wire.Reply;
 import io.mangonel.wire.scheduler.SchedulerClient;
-import io.mangonel.wire.scheduler.SchedulerMessages.Mode;
 import io.mangonel.wire.scheduler.SchedulerMessages.Registration;
 import io.mangonel.wire.scheduler.SchedulerMessages.RegistrationAnswer;
 import java.io.IOException;
@@ -258,15 +259,19 @@ class ClusterTest {
     try (var channels = new Channels()) {
       var registration =
           new Registration(
-              new ExecutorId("old"),
-              new Incarnation("old-1"),
-              new HostPort("127.0.0.1", 1),
+              new Register(
+                  new ExecutorInfo(
+                      new ExecutorId("old"),
+                      new Incarnation("old-1"),
+                      "127.0.0.1",
+                      1,
+                      1,
+                      "v0.1.0",
+                      false),
+                  List.of()),
               1,
               1,
-              1,
-              "v0.1.0",
-              Mode.PUSH,
-              List.of());
+              true);
       assertThat(
               new SchedulerClient(channels)
                   .registerExecutor(new HostPort("127.0.0.1", cluster.port()), registration))

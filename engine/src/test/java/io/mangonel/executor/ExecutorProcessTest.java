@@ -3,6 +3,7 @@ package io.mangonel.executor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.mangonel.core.message.ToScheduler.Leaving;
 import io.mangonel.core.task.JobId;
 import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.core.task.TaskLaunch;
@@ -10,7 +11,6 @@ import io.mangonel.core.task.TaskOutcome;
 import io.mangonel.executor.task.Plans;
 import io.mangonel.planner.stage.StageOutput;
 import io.mangonel.wire.Reply;
-import io.mangonel.wire.scheduler.SchedulerMessages.Departure;
 import io.mangonel.wire.scheduler.SchedulerMessages.Registration;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -102,7 +102,7 @@ final class ExecutorProcessTest {
     signal("TERM");
     assertThat(process.waitFor(20, TimeUnit.SECONDS)).isTrue();
     assertThat(process.exitValue()).isEqualTo(143);
-    assertThat(scheduler.departures).anyMatch(Departure::gone);
+    assertThat(scheduler.departures).anyMatch(Leaving::gone);
   }
 
   @Test
@@ -130,7 +130,7 @@ final class ExecutorProcessTest {
     // It is asked to register, as the same run, and offers what it has.
     Registration after = registered();
     assertThat(after.incarnation()).isEqualTo(before.incarnation());
-    assertThat(after.outputs()).containsExactly(done);
+    assertThat(after.message().outputs()).containsExactly(done);
     // What it had promised is over; what it holds it can still use.
     TaskAttemptId late = Plans.id("j", 1, 0);
     var launch = new TaskLaunch(late, reservation, 1, List.of());

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.mangonel.core.graph.EdgeKind;
+import io.mangonel.core.message.JobEpoch;
+import io.mangonel.core.message.ToExecutor.RemoveJobData;
+import io.mangonel.core.message.ToScheduler.Leaving;
 import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.InputLocation;
 import io.mangonel.core.task.JobId;
@@ -13,9 +16,6 @@ import io.mangonel.core.task.TaskOutput;
 import io.mangonel.executor.task.Plans;
 import io.mangonel.planner.stage.StageOutput;
 import io.mangonel.planner.stage.StagePlan;
-import io.mangonel.wire.executor.ExecutorMessages.JobEpoch;
-import io.mangonel.wire.executor.ExecutorMessages.JobRemoval;
-import io.mangonel.wire.scheduler.SchedulerMessages.Departure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -106,7 +106,7 @@ final class ExecutorRestartTest {
 
     assertThat(second.id()).isEqualTo(first.id());
     // The only task of a small job leaves no record when its rows went with its status.
-    assertThat(scheduler.awaitRegistration(second.id()).outputs()).containsExactly(id);
+    assertThat(scheduler.awaitRegistration(second.id()).message().outputs()).containsExactly(id);
     var repeated = scheduler.awaitStatus(id);
     assertThat(repeated.outcome()).isEqualTo(new TaskOutcome.Succeeded(output));
     assertThat(repeated.incarnation())
@@ -163,14 +163,14 @@ final class ExecutorRestartTest {
     ExecutorServer second = start("e1");
 
     var registered = scheduler.awaitRegistration(second.id());
-    assertThat(registered.outputs()).containsExactly(empty, answer);
+    assertThat(registered.message().outputs()).containsExactly(empty, answer);
     assertThat(scheduler.awaitStatus(answer).outcome()).isEqualTo(counted);
     assertThat(scheduler.awaitStatus(empty).outcome()).isInstanceOf(TaskOutcome.Succeeded.class);
     Path job = directory.resolve("e1/shuffle/job-j");
     assertThat(job).isDirectory();
     scheduler.executors.removeJobData(
         registered.address(),
-        new JobRemoval(registered.incarnation(), List.of(new JobEpoch(new JobId("j"), 1))));
+        new RemoveJobData(registered.incarnation(), List.of(new JobEpoch(new JobId("j"), 1))));
     await().atMost(TestScheduler.PATIENCE).until(() -> !Files.exists(job));
   }
 
@@ -204,7 +204,7 @@ final class ExecutorRestartTest {
 
     ExecutorServer second = start("e1");
 
-    assertThat(scheduler.awaitRegistration(second.id()).outputs()).containsExactly(good);
+    assertThat(scheduler.awaitRegistration(second.id()).message().outputs()).containsExactly(good);
     assertThat(List.of(torn, newer, without, cutAt, moved, copied))
         .allSatisfy(gone -> assertThat(gone).doesNotExist());
     try (var jobs = Files.list(shuffle)) {
@@ -226,7 +226,7 @@ final class ExecutorRestartTest {
     io.mangonel.shuffle.ShuffleDirectory.delete(directory.resolve("e1"));
     ExecutorServer second = start("e1");
     assertThat(second.id()).isNotEqualTo(first.id());
-    assertThat(scheduler.awaitRegistration(second.id()).outputs()).isEmpty();
+    assertThat(scheduler.awaitRegistration(second.id()).message().outputs()).isEmpty();
   }
 
   @Test
@@ -263,16 +263,16 @@ final class ExecutorRestartTest {
     scheduler.launch(executor.id(), id, aSecond);
     var to = scheduler.awaitRegistration(executor.id());
     CompletableFuture<Void> drained = CompletableFuture.runAsync(executor::drain);
-    Departure leaving = new Departure(executor.id(), to.incarnation(), false);
+    Leaving leaving = new Leaving(executor.id(), to.incarnation(), false);
     await().atMost(TestScheduler.PATIENCE).until(() -> scheduler.departures.contains(leaving));
     assertThat(scheduler.ask(executor.id()).granted()).isEmpty();
     assertThat(scheduler.ask(executor.id()).waiting()).isEqualTo(1);
     assertThat(scheduler.awaitStatus(id).outcome()).isInstanceOf(TaskOutcome.Succeeded.class);
     drained.get(TestScheduler.PATIENCE.toSeconds(), TimeUnit.SECONDS);
-    assertThat(scheduler.departures).contains(new Departure(executor.id(), to.incarnation(), true));
+    assertThat(scheduler.departures).contains(new Leaving(executor.id(), to.incarnation(), true));
     kill(executor);
     ExecutorServer next = start("e1");
-    assertThat(scheduler.awaitRegistration(next.id()).outputs()).containsExactly(id);
+    assertThat(scheduler.awaitRegistration(next.id()).message().outputs()).containsExactly(id);
   }
 
   @Test
@@ -287,6 +287,6 @@ final class ExecutorRestartTest {
             failed ->
                 assertThat(failed.failure())
                     .isInstanceOf(io.mangonel.core.task.Failure.Killed.class));
-    assertThat(scheduler.departures).anyMatch(Departure::gone);
+    assertThat(scheduler.departures).anyMatch(Leaving::gone);
   }
 }

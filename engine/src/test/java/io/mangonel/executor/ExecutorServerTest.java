@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.mangonel.core.graph.EdgeKind;
+import io.mangonel.core.message.JobEpoch;
+import io.mangonel.core.message.ToExecutor.CancelReservations;
+import io.mangonel.core.message.ToExecutor.CancelTasks;
+import io.mangonel.core.message.ToExecutor.RemoveJobData;
 import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.Failure;
 import io.mangonel.core.task.Incarnation;
@@ -22,9 +26,6 @@ import io.mangonel.planner.stage.StagePlan;
 import io.mangonel.wire.HostPort;
 import io.mangonel.wire.Reply;
 import io.mangonel.wire.executor.ExecutorMessages.FileRequest;
-import io.mangonel.wire.executor.ExecutorMessages.JobEpoch;
-import io.mangonel.wire.executor.ExecutorMessages.JobRemoval;
-import io.mangonel.wire.executor.ExecutorMessages.TaskCancel;
 import io.mangonel.wire.scheduler.SchedulerMessages.Registration;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -88,7 +89,7 @@ final class ExecutorServerTest {
     assertThat(executor.awaitRegistered(TestScheduler.PATIENCE.toMillis())).isTrue();
     Registration registration = scheduler.awaitRegistration(executor.id());
     assertThat(registration.address()).isEqualTo(new HostPort("127.0.0.1", executor.port()));
-    assertThat(registration.engineVersion()).startsWith("v");
+    assertThat(registration.message().info().fingerprint()).startsWith("v");
     scheduler.acknowledges = false;
     TaskAttemptId id = Plans.id("j", 0, 0);
     StagePlan plan = Plans.result("SELECT 42::BIGINT AS c0");
@@ -200,7 +201,8 @@ final class ExecutorServerTest {
     ExecutorServer executor = start("e1", true);
     String reservation = scheduler.reserve(executor.id()).id();
     HostPort address = scheduler.awaitRegistration(executor.id()).address();
-    scheduler.executors.cancelReservations(address, scheduler.incarnation, List.of(reservation));
+    scheduler.executors.cancelReservations(
+        address, new CancelReservations(scheduler.incarnation, List.of(reservation)));
     TaskAttemptId id = Plans.id("j", 0, 0);
     var batch =
         scheduler.batch(
@@ -260,7 +262,7 @@ final class ExecutorServerTest {
     TaskAttemptId id = Plans.id("j", 0, 0);
     scheduler.launch(executor.id(), id, Plans.result(ENDLESS));
     Registration to = scheduler.awaitRegistration(executor.id());
-    TaskCancel cancel = new TaskCancel(to.incarnation(), new JobId("j"), 1, List.of(id));
+    CancelTasks cancel = new CancelTasks(to.incarnation(), new JobId("j"), 1, List.of(id));
     assertThat(scheduler.executors.cancelTasks(to.address(), cancel))
         .isInstanceOf(Reply.Answered.class);
     assertThat(scheduler.awaitStatus(id).outcome())
@@ -284,7 +286,7 @@ final class ExecutorServerTest {
       peer.awaitFetch();
       long startNs = System.nanoTime();
       scheduler.executors.cancelTasks(
-          to.address(), new TaskCancel(to.incarnation(), new JobId("j"), 1, List.of(id)));
+          to.address(), new CancelTasks(to.incarnation(), new JobId("j"), 1, List.of(id)));
       assertThat(scheduler.awaitStatus(id).outcome())
           .isEqualTo(new TaskOutcome.Failed(new Failure.Killed("interrupted on request")));
       // A fetch that sends nothing is given up after 15 seconds only.
@@ -300,11 +302,12 @@ final class ExecutorServerTest {
     Registration to = scheduler.awaitRegistration(executor.id());
     Path file = directory.resolve("e1/shuffle").resolve(output.files().getFirst().path());
     assertThat(file).exists();
-    JobRemoval other =
-        new JobRemoval(new Incarnation("another"), List.of(new JobEpoch(new JobId("j"), 1)));
+    RemoveJobData other =
+        new RemoveJobData(new Incarnation("another"), List.of(new JobEpoch(new JobId("j"), 1)));
     assertThat(scheduler.executors.removeJobData(to.address(), other))
         .isInstanceOf(Reply.Rejected.class);
-    JobRemoval removal = new JobRemoval(to.incarnation(), List.of(new JobEpoch(new JobId("j"), 1)));
+    RemoveJobData removal =
+        new RemoveJobData(to.incarnation(), List.of(new JobEpoch(new JobId("j"), 1)));
     assertThat(scheduler.executors.removeJobData(to.address(), removal))
         .isInstanceOf(Reply.Answered.class);
     await().atMost(TestScheduler.PATIENCE).until(() -> !Files.exists(file));

@@ -3,6 +3,15 @@ package io.mangonel.executor;
 import static org.awaitility.Awaitility.await;
 
 import io.mangonel.core.Bytes;
+import io.mangonel.core.message.TaskUpdate;
+import io.mangonel.core.message.ToExecutor.CancelReservations;
+import io.mangonel.core.message.ToExecutor.LaunchTasks;
+import io.mangonel.core.message.ToExecutor.ReserveSlots;
+import io.mangonel.core.message.ToScheduler.Heartbeat;
+import io.mangonel.core.message.ToScheduler.Leaving;
+import io.mangonel.core.message.ToScheduler.Offer;
+import io.mangonel.core.message.ToScheduler.SlotsReserved;
+import io.mangonel.core.message.ToScheduler.TaskUpdates;
 import io.mangonel.core.suspicion.Sighting;
 import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.ExecutorReservation;
@@ -22,21 +31,13 @@ import io.mangonel.wire.executor.ExecutorClient;
 import io.mangonel.wire.executor.ExecutorMessages.LaunchBatch;
 import io.mangonel.wire.executor.ExecutorMessages.Peer;
 import io.mangonel.wire.executor.ExecutorMessages.PlanBytes;
-import io.mangonel.wire.executor.ExecutorMessages.SlotAnswer;
-import io.mangonel.wire.executor.ExecutorMessages.SlotRequest;
 import io.mangonel.wire.scheduler.Follower;
 import io.mangonel.wire.scheduler.SchedulerEndpoint;
-import io.mangonel.wire.scheduler.SchedulerMessages.Departure;
 import io.mangonel.wire.scheduler.SchedulerMessages.HeartbeatAnswer;
-import io.mangonel.wire.scheduler.SchedulerMessages.HeartbeatMessage;
-import io.mangonel.wire.scheduler.SchedulerMessages.OfferAnswer;
 import io.mangonel.wire.scheduler.SchedulerMessages.Registration;
 import io.mangonel.wire.scheduler.SchedulerMessages.RegistrationAnswer;
 import io.mangonel.wire.scheduler.SchedulerMessages.SchedulerDescription;
-import io.mangonel.wire.scheduler.SchedulerMessages.SlotOffer;
 import io.mangonel.wire.scheduler.SchedulerMessages.StatusAnswer;
-import io.mangonel.wire.scheduler.SchedulerMessages.StatusReport;
-import io.mangonel.wire.scheduler.SchedulerMessages.StatusUpdate;
 import io.mangonel.wire.scheduler.SchedulerPeerService;
 import java.time.Duration;
 import java.util.List;
@@ -62,7 +63,7 @@ final class TestScheduler implements SchedulerEndpoint, AutoCloseable {
 
   final Map<ExecutorId, Registration> registrations = new ConcurrentHashMap<>();
   final List<TaskStatus> statuses = new CopyOnWriteArrayList<>();
-  final List<Departure> departures = new CopyOnWriteArrayList<>();
+  final List<Leaving> departures = new CopyOnWriteArrayList<>();
   final AtomicInteger unknownAsks = new AtomicInteger();
   final AtomicInteger heartbeats = new AtomicInteger();
   final Set<JobId> knownJobs = ConcurrentHashMap.newKeySet();
@@ -116,12 +117,12 @@ final class TestScheduler implements SchedulerEndpoint, AutoCloseable {
   }
 
   /** Asks once for a slot. */
-  SlotAnswer ask(ExecutorId executor) {
+  SlotsReserved ask(ExecutorId executor) {
     Registration to = awaitRegistration(executor);
-    SlotRequest request =
-        new SlotRequest(to.incarnation(), incarnation, requests.incrementAndGet(), 1, TTL_MS);
-    if (executors.reserveSlots(to.address(), request)
-        instanceof Reply.Answered<SlotAnswer>(var answer)) {
+    ReserveSlots request =
+        new ReserveSlots(to.incarnation(), incarnation, requests.incrementAndGet(), 1, TTL_MS);
+    if (executors.reserveSlots(to.address(), executor, request)
+        instanceof Reply.Answered<SlotsReserved>(var answer)) {
       return answer;
     }
     throw new AssertionError("no answer to a request for slots");
@@ -135,11 +136,11 @@ final class TestScheduler implements SchedulerEndpoint, AutoCloseable {
         .atMost(PATIENCE)
         .until(
             () -> {
-              SlotRequest request =
-                  new SlotRequest(
+              ReserveSlots request =
+                  new ReserveSlots(
                       to.incarnation(), incarnation, requests.incrementAndGet(), 1, TTL_MS);
-              if (executors.reserveSlots(to.address(), request)
-                  instanceof Reply.Answered<SlotAnswer> answered) {
+              if (executors.reserveSlots(to.address(), executor, request)
+                  instanceof Reply.Answered<SlotsReserved> answered) {
                 granted.addAll(answered.value().granted());
               }
               return !granted.isEmpty();
@@ -162,9 +163,7 @@ final class TestScheduler implements SchedulerEndpoint, AutoCloseable {
         new PlanBytes(
             launch.id().job(), launch.id().stage(), Bytes.of(StagePlanCodec.encode(plan)));
     return new LaunchBatch(
-        awaitRegistration(executor).incarnation(),
-        incarnation,
-        List.of(launch),
+        new LaunchTasks(awaitRegistration(executor).incarnation(), incarnation, List.of(launch)),
         List.of(bytes),
         peers);
   }
@@ -209,14 +208,14 @@ final class TestScheduler implements SchedulerEndpoint, AutoCloseable {
   }
 
   @Override
-  public HeartbeatAnswer heartbeat(HeartbeatMessage heartbeat) {
+  public HeartbeatAnswer heartbeat(Heartbeat heartbeat) {
     heartbeats.incrementAndGet();
     return new HeartbeatAnswer(
         incarnation, registrations.containsKey(heartbeat.executor()), List.of(address()));
   }
 
   @Override
-  public void leave(Departure departure) {
+  public void leave(Leaving departure) {
     departures.add(departure);
   }
 
@@ -230,29 +229,31 @@ final class TestScheduler implements SchedulerEndpoint, AutoCloseable {
   }
 
   @Override
-  public StatusAnswer updateTaskStatus(StatusUpdate update) {
-    List<TaskStatus> reported = update.reports().stream().map(StatusReport::status).toList();
+  public StatusAnswer updateTaskStatus(TaskUpdates update) {
+    List<TaskStatus> reported = update.updates().stream().map(TaskUpdate::status).toList();
     statuses.addAll(reported);
-    update.reports().forEach(this::giveBack);
+    update.updates().forEach(this::giveBack);
     return new StatusAnswer(
         acknowledges ? reported.stream().map(TaskStatus::id).toList() : List.of());
   }
 
-  private void giveBack(StatusReport report) {
+  private void giveBack(TaskUpdate report) {
     ExecutorReservation slot = report.followUp();
     Registration of = registrations.get(report.status().executor());
     if (slot != null && of != null) {
-      executors.cancelReservations(of.address(), incarnation, List.of(slot.id()));
+      executors.cancelReservations(
+          of.address(), new CancelReservations(incarnation, List.of(slot.id())));
     }
   }
 
   @Override
-  public LaunchBatch pollWork(SlotOffer offer) {
+  public LaunchBatch pollWork(Offer offer) {
     TaskLaunch template = polledLaunch;
     StagePlan plan = polledPlan;
     polledLaunch = null;
     if (template == null || plan == null) {
-      return new LaunchBatch(offer.incarnation(), incarnation, List.of(), List.of(), List.of());
+      return new LaunchBatch(
+          new LaunchTasks(offer.incarnation(), incarnation, List.of()), List.of(), List.of());
     }
     String reservation = offer.reservations().getFirst().id();
     TaskLaunch launch = new TaskLaunch(template.id(), reservation, 1, template.inputs());
@@ -270,7 +271,11 @@ final class TestScheduler implements SchedulerEndpoint, AutoCloseable {
   }
 
   @Override
-  public OfferAnswer offerSlots(SlotOffer offer) {
-    return new OfferAnswer(offer.reservations().stream().map(ExecutorReservation::id).toList());
+  public void offerSlots(Offer offer) {
+    Registration of = registrations.get(offer.executor());
+    if (of != null) {
+      var ids = offer.reservations().stream().map(ExecutorReservation::id).toList();
+      executors.cancelReservations(of.address(), new CancelReservations(incarnation, ids));
+    }
   }
 }

@@ -4,6 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.netty.NettyChannelBuilder;
 import io.mangonel.core.Bytes;
+import io.mangonel.core.message.JobEpoch;
+import io.mangonel.core.message.TaskUpdate;
+import io.mangonel.core.message.ToExecutor.AcknowledgeStatuses;
+import io.mangonel.core.message.ToExecutor.AdoptJobs;
+import io.mangonel.core.message.ToExecutor.CancelReservations;
+import io.mangonel.core.message.ToExecutor.CancelTasks;
+import io.mangonel.core.message.ToExecutor.LaunchTasks;
+import io.mangonel.core.message.ToExecutor.RemoveJobData;
+import io.mangonel.core.message.ToExecutor.ReserveSlots;
+import io.mangonel.core.message.ToScheduler.Heartbeat;
+import io.mangonel.core.message.ToScheduler.JobsAdopted;
+import io.mangonel.core.message.ToScheduler.Leaving;
+import io.mangonel.core.message.ToScheduler.Offer;
+import io.mangonel.core.message.ToScheduler.Register;
+import io.mangonel.core.message.ToScheduler.SlotsReserved;
+import io.mangonel.core.message.ToScheduler.TaskUpdates;
+import io.mangonel.core.record.ExecutorInfo;
 import io.mangonel.core.suspicion.Sighting;
 import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.ExecutorReservation;
@@ -20,35 +37,21 @@ import io.mangonel.core.task.TaskStatus;
 import io.mangonel.wire.executor.ExecutorClient;
 import io.mangonel.wire.executor.ExecutorEndpoint;
 import io.mangonel.wire.executor.ExecutorMessages.FileRequest;
-import io.mangonel.wire.executor.ExecutorMessages.JobAdoption;
-import io.mangonel.wire.executor.ExecutorMessages.JobEpoch;
-import io.mangonel.wire.executor.ExecutorMessages.JobInventory;
-import io.mangonel.wire.executor.ExecutorMessages.JobRemoval;
 import io.mangonel.wire.executor.ExecutorMessages.LaunchBatch;
 import io.mangonel.wire.executor.ExecutorMessages.Peer;
 import io.mangonel.wire.executor.ExecutorMessages.PlanBytes;
 import io.mangonel.wire.executor.ExecutorMessages.ShuffleDescription;
-import io.mangonel.wire.executor.ExecutorMessages.SlotAnswer;
-import io.mangonel.wire.executor.ExecutorMessages.SlotRequest;
-import io.mangonel.wire.executor.ExecutorMessages.TaskCancel;
 import io.mangonel.wire.executor.ExecutorPeerService;
 import io.mangonel.wire.proto.HeartbeatRequest;
 import io.mangonel.wire.proto.SchedulerServiceGrpc;
 import io.mangonel.wire.scheduler.Follower;
 import io.mangonel.wire.scheduler.SchedulerClient;
 import io.mangonel.wire.scheduler.SchedulerEndpoint;
-import io.mangonel.wire.scheduler.SchedulerMessages.Departure;
 import io.mangonel.wire.scheduler.SchedulerMessages.HeartbeatAnswer;
-import io.mangonel.wire.scheduler.SchedulerMessages.HeartbeatMessage;
-import io.mangonel.wire.scheduler.SchedulerMessages.Mode;
-import io.mangonel.wire.scheduler.SchedulerMessages.OfferAnswer;
 import io.mangonel.wire.scheduler.SchedulerMessages.Registration;
 import io.mangonel.wire.scheduler.SchedulerMessages.RegistrationAnswer;
 import io.mangonel.wire.scheduler.SchedulerMessages.SchedulerDescription;
-import io.mangonel.wire.scheduler.SchedulerMessages.SlotOffer;
 import io.mangonel.wire.scheduler.SchedulerMessages.StatusAnswer;
-import io.mangonel.wire.scheduler.SchedulerMessages.StatusReport;
-import io.mangonel.wire.scheduler.SchedulerMessages.StatusUpdate;
 import io.mangonel.wire.scheduler.SchedulerPeerService;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -111,32 +114,27 @@ final class GrpcServerTest {
   void messagesToSchedulersArriveAsSent() {
     var registration =
         new Registration(
-            EXECUTOR,
-            RUN,
-            new HostPort("::1", 4711),
-            2,
+            new Register(
+                new ExecutorInfo(EXECUTOR, RUN, "::1", 4711, 2, "v2.0.0", true), List.of(PRODUCER)),
             8,
             1L << 40,
-            "v2.0.0",
-            Mode.PULL,
-            List.of(PRODUCER));
+            true);
     assertThat(schedulers.registerExecutor(peer, registration))
         .isEqualTo(
             new Reply.Answered<RegistrationAnswer>(
                 new RegistrationAnswer.Accepted(SCHEDULER, List.of(new HostPort("::1", 1)))));
-    var heartbeat = new HeartbeatMessage(EXECUTOR, RUN, List.of(ID, PRODUCER), 3);
+    var heartbeat = new Heartbeat(EXECUTOR, RUN, List.of(ID, PRODUCER));
     assertThat(schedulers.heartbeat(peer, heartbeat))
         .isEqualTo(
             new Reply.Answered<>(
                 new HeartbeatAnswer(SCHEDULER, true, List.of(new HostPort("localhost", 2)))));
-    var update = new StatusUpdate(EXECUTOR, RUN, reports());
+    var update = new TaskUpdates(EXECUTOR, RUN, reports());
     assertThat(schedulers.updateTaskStatus(peer, update))
         .isEqualTo(new Reply.Answered<>(new StatusAnswer(List.of(ID))));
-    var offer = new SlotOffer(EXECUTOR, RUN, List.of(FREE));
+    var offer = new Offer(EXECUTOR, RUN, List.of(FREE));
     assertThat(schedulers.pollWork(peer, offer)).isEqualTo(new Reply.Answered<>(batch()));
-    assertThat(schedulers.offerSlots(peer, offer))
-        .isEqualTo(new Reply.Answered<>(new OfferAnswer(List.of("r2"))));
-    Departure departure = new Departure(EXECUTOR, RUN, true);
+    assertThat(schedulers.offerSlots(peer, offer)).isInstanceOf(Reply.Answered.class);
+    Leaving departure = new Leaving(EXECUTOR, RUN, true);
     assertThat(schedulers.leave(peer, departure)).isInstanceOf(Reply.Answered.class);
     List<JobId> jobs = List.of(new JobId("j1"), new JobId("j2"));
     assertThat(schedulers.knownJobs(peer, jobs))
@@ -161,23 +159,26 @@ final class GrpcServerTest {
 
   @Test
   void messagesToExecutorsArriveAsSent() {
-    var request = new SlotRequest(RUN, SCHEDULER, 12, 4, 2_500);
-    assertThat(executors.reserveSlots(peer, request))
-        .isEqualTo(new Reply.Answered<>(new SlotAnswer(12, List.of(TIED), 3)));
-    assertThat(executors.cancelReservations(peer, SCHEDULER, List.of("r1", "r2")))
+    var request = new ReserveSlots(RUN, SCHEDULER, 12, 4, 2_500);
+    assertThat(executors.reserveSlots(peer, EXECUTOR, request))
+        .isEqualTo(new Reply.Answered<>(new SlotsReserved(EXECUTOR, RUN, 12, List.of(TIED), 3)));
+    assertThat(
+            executors.cancelReservations(
+                peer, new CancelReservations(SCHEDULER, List.of("r1", "r2"))))
         .isInstanceOf(Reply.Answered.class);
     assertThat(executors.launchTasks(peer, batch())).isEqualTo(new Reply.Answered<>(everyAnswer()));
-    var cancel = new TaskCancel(RUN, new JobId("j1"), 5, List.of(ID));
+    var cancel = new CancelTasks(RUN, new JobId("j1"), 5, List.of(ID));
     assertThat(executors.cancelTasks(peer, cancel)).isInstanceOf(Reply.Answered.class);
     List<JobEpoch> jobs = List.of(new JobEpoch(new JobId("j1"), 5));
-    var adoption = new JobAdoption(RUN, SCHEDULER, jobs, List.of(new Incarnation("s0")));
-    assertThat(executors.adoptJobs(peer, adoption))
+    var adoption = new AdoptJobs(RUN, SCHEDULER, jobs, List.of(new Incarnation("s0")));
+    assertThat(executors.adoptJobs(peer, EXECUTOR, adoption))
         .isEqualTo(
             new Reply.Answered<>(
-                new JobInventory(List.of(new JobId("j1")), jobs, List.of(ID), everyStatus())));
-    var removal = new JobRemoval(RUN, List.of(new JobEpoch(new JobId("j1"), 5)));
+                new JobsAdopted(
+                    EXECUTOR, RUN, List.of(new JobId("j1")), jobs, List.of(ID), everyStatus())));
+    var removal = new RemoveJobData(RUN, List.of(new JobEpoch(new JobId("j1"), 5)));
     assertThat(executors.removeJobData(peer, removal)).isInstanceOf(Reply.Answered.class);
-    assertThat(executors.acknowledgeStatuses(peer, RUN, List.of(ID)))
+    assertThat(executors.acknowledgeStatuses(peer, new AcknowledgeStatuses(RUN, List.of(ID))))
         .isInstanceOf(Reply.Answered.class);
     var schedulers = List.of(new HostPort("a", 1), new HostPort("b", 2));
     assertThat(executors.announceSchedulers(peer, schedulers)).isInstanceOf(Reply.Answered.class);
@@ -192,7 +193,7 @@ final class GrpcServerTest {
   @Test
   void aRefusedRequestCarriesItsReason() {
     var other =
-        new JobRemoval(new Incarnation("e0-run"), List.of(new JobEpoch(new JobId("j1"), 5)));
+        new RemoveJobData(new Incarnation("e0-run"), List.of(new JobEpoch(new JobId("j1"), 5)));
     assertThat(executors.removeJobData(peer, other))
         .isEqualTo(
             new Reply.Rejected<>(
@@ -255,7 +256,7 @@ final class GrpcServerTest {
 
   @Test
   void aClosedServerIsUnreachableAndItsSuccessorIsReachedAtOnce() {
-    var heartbeat = new HeartbeatMessage(EXECUTOR, RUN, List.of(), 0);
+    var heartbeat = new Heartbeat(EXECUTOR, RUN, List.of());
     for (int round = 0; round < 20; round++) {
       Reply<HeartbeatAnswer> answer = schedulers.heartbeat(peer, heartbeat);
       assertThat(answer).as("round %d", round).isInstanceOf(Reply.Answered.class);
@@ -313,9 +314,7 @@ final class GrpcServerTest {
     var input = new InputLocation(PRODUCER, EXECUTOR, List.of(FILE));
     var launch = new TaskLaunch(ID, "r1", 3, List.of(input));
     return new LaunchBatch(
-        RUN,
-        SCHEDULER,
-        List.of(launch),
+        new LaunchTasks(RUN, SCHEDULER, List.of(launch)),
         List.of(new PlanBytes(new JobId("j1"), 2, Bytes.of(new byte[] {1, 2, 3}))),
         List.of(new Peer(EXECUTOR, new HostPort("127.0.0.1", 7))));
   }
@@ -330,12 +329,12 @@ final class GrpcServerTest {
     return answers;
   }
 
-  private static List<StatusReport> reports() {
-    List<StatusReport> reports = new ArrayList<>();
+  private static List<TaskUpdate> reports() {
+    List<TaskUpdate> reports = new ArrayList<>();
     for (TaskStatus status : everyStatus()) {
-      reports.add(new StatusReport(status, null));
+      reports.add(new TaskUpdate(status, null));
     }
-    reports.add(new StatusReport(everyStatus().getFirst(), FREE));
+    reports.add(new TaskUpdate(everyStatus().getFirst(), FREE));
     return reports;
   }
 
@@ -381,18 +380,18 @@ final class GrpcServerTest {
     }
 
     @Override
-    public HeartbeatAnswer heartbeat(HeartbeatMessage heartbeat) {
+    public HeartbeatAnswer heartbeat(Heartbeat heartbeat) {
       return note(
           heartbeat, new HeartbeatAnswer(SCHEDULER, true, List.of(new HostPort("localhost", 2))));
     }
 
     @Override
-    public StatusAnswer updateTaskStatus(StatusUpdate update) {
+    public StatusAnswer updateTaskStatus(TaskUpdates update) {
       return note(update, new StatusAnswer(List.of(ID)));
     }
 
     @Override
-    public void leave(Departure departure) {
+    public void leave(Leaving departure) {
       note(departure, departure);
     }
 
@@ -402,13 +401,13 @@ final class GrpcServerTest {
     }
 
     @Override
-    public LaunchBatch pollWork(SlotOffer offer) {
+    public LaunchBatch pollWork(Offer offer) {
       return note(offer, batch());
     }
 
     @Override
-    public OfferAnswer offerSlots(SlotOffer offer) {
-      return note(offer, new OfferAnswer(List.of("r2")));
+    public void offerSlots(Offer offer) {
+      received.add(offer);
     }
 
     @Override
@@ -425,14 +424,14 @@ final class GrpcServerTest {
 
   private final class Node implements ExecutorEndpoint {
     @Override
-    public SlotAnswer reserveSlots(SlotRequest request) {
-      return note(request, new SlotAnswer(request.request(), List.of(TIED), 3));
+    public SlotsReserved reserveSlots(ReserveSlots request) {
+      return note(request, new SlotsReserved(EXECUTOR, RUN, request.request(), List.of(TIED), 3));
     }
 
     @Override
-    public void cancelReservations(Incarnation scheduler, List<String> reservations) {
-      assertThat(scheduler).isEqualTo(SCHEDULER);
-      received.add(List.copyOf(reservations));
+    public void cancelReservations(CancelReservations cancel) {
+      assertThat(cancel.scheduler()).isEqualTo(SCHEDULER);
+      received.add(cancel.reservations());
     }
 
     @Override
@@ -446,19 +445,25 @@ final class GrpcServerTest {
     }
 
     @Override
-    public void cancelTasks(TaskCancel cancel) {
+    public void cancelTasks(CancelTasks cancel) {
       received.add(cancel);
     }
 
     @Override
-    public JobInventory adoptJobs(JobAdoption adoption) {
+    public JobsAdopted adoptJobs(AdoptJobs adoption) {
       return note(
           adoption,
-          new JobInventory(List.of(new JobId("j1")), adoption.jobs(), List.of(ID), everyStatus()));
+          new JobsAdopted(
+              EXECUTOR,
+              RUN,
+              List.of(new JobId("j1")),
+              adoption.jobs(),
+              List.of(ID),
+              everyStatus()));
     }
 
     @Override
-    public void removeJobData(JobRemoval removal) {
+    public void removeJobData(RemoveJobData removal) {
       if (!removal.target().equals(RUN)) {
         throw new Reply.Rejection("this is " + RUN + ", not " + removal.target());
       }
@@ -466,9 +471,9 @@ final class GrpcServerTest {
     }
 
     @Override
-    public void acknowledgeStatuses(Incarnation target, List<TaskAttemptId> attempts) {
-      assertThat(target).isEqualTo(RUN);
-      received.add(attempts);
+    public void acknowledgeStatuses(AcknowledgeStatuses acknowledgement) {
+      assertThat(acknowledgement.target()).isEqualTo(RUN);
+      received.add(acknowledgement.attempts());
     }
 
     @Override

@@ -3,6 +3,25 @@ package io.mangonel.core.agent;
 import io.mangonel.core.Bytes;
 import io.mangonel.core.RecordWriter;
 import io.mangonel.core.agent.AgentJob.Attempt;
+import io.mangonel.core.message.JobEpoch;
+import io.mangonel.core.message.TaskUpdate;
+import io.mangonel.core.message.ToExecutor;
+import io.mangonel.core.message.ToExecutor.AcknowledgeStatuses;
+import io.mangonel.core.message.ToExecutor.AdoptJobs;
+import io.mangonel.core.message.ToExecutor.CancelReservations;
+import io.mangonel.core.message.ToExecutor.CancelTasks;
+import io.mangonel.core.message.ToExecutor.LaunchTasks;
+import io.mangonel.core.message.ToExecutor.RemoveJobData;
+import io.mangonel.core.message.ToExecutor.ReserveSlots;
+import io.mangonel.core.message.ToScheduler;
+import io.mangonel.core.message.ToScheduler.Heartbeat;
+import io.mangonel.core.message.ToScheduler.JobsAdopted;
+import io.mangonel.core.message.ToScheduler.Leaving;
+import io.mangonel.core.message.ToScheduler.Offer;
+import io.mangonel.core.message.ToScheduler.Register;
+import io.mangonel.core.message.ToScheduler.SlotsReserved;
+import io.mangonel.core.message.ToScheduler.TaskUpdates;
+import io.mangonel.core.record.ExecutorInfo;
 import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.ExecutorReservation;
 import io.mangonel.core.task.Incarnation;
@@ -28,6 +47,7 @@ import org.jspecify.annotations.Nullable;
  * ExecutorReservation.expiresAtMs} is by the clock of whoever holds the record: send the time left.
  */
 public final class AgentCore {
+  private final ExecutorInfo info;
   private final ExecutorId executor;
   private final Incarnation incarnation;
   private final boolean pull;
@@ -37,7 +57,7 @@ public final class AgentCore {
   private final TreeSet<Incarnation> schedulers = new TreeSet<>();
 
   /** Ends of tasks in these steps: one message tells a scheduler of all. */
-  private final Map<Incarnation, List<AgentEffect.Report>> fresh = new TreeMap<>();
+  private final Map<Incarnation, List<TaskUpdate>> fresh = new TreeMap<>();
 
   private final List<AgentEffect> effects = new ArrayList<>();
   private final GoneSchedulers gone;
@@ -51,29 +71,18 @@ public final class AgentCore {
   private long steppedAtMs;
   private long tickedAtMs;
 
-  /** An executor that begins with nothing. */
-  public AgentCore(
-      ExecutorId executor, Incarnation incarnation, int slots, boolean pull, Limits limits) {
-    this(executor, incarnation, slots, pull, limits, List.of());
-  }
-
   /**
-   * @param pull whether schedulers are polled in turn instead of asking for slots
-   * @param recovered what earlier runs left: offered with each registration, and reported again,
-   *     because nobody here knows what was acknowledged
+   * @param info what the executor registers as
+   * @param recovered the outputs that earlier runs left. They are offered with each registration
+   *     and reported again, because this run does not know what was acknowledged
    */
-  public AgentCore(
-      ExecutorId executor,
-      Incarnation incarnation,
-      int slots,
-      boolean pull,
-      Limits limits,
-      List<Recovered> recovered) {
-    this.executor = executor;
-    this.incarnation = incarnation;
-    this.pull = pull;
+  public AgentCore(ExecutorInfo info, Limits limits, List<Recovered> recovered) {
+    this.info = info;
+    this.executor = info.id();
+    this.incarnation = info.incarnation();
+    this.pull = info.pull();
     this.limits = limits;
-    this.slots = new SlotTable(executor, incarnation, slots, limits);
+    this.slots = new SlotTable(executor, incarnation, info.slots(), limits);
     this.jobs = new JobTable(limits);
     this.gone = new GoneSchedulers(limits.goneSchedulersMax());
     this.launches = new Launches(executor, incarnation, this.slots, jobs, gone, effects);
@@ -113,47 +122,50 @@ public final class AgentCore {
         gone.add(scheduler);
       }
       case AgentEvent.RegistrationAsked(var scheduler) -> register(scheduler);
-      case AgentEvent.SlotsRequested request -> {
-        heardFrom(request.scheduler(), nowMs);
-        requestSlots(request, nowMs);
-      }
-      case AgentEvent.ReservationsCancelled(var scheduler, var reservations) ->
-          reservations.forEach(reservation -> slots.release(scheduler, reservation));
-      case AgentEvent.LaunchRequested request -> {
-        heardFrom(request.scheduler(), nowMs);
-        launches.take(request, nowMs);
-      }
-      case AgentEvent.CancelRequested request -> cancel(request, nowMs);
-      case AgentEvent.AdoptRequested request -> {
-        heardFrom(request.scheduler(), nowMs);
-        adopt(request, nowMs);
-      }
-      case AgentEvent.RemoveRequested(var target, var job, long epoch) -> {
-        if (target.equals(incarnation)) {
-          remove(job, epoch, nowMs);
-        }
-      }
-      case AgentEvent.StatusesAcknowledged(var attempts) -> attempts.forEach(jobs::acknowledge);
+      case AgentEvent.Received(long call, var message) -> receive(call, message, nowMs);
+      case AgentEvent.Polled(long call, var request) -> launch(call, request, true, nowMs);
       case AgentEvent.TaskEnded(var attempt, var outcome) -> ended(attempt, outcome, nowMs);
       case AgentEvent.JobsKnown(var asked, var known) ->
           sweep.answered(asked, known, jobs.all(), nowMs).forEach(job -> drop(job, nowMs));
       case AgentEvent.DrainRequested() -> {
         if (drain.begin(nowMs)) {
           slots.close();
-          schedulers.forEach(to -> effects.add(new AgentEffect.SayLeaving(to, false)));
+          schedulers.forEach(to -> send(to, new Leaving(executor, incarnation, false)));
         }
       }
       case AgentEvent.Tick() -> tick(nowMs);
     }
     slots
         .serveLine(schedulers, nowMs)
-        .forEach((to, offer) -> effects.add(new AgentEffect.SendOffer(to, offer)));
+        .forEach((to, offer) -> send(to, new Offer(executor, incarnation, offer)));
+  }
+
+  private void receive(long call, ToExecutor message, long nowMs) {
+    switch (message) {
+      case ReserveSlots request -> requestSlots(call, request, nowMs);
+      case CancelReservations(var scheduler, var reservations) ->
+          reservations.forEach(reservation -> slots.release(scheduler, reservation));
+      case LaunchTasks request -> launch(call, request, false, nowMs);
+      case CancelTasks request -> cancel(request, nowMs);
+      case AdoptJobs request -> adopt(call, request, nowMs);
+      case RemoveJobData(var target, var removed) -> {
+        if (target.equals(incarnation)) {
+          removed.forEach(job -> remove(job.job(), job.epoch(), nowMs));
+        }
+      }
+      case AcknowledgeStatuses(_, var attempts) -> attempts.forEach(jobs::acknowledge);
+    }
+  }
+
+  private void launch(long call, LaunchTasks request, boolean polled, long nowMs) {
+    heardFrom(request.scheduler(), nowMs);
+    launches.take(call, request, polled, nowMs);
   }
 
   /** Drains what the steps since the last call decided. */
   public List<AgentEffect> ready() {
     var ready = new ArrayList<AgentEffect>();
-    fresh.forEach((to, reports) -> send(to, reports, ready));
+    fresh.forEach((to, reports) -> report(to, reports, ready));
     fresh.clear();
     ready.addAll(effects);
     effects.clear();
@@ -196,13 +208,18 @@ public final class AgentCore {
     }
   }
 
-  private void register(Incarnation scheduler) {
-    effects.add(new AgentEffect.Register(scheduler, jobs.outputs()));
+  private void send(Incarnation to, ToScheduler.Request message) {
+    effects.add(new AgentEffect.Send(to, message));
   }
 
-  private void requestSlots(AgentEvent.SlotsRequested request, long nowMs) {
+  private void register(Incarnation scheduler) {
+    send(scheduler, new Register(info, jobs.outputs()));
+  }
+
+  private void requestSlots(long call, ReserveSlots request, long nowMs) {
+    heardFrom(request.scheduler(), nowMs);
     if (!request.target().equals(incarnation)) {
-      effects.add(new AgentEffect.AnswerOtherIncarnation(request.call()));
+      effects.add(new AgentEffect.AnswerOtherIncarnation(call));
       return;
     }
     // One that is gone would not use them, and nobody would give them back.
@@ -210,13 +227,15 @@ public final class AgentCore {
     var grant =
         slots.request(request.scheduler(), request.request(), wanted, request.ttlMs(), nowMs);
     effects.add(
-        new AgentEffect.AnswerSlots(
-            request.call(), request.request(), grant.granted(), grant.waiting()));
+        new AgentEffect.Respond(
+            call,
+            new SlotsReserved(
+                executor, incarnation, request.request(), grant.granted(), grant.waiting())));
   }
 
   // Cancel, remove, adopt.
 
-  private void cancel(AgentEvent.CancelRequested request, long nowMs) {
+  private void cancel(CancelTasks request, long nowMs) {
     if (!request.target().equals(incarnation)) {
       return;
     }
@@ -268,21 +287,22 @@ public final class AgentCore {
     }
   }
 
-  private void adopt(AgentEvent.AdoptRequested request, long nowMs) {
+  private void adopt(long call, AdoptJobs request, long nowMs) {
+    heardFrom(request.scheduler(), nowMs);
     if (!request.target().equals(incarnation)) {
-      effects.add(new AgentEffect.AnswerOtherIncarnation(request.call()));
+      effects.add(new AgentEffect.AnswerOtherIncarnation(call));
       return;
     }
     // Nobody would use or return the slots of those, whether anything of the jobs is here or not.
     request.gone().forEach(slots::forget);
     var adopted = new ArrayList<JobId>();
-    var refused = new ArrayList<AgentEvent.JobEpoch>();
+    var refused = new ArrayList<JobEpoch>();
     var running = new ArrayList<TaskAttemptId>();
     var ended = new ArrayList<TaskStatus>();
     for (var asked : request.jobs()) {
       AgentJob job = jobs.heard(asked.job(), request.scheduler(), nowMs);
       if (asked.epoch() < job.epoch) {
-        refused.add(new AgentEvent.JobEpoch(asked.job(), job.epoch));
+        refused.add(new JobEpoch(asked.job(), job.epoch));
         continue;
       }
       if (asked.epoch() > job.epoch && !job.owner.equals(request.scheduler())) {
@@ -306,15 +326,19 @@ public final class AgentCore {
                 }
               });
     }
-    effects.add(new AgentEffect.AnswerInventory(request.call(), adopted, refused, running, ended));
+    effects.add(
+        new AgentEffect.Respond(
+            call, new JobsAdopted(executor, incarnation, adopted, refused, running, ended)));
   }
 
   // The end of a task, and its report.
 
-  private void send(Incarnation to, List<AgentEffect.Report> reports, List<AgentEffect> messages) {
+  private void report(Incarnation to, List<TaskUpdate> reports, List<AgentEffect> messages) {
     for (int from = 0; from < reports.size(); from += limits.outboxWindow()) {
       int until = Math.min(reports.size(), from + limits.outboxWindow());
-      messages.add(new AgentEffect.SendStatuses(to, reports.subList(from, until)));
+      messages.add(
+          new AgentEffect.Send(
+              to, new TaskUpdates(executor, incarnation, reports.subList(from, until))));
     }
   }
 
@@ -334,7 +358,7 @@ public final class AgentCore {
     jobs.ended(job, status, nowMs + limits.statusRetryMs());
     Incarnation to = recipient(job, nowMs);
     if (to != null) {
-      var report = new AgentEffect.Report(status, followUp(job, id, inLane, nowMs));
+      var report = new TaskUpdate(status, followUp(job, id, inLane, nowMs));
       fresh.computeIfAbsent(to, _ -> new ArrayList<>()).add(report);
     }
   }
@@ -390,7 +414,7 @@ public final class AgentCore {
       poll(nowMs);
     } else {
       for (LentLanes.Loan loan : slots.lanes().lend(schedulers, nowMs)) {
-        effects.add(new AgentEffect.SendOffer(loan.scheduler(), List.of(loan.reservation())));
+        send(loan.scheduler(), new Offer(executor, incarnation, List.of(loan.reservation())));
       }
     }
     sweep.tick(jobs.all(), schedulers, nowMs).ifPresent(effects::add);
@@ -409,14 +433,14 @@ public final class AgentCore {
                 }
               });
       case LEAVE -> {
-        schedulers.forEach(to -> effects.add(new AgentEffect.SayLeaving(to, true)));
+        schedulers.forEach(to -> send(to, new Leaving(executor, incarnation, true)));
         effects.add(new AgentEffect.Drained());
       }
     }
   }
 
   private void repeatStatuses(long nowMs) {
-    var due = new TreeMap<Incarnation, List<AgentEffect.Report>>();
+    var due = new TreeMap<Incarnation, List<TaskUpdate>>();
     jobs.forEachOpen(
         (job, attempt) -> {
           Incarnation to = recipient(job, nowMs);
@@ -427,12 +451,12 @@ public final class AgentCore {
           }
           var window = due.computeIfAbsent(to, _ -> new ArrayList<>());
           if (window.size() < limits.outboxWindow()) {
-            window.add(new AgentEffect.Report(status, null));
+            window.add(new TaskUpdate(status, null));
             jobs.put(
                 job, status.id(), new Attempt.Ended(status, false, nowMs + limits.statusRetryMs()));
           }
         });
-    due.forEach((to, reports) -> effects.add(new AgentEffect.SendStatuses(to, reports)));
+    due.forEach((to, reports) -> send(to, new TaskUpdates(executor, incarnation, reports)));
   }
 
   private void heartbeat(Incarnation scheduler, long nowMs) {
@@ -447,9 +471,9 @@ public final class AgentCore {
             }
           }
         });
-    effects.add(new AgentEffect.SendHeartbeat(scheduler, attempts, slots.free()));
+    send(scheduler, new Heartbeat(executor, incarnation, attempts));
     if (drain.begun()) {
-      effects.add(new AgentEffect.SayLeaving(scheduler, false));
+      send(scheduler, new Leaving(executor, incarnation, false));
     }
   }
 
@@ -463,7 +487,7 @@ public final class AgentCore {
     while (slots.free() > 0) {
       offer.add(slots.reserve(polled, Optional.empty(), limits.reservationTtlMs(), nowMs));
     }
-    effects.add(new AgentEffect.SendOffer(polled, offer));
+    send(polled, new Offer(executor, incarnation, offer));
   }
 
   /** All state, canonically: equal states give equal bytes. For comparing and hashing only. */

@@ -1,6 +1,8 @@
 package io.mangonel.core.agent;
 
 import io.mangonel.core.agent.AgentJob.Attempt;
+import io.mangonel.core.message.ToExecutor.LaunchTasks;
+import io.mangonel.core.message.ToScheduler.LaunchAnswered;
 import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.Failure;
 import io.mangonel.core.task.Incarnation;
@@ -38,20 +40,19 @@ final class Launches {
   }
 
   /** Answers each; what is taken runs. */
-  void take(AgentEvent.LaunchRequested request, long nowMs) {
+  void take(long call, LaunchTasks request, boolean polled, long nowMs) {
     var answers = new ArrayList<TaskLaunch.Answer>();
     for (TaskLaunch launch : request.launches()) {
       TaskLaunch.Answer answer = answer(request, launch, nowMs);
       answers.add(answer);
-      if (request.polled()) {
+      if (polled) {
         reportRejected(launch, answer, nowMs);
       }
     }
-    effects.add(new AgentEffect.AnswerLaunch(request.call(), answers));
+    effects.add(new AgentEffect.Respond(call, new LaunchAnswered(executor, incarnation, answers)));
   }
 
-  private TaskLaunch.Answer answer(
-      AgentEvent.LaunchRequested request, TaskLaunch launch, long nowMs) {
+  private TaskLaunch.Answer answer(LaunchTasks request, TaskLaunch launch, long nowMs) {
     if (!request.target().equals(incarnation)) {
       return new TaskLaunch.Answer.Rejected(
           launch.id(),

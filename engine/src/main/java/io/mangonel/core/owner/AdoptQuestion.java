@@ -1,6 +1,7 @@
 package io.mangonel.core.owner;
 
 import io.mangonel.core.RecordWriter;
+import io.mangonel.core.message.JobEpoch;
 import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.Incarnation;
 import java.util.ArrayList;
@@ -16,7 +17,7 @@ import java.util.stream.Stream;
  *
  * @param gone schedulers that had the jobs before, each once, in order
  */
-record AdoptQuestion(List<Effect.JobEpoch> jobs, List<Incarnation> gone) {
+record AdoptQuestion(List<JobEpoch> jobs, List<Incarnation> gone) {
   AdoptQuestion {
     jobs = List.copyOf(jobs); // Once, and not for each executor that is asked.
     gone = List.copyOf(gone);
@@ -24,7 +25,7 @@ record AdoptQuestion(List<Effect.JobEpoch> jobs, List<Incarnation> gone) {
 
   static AdoptQuestion about(Collection<Job> jobs) {
     return new AdoptQuestion(
-        jobs.stream().map(job -> new Effect.JobEpoch(job.id, job.epoch)).toList(),
+        jobs.stream().map(job -> new JobEpoch(job.id, job.epoch)).toList(),
         jobs.stream()
             .flatMap(job -> Stream.ofNullable(job.ownerBefore))
             .distinct()

@@ -2,6 +2,9 @@ package io.mangonel.core.owner;
 
 import io.mangonel.core.RecordWriter;
 import io.mangonel.core.graph.GraphTransition;
+import io.mangonel.core.message.JobEpoch;
+import io.mangonel.core.message.ToExecutor.CancelTasks;
+import io.mangonel.core.message.ToExecutor.RemoveJobData;
 import io.mangonel.core.record.Change;
 import io.mangonel.core.record.Commit;
 import io.mangonel.core.record.RecordCodec;
@@ -41,6 +44,12 @@ final class Committer {
 
   private record Held(long afterChange, Effect effect) {
     boolean isOf(Set<JobId> jobs) {
+      if (effect instanceof Effect.Send(_, CancelTasks cancel)) {
+        return jobs.contains(cancel.job());
+      }
+      if (effect instanceof Effect.Send(_, RemoveJobData removal)) {
+        return removal.jobs().stream().map(JobEpoch::job).allMatch(jobs::contains);
+      }
       return effect instanceof Effect.OfJob ofJob && jobs.contains(ofJob.job());
     }
   }

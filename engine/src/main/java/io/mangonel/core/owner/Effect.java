@@ -1,14 +1,12 @@
 package io.mangonel.core.owner;
 
+import io.mangonel.core.message.ToExecutor;
 import io.mangonel.core.record.JobRequest;
 import io.mangonel.core.record.TerminalRecord;
 import io.mangonel.core.suspicion.PeerEffect;
 import io.mangonel.core.task.ExecutorId;
-import io.mangonel.core.task.ExecutorReservation;
 import io.mangonel.core.task.Incarnation;
 import io.mangonel.core.task.JobId;
-import io.mangonel.core.task.TaskAttemptId;
-import io.mangonel.core.task.TaskLaunch;
 import java.util.List;
 
 /**
@@ -34,78 +32,10 @@ public sealed interface Effect {
   /** Nobody waits for the plan any more; optional to obey. */
   record StopPlanning(JobId job) implements Effect {}
 
-  // To executors. The shell sends the incarnation along, and the executor refuses another's.
+  // To executors.
 
-  /**
-   * Replaces what this scheduler wants of the executor. Answered by {@code SlotsReserved} or {@code
-   * SlotsUnanswered}.
-   *
-   * @param request names the call: a repeated one is answered as the first
-   * @param wanted slots wanted, 0 to stop waiting
-   * @param ttlMs how long a reservation, and the wait for the rest, live
-   */
-  record ReserveSlots(
-      ExecutorId executor, Incarnation incarnation, long request, int wanted, long ttlMs)
-      implements Effect {}
-
-  /** Reservations that are not used. No answer; lost ones expire. */
-  record CancelReservations(
-      ExecutorId executor, Incarnation incarnation, List<ExecutorReservation> reservations)
-      implements Effect {
-    public CancelReservations {
-      reservations = List.copyOf(reservations);
-    }
-  }
-
-  /** Answered by {@code LaunchAnswered} or {@code LaunchUnanswered}. */
-  record LaunchTasks(ExecutorId executor, Incarnation incarnation, List<TaskLaunch> launches)
-      implements Effect {
-    public LaunchTasks {
-      launches = List.copyOf(launches);
-    }
-  }
-
-  /** Interrupt these attempts of a job. No answer: heartbeats tell. */
-  record CancelTasks(
-      ExecutorId executor,
-      Incarnation incarnation,
-      JobId job,
-      long epoch,
-      List<TaskAttemptId> attempts)
-      implements OfJob {
-    public CancelTasks {
-      attempts = List.copyOf(attempts);
-    }
-  }
-
-  /**
-   * Raise these jobs' epochs and tell what there is of them; answered by {@code JobsAdopted}.
-   *
-   * @param gone schedulers that had them before, and have no key any more
-   */
-  record AdoptJobs(
-      ExecutorId executor, Incarnation incarnation, List<JobEpoch> jobs, List<Incarnation> gone)
-      implements Effect {
-    public AdoptJobs {
-      jobs = List.copyOf(jobs);
-      gone = List.copyOf(gone);
-    }
-  }
-
-  record JobEpoch(JobId job, long epoch) {}
-
-  /** Stop all of the job there and delete its files. No answer; a sweep finds what was missed. */
-  record RemoveJobData(ExecutorId executor, Incarnation incarnation, JobId job, long epoch)
-      implements OfJob {}
-
-  /** These statuses are durable, or do not matter: the executor may forget them. */
-  record AcknowledgeStatuses(
-      ExecutorId executor, Incarnation incarnation, List<TaskAttemptId> attempts)
-      implements Effect {
-    public AcknowledgeStatuses {
-      attempts = List.copyOf(attempts);
-    }
-  }
+  /** Sends a message. Its response, if it has one, comes back as {@link Event.Received}. */
+  record Send(ExecutorId executor, ToExecutor message) implements Effect {}
 
   /** Its registration is durable: answer the executor. */
   record ExecutorAccepted(ExecutorId executor, Incarnation incarnation) implements Effect {}

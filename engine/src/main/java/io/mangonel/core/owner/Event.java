@@ -1,5 +1,7 @@
 package io.mangonel.core.owner;
 
+import io.mangonel.core.message.ToExecutor;
+import io.mangonel.core.message.ToScheduler;
 import io.mangonel.core.record.Commit;
 import io.mangonel.core.record.ExecutorInfo;
 import io.mangonel.core.record.JobPlan;
@@ -9,12 +11,9 @@ import io.mangonel.core.record.SubmitHolder;
 import io.mangonel.core.suspicion.PeerEvent;
 import io.mangonel.core.suspicion.Succession;
 import io.mangonel.core.task.ExecutorId;
-import io.mangonel.core.task.ExecutorReservation;
 import io.mangonel.core.task.Incarnation;
 import io.mangonel.core.task.JobId;
 import io.mangonel.core.task.TaskAttemptId;
-import io.mangonel.core.task.TaskLaunch;
-import io.mangonel.core.task.TaskStatus;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -93,125 +92,22 @@ public sealed interface Event {
 
   // Executors.
 
-  /**
-   * An executor registered, for the first time, anew after a restart, or again.
-   *
-   * @param outputs attempts whose finished output this incarnation still serves (rule T12); empty
-   *     after a start on an empty work directory
-   */
-  record ExecutorRegistered(ExecutorInfo info, List<TaskAttemptId> outputs) implements Event {
-    public ExecutorRegistered {
-      outputs = List.copyOf(outputs);
-    }
-  }
-
-  /**
-   * @param attempts what runs there, and what ended and waits for its acknowledgement
-   */
-  record Heartbeat(ExecutorId executor, Incarnation incarnation, List<TaskAttemptId> attempts)
-      implements Event {
-    public Heartbeat {
-      attempts = List.copyOf(attempts);
-    }
-  }
-
-  /**
-   * The executor ends: it takes no more tasks. Its outputs count until a reader misses them or it
-   * has been away for long, because it may start again on them.
-   *
-   * @param gone it runs nothing any more
-   */
-  record ExecutorLeaving(ExecutorId executor, Incarnation incarnation, boolean gone)
-      implements Event {}
+  /** A message arrived from the executor that it names. Its reservations are by this clock. */
+  record Received(ToScheduler message) implements Event {}
 
   /** Its death is certain. Silence is the core's own business. */
   record ExecutorLost(ExecutorId executor, Incarnation incarnation, String reason)
       implements Event {}
 
-  /**
-   * Slots that came free and that this scheduler waits for, or that a polling executor brings. Also
-   * to be sent for an unsolicited repetition; expired or used reservations do no harm.
-   */
-  record Offer(ExecutorId executor, Incarnation incarnation, List<ExecutorReservation> reservations)
-      implements Event {
-    public Offer {
-      reservations = List.copyOf(reservations);
-    }
-  }
-
-  /**
-   * The answer to {@link Effect.ReserveSlots}.
-   *
-   * @param waiting how many more the executor will offer when they come free
-   */
-  record SlotsReserved(
-      ExecutorId executor,
-      Incarnation incarnation,
-      long request,
-      List<ExecutorReservation> granted,
-      int waiting)
-      implements Event {
-    public SlotsReserved {
-      granted = List.copyOf(granted);
-    }
-  }
-
-  /** No answer to {@link Effect.ReserveSlots}: it may have been received or not. */
+  /** No answer to {@link ToExecutor.ReserveSlots}: it may have been received or not. */
   record SlotsUnanswered(ExecutorId executor, Incarnation incarnation, long request)
       implements Event {}
 
-  /** The answer to {@link Effect.LaunchTasks}. */
-  record LaunchAnswered(
-      ExecutorId executor, Incarnation incarnation, List<TaskLaunch.Answer> answers)
-      implements Event {
-    public LaunchAnswered {
-      answers = List.copyOf(answers);
-    }
-  }
-
-  /** No answer to {@link Effect.LaunchTasks}; the core sends it again with the same ids. */
+  /** No answer to {@link ToExecutor.LaunchTasks}; the core sends it again with the same ids. */
   record LaunchUnanswered(ExecutorId executor, Incarnation incarnation, List<TaskAttemptId> ids)
       implements Event {
     public LaunchUnanswered {
       ids = List.copyOf(ids);
-    }
-  }
-
-  /** Statuses of an executor; acknowledged by {@link Effect.AcknowledgeStatuses}. */
-  record TaskUpdates(ExecutorId executor, Incarnation incarnation, List<TaskUpdate> updates)
-      implements Event {
-    public TaskUpdates {
-      updates = List.copyOf(updates);
-    }
-  }
-
-  /**
-   * @param followUp the slot the attempt ran on, held for the same job, or null
-   */
-  record TaskUpdate(TaskStatus status, @Nullable ExecutorReservation followUp) {}
-
-  /**
-   * The answer to {@link Effect.AdoptJobs}: all that the executor has of these jobs.
-   *
-   * @param jobs the jobs asked about, without those of which it has seen a higher epoch:
-   * @param refused these, with that epoch
-   * @param running attempts that run
-   * @param ended statuses of attempts that ended and whose output, if any, is still there,
-   *     acknowledged or not
-   */
-  record JobsAdopted(
-      ExecutorId executor,
-      Incarnation incarnation,
-      List<JobId> jobs,
-      List<Effect.JobEpoch> refused,
-      List<TaskAttemptId> running,
-      List<TaskStatus> ended)
-      implements Event {
-    public JobsAdopted {
-      jobs = List.copyOf(jobs);
-      refused = List.copyOf(refused);
-      running = List.copyOf(running);
-      ended = List.copyOf(ended);
     }
   }
 

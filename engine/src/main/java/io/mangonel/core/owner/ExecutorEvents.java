@@ -2,6 +2,10 @@ package io.mangonel.core.owner;
 
 import io.mangonel.core.RecordWriter;
 import io.mangonel.core.graph.ExecutionGraph;
+import io.mangonel.core.message.TaskUpdate;
+import io.mangonel.core.message.ToExecutor.AcknowledgeStatuses;
+import io.mangonel.core.message.ToScheduler.Heartbeat;
+import io.mangonel.core.message.ToScheduler.TaskUpdates;
 import io.mangonel.core.record.Change;
 import io.mangonel.core.record.ExecutorInfo;
 import io.mangonel.core.task.ExecutorId;
@@ -86,7 +90,7 @@ final class ExecutorEvents {
     holders.settled(info.id());
   }
 
-  void heartbeat(Event.Heartbeat heartbeat, long nowMs) {
+  void heartbeat(Heartbeat heartbeat, long nowMs) {
     ExecutorId id = heartbeat.executor();
     if (!executors.knows(id, heartbeat.incarnation())) {
       effects.add(new Effect.AskToRegister(id, heartbeat.incarnation()));
@@ -246,16 +250,16 @@ final class ExecutorEvents {
    * @param shared whether a job that is not known here may be another scheduler's: then its owner,
    *     or who claims it, acknowledges (rule T10)
    */
-  void update(Event.TaskUpdates updates, boolean shared, long nowMs) {
+  void update(TaskUpdates updates, boolean shared, long nowMs) {
     var statuses = accepted(updates, shared, nowMs);
     statuses.forEach(status -> executors.forget(updates.executor(), status.id()));
     var changed = tasks.updateTaskStatuses(statuses, limits.transitionBytesMax(), nowMs);
     changed.forEach(job -> jobs.settle(job, nowMs));
     committer.afterCommit(
-        new Effect.AcknowledgeStatuses(
+        new Effect.Send(
             updates.executor(),
-            updates.incarnation(),
-            statuses.stream().map(status -> status.id()).toList()));
+            new AcknowledgeStatuses(
+                updates.incarnation(), statuses.stream().map(status -> status.id()).toList())));
     fill(
         updates.updates().stream()
             .flatMap(update -> Optional.ofNullable(update.followUp()).stream())
@@ -268,9 +272,9 @@ final class ExecutorEvents {
    * what to make of it yet. One launched above the epoch known here is for whoever has taken the
    * job over.
    */
-  private List<TaskStatus> accepted(Event.TaskUpdates updates, boolean shared, long nowMs) {
+  private List<TaskStatus> accepted(TaskUpdates updates, boolean shared, long nowMs) {
     var accepted = new ArrayList<TaskStatus>();
-    for (Event.TaskUpdate update : updates.updates()) {
+    for (TaskUpdate update : updates.updates()) {
       TaskStatus status = update.status();
       Job job = tasks.find(status.id().job()).orElse(null);
       if (job != null && job.adopting()) {
@@ -287,18 +291,18 @@ final class ExecutorEvents {
    * executors send them again would hold up each job whose task ended meanwhile.
    */
   void updateEarly(boolean shared, long nowMs) {
-    var early = new TreeMap<ExecutorId, List<Event.TaskUpdate>>();
+    var early = new TreeMap<ExecutorId, List<TaskUpdate>>();
     for (TaskStatus status : takeover.takeEarly()) {
       if (executors.knows(status.executor(), status.incarnation())) {
         early
             .computeIfAbsent(status.executor(), _ -> new ArrayList<>())
-            .add(new Event.TaskUpdate(status, null));
+            .add(new TaskUpdate(status, null));
       }
     }
     early.forEach(
         (id, updates) -> {
           Incarnation run = updates.getFirst().status().incarnation();
-          update(new Event.TaskUpdates(id, run, updates), shared, nowMs);
+          update(new TaskUpdates(id, run, updates), shared, nowMs);
         });
   }
 

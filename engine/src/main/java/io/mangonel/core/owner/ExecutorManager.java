@@ -2,6 +2,12 @@ package io.mangonel.core.owner;
 
 import io.mangonel.core.RecordWriter;
 import io.mangonel.core.graph.ExecutionGraph;
+import io.mangonel.core.message.ToExecutor.AdoptJobs;
+import io.mangonel.core.message.ToExecutor.CancelReservations;
+import io.mangonel.core.message.ToExecutor.CancelTasks;
+import io.mangonel.core.message.ToExecutor.LaunchTasks;
+import io.mangonel.core.message.ToExecutor.RemoveJobData;
+import io.mangonel.core.message.ToExecutor.ReserveSlots;
 import io.mangonel.core.record.ExecutorInfo;
 import io.mangonel.core.record.RecordCodec;
 import io.mangonel.core.task.ExecutorId;
@@ -56,13 +62,15 @@ final class ExecutorManager {
 
   record Found(TaskAttemptId id, ExecutorId executor) {}
 
+  private final Incarnation self;
   private final Limits limits;
   private final Map<ExecutorId, Executor> executors = new TreeMap<>();
   private final List<Effect> effects = new ArrayList<>();
   private final AdoptQuestion.Gathered questions = new AdoptQuestion.Gathered();
   private long requests;
 
-  ExecutorManager(Limits limits) {
+  ExecutorManager(Incarnation self, Limits limits) {
+    this.self = self;
     this.limits = limits;
   }
 
@@ -71,7 +79,10 @@ final class ExecutorManager {
     questions.take(
         (id, asked) ->
             info(id)
-                .map(i -> new Effect.AdoptJobs(id, i.incarnation(), asked.jobs(), asked.gone()))
+                .map(
+                    i ->
+                        new Effect.Send(
+                            id, new AdoptJobs(i.incarnation(), self, asked.jobs(), asked.gone())))
                 .ifPresent(effects::add));
     var taken = List.copyOf(effects);
     effects.clear();
@@ -224,12 +235,14 @@ final class ExecutorManager {
 
   private void send(Executor executor, Ask ask) {
     effects.add(
-        new Effect.ReserveSlots(
+        new Effect.Send(
             executor.info.id(),
-            executor.info.incarnation(),
-            ask.request,
-            ask.wanted,
-            limits.reservationTtlMs()));
+            new ReserveSlots(
+                executor.info.incarnation(),
+                self,
+                ask.request,
+                ask.wanted,
+                limits.reservationTtlMs())));
   }
 
   /** Nothing is left to launch: whoever lets this scheduler wait need not. */
@@ -278,13 +291,14 @@ final class ExecutorManager {
   }
 
   void cancelReservations(List<ExecutorReservation> reservations) {
-    var byExecutor = new TreeMap<ExecutorId, List<ExecutorReservation>>();
+    var byExecutor = new TreeMap<ExecutorId, List<String>>();
     for (var reservation : reservations) {
-      byExecutor.computeIfAbsent(reservation.executor(), _ -> new ArrayList<>()).add(reservation);
+      byExecutor
+          .computeIfAbsent(reservation.executor(), _ -> new ArrayList<>())
+          .add(reservation.id());
     }
     byExecutor.forEach(
-        (id, list) ->
-            effects.add(new Effect.CancelReservations(id, list.getFirst().incarnation(), list)));
+        (id, list) -> effects.add(new Effect.Send(id, new CancelReservations(self, list))));
   }
 
   // Launches.
@@ -301,7 +315,9 @@ final class ExecutorManager {
   }
 
   private void sendLaunches(Executor executor, List<TaskLaunch> launches) {
-    effects.add(new Effect.LaunchTasks(executor.info.id(), executor.info.incarnation(), launches));
+    effects.add(
+        new Effect.Send(
+            executor.info.id(), new LaunchTasks(executor.info.incarnation(), self, launches)));
   }
 
   void launchAccepted(ExecutorId id, TaskAttemptId attempt, long nowMs) {
@@ -352,7 +368,10 @@ final class ExecutorManager {
     byExecutor.forEach(
         (id, ids) ->
             info(id)
-                .map(info -> new Effect.CancelTasks(id, info.incarnation(), job.id, job.epoch, ids))
+                .map(
+                    info ->
+                        new Effect.Send(
+                            id, new CancelTasks(info.incarnation(), job.id, job.epoch, ids)))
                 .ifPresent(cancels::add));
     return cancels;
   }
@@ -363,7 +382,8 @@ final class ExecutorManager {
     for (ExecutorId id : job.holders.keySet()) {
       info(id)
           .filter(_ -> !except.contains(id))
-          .map(info -> new Effect.RemoveJobData(id, info.incarnation(), job.id, job.epoch))
+          .map(
+              info -> new Effect.Send(id, new RemoveJobData(info.incarnation(), job.id, job.epoch)))
           .ifPresent(removals::add);
     }
     return removals;
@@ -374,7 +394,7 @@ final class ExecutorManager {
     var removals = new ArrayList<Effect>();
     for (Executor executor : executors.values()) {
       var info = executor.info;
-      removals.add(new Effect.RemoveJobData(info.id(), info.incarnation(), job, epoch));
+      removals.add(new Effect.Send(info.id(), new RemoveJobData(info.incarnation(), job, epoch)));
     }
     return removals;
   }

@@ -4,6 +4,17 @@ import io.mangonel.core.Bytes;
 import io.mangonel.core.RecordWriter;
 import io.mangonel.core.cancel.AbsentClients;
 import io.mangonel.core.cancel.StoppingTasks;
+import io.mangonel.core.message.ToExecutor.AcknowledgeStatuses;
+import io.mangonel.core.message.ToExecutor.CancelTasks;
+import io.mangonel.core.message.ToScheduler;
+import io.mangonel.core.message.ToScheduler.Heartbeat;
+import io.mangonel.core.message.ToScheduler.JobsAdopted;
+import io.mangonel.core.message.ToScheduler.LaunchAnswered;
+import io.mangonel.core.message.ToScheduler.Leaving;
+import io.mangonel.core.message.ToScheduler.Offer;
+import io.mangonel.core.message.ToScheduler.Register;
+import io.mangonel.core.message.ToScheduler.SlotsReserved;
+import io.mangonel.core.message.ToScheduler.TaskUpdates;
 import io.mangonel.core.record.Commit;
 import io.mangonel.core.record.ExecutorInfo;
 import io.mangonel.core.record.TerminalRecord;
@@ -66,7 +77,7 @@ public final class SchedulerCore {
     this.committer = new Committer(fenceRevision, limits);
     this.admission = new Admission(limits);
     this.tasks = new TaskManager(self, committer, admission);
-    this.executors = new ExecutorManager(limits);
+    this.executors = new ExecutorManager(self, limits);
     this.takeover = new Takeover(tasks, executors, limits);
     this.jobs = new JobLifecycle(limits, committer, tasks, admission, executors, takeover, effects);
     this.executorEvents =
@@ -122,34 +133,12 @@ public final class SchedulerCore {
               .filter(job -> !job.publishing())
               .ifPresent(job -> jobs.end(job, new TerminalRecord.Cancelled(reason, nowMs), nowMs));
       case Event.OfClients said -> clients(said, nowMs);
-      case Event.ExecutorRegistered(var info, var outputs) ->
-          executorEvents.register(info, outputs, nowMs);
-      case Event.Heartbeat heartbeat -> heartbeat(heartbeat, nowMs);
-      case Event.ExecutorLeaving(var id, var run, boolean gone) ->
-          ifKnown(id, run, () -> executorEvents.leaving(id, gone, nowMs));
+      case Event.Received(var message) -> receive(message, nowMs);
       case Event.ExecutorLost(var id, var incarnation, var reason) ->
           executorEvents.lose(id, incarnation, reason, nowMs);
-      case Event.Offer(var id, var run, var reservations) ->
-          ifKnown(id, run, () -> executorEvents.offered(id, reservations, nowMs));
-      case Event.SlotsReserved(var id, var run, long request, var granted, int waiting) ->
-          ifKnown(id, run, () -> executorEvents.reserved(id, request, granted, waiting, nowMs));
       case Event.SlotsUnanswered(var id, var run, long request) ->
           ifKnown(id, run, () -> executors.slotsUnanswered(id, request, nowMs));
-      case Event.LaunchAnswered(var id, var run, var answers) ->
-          ifKnown(
-              id,
-              run,
-              () -> answers.forEach(answer -> executorEvents.launchAnswered(id, answer, nowMs)));
       case Event.LaunchUnanswered _ -> {} // The next tick after its time repeats it.
-      case Event.TaskUpdates updates ->
-          ifKnown(
-              updates.executor(),
-              updates.incarnation(),
-              () -> executorEvents.update(updates, membership.shared(), nowMs));
-      case Event.JobsAdopted adopted -> {
-        takeover.outrun(adopted).forEach(job -> jobs.claimAgain(job, nowMs));
-        takeover.adopted(adopted, nowMs).forEach(job -> jobs.settle(job, nowMs));
-      }
       case Event.CommitAnswered(long count, var outcome) -> {
         committer.answered(count, outcome, nowMs);
         jobs.epochsDurable(nowMs);
@@ -167,7 +156,34 @@ public final class SchedulerCore {
     }
   }
 
-  private void heartbeat(Event.Heartbeat heartbeat, long nowMs) {
+  private void receive(ToScheduler message, long nowMs) {
+    switch (message) {
+      case Register(var info, var outputs) -> executorEvents.register(info, outputs, nowMs);
+      case Heartbeat heartbeat -> heartbeat(heartbeat, nowMs);
+      case Leaving(var id, var run, boolean gone) ->
+          ifKnown(id, run, () -> executorEvents.leaving(id, gone, nowMs));
+      case Offer(var id, var run, var reservations) ->
+          ifKnown(id, run, () -> executorEvents.offered(id, reservations, nowMs));
+      case SlotsReserved(var id, var run, long request, var granted, int waiting) ->
+          ifKnown(id, run, () -> executorEvents.reserved(id, request, granted, waiting, nowMs));
+      case LaunchAnswered(var id, var run, var answers) ->
+          ifKnown(
+              id,
+              run,
+              () -> answers.forEach(answer -> executorEvents.launchAnswered(id, answer, nowMs)));
+      case TaskUpdates updates ->
+          ifKnown(
+              updates.executor(),
+              updates.incarnation(),
+              () -> executorEvents.update(updates, membership.shared(), nowMs));
+      case JobsAdopted adopted -> {
+        takeover.outrun(adopted).forEach(job -> jobs.claimAgain(job, nowMs));
+        takeover.adopted(adopted, nowMs).forEach(job -> jobs.settle(job, nowMs));
+      }
+    }
+  }
+
+  private void heartbeat(Heartbeat heartbeat, long nowMs) {
     stopping.heard(heartbeat.executor(), heartbeat.attempts());
     executorEvents.heartbeat(heartbeat, nowMs);
   }
@@ -277,9 +293,9 @@ public final class SchedulerCore {
   }
 
   private void note(Effect effect) {
-    if (effect instanceof Effect.CancelTasks(var executor, _, _, _, var attempts)) {
+    if (effect instanceof Effect.Send(var executor, CancelTasks(_, _, _, var attempts))) {
       stopping.told(executor, attempts);
-    } else if (effect instanceof Effect.AcknowledgeStatuses(var executor, _, var attempts)) {
+    } else if (effect instanceof Effect.Send(var executor, AcknowledgeStatuses(_, var attempts))) {
       stopping.ended(executor, attempts);
     }
   }

@@ -3,6 +3,7 @@ package io.mangonel.core.owner;
 import io.mangonel.core.RecordWriter;
 import io.mangonel.core.graph.ExecutionGraph;
 import io.mangonel.core.graph.GraphTransition;
+import io.mangonel.core.message.ToScheduler.JobsAdopted;
 import io.mangonel.core.record.StoredJob;
 import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.ExecutorReservation;
@@ -223,7 +224,7 @@ final class Takeover {
     }
   }
 
-  List<Job> adopted(Event.JobsAdopted inventory, long nowMs) {
+  List<Job> adopted(JobsAdopted inventory, long nowMs) {
     ExecutorId id = inventory.executor();
     if (!executors.knows(id, inventory.incarnation())) {
       return List.of();
@@ -242,7 +243,7 @@ final class Takeover {
   /**
    * Takes what the inventory shows of the round's jobs; returns those of which it shows anything.
    */
-  private List<Job> hear(Round round, Event.JobsAdopted inventory, long nowMs) {
+  private List<Job> hear(Round round, JobsAdopted inventory, long nowMs) {
     ExecutorId id = inventory.executor();
     var touched = new TreeMap<JobId, Job>();
     for (TaskStatus status : inventory.ended()) {
@@ -325,7 +326,7 @@ final class Takeover {
    * An executor has seen higher epochs of these jobs (rule D11): returns those of them that are
    * adopted now, to be claimed above. Then all executors are asked again.
    */
-  List<Job> outrun(Event.JobsAdopted inventory) {
+  List<Job> outrun(JobsAdopted inventory) {
     var outrun = new ArrayList<Job>();
     if (executors.knows(inventory.executor(), inventory.incarnation())) {
       for (var refused : inventory.refused()) {

@@ -31,4 +31,9 @@ public record ExecutorReservation(
   public ExecutorReservation endingAt(long ms) {
     return new ExecutorReservation(id, executor, incarnation, job, ms, lane);
   }
+
+  /** Returns this reservation as it reads on a clock that is {@code byMs} ahead. */
+  public ExecutorReservation shifted(long byMs) {
+    return endingAt(expiresAtMs + byMs);
+  }
 }

@@ -1,11 +1,19 @@
 package io.mangonel.scheduler.peer;
 
-import io.mangonel.core.owner.Effect;
+import io.mangonel.core.message.JobEpoch;
+import io.mangonel.core.message.ToExecutor;
+import io.mangonel.core.message.ToExecutor.AcknowledgeStatuses;
+import io.mangonel.core.message.ToExecutor.AdoptJobs;
+import io.mangonel.core.message.ToExecutor.CancelReservations;
+import io.mangonel.core.message.ToExecutor.CancelTasks;
+import io.mangonel.core.message.ToExecutor.LaunchTasks;
+import io.mangonel.core.message.ToExecutor.RemoveJobData;
+import io.mangonel.core.message.ToExecutor.ReserveSlots;
+import io.mangonel.core.message.ToScheduler;
+import io.mangonel.core.message.ToScheduler.LaunchAnswered;
 import io.mangonel.core.owner.Event;
 import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.Incarnation;
-import io.mangonel.core.task.InputLocation;
-import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.core.task.TaskLaunch;
 import io.mangonel.scheduler.limits.ShellLimits;
 import io.mangonel.scheduler.loop.Clock;
@@ -14,22 +22,12 @@ import io.mangonel.wire.HostPort;
 import io.mangonel.wire.Reply;
 import io.mangonel.wire.Turns;
 import io.mangonel.wire.executor.ExecutorClient;
-import io.mangonel.wire.executor.ExecutorMessages.JobAdoption;
-import io.mangonel.wire.executor.ExecutorMessages.JobEpoch;
-import io.mangonel.wire.executor.ExecutorMessages.JobInventory;
-import io.mangonel.wire.executor.ExecutorMessages.JobRemoval;
 import io.mangonel.wire.executor.ExecutorMessages.LaunchBatch;
-import io.mangonel.wire.executor.ExecutorMessages.SlotAnswer;
-import io.mangonel.wire.executor.ExecutorMessages.SlotRequest;
-import io.mangonel.wire.executor.ExecutorMessages.TaskCancel;
-import java.util.Collections;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,8 +39,7 @@ import org.slf4j.LoggerFactory;
 public final class ExecutorCalls {
   private static final Logger LOG = LoggerFactory.getLogger(ExecutorCalls.class);
 
-  private final Here here;
-  private final Incarnation self;
+  private final Supplier<List<HostPort>> schedulers;
   private final ExecutorClient client;
   private final ExecutorDirectory executors;
   private final LaunchBatches batches;
@@ -60,22 +57,17 @@ public final class ExecutorCalls {
   private final Clock clock;
 
   /**
-   * The caller.
-   *
    * @param schedulers where all known schedulers listen, this one first
    */
-  public record Here(Incarnation self, Supplier<List<HostPort>> schedulers) {}
-
   public ExecutorCalls(
-      Here here,
+      Supplier<List<HostPort>> schedulers,
       ExecutorClient client,
       ExecutorDirectory executors,
       LaunchBatches batches,
       PollWaits polls,
       EventQueue events,
       Clock clock) {
-    this.here = here;
-    this.self = here.self;
+    this.schedulers = schedulers;
     this.client = client;
     this.executors = executors;
     this.batches = batches;
@@ -84,147 +76,70 @@ public final class ExecutorCalls {
     this.clock = clock;
   }
 
-  public void reserveSlots(Effect.ReserveSlots effect) {
-    var request =
-        new SlotRequest(
-            effect.incarnation(), self, effect.request(), effect.wanted(), effect.ttlMs());
-    Optional<HostPort> peer = executors.address(effect.executor());
-    if (peer.isPresent()
-        && client.reserveSlots(peer.get(), request)
-            instanceof Reply.Answered<SlotAnswer>(SlotAnswer answer)) {
-      events.put(
-          new Event.SlotsReserved(
-              effect.executor(),
-              effect.incarnation(),
-              effect.request(),
-              ReceivedSlots.of(answer.granted(), clock),
-              answer.waiting()));
-    } else {
-      events.put(
-          new Event.SlotsUnanswered(effect.executor(), effect.incarnation(), effect.request()));
+  /**
+   * Sends a message. Launches and removals may be merged with others and sent by another thread.
+   */
+  public void send(ExecutorId to, ToExecutor message) {
+    switch (message) {
+      case ReserveSlots request ->
+          call(to, peer -> client.reserveSlots(peer, to, request))
+              .ifPresentOrElse(
+                  this::received,
+                  () ->
+                      events.put(
+                          new Event.SlotsUnanswered(to, request.target(), request.request())));
+      case CancelReservations cancel -> call(to, peer -> client.cancelReservations(peer, cancel));
+      case LaunchTasks(var target, var self, var launches) ->
+          turns.send(target, launches, some -> launch(to, new LaunchTasks(target, self, some)));
+      case CancelTasks cancel -> call(to, peer -> client.cancelTasks(peer, cancel));
+      case AdoptJobs adoption ->
+          call(to, peer -> client.adoptJobs(peer, to, adoption)).ifPresent(this::received);
+      case RemoveJobData(var target, var jobs) ->
+          removals.send(target, jobs, some -> remove(to, new RemoveJobData(target, some)));
+      case AcknowledgeStatuses done -> call(to, peer -> client.acknowledgeStatuses(peer, done));
     }
   }
 
-  public void cancelReservations(Effect.CancelReservations effect) {
-    executors
-        .address(effect.executor())
-        .ifPresent(
-            peer ->
-                logFailure(
-                    client.cancelReservations(
-                        peer,
-                        self,
-                        effect.reservations().stream().map(slot -> slot.id()).toList())));
+  /** Tells an executor where the schedulers are. */
+  public void announce(ExecutorId to) {
+    call(to, peer -> client.announceSchedulers(peer, schedulers.get()));
   }
 
-  /** Perhaps with others, and not by this call. */
-  public void launchTasks(Effect.LaunchTasks effect) {
-    turns.send(
-        effect.incarnation(),
-        effect.launches(),
-        some -> launchNow(new Effect.LaunchTasks(effect.executor(), effect.incarnation(), some)));
-  }
-
-  private void launchNow(Effect.LaunchTasks effect) {
-    for (LaunchBatch batch : batches.of(effect)) {
-      Optional<HostPort> peer = executors.address(effect.executor());
-      List<TaskAttemptId> ids = batch.launches().stream().map(TaskLaunch::id).toList();
-      if (polls.answer(effect.executor(), effect.incarnation(), batch)) {
+  /** A launch without an answer needs no event, because the core repeats it after a while. */
+  private void launch(ExecutorId to, LaunchTasks message) {
+    for (LaunchBatch batch : batches.of(message)) {
+      if (polls.answer(to, message.target(), batch)) {
         // A polling executor never answers a batch; heartbeats show what it does not run.
-        List<TaskLaunch.Answer> accepted =
-            ids.stream().<TaskLaunch.Answer>map(TaskLaunch.Answer.Accepted::new).toList();
-        events.put(new Event.LaunchAnswered(effect.executor(), effect.incarnation(), accepted));
-      } else if (peer.isPresent()
-          && client.launchTasks(peer.get(), batch)
-              instanceof Reply.Answered<List<TaskLaunch.Answer>>(var answers)) {
-        events.put(new Event.LaunchAnswered(effect.executor(), effect.incarnation(), answers));
+        var accepted =
+            batch.message().launches().stream()
+                .<TaskLaunch.Answer>map(launch -> new TaskLaunch.Answer.Accepted(launch.id()))
+                .toList();
+        received(new LaunchAnswered(to, message.target(), accepted));
       } else {
-        events.put(new Event.LaunchUnanswered(effect.executor(), effect.incarnation(), ids));
+        call(to, peer -> client.launchTasks(peer, batch))
+            .ifPresent(answers -> received(new LaunchAnswered(to, message.target(), answers)));
       }
     }
   }
 
-  public void cancelTasks(Effect.CancelTasks effect) {
-    var cancel =
-        new TaskCancel(effect.incarnation(), effect.job(), effect.epoch(), effect.attempts());
-    executors
-        .address(effect.executor())
-        .ifPresent(peer -> logFailure(client.cancelTasks(peer, cancel)));
+  private void remove(ExecutorId to, RemoveJobData removal) {
+    call(to, peer -> client.removeJobData(peer, removal));
+    // Nobody waits for a removal, but small queries wait for the processors. The pause lets the
+    // next call cover all jobs that end in the meantime.
+    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(ShellLimits.REMOVAL_PAUSE_MS));
   }
 
-  public void adoptJobs(Effect.AdoptJobs effect) {
-    var adoption =
-        new JobAdoption(
-            effect.incarnation(),
-            self,
-            effect.jobs().stream().map(job -> new JobEpoch(job.job(), job.epoch())).toList(),
-            effect.gone());
-    Optional<HostPort> peer = executors.address(effect.executor());
-    if (peer.isPresent()
-        && client.adoptJobs(peer.get(), adoption)
-            instanceof Reply.Answered<JobInventory>(JobInventory inventory)) {
-      events.put(
-          new Event.JobsAdopted(
-              effect.executor(),
-              effect.incarnation(),
-              inventory.jobs(),
-              inventory.refused().stream()
-                  .map(job -> new Effect.JobEpoch(job.job(), job.epoch()))
-                  .toList(),
-              inventory.running(),
-              inventory.ended()));
+  private void received(ToScheduler.Response response) {
+    events.put(new Event.Received(response.shifted(clock.nowMs())));
+  }
+
+  /** Returns the answer, or nothing if the executor's address is unknown or the call failed. */
+  private <T> Optional<T> call(ExecutorId to, Function<HostPort, Reply<T>> call) {
+    Reply<T> reply = executors.address(to).map(call).orElse(null);
+    if (reply instanceof Reply.Answered<T>(T answer)) {
+      return Optional.of(answer);
     }
-  }
-
-  /** Perhaps with others, and not by this call. */
-  public void removeJobData(Effect.RemoveJobData effect) {
-    removals.send(
-        effect.incarnation(),
-        List.of(new JobEpoch(effect.job(), effect.epoch())),
-        jobs -> {
-          executors
-              .address(effect.executor())
-              .ifPresent(
-                  peer ->
-                      logFailure(
-                          client.removeJobData(peer, new JobRemoval(effect.incarnation(), jobs))));
-          // Nobody waits for it, and small queries wait for the processors: the next call is for
-          // all that end meanwhile.
-          LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(ShellLimits.REMOVAL_PAUSE_MS));
-        });
-  }
-
-  public void acknowledgeStatuses(Effect.AcknowledgeStatuses effect) {
-    executors
-        .address(effect.executor())
-        .ifPresent(
-            peer ->
-                logFailure(
-                    client.acknowledgeStatuses(peer, effect.incarnation(), effect.attempts())));
-  }
-
-  public void announce(Effect.Announce effect) {
-    List<HostPort> schedulers = here.schedulers.get();
-    executors
-        .address(effect.executor())
-        .ifPresent(peer -> logFailure(client.announceSchedulers(peer, schedulers)));
-  }
-
-  private static <T> void logFailure(Reply<T> reply) {
-    if (!(reply instanceof Reply.Answered<T>)) {
-      LOG.debug("a call without consequence failed: {}", reply);
-    }
-  }
-
-  /** Every executor named in the inputs of {@code launches}. */
-  static List<ExecutorId> producers(List<TaskLaunch> launches) {
-    Set<List<InputLocation>> seen = Collections.newSetFromMap(new IdentityHashMap<>());
-    Set<ExecutorId> producers = new TreeSet<>();
-    for (TaskLaunch launch : launches) {
-      if (seen.add(launch.inputs())) { // Tasks of a stage that read the same share the list.
-        launch.inputs().forEach(input -> producers.add(input.executor()));
-      }
-    }
-    return List.copyOf(producers);
+    LOG.debug("a call to executor {} failed: {}", to, reply == null ? "no address" : reply);
+    return Optional.empty();
   }
 }

@@ -1,9 +1,13 @@
 package io.mangonel.scheduler.peer;
 
+import io.mangonel.core.message.ToScheduler;
+import io.mangonel.core.message.ToScheduler.Heartbeat;
+import io.mangonel.core.message.ToScheduler.Leaving;
+import io.mangonel.core.message.ToScheduler.Offer;
+import io.mangonel.core.message.ToScheduler.TaskUpdates;
 import io.mangonel.core.owner.Event;
 import io.mangonel.core.record.ExecutorInfo;
 import io.mangonel.core.suspicion.Sighting;
-import io.mangonel.core.task.ExecutorReservation;
 import io.mangonel.core.task.Incarnation;
 import io.mangonel.core.task.JobId;
 import io.mangonel.core.task.TaskAttemptId;
@@ -15,18 +19,11 @@ import io.mangonel.wire.Reply;
 import io.mangonel.wire.executor.ExecutorMessages.LaunchBatch;
 import io.mangonel.wire.scheduler.Follower;
 import io.mangonel.wire.scheduler.SchedulerEndpoint;
-import io.mangonel.wire.scheduler.SchedulerMessages.Departure;
 import io.mangonel.wire.scheduler.SchedulerMessages.HeartbeatAnswer;
-import io.mangonel.wire.scheduler.SchedulerMessages.HeartbeatMessage;
-import io.mangonel.wire.scheduler.SchedulerMessages.Mode;
-import io.mangonel.wire.scheduler.SchedulerMessages.OfferAnswer;
 import io.mangonel.wire.scheduler.SchedulerMessages.Registration;
 import io.mangonel.wire.scheduler.SchedulerMessages.RegistrationAnswer;
 import io.mangonel.wire.scheduler.SchedulerMessages.SchedulerDescription;
-import io.mangonel.wire.scheduler.SchedulerMessages.SlotOffer;
 import io.mangonel.wire.scheduler.SchedulerMessages.StatusAnswer;
-import io.mangonel.wire.scheduler.SchedulerMessages.StatusReport;
-import io.mangonel.wire.scheduler.SchedulerMessages.StatusUpdate;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -84,28 +81,20 @@ public final class ExecutorDoor implements SchedulerEndpoint {
 
   @Override
   public RegistrationAnswer registerExecutor(Registration registration) {
-    if (!registration.engineVersion().equals(host.engineVersion)) {
+    ExecutorInfo info = registration.message().info();
+    if (!info.fingerprint().equals(host.engineVersion)) {
       return new RegistrationAnswer.Refused(
           "executor %s runs DuckDB %s, but this scheduler plans with DuckDB %s: use the same version"
-              .formatted(
-                  registration.executor(), registration.engineVersion(), host.engineVersion));
+              .formatted(registration.executor(), info.fingerprint(), host.engineVersion));
     }
-    var info =
-        new ExecutorInfo(
-            registration.executor(),
-            registration.incarnation(),
-            registration.address().host(),
-            registration.address().port(),
-            registration.slots(),
-            registration.engineVersion(),
-            registration.mode() == Mode.PULL);
+
     executors.learn(info);
     executors.learn(
         info.id(),
         new ExecutorDirectory.Capacity(
             registration.threads(), registration.memoryBytes(), registration.keepsOrder()));
     executors.expectRegistration(info.id(), info.incarnation());
-    enqueue(new Event.ExecutorRegistered(info, registration.outputs()));
+    enqueue(registration.message());
     if (!executors.awaitRegistration(info.id(), info.incarnation())) {
       throw new Reply.Rejection("the registration is not durable yet: register again");
     }
@@ -113,9 +102,8 @@ public final class ExecutorDoor implements SchedulerEndpoint {
   }
 
   @Override
-  public HeartbeatAnswer heartbeat(HeartbeatMessage heartbeat) {
-    enqueue(
-        new Event.Heartbeat(heartbeat.executor(), heartbeat.incarnation(), heartbeat.attempts()));
+  public HeartbeatAnswer heartbeat(Heartbeat heartbeat) {
+    enqueue(heartbeat);
     // Answered after the heartbeat was taken and its effects performed.
     events.ask(core -> core.self());
     boolean registered = !executors.takeUnknown(heartbeat.executor(), heartbeat.incarnation());
@@ -123,9 +111,8 @@ public final class ExecutorDoor implements SchedulerEndpoint {
   }
 
   @Override
-  public void leave(Departure departure) {
-    enqueue(
-        new Event.ExecutorLeaving(departure.executor(), departure.incarnation(), departure.gone()));
+  public void leave(Leaving departure) {
+    enqueue(departure);
   }
 
   @Override
@@ -138,41 +125,25 @@ public final class ExecutorDoor implements SchedulerEndpoint {
   }
 
   @Override
-  public StatusAnswer updateTaskStatus(StatusUpdate update) {
+  public StatusAnswer updateTaskStatus(TaskUpdates update) {
     List<TaskAttemptId> attempts =
-        update.reports().stream().map(report -> report.status().id()).toList();
+        update.updates().stream().map(report -> report.status().id()).toList();
     long call = statuses.open(attempts);
-    boolean taken =
-        events.offer(
-            new Event.TaskUpdates(
-                update.executor(),
-                update.incarnation(),
-                update.reports().stream().map(this::update).toList()));
+    boolean taken = events.offer(received(update));
     return new StatusAnswer(taken ? statuses.await(call) : statuses.abandon(call));
   }
 
-  private Event.TaskUpdate update(StatusReport report) {
-    ExecutorReservation followUp = report.followUp();
-    return new Event.TaskUpdate(
-        report.status(), followUp == null ? null : ReceivedSlots.of(followUp, clock));
-  }
-
   @Override
-  public LaunchBatch pollWork(SlotOffer offer) {
+  public LaunchBatch pollWork(Offer offer) {
     var poll = polls.open(offer.executor(), offer.incarnation());
-    enqueue(
-        new Event.Offer(
-            offer.executor(), offer.incarnation(), ReceivedSlots.of(offer.reservations(), clock)));
+    enqueue(offer);
     return polls.await(offer.executor(), offer.incarnation(), host.self, poll);
   }
 
   /** Takes every offer; what the core does not use it cancels. */
   @Override
-  public OfferAnswer offerSlots(SlotOffer offer) {
-    enqueue(
-        new Event.Offer(
-            offer.executor(), offer.incarnation(), ReceivedSlots.of(offer.reservations(), clock)));
-    return new OfferAnswer(List.of());
+  public void offerSlots(Offer offer) {
+    enqueue(offer);
   }
 
   @Override
@@ -185,8 +156,12 @@ public final class ExecutorDoor implements SchedulerEndpoint {
     return host.testify.apply(scheduler, address);
   }
 
-  private void enqueue(Event event) {
-    if (!events.offer(event)) {
+  private Event received(ToScheduler message) {
+    return new Event.Received(message.shifted(clock.nowMs()));
+  }
+
+  private void enqueue(ToScheduler message) {
+    if (!events.offer(received(message))) {
       throw new Reply.Rejection("the scheduler is overloaded");
     }
   }

@@ -1,9 +1,9 @@
 package io.mangonel.scheduler.peer;
 
 import io.mangonel.core.Bytes;
-import io.mangonel.core.owner.Effect;
+import io.mangonel.core.message.ToExecutor.LaunchTasks;
 import io.mangonel.core.task.ExecutorId;
-import io.mangonel.core.task.Incarnation;
+import io.mangonel.core.task.InputLocation;
 import io.mangonel.core.task.TaskLaunch;
 import io.mangonel.scheduler.job.JobDirectory;
 import io.mangonel.wire.Limits;
@@ -11,10 +11,14 @@ import io.mangonel.wire.executor.ExecutorMessages.LaunchBatch;
 import io.mangonel.wire.executor.ExecutorMessages.Peer;
 import io.mangonel.wire.executor.ExecutorMessages.PlanBytes;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** Launches with all that an executor needs to run them, in messages of bounded size. */
 public final class LaunchBatches {
@@ -26,23 +30,22 @@ public final class LaunchBatches {
 
   private static final int FILE_BYTES = 128;
 
-  private final Incarnation self;
   private final JobDirectory jobs;
   private final ExecutorDirectory executors;
 
-  public LaunchBatches(Incarnation self, JobDirectory jobs, ExecutorDirectory executors) {
-    this.self = self;
+  public LaunchBatches(JobDirectory jobs, ExecutorDirectory executors) {
+
     this.jobs = jobs;
     this.executors = executors;
   }
 
   /** Launches of a job whose plan is gone are left out: the job has ended. */
-  List<LaunchBatch> of(Effect.LaunchTasks effect) {
+  List<LaunchBatch> of(LaunchTasks message) {
     List<LaunchBatch> batches = new ArrayList<>();
     List<TaskLaunch> launches = new ArrayList<>();
     Map<String, PlanBytes> plans = new LinkedHashMap<>();
     int bytes = 0;
-    for (TaskLaunch launch : effect.launches()) {
+    for (TaskLaunch launch : message.launches()) {
       Optional<PlanBytes> plan = plan(launch);
       if (plan.isEmpty()) {
         continue;
@@ -53,14 +56,14 @@ public final class LaunchBatches {
         bytes += plan.get().plan().length();
       }
       if (bytes >= Limits.BATCH_BYTES_MAX) {
-        batches.add(batch(effect.incarnation(), launches, plans));
+        batches.add(batch(message, launches, plans));
         launches.clear();
         plans.clear();
         bytes = 0;
       }
     }
     if (!launches.isEmpty()) {
-      batches.add(batch(effect.incarnation(), launches, plans));
+      batches.add(batch(message, launches, plans));
     }
     return batches;
   }
@@ -72,12 +75,15 @@ public final class LaunchBatches {
   }
 
   private LaunchBatch batch(
-      Incarnation target, List<TaskLaunch> launches, Map<String, PlanBytes> plans) {
+      LaunchTasks whole, List<TaskLaunch> launches, Map<String, PlanBytes> plans) {
     List<Peer> peers = new ArrayList<>();
-    for (ExecutorId producer : ExecutorCalls.producers(launches)) {
+    for (ExecutorId producer : producers(launches)) {
       executors.address(producer).ifPresent(address -> peers.add(new Peer(producer, address)));
     }
-    return new LaunchBatch(target, self, launches, List.copyOf(plans.values()), peers);
+    return new LaunchBatch(
+        new LaunchTasks(whole.target(), whole.scheduler(), launches),
+        List.copyOf(plans.values()),
+        peers);
   }
 
   private Optional<PlanBytes> plan(TaskLaunch launch) {
@@ -89,5 +95,17 @@ public final class LaunchBatches {
               Bytes bytes = plan.stageBytes().get(stage);
               return new PlanBytes(launch.id().job(), stage, bytes);
             });
+  }
+
+  /** Returns every executor that the inputs of {@code launches} name. */
+  private static List<ExecutorId> producers(List<TaskLaunch> launches) {
+    Set<List<InputLocation>> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+    Set<ExecutorId> producers = new TreeSet<>();
+    for (TaskLaunch launch : launches) {
+      if (seen.add(launch.inputs())) { // Tasks of a stage that read the same share the list.
+        launch.inputs().forEach(input -> producers.add(input.executor()));
+      }
+    }
+    return List.copyOf(producers);
   }
 }

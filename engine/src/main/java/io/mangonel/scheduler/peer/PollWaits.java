@@ -1,5 +1,6 @@
 package io.mangonel.scheduler.peer;
 
+import io.mangonel.core.message.ToExecutor.LaunchTasks;
 import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.Incarnation;
 import io.mangonel.scheduler.limits.ShellLimits;
@@ -34,7 +35,8 @@ public final class PollWaits {
       Incarnation incarnation,
       Incarnation self,
       CompletableFuture<LaunchBatch> poll) {
-    var nothing = new LaunchBatch(incarnation, self, List.of(), List.of(), List.of());
+    var nothing =
+        new LaunchBatch(new LaunchTasks(incarnation, self, List.of()), List.of(), List.of());
     try {
       return poll.get(ShellLimits.POLL_DEADLINE_MS, TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {

@@ -1,5 +1,6 @@
 package io.mangonel.scheduler.run;
 
+import io.mangonel.core.message.ToExecutor.AcknowledgeStatuses;
 import io.mangonel.core.owner.Effect;
 import io.mangonel.core.record.TerminalRecord;
 import io.mangonel.scheduler.cluster.Claims;
@@ -64,22 +65,18 @@ public final class Effects implements AutoCloseable {
       case Effect.PlanJob plan -> run(() -> planning.planJob(plan));
       // The plan is ignored when it comes.
       case Effect.StopPlanning _ -> {}
-      case Effect.ReserveSlots reserve -> run(() -> calls.reserveSlots(reserve));
-      case Effect.CancelReservations cancel -> run(() -> calls.cancelReservations(cancel));
-      case Effect.LaunchTasks launch -> run(() -> calls.launchTasks(launch));
-      case Effect.CancelTasks cancel -> run(() -> calls.cancelTasks(cancel));
-      case Effect.AdoptJobs adopt -> run(() -> calls.adoptJobs(adopt));
-      case Effect.RemoveJobData remove -> run(() -> calls.removeJobData(remove));
-      case Effect.AcknowledgeStatuses acknowledge -> {
-        if (!statuses.acknowledge(acknowledge.attempts())) {
-          run(() -> calls.acknowledgeStatuses(acknowledge));
+      case Effect.Send(var to, AcknowledgeStatuses message) -> {
+        // A call that still waits for the acknowledgement takes it along as its answer.
+        if (!statuses.acknowledge(message.attempts())) {
+          run(() -> calls.send(to, message));
         }
       }
+      case Effect.Send(var to, var message) -> run(() -> calls.send(to, message));
       case Effect.ExecutorAccepted(var executor, var incarnation) ->
           executors.accepted(executor, incarnation);
       case Effect.AskToRegister(var executor, var incarnation) ->
           executors.unknown(executor, incarnation);
-      case Effect.Announce announce -> run(() -> calls.announce(announce));
+      case Effect.Announce announce -> run(() -> calls.announce(announce.executor()));
       case Effect.JobAccepted(var job) ->
           jobs.inMemory(job)
               .ifPresent(

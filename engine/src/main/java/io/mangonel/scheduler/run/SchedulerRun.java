@@ -228,10 +228,10 @@ public final class SchedulerRun implements AutoCloseable {
             store, events, setup.clock, new Committer.Insight(histories, metrics), setup.onFatal);
     var calls =
         new ExecutorCalls(
-            new ExecutorCalls.Here(setup.self, this::schedulers),
+            this::schedulers,
             client,
             executors,
-            new LaunchBatches(setup.self, jobs, executors),
+            new LaunchBatches(jobs, executors),
             polls,
             events,
             setup.clock);

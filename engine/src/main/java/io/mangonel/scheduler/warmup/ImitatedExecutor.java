@@ -1,12 +1,24 @@
 package io.mangonel.scheduler.warmup;
 
 import io.mangonel.core.Bytes;
+import io.mangonel.core.message.JobEpoch;
+import io.mangonel.core.message.TaskUpdate;
+import io.mangonel.core.message.ToExecutor.AcknowledgeStatuses;
+import io.mangonel.core.message.ToExecutor.AdoptJobs;
+import io.mangonel.core.message.ToExecutor.CancelReservations;
+import io.mangonel.core.message.ToExecutor.CancelTasks;
+import io.mangonel.core.message.ToExecutor.RemoveJobData;
+import io.mangonel.core.message.ToExecutor.ReserveSlots;
+import io.mangonel.core.message.ToScheduler.JobsAdopted;
+import io.mangonel.core.message.ToScheduler.Register;
+import io.mangonel.core.message.ToScheduler.SlotsReserved;
+import io.mangonel.core.message.ToScheduler.TaskUpdates;
+import io.mangonel.core.record.ExecutorInfo;
 import io.mangonel.core.suspicion.Sighting;
 import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.ExecutorReservation;
 import io.mangonel.core.task.Incarnation;
 import io.mangonel.core.task.OutputFile;
-import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.core.task.TaskLaunch;
 import io.mangonel.core.task.TaskOutcome;
 import io.mangonel.core.task.TaskOutput;
@@ -14,20 +26,10 @@ import io.mangonel.core.task.TaskStatus;
 import io.mangonel.wire.HostPort;
 import io.mangonel.wire.Reply;
 import io.mangonel.wire.executor.ExecutorEndpoint;
-import io.mangonel.wire.executor.ExecutorMessages.JobAdoption;
-import io.mangonel.wire.executor.ExecutorMessages.JobEpoch;
-import io.mangonel.wire.executor.ExecutorMessages.JobInventory;
-import io.mangonel.wire.executor.ExecutorMessages.JobRemoval;
 import io.mangonel.wire.executor.ExecutorMessages.LaunchBatch;
 import io.mangonel.wire.executor.ExecutorMessages.ShuffleDescription;
-import io.mangonel.wire.executor.ExecutorMessages.SlotAnswer;
-import io.mangonel.wire.executor.ExecutorMessages.SlotRequest;
-import io.mangonel.wire.executor.ExecutorMessages.TaskCancel;
 import io.mangonel.wire.scheduler.SchedulerEndpoint;
-import io.mangonel.wire.scheduler.SchedulerMessages.Mode;
 import io.mangonel.wire.scheduler.SchedulerMessages.Registration;
-import io.mangonel.wire.scheduler.SchedulerMessages.StatusReport;
-import io.mangonel.wire.scheduler.SchedulerMessages.StatusUpdate;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,8 +65,10 @@ final class ImitatedExecutor implements ExecutorEndpoint {
    * @param address where this is served
    */
   static Registration registration(HostPort address, String engineVersion) {
-    return new Registration(
-        ID, INCARNATION, address, SLOTS, 1, MEMORY_BYTES, engineVersion, Mode.PUSH, List.of());
+    var info =
+        new ExecutorInfo(
+            ID, INCARNATION, address.host(), address.port(), SLOTS, engineVersion, false);
+    return new Registration(new Register(info, List.of()), 1, MEMORY_BYTES, true);
   }
 
   /** The next {@code tasks} end at once, later ones when their job is adopted. */
@@ -79,7 +83,7 @@ final class ImitatedExecutor implements ExecutorEndpoint {
   }
 
   @Override
-  public synchronized SlotAnswer reserveSlots(SlotRequest request) {
+  public synchronized SlotsReserved reserveSlots(ReserveSlots request) {
     List<ExecutorReservation> granted = new ArrayList<>();
     for (int i = 0; i < request.wanted(); i++) {
       reservations++;
@@ -87,14 +91,14 @@ final class ImitatedExecutor implements ExecutorEndpoint {
           new ExecutorReservation(
               "r" + reservations, ID, INCARNATION, Optional.empty(), RESERVATION_MS));
     }
-    return new SlotAnswer(request.request(), granted, 0);
+    return new SlotsReserved(ID, INCARNATION, request.request(), granted, 0);
   }
 
   @Override
   public List<TaskLaunch.Answer> launchTasks(LaunchBatch batch) {
     List<TaskLaunch> ended = new ArrayList<>();
     synchronized (this) {
-      for (TaskLaunch launch : batch.launches()) {
+      for (TaskLaunch launch : batch.message().launches()) {
         if (ending > 0) {
           ending--;
           ended.add(launch);
@@ -104,14 +108,14 @@ final class ImitatedExecutor implements ExecutorEndpoint {
         }
       }
     }
-    report(ended, batch.scheduler());
-    return batch.launches().stream()
+    report(ended, batch.message().scheduler());
+    return batch.message().launches().stream()
         .<TaskLaunch.Answer>map(launch -> new TaskLaunch.Answer.Accepted(launch.id()))
         .toList();
   }
 
   @Override
-  public JobInventory adoptJobs(JobAdoption adoption) {
+  public JobsAdopted adoptJobs(AdoptJobs adoption) {
     List<TaskLaunch> adopted;
     synchronized (this) {
       adopted = List.copyOf(running);
@@ -119,7 +123,9 @@ final class ImitatedExecutor implements ExecutorEndpoint {
       ending = Integer.MAX_VALUE;
     }
     report(adopted, adoption.scheduler());
-    return new JobInventory(
+    return new JobsAdopted(
+        ID,
+        INCARNATION,
         adoption.jobs().stream().map(JobEpoch::job).toList(),
         List.of(),
         adopted.stream().map(TaskLaunch::id).toList(),
@@ -130,8 +136,8 @@ final class ImitatedExecutor implements ExecutorEndpoint {
   private void report(List<TaskLaunch> ended, Incarnation scheduler) {
     SchedulerEndpoint door = schedulers.get(scheduler);
     if (!ended.isEmpty() && door != null) {
-      var reports = ended.stream().map(launch -> new StatusReport(status(launch), null)).toList();
-      var update = new StatusUpdate(ID, INCARNATION, reports);
+      var reports = ended.stream().map(launch -> new TaskUpdate(status(launch), null)).toList();
+      var update = new TaskUpdates(ID, INCARNATION, reports);
       Thread.ofVirtual().name("imitated").start(() -> door.updateTaskStatus(update));
     }
   }
@@ -144,16 +150,16 @@ final class ImitatedExecutor implements ExecutorEndpoint {
   }
 
   @Override
-  public void cancelReservations(Incarnation scheduler, List<String> unused) {}
+  public void cancelReservations(CancelReservations cancel) {}
 
   @Override
-  public void cancelTasks(TaskCancel cancel) {}
+  public void cancelTasks(CancelTasks cancel) {}
 
   @Override
-  public void removeJobData(JobRemoval removal) {}
+  public void removeJobData(RemoveJobData removal) {}
 
   @Override
-  public void acknowledgeStatuses(Incarnation target, List<TaskAttemptId> attempts) {}
+  public void acknowledgeStatuses(AcknowledgeStatuses acknowledgement) {}
 
   @Override
   public void schedulersAnnounced(List<HostPort> addresses) {}

@@ -4,10 +4,18 @@ import io.grpc.CallOptions;
 import io.grpc.StatusException;
 import io.grpc.stub.BlockingClientCall;
 import io.grpc.stub.ClientCalls;
+import io.mangonel.core.message.ToExecutor.AcknowledgeStatuses;
+import io.mangonel.core.message.ToExecutor.AdoptJobs;
+import io.mangonel.core.message.ToExecutor.CancelReservations;
+import io.mangonel.core.message.ToExecutor.CancelTasks;
+import io.mangonel.core.message.ToExecutor.RemoveJobData;
+import io.mangonel.core.message.ToExecutor.ReserveSlots;
+import io.mangonel.core.message.ToScheduler.JobsAdopted;
+import io.mangonel.core.message.ToScheduler.SlotsReserved;
 import io.mangonel.core.suspicion.Sighting;
+import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.Incarnation;
 import io.mangonel.core.task.OutputFile;
-import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.core.task.TaskLaunch;
 import io.mangonel.wire.Calls;
 import io.mangonel.wire.Channels;
@@ -17,14 +25,8 @@ import io.mangonel.wire.Limits;
 import io.mangonel.wire.Reply;
 import io.mangonel.wire.Sightings;
 import io.mangonel.wire.executor.ExecutorMessages.FileRequest;
-import io.mangonel.wire.executor.ExecutorMessages.JobAdoption;
-import io.mangonel.wire.executor.ExecutorMessages.JobInventory;
-import io.mangonel.wire.executor.ExecutorMessages.JobRemoval;
 import io.mangonel.wire.executor.ExecutorMessages.LaunchBatch;
 import io.mangonel.wire.executor.ExecutorMessages.ShuffleDescription;
-import io.mangonel.wire.executor.ExecutorMessages.SlotAnswer;
-import io.mangonel.wire.executor.ExecutorMessages.SlotRequest;
-import io.mangonel.wire.executor.ExecutorMessages.TaskCancel;
 import io.mangonel.wire.proto.AcknowledgeStatusesRequest;
 import io.mangonel.wire.proto.AnnounceSchedulersRequest;
 import io.mangonel.wire.proto.CancelReservationsRequest;
@@ -41,7 +43,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Calls executors. Each method blocks up to its deadline, so call it on a virtual thread. */
+/**
+ * Calls executors. Each method blocks up to its deadline, so call it on a virtual thread. A
+ * response does not name its sender on the wire, so the caller says which executor it asks.
+ */
 public final class ExecutorClient {
   private final Channels channels;
 
@@ -49,13 +54,16 @@ public final class ExecutorClient {
     this.channels = channels;
   }
 
-  public Reply<SlotAnswer> reserveSlots(HostPort peer, SlotRequest request) {
+  public Reply<SlotsReserved> reserveSlots(
+      HostPort peer, ExecutorId executor, ReserveSlots request) {
     return Calls.ask(
         peer,
         () ->
             ExecutorConverter.read(
                 stub(peer, Limits.CONTROL_DEADLINE_MS)
-                    .reserveSlots(ExecutorConverter.write(request))));
+                    .reserveSlots(ExecutorConverter.write(request)),
+                executor,
+                request.target()));
   }
 
   public Reply<List<TaskLaunch.Answer>> launchTasks(HostPort peer, LaunchBatch batch) {
@@ -66,51 +74,50 @@ public final class ExecutorClient {
                 stub(peer, Limits.LAUNCH_DEADLINE_MS).launchTasks(ExecutorConverter.write(batch))));
   }
 
-  public Reply<Received> cancelReservations(
-      HostPort peer, Incarnation scheduler, List<String> reservations) {
+  public Reply<Received> cancelReservations(HostPort peer, CancelReservations cancel) {
     return Calls.ask(
         peer,
         () ->
             stub(peer, Limits.CONTROL_DEADLINE_MS)
                 .cancelReservations(
                     CancelReservationsRequest.newBuilder()
-                        .setScheduler(scheduler.value())
-                        .addAllReservations(reservations)
+                        .setScheduler(cancel.scheduler().value())
+                        .addAllReservations(cancel.reservations())
                         .build()));
   }
 
-  public Reply<Received> cancelTasks(HostPort peer, TaskCancel cancel) {
+  public Reply<Received> cancelTasks(HostPort peer, CancelTasks cancel) {
     return Calls.ask(
         peer,
         () -> stub(peer, Limits.CONTROL_DEADLINE_MS).cancelTasks(ExecutorConverter.write(cancel)));
   }
 
-  public Reply<JobInventory> adoptJobs(HostPort peer, JobAdoption adoption) {
+  public Reply<JobsAdopted> adoptJobs(HostPort peer, ExecutorId executor, AdoptJobs adoption) {
     return Calls.ask(
         peer,
         () ->
             ExecutorConverter.read(
-                stub(peer, Limits.CONTROL_DEADLINE_MS)
-                    .adoptJobs(ExecutorConverter.write(adoption))));
+                stub(peer, Limits.CONTROL_DEADLINE_MS).adoptJobs(ExecutorConverter.write(adoption)),
+                executor,
+                adoption.target()));
   }
 
-  public Reply<Received> removeJobData(HostPort peer, JobRemoval removal) {
+  public Reply<Received> removeJobData(HostPort peer, RemoveJobData removal) {
     return Calls.ask(
         peer,
         () ->
             stub(peer, Limits.CONTROL_DEADLINE_MS).removeJobData(ExecutorConverter.write(removal)));
   }
 
-  public Reply<Received> acknowledgeStatuses(
-      HostPort peer, Incarnation target, List<TaskAttemptId> attempts) {
+  public Reply<Received> acknowledgeStatuses(HostPort peer, AcknowledgeStatuses acknowledgement) {
     return Calls.ask(
         peer,
         () ->
             stub(peer, Limits.CONTROL_DEADLINE_MS)
                 .acknowledgeStatuses(
                     AcknowledgeStatusesRequest.newBuilder()
-                        .setTarget(target.value())
-                        .addAllAttempts(GraphConverter.writeIds(attempts))
+                        .setTarget(acknowledgement.target().value())
+                        .addAllAttempts(GraphConverter.writeIds(acknowledgement.attempts()))
                         .build()));
   }
 

@@ -1,21 +1,22 @@
 package io.mangonel.wire.executor;
 
+import io.mangonel.core.message.JobEpoch;
+import io.mangonel.core.message.ToExecutor.AdoptJobs;
+import io.mangonel.core.message.ToExecutor.CancelTasks;
+import io.mangonel.core.message.ToExecutor.LaunchTasks;
+import io.mangonel.core.message.ToExecutor.RemoveJobData;
+import io.mangonel.core.message.ToExecutor.ReserveSlots;
+import io.mangonel.core.message.ToScheduler.JobsAdopted;
+import io.mangonel.core.message.ToScheduler.SlotsReserved;
 import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.Incarnation;
 import io.mangonel.core.task.JobId;
 import io.mangonel.core.task.TaskLaunch;
 import io.mangonel.wire.GraphConverter;
 import io.mangonel.wire.HostPort;
-import io.mangonel.wire.executor.ExecutorMessages.JobAdoption;
-import io.mangonel.wire.executor.ExecutorMessages.JobEpoch;
-import io.mangonel.wire.executor.ExecutorMessages.JobInventory;
-import io.mangonel.wire.executor.ExecutorMessages.JobRemoval;
 import io.mangonel.wire.executor.ExecutorMessages.LaunchBatch;
 import io.mangonel.wire.executor.ExecutorMessages.Peer;
 import io.mangonel.wire.executor.ExecutorMessages.PlanBytes;
-import io.mangonel.wire.executor.ExecutorMessages.SlotAnswer;
-import io.mangonel.wire.executor.ExecutorMessages.SlotRequest;
-import io.mangonel.wire.executor.ExecutorMessages.TaskCancel;
 import io.mangonel.wire.proto.AdoptJobsRequest;
 import io.mangonel.wire.proto.AdoptJobsResponse;
 import io.mangonel.wire.proto.CancelTasksRequest;
@@ -31,7 +32,7 @@ import java.util.List;
 public final class ExecutorConverter {
   private ExecutorConverter() {}
 
-  public static ReserveSlotsRequest write(SlotRequest request) {
+  public static ReserveSlotsRequest write(ReserveSlots request) {
     return ReserveSlotsRequest.newBuilder()
         .setTarget(request.target().value())
         .setScheduler(request.scheduler().value())
@@ -41,8 +42,8 @@ public final class ExecutorConverter {
         .build();
   }
 
-  public static SlotRequest read(ReserveSlotsRequest request) {
-    return new SlotRequest(
+  public static ReserveSlots read(ReserveSlotsRequest request) {
+    return new ReserveSlots(
         new Incarnation(request.getTarget()),
         new Incarnation(request.getScheduler()),
         request.getRequest(),
@@ -50,7 +51,7 @@ public final class ExecutorConverter {
         request.getTtlMs());
   }
 
-  public static ReserveSlotsResponse write(SlotAnswer answer) {
+  public static ReserveSlotsResponse write(SlotsReserved answer) {
     return ReserveSlotsResponse.newBuilder()
         .setRequest(answer.request())
         .addAllGranted(GraphConverter.writeReservations(answer.granted()))
@@ -58,8 +59,11 @@ public final class ExecutorConverter {
         .build();
   }
 
-  public static SlotAnswer read(ReserveSlotsResponse response) {
-    return new SlotAnswer(
+  public static SlotsReserved read(
+      ReserveSlotsResponse response, ExecutorId executor, Incarnation incarnation) {
+    return new SlotsReserved(
+        executor,
+        incarnation,
         response.getRequest(),
         GraphConverter.readReservations(response.getGrantedList()),
         response.getWaiting());
@@ -68,9 +72,10 @@ public final class ExecutorConverter {
   public static LaunchTasksRequest write(LaunchBatch batch) {
     LaunchTasksRequest.Builder builder =
         LaunchTasksRequest.newBuilder()
-            .setTarget(batch.target().value())
-            .setScheduler(batch.scheduler().value())
-            .addAllLaunches(batch.launches().stream().map(GraphConverter::write).toList());
+            .setTarget(batch.message().target().value())
+            .setScheduler(batch.message().scheduler().value())
+            .addAllLaunches(
+                batch.message().launches().stream().map(GraphConverter::write).toList());
     for (PlanBytes plan : batch.plans()) {
       builder.addPlans(
           LaunchTasksRequest.Plan.newBuilder()
@@ -90,9 +95,10 @@ public final class ExecutorConverter {
 
   public static LaunchBatch read(LaunchTasksRequest request) {
     return new LaunchBatch(
-        new Incarnation(request.getTarget()),
-        new Incarnation(request.getScheduler()),
-        request.getLaunchesList().stream().map(GraphConverter::read).toList(),
+        new LaunchTasks(
+            new Incarnation(request.getTarget()),
+            new Incarnation(request.getScheduler()),
+            request.getLaunchesList().stream().map(GraphConverter::read).toList()),
         request.getPlansList().stream().map(ExecutorConverter::read).toList(),
         request.getPeersList().stream().map(ExecutorConverter::read).toList());
   }
@@ -157,7 +163,7 @@ public final class ExecutorConverter {
         GraphConverter.read(answer.getId()), reason, answer.getMessage());
   }
 
-  public static CancelTasksRequest write(TaskCancel cancel) {
+  public static CancelTasksRequest write(CancelTasks cancel) {
     return CancelTasksRequest.newBuilder()
         .setTarget(cancel.target().value())
         .setJob(cancel.job().value())
@@ -166,15 +172,15 @@ public final class ExecutorConverter {
         .build();
   }
 
-  public static TaskCancel read(CancelTasksRequest request) {
-    return new TaskCancel(
+  public static CancelTasks read(CancelTasksRequest request) {
+    return new CancelTasks(
         new Incarnation(request.getTarget()),
         new JobId(request.getJob()),
         request.getEpoch(),
         GraphConverter.readIds(request.getAttemptsList()));
   }
 
-  public static AdoptJobsRequest write(JobAdoption adoption) {
+  public static AdoptJobsRequest write(AdoptJobs adoption) {
     return AdoptJobsRequest.newBuilder()
         .setTarget(adoption.target().value())
         .setScheduler(adoption.scheduler().value())
@@ -183,15 +189,15 @@ public final class ExecutorConverter {
         .build();
   }
 
-  public static JobAdoption read(AdoptJobsRequest request) {
-    return new JobAdoption(
+  public static AdoptJobs read(AdoptJobsRequest request) {
+    return new AdoptJobs(
         new Incarnation(request.getTarget()),
         new Incarnation(request.getScheduler()),
         readJobs(request.getJobsList()),
         request.getGoneList().stream().map(Incarnation::new).toList());
   }
 
-  public static AdoptJobsResponse write(JobInventory inventory) {
+  public static AdoptJobsResponse write(JobsAdopted inventory) {
     return AdoptJobsResponse.newBuilder()
         .addAllJobs(inventory.jobs().stream().map(JobId::value).toList())
         .addAllRefused(writeJobs(inventory.refused()))
@@ -200,23 +206,26 @@ public final class ExecutorConverter {
         .build();
   }
 
-  public static JobInventory read(AdoptJobsResponse response) {
-    return new JobInventory(
+  public static JobsAdopted read(
+      AdoptJobsResponse response, ExecutorId executor, Incarnation incarnation) {
+    return new JobsAdopted(
+        executor,
+        incarnation,
         response.getJobsList().stream().map(JobId::new).toList(),
         readJobs(response.getRefusedList()),
         GraphConverter.readIds(response.getRunningList()),
         response.getEndedList().stream().map(GraphConverter::read).toList());
   }
 
-  public static RemoveJobDataRequest write(JobRemoval removal) {
+  public static RemoveJobDataRequest write(RemoveJobData removal) {
     return RemoveJobDataRequest.newBuilder()
         .setTarget(removal.target().value())
         .addAllJobs(writeJobs(removal.jobs()))
         .build();
   }
 
-  public static JobRemoval read(RemoveJobDataRequest request) {
-    return new JobRemoval(new Incarnation(request.getTarget()), readJobs(request.getJobsList()));
+  public static RemoveJobData read(RemoveJobDataRequest request) {
+    return new RemoveJobData(new Incarnation(request.getTarget()), readJobs(request.getJobsList()));
   }
 
   private static io.mangonel.wire.proto.JobEpoch write(JobEpoch job) {

@@ -1,21 +1,22 @@
 package io.mangonel.wire.executor;
 
+import io.mangonel.core.message.ToExecutor.AcknowledgeStatuses;
+import io.mangonel.core.message.ToExecutor.AdoptJobs;
+import io.mangonel.core.message.ToExecutor.CancelReservations;
+import io.mangonel.core.message.ToExecutor.CancelTasks;
+import io.mangonel.core.message.ToExecutor.RemoveJobData;
+import io.mangonel.core.message.ToExecutor.ReserveSlots;
+import io.mangonel.core.message.ToScheduler.JobsAdopted;
+import io.mangonel.core.message.ToScheduler.SlotsReserved;
 import io.mangonel.core.suspicion.Sighting;
 import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.Incarnation;
-import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.core.task.TaskLaunch;
 import io.mangonel.wire.HostPort;
 import io.mangonel.wire.Limits;
 import io.mangonel.wire.Reply;
-import io.mangonel.wire.executor.ExecutorMessages.JobAdoption;
-import io.mangonel.wire.executor.ExecutorMessages.JobInventory;
-import io.mangonel.wire.executor.ExecutorMessages.JobRemoval;
 import io.mangonel.wire.executor.ExecutorMessages.LaunchBatch;
 import io.mangonel.wire.executor.ExecutorMessages.ShuffleDescription;
-import io.mangonel.wire.executor.ExecutorMessages.SlotAnswer;
-import io.mangonel.wire.executor.ExecutorMessages.SlotRequest;
-import io.mangonel.wire.executor.ExecutorMessages.TaskCancel;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -27,22 +28,22 @@ import java.util.Optional;
  * Reply.Rejection} refuses the request with its message.
  */
 public interface ExecutorEndpoint {
-  SlotAnswer reserveSlots(SlotRequest request);
+  SlotsReserved reserveSlots(ReserveSlots request);
 
   /** The scheduler will not use these reservations. */
-  void cancelReservations(Incarnation scheduler, List<String> reservations);
+  void cancelReservations(CancelReservations cancel);
 
   /** One answer per launch, in order. */
   List<TaskLaunch.Answer> launchTasks(LaunchBatch batch);
 
-  void cancelTasks(TaskCancel cancel);
+  void cancelTasks(CancelTasks cancel);
 
-  JobInventory adoptJobs(JobAdoption adoption);
+  JobsAdopted adoptJobs(AdoptJobs adoption);
 
-  void removeJobData(JobRemoval removal);
+  void removeJobData(RemoveJobData removal);
 
   /** These statuses are safe with an owner. */
-  void acknowledgeStatuses(Incarnation target, List<TaskAttemptId> attempts);
+  void acknowledgeStatuses(AcknowledgeStatuses acknowledgement);
 
   /** Schedulers are at these addresses: whoever is there wants to be registered with. */
   void schedulersAnnounced(List<HostPort> schedulers);

@@ -4,6 +4,8 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.mangonel.core.message.ToExecutor.AcknowledgeStatuses;
+import io.mangonel.core.message.ToExecutor.CancelReservations;
 import io.mangonel.core.task.Incarnation;
 import io.mangonel.wire.Calls;
 import io.mangonel.wire.GraphConverter;
@@ -60,7 +62,8 @@ public final class ExecutorPeerService implements ExecutorServiceGrpc.AsyncServi
         observer,
         () ->
             endpoint.cancelReservations(
-                new Incarnation(request.getScheduler()), request.getReservationsList()));
+                new CancelReservations(
+                    new Incarnation(request.getScheduler()), request.getReservationsList())));
   }
 
   @Override
@@ -101,8 +104,9 @@ public final class ExecutorPeerService implements ExecutorServiceGrpc.AsyncServi
         observer,
         () ->
             endpoint.acknowledgeStatuses(
-                new Incarnation(request.getTarget()),
-                GraphConverter.readIds(request.getAttemptsList())));
+                new AcknowledgeStatuses(
+                    new Incarnation(request.getTarget()),
+                    GraphConverter.readIds(request.getAttemptsList()))));
   }
 
   @Override

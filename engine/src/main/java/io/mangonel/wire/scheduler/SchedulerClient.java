@@ -1,5 +1,9 @@
 package io.mangonel.wire.scheduler;
 
+import io.mangonel.core.message.ToScheduler.Heartbeat;
+import io.mangonel.core.message.ToScheduler.Leaving;
+import io.mangonel.core.message.ToScheduler.Offer;
+import io.mangonel.core.message.ToScheduler.TaskUpdates;
 import io.mangonel.core.suspicion.Sighting;
 import io.mangonel.core.task.Incarnation;
 import io.mangonel.core.task.JobId;
@@ -17,16 +21,11 @@ import io.mangonel.wire.proto.KnownJobsRequest;
 import io.mangonel.wire.proto.Received;
 import io.mangonel.wire.proto.SchedulerServiceGrpc;
 import io.mangonel.wire.proto.SchedulerServiceGrpc.SchedulerServiceBlockingStub;
-import io.mangonel.wire.scheduler.SchedulerMessages.Departure;
 import io.mangonel.wire.scheduler.SchedulerMessages.HeartbeatAnswer;
-import io.mangonel.wire.scheduler.SchedulerMessages.HeartbeatMessage;
-import io.mangonel.wire.scheduler.SchedulerMessages.OfferAnswer;
 import io.mangonel.wire.scheduler.SchedulerMessages.Registration;
 import io.mangonel.wire.scheduler.SchedulerMessages.RegistrationAnswer;
 import io.mangonel.wire.scheduler.SchedulerMessages.SchedulerDescription;
-import io.mangonel.wire.scheduler.SchedulerMessages.SlotOffer;
 import io.mangonel.wire.scheduler.SchedulerMessages.StatusAnswer;
-import io.mangonel.wire.scheduler.SchedulerMessages.StatusUpdate;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -60,7 +59,7 @@ public final class SchedulerClient {
                     .registerExecutor(SchedulerConverter.write(registration))));
   }
 
-  public Reply<HeartbeatAnswer> heartbeat(HostPort peer, HeartbeatMessage heartbeat) {
+  public Reply<HeartbeatAnswer> heartbeat(HostPort peer, Heartbeat heartbeat) {
     return Calls.ask(
         peer,
         () ->
@@ -69,7 +68,7 @@ public final class SchedulerClient {
                     .heartbeat(SchedulerConverter.write(heartbeat))));
   }
 
-  public Reply<Received> leave(HostPort peer, Departure departure) {
+  public Reply<Received> leave(HostPort peer, Leaving departure) {
     return Calls.ask(
         peer,
         () ->
@@ -88,7 +87,7 @@ public final class SchedulerClient {
                 .toList());
   }
 
-  public Reply<StatusAnswer> updateTaskStatus(HostPort peer, StatusUpdate update) {
+  public Reply<StatusAnswer> updateTaskStatus(HostPort peer, TaskUpdates update) {
     return Calls.ask(
         peer,
         () ->
@@ -97,7 +96,7 @@ public final class SchedulerClient {
                     .updateTaskStatus(SchedulerConverter.write(update))));
   }
 
-  public Reply<LaunchBatch> pollWork(HostPort peer, SlotOffer offer) {
+  public Reply<LaunchBatch> pollWork(HostPort peer, Offer offer) {
     return Calls.ask(
         peer,
         () ->
@@ -105,13 +104,10 @@ public final class SchedulerClient {
                 stub(peer, Limits.LAUNCH_DEADLINE_MS).pollWork(SchedulerConverter.write(offer))));
   }
 
-  public Reply<OfferAnswer> offerSlots(HostPort peer, SlotOffer offer) {
+  public Reply<Received> offerSlots(HostPort peer, Offer offer) {
     return Calls.ask(
         peer,
-        () ->
-            SchedulerConverter.read(
-                stub(peer, Limits.CONTROL_DEADLINE_MS)
-                    .offerSlots(SchedulerConverter.write(offer))));
+        () -> stub(peer, Limits.CONTROL_DEADLINE_MS).offerSlots(SchedulerConverter.write(offer)));
   }
 
   /** What the scheduler there sees of another one. */

@@ -1,5 +1,12 @@
 package io.mangonel.wire.scheduler;
 
+import io.mangonel.core.message.TaskUpdate;
+import io.mangonel.core.message.ToScheduler.Heartbeat;
+import io.mangonel.core.message.ToScheduler.Leaving;
+import io.mangonel.core.message.ToScheduler.Offer;
+import io.mangonel.core.message.ToScheduler.Register;
+import io.mangonel.core.message.ToScheduler.TaskUpdates;
+import io.mangonel.core.record.ExecutorInfo;
 import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.Incarnation;
 import io.mangonel.wire.GraphConverter;
@@ -9,23 +16,15 @@ import io.mangonel.wire.proto.HeartbeatRequest;
 import io.mangonel.wire.proto.HeartbeatResponse;
 import io.mangonel.wire.proto.LeaveExecutorRequest;
 import io.mangonel.wire.proto.OfferSlotsRequest;
-import io.mangonel.wire.proto.OfferSlotsResponse;
 import io.mangonel.wire.proto.RegisterExecutorRequest;
 import io.mangonel.wire.proto.RegisterExecutorResponse;
 import io.mangonel.wire.proto.UpdateTaskStatusRequest;
 import io.mangonel.wire.proto.UpdateTaskStatusResponse;
-import io.mangonel.wire.scheduler.SchedulerMessages.Departure;
 import io.mangonel.wire.scheduler.SchedulerMessages.HeartbeatAnswer;
-import io.mangonel.wire.scheduler.SchedulerMessages.HeartbeatMessage;
-import io.mangonel.wire.scheduler.SchedulerMessages.Mode;
-import io.mangonel.wire.scheduler.SchedulerMessages.OfferAnswer;
 import io.mangonel.wire.scheduler.SchedulerMessages.Registration;
 import io.mangonel.wire.scheduler.SchedulerMessages.RegistrationAnswer;
 import io.mangonel.wire.scheduler.SchedulerMessages.SchedulerDescription;
-import io.mangonel.wire.scheduler.SchedulerMessages.SlotOffer;
 import io.mangonel.wire.scheduler.SchedulerMessages.StatusAnswer;
-import io.mangonel.wire.scheduler.SchedulerMessages.StatusReport;
-import io.mangonel.wire.scheduler.SchedulerMessages.StatusUpdate;
 
 /** The messages of the scheduler's service as records and back; see {@link GraphConverter}. */
 final class SchedulerConverter {
@@ -45,41 +44,41 @@ final class SchedulerConverter {
   }
 
   static RegisterExecutorRequest write(Registration registration) {
+    ExecutorInfo info = registration.message().info();
     return RegisterExecutorRequest.newBuilder()
         .setExecutor(registration.executor().value())
         .setIncarnation(registration.incarnation().value())
         .setHost(registration.address().host())
         .setPort(registration.address().port())
-        .setSlots(registration.slots())
+        .setSlots(info.slots())
         .setThreads(registration.threads())
         .setMemoryBytes(registration.memoryBytes())
-        .setEngineVersion(registration.engineVersion())
+        .setEngineVersion(info.fingerprint())
         .setMode(
-            switch (registration.mode()) {
-              case PUSH -> RegisterExecutorRequest.Mode.PUSH;
-              case PULL -> RegisterExecutorRequest.Mode.PULL;
-            })
-        .addAllOutputs(GraphConverter.writeIds(registration.outputs()))
+            info.pull() ? RegisterExecutorRequest.Mode.PULL : RegisterExecutorRequest.Mode.PUSH)
+        .addAllOutputs(GraphConverter.writeIds(registration.message().outputs()))
         .setKeepsOrder(registration.keepsOrder())
         .build();
   }
 
   static Registration read(RegisterExecutorRequest request) {
+    var address = new HostPort(request.getHost(), request.getPort());
+    var info =
+        new ExecutorInfo(
+            new ExecutorId(request.getExecutor()),
+            new Incarnation(request.getIncarnation()),
+            address.host(),
+            address.port(),
+            request.getSlots(),
+            request.getEngineVersion(),
+            switch (request.getMode()) {
+              case PUSH -> false;
+              case PULL -> true;
+              case UNRECOGNIZED -> throw new IllegalArgumentException("mode is unknown");
+            });
+    var message = new Register(info, GraphConverter.readIds(request.getOutputsList()));
     return new Registration(
-        new ExecutorId(request.getExecutor()),
-        new Incarnation(request.getIncarnation()),
-        new HostPort(request.getHost(), request.getPort()),
-        request.getSlots(),
-        request.getThreads(),
-        request.getMemoryBytes(),
-        request.getEngineVersion(),
-        switch (request.getMode()) {
-          case PUSH -> Mode.PUSH;
-          case PULL -> Mode.PULL;
-          case UNRECOGNIZED -> throw new IllegalArgumentException("mode is unknown");
-        },
-        GraphConverter.readIds(request.getOutputsList()),
-        request.getKeepsOrder());
+        message, request.getThreads(), request.getMemoryBytes(), request.getKeepsOrder());
   }
 
   static RegisterExecutorResponse write(RegistrationAnswer answer) {
@@ -108,21 +107,19 @@ final class SchedulerConverter {
     };
   }
 
-  static HeartbeatRequest write(HeartbeatMessage heartbeat) {
+  static HeartbeatRequest write(Heartbeat heartbeat) {
     return HeartbeatRequest.newBuilder()
         .setExecutor(heartbeat.executor().value())
         .setIncarnation(heartbeat.incarnation().value())
         .addAllAttempts(GraphConverter.writeIds(heartbeat.attempts()))
-        .setFreeSlots(heartbeat.freeSlots())
         .build();
   }
 
-  static HeartbeatMessage read(HeartbeatRequest request) {
-    return new HeartbeatMessage(
+  static Heartbeat read(HeartbeatRequest request) {
+    return new Heartbeat(
         new ExecutorId(request.getExecutor()),
         new Incarnation(request.getIncarnation()),
-        GraphConverter.readIds(request.getAttemptsList()),
-        request.getFreeSlots());
+        GraphConverter.readIds(request.getAttemptsList()));
   }
 
   static HeartbeatResponse write(HeartbeatAnswer answer) {
@@ -140,7 +137,7 @@ final class SchedulerConverter {
         GraphConverter.readAddresses(response.getSchedulersList()));
   }
 
-  static LeaveExecutorRequest write(Departure departure) {
+  static LeaveExecutorRequest write(Leaving departure) {
     return LeaveExecutorRequest.newBuilder()
         .setExecutor(departure.executor().value())
         .setIncarnation(departure.incarnation().value())
@@ -148,19 +145,19 @@ final class SchedulerConverter {
         .build();
   }
 
-  static Departure read(LeaveExecutorRequest request) {
-    return new Departure(
+  static Leaving read(LeaveExecutorRequest request) {
+    return new Leaving(
         new ExecutorId(request.getExecutor()),
         new Incarnation(request.getIncarnation()),
         request.getGone());
   }
 
-  static UpdateTaskStatusRequest write(StatusUpdate update) {
+  static UpdateTaskStatusRequest write(TaskUpdates update) {
     UpdateTaskStatusRequest.Builder builder =
         UpdateTaskStatusRequest.newBuilder()
             .setExecutor(update.executor().value())
             .setIncarnation(update.incarnation().value());
-    for (StatusReport report : update.reports()) {
+    for (TaskUpdate report : update.updates()) {
       UpdateTaskStatusRequest.Report.Builder one =
           UpdateTaskStatusRequest.Report.newBuilder()
               .setStatus(GraphConverter.write(report.status()));
@@ -172,15 +169,15 @@ final class SchedulerConverter {
     return builder.build();
   }
 
-  static StatusUpdate read(UpdateTaskStatusRequest request) {
-    return new StatusUpdate(
+  static TaskUpdates read(UpdateTaskStatusRequest request) {
+    return new TaskUpdates(
         new ExecutorId(request.getExecutor()),
         new Incarnation(request.getIncarnation()),
         request.getReportsList().stream().map(SchedulerConverter::read).toList());
   }
 
-  private static StatusReport read(UpdateTaskStatusRequest.Report report) {
-    return new StatusReport(
+  private static TaskUpdate read(UpdateTaskStatusRequest.Report report) {
+    return new TaskUpdate(
         GraphConverter.read(report.getStatus()),
         report.hasFollowUp() ? GraphConverter.read(report.getFollowUp()) : null);
   }
@@ -195,7 +192,7 @@ final class SchedulerConverter {
     return new StatusAnswer(GraphConverter.readIds(response.getAcknowledgedList()));
   }
 
-  static OfferSlotsRequest write(SlotOffer offer) {
+  static OfferSlotsRequest write(Offer offer) {
     return OfferSlotsRequest.newBuilder()
         .setExecutor(offer.executor().value())
         .setIncarnation(offer.incarnation().value())
@@ -203,18 +200,10 @@ final class SchedulerConverter {
         .build();
   }
 
-  static SlotOffer read(OfferSlotsRequest request) {
-    return new SlotOffer(
+  static Offer read(OfferSlotsRequest request) {
+    return new Offer(
         new ExecutorId(request.getExecutor()),
         new Incarnation(request.getIncarnation()),
         GraphConverter.readReservations(request.getReservationsList()));
-  }
-
-  static OfferSlotsResponse write(OfferAnswer answer) {
-    return OfferSlotsResponse.newBuilder().addAllDeclined(answer.declined()).build();
-  }
-
-  static OfferAnswer read(OfferSlotsResponse response) {
-    return new OfferAnswer(response.getDeclinedList());
   }
 }

@@ -1,5 +1,9 @@
 package io.mangonel.wire.scheduler;
 
+import io.mangonel.core.message.ToScheduler.Heartbeat;
+import io.mangonel.core.message.ToScheduler.Leaving;
+import io.mangonel.core.message.ToScheduler.Offer;
+import io.mangonel.core.message.ToScheduler.TaskUpdates;
 import io.mangonel.core.suspicion.Sighting;
 import io.mangonel.core.task.Incarnation;
 import io.mangonel.core.task.JobId;
@@ -7,16 +11,11 @@ import io.mangonel.wire.HostPort;
 import io.mangonel.wire.Limits;
 import io.mangonel.wire.Reply;
 import io.mangonel.wire.executor.ExecutorMessages.LaunchBatch;
-import io.mangonel.wire.scheduler.SchedulerMessages.Departure;
 import io.mangonel.wire.scheduler.SchedulerMessages.HeartbeatAnswer;
-import io.mangonel.wire.scheduler.SchedulerMessages.HeartbeatMessage;
-import io.mangonel.wire.scheduler.SchedulerMessages.OfferAnswer;
 import io.mangonel.wire.scheduler.SchedulerMessages.Registration;
 import io.mangonel.wire.scheduler.SchedulerMessages.RegistrationAnswer;
 import io.mangonel.wire.scheduler.SchedulerMessages.SchedulerDescription;
-import io.mangonel.wire.scheduler.SchedulerMessages.SlotOffer;
 import io.mangonel.wire.scheduler.SchedulerMessages.StatusAnswer;
-import io.mangonel.wire.scheduler.SchedulerMessages.StatusUpdate;
 import java.util.List;
 
 /**
@@ -30,9 +29,9 @@ public interface SchedulerEndpoint {
 
   RegistrationAnswer registerExecutor(Registration registration);
 
-  HeartbeatAnswer heartbeat(HeartbeatMessage heartbeat);
+  HeartbeatAnswer heartbeat(Heartbeat heartbeat);
 
-  void leave(Departure departure);
+  void leave(Leaving departure);
 
   /**
    * Those of {@code jobs} that an owner has, or that ended and are still kept, from one read of the
@@ -41,15 +40,16 @@ public interface SchedulerEndpoint {
   List<JobId> knownJobs(List<JobId> jobs);
 
   /** May answer before the commit, with nothing, and acknowledge later. */
-  StatusAnswer updateTaskStatus(StatusUpdate update);
+  StatusAnswer updateTaskStatus(TaskUpdates update);
 
   /**
    * Waits a little for work. Reservations of the offer that no launch uses are the executor's again
    * when they expire, or are cancelled.
    */
-  LaunchBatch pollWork(SlotOffer offer);
+  LaunchBatch pollWork(Offer offer);
 
-  OfferAnswer offerSlots(SlotOffer offer);
+  /** Takes the slots. The scheduler cancels the reservations that it does not use. */
+  void offerSlots(Offer offer);
 
   /** Another scheduler wants to hear from this one for as long as both live: told at once. */
   void follow(Follower follower);

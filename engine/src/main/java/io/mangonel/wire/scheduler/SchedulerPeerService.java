@@ -18,7 +18,6 @@ import io.mangonel.wire.proto.KnownJobsResponse;
 import io.mangonel.wire.proto.LaunchTasksRequest;
 import io.mangonel.wire.proto.LeaveExecutorRequest;
 import io.mangonel.wire.proto.OfferSlotsRequest;
-import io.mangonel.wire.proto.OfferSlotsResponse;
 import io.mangonel.wire.proto.Received;
 import io.mangonel.wire.proto.RegisterExecutorRequest;
 import io.mangonel.wire.proto.RegisterExecutorResponse;
@@ -115,12 +114,9 @@ public final class SchedulerPeerService implements SchedulerServiceGrpc.AsyncSer
   }
 
   @Override
-  public void offerSlots(OfferSlotsRequest request, StreamObserver<OfferSlotsResponse> observer) {
-    Calls.answer(
-        "OfferSlots",
-        observer,
-        () ->
-            SchedulerConverter.write(endpoint.get().offerSlots(SchedulerConverter.read(request))));
+  public void offerSlots(OfferSlotsRequest request, StreamObserver<Received> observer) {
+    Calls.receive(
+        "OfferSlots", observer, () -> endpoint.get().offerSlots(SchedulerConverter.read(request)));
   }
 
   @Override

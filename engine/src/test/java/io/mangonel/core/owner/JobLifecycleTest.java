@@ -6,6 +6,7 @@ import io.mangonel.core.Bytes;
 import io.mangonel.core.graph.ExecutionGraph;
 import io.mangonel.core.graph.GraphLimits;
 import io.mangonel.core.graph.StageSpec;
+import io.mangonel.core.message.ToExecutor.RemoveJobData;
 import io.mangonel.core.record.Change;
 import io.mangonel.core.task.JobId;
 import java.io.ByteArrayOutputStream;
@@ -97,7 +98,7 @@ class JobLifecycleTest {
     run.runOne();
 
     assertThat(run.effects(Effect.JobFinished.class)).hasSize(1);
-    assertThat(run.effects(Effect.RemoveJobData.class)).hasSize(1);
+    assertThat(run.sent(RemoveJobData.class)).hasSize(1);
   }
 
   @Test
@@ -109,7 +110,7 @@ class JobLifecycleTest {
     run.pass(1_000);
 
     assertThat(run.core.kept(Set.of(JOB))).isEmpty();
-    assertThat(run.effects(Effect.RemoveJobData.class).getFirst().epoch()).isEqualTo(3);
+    assertThat(run.sent(RemoveJobData.class).getFirst().jobs().getFirst().epoch()).isEqualTo(3);
   }
 
   @Test

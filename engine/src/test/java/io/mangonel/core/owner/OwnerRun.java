@@ -2,6 +2,14 @@ package io.mangonel.core.owner;
 
 import io.mangonel.core.Bytes;
 import io.mangonel.core.graph.StageSpec;
+import io.mangonel.core.message.TaskUpdate;
+import io.mangonel.core.message.ToExecutor;
+import io.mangonel.core.message.ToExecutor.LaunchTasks;
+import io.mangonel.core.message.ToScheduler.Heartbeat;
+import io.mangonel.core.message.ToScheduler.LaunchAnswered;
+import io.mangonel.core.message.ToScheduler.Offer;
+import io.mangonel.core.message.ToScheduler.Register;
+import io.mangonel.core.message.ToScheduler.TaskUpdates;
 import io.mangonel.core.record.Change;
 import io.mangonel.core.record.Commit;
 import io.mangonel.core.record.ExecutorInfo;
@@ -60,14 +68,14 @@ final class OwnerRun {
   void pass(long ms) {
     for (long end = nowMs + ms; nowMs < end; ) {
       nowMs = Math.min(end, nowMs + TICK_MS);
-      core.step(new Event.Heartbeat(EXECUTOR, RUN, List.of()), nowMs);
+      core.step(new Event.Received(new Heartbeat(EXECUTOR, RUN, List.of())), nowMs);
       step(new Event.Tick());
     }
   }
 
   void executor(String version) {
     var info = new ExecutorInfo(EXECUTOR, RUN, "h", 1, 1, version, true);
-    step(new Event.ExecutorRegistered(info, List.of()));
+    step(new Event.Received(new Register(info, List.of())));
   }
 
   void submit(JobId job, long timeoutMs, StageSpec... stages) {
@@ -82,18 +90,15 @@ final class OwnerRun {
     effects.clear();
     String id = "r" + ++reservations;
     var slot = new ExecutorReservation(id, EXECUTOR, RUN, Optional.empty(), nowMs + 3_000);
-    step(new Event.Offer(EXECUTOR, RUN, List.of(slot)));
-    TaskLaunch launch =
-        effects.stream()
-            .filter(Effect.LaunchTasks.class::isInstance)
-            .map(effect -> ((Effect.LaunchTasks) effect).launches().getFirst())
-            .findFirst()
-            .orElseThrow();
+    step(new Event.Received(new Offer(EXECUTOR, RUN, List.of(slot))));
+    TaskLaunch launch = sent(LaunchTasks.class).getFirst().launches().getFirst();
     TaskAttemptId task = launch.id();
-    step(new Event.LaunchAnswered(EXECUTOR, RUN, List.of(new TaskLaunch.Answer.Accepted(task))));
+    step(
+        new Event.Received(
+            new LaunchAnswered(EXECUTOR, RUN, List.of(new TaskLaunch.Answer.Accepted(task)))));
     var output = new TaskOutput(List.of(), Bytes.of(new byte[100]), 1, 100);
     var status = new TaskStatus(task, EXECUTOR, RUN, List.of(), new TaskOutcome.Succeeded(output));
-    step(new Event.TaskUpdates(EXECUTOR, RUN, List.of(new Event.TaskUpdate(status, null))));
+    step(new Event.Received(new TaskUpdates(EXECUTOR, RUN, List.of(new TaskUpdate(status, null)))));
   }
 
   <T extends Change> List<T> changes(Class<T> type) {
@@ -102,5 +107,13 @@ final class OwnerRun {
 
   <T extends Effect> List<T> effects(Class<T> type) {
     return effects.stream().filter(type::isInstance).map(type::cast).toList();
+  }
+
+  <T extends ToExecutor> List<T> sent(Class<T> type) {
+    return effects(Effect.Send.class).stream()
+        .map(Effect.Send::message)
+        .filter(type::isInstance)
+        .map(type::cast)
+        .toList();
   }
 }

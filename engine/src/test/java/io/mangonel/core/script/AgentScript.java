@@ -6,6 +6,24 @@ import io.mangonel.core.agent.AgentEffect;
 import io.mangonel.core.agent.AgentEvent;
 import io.mangonel.core.agent.Limits;
 import io.mangonel.core.agent.Recovered;
+import io.mangonel.core.message.JobEpoch;
+import io.mangonel.core.message.TaskUpdate;
+import io.mangonel.core.message.ToExecutor.AcknowledgeStatuses;
+import io.mangonel.core.message.ToExecutor.AdoptJobs;
+import io.mangonel.core.message.ToExecutor.CancelReservations;
+import io.mangonel.core.message.ToExecutor.CancelTasks;
+import io.mangonel.core.message.ToExecutor.LaunchTasks;
+import io.mangonel.core.message.ToExecutor.RemoveJobData;
+import io.mangonel.core.message.ToExecutor.ReserveSlots;
+import io.mangonel.core.message.ToScheduler.Heartbeat;
+import io.mangonel.core.message.ToScheduler.JobsAdopted;
+import io.mangonel.core.message.ToScheduler.LaunchAnswered;
+import io.mangonel.core.message.ToScheduler.Leaving;
+import io.mangonel.core.message.ToScheduler.Offer;
+import io.mangonel.core.message.ToScheduler.Register;
+import io.mangonel.core.message.ToScheduler.SlotsReserved;
+import io.mangonel.core.message.ToScheduler.TaskUpdates;
+import io.mangonel.core.record.ExecutorInfo;
 import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.Failure;
 import io.mangonel.core.task.Incarnation;
@@ -25,13 +43,13 @@ final class AgentScript {
           50, 500, 3_000, 10, 2, 10, 2, 10, 1 << 20, 500, 600_000, 10_000, 2_000, 5_000, 1_000,
           60_000, 180_000, 10, 100);
 
-  private AgentCore agent = new AgentCore(new ExecutorId("e1"), SELF, 2, false, LIMITS);
+  private AgentCore agent = agent(2, List.of());
   private long nowMs = 1_000;
 
   String apply(String line) {
     var w = Words.of(line);
     if (w.at(0).equals("slots")) {
-      agent = new AgentCore(new ExecutorId("e1"), SELF, (int) w.number(1), false, LIMITS);
+      agent = agent((int) w.number(1), List.of());
       return "free " + agent.freeSlots() + "\n";
     }
     if (w.at(0).equals("restart")) {
@@ -53,8 +71,23 @@ final class AgentScript {
         w.attempts(1).stream()
             .map(id -> new Recovered(id, epoch, List.of(), Words.output(id)))
             .toList();
-    agent = new AgentCore(new ExecutorId("e1"), SELF, 2, false, LIMITS, recovered);
+    agent = agent(2, recovered);
     return "outbox " + agent.outboxSize() + "\n";
+  }
+
+  private static AgentCore agent(int slots, List<Recovered> recovered) {
+    var info = new ExecutorInfo(new ExecutorId("e1"), SELF, "h", 1, slots, "duckdb", false);
+    return new AgentCore(info, LIMITS, recovered);
+  }
+
+  private static AgentEvent launch(Words w) {
+    long epoch = Long.parseLong(w.named("epoch", "1"));
+    var launch = new TaskLaunch(Words.attempt(w.at(2)), w.at(3), epoch, List.of());
+    var target = new Incarnation(w.named("target", SELF.value()));
+    var message = new LaunchTasks(target, w.incarnation(1), List.of(launch));
+    return Boolean.parseBoolean(w.named("polled", "false"))
+        ? new AgentEvent.Polled(0, message)
+        : new AgentEvent.Received(message);
   }
 
   private static AgentEvent event(Words w) {
@@ -62,42 +95,33 @@ final class AgentScript {
       case "found" -> new AgentEvent.SchedulerFound(w.incarnation(1));
       case "gone" -> new AgentEvent.SchedulerGone(w.incarnation(1));
       case "reserve" ->
-          new AgentEvent.SlotsRequested(
-              0,
-              new Incarnation(w.named("target", SELF.value())),
-              w.incarnation(1),
-              w.number(2),
-              (int) w.number(3),
-              1_000);
-      case "return" -> new AgentEvent.ReservationsCancelled(w.incarnation(1), w.from(2));
-      case "launch" ->
-          new AgentEvent.LaunchRequested(
-              0,
-              new Incarnation(w.named("target", SELF.value())),
-              w.incarnation(1),
-              List.of(
-                  new TaskLaunch(
-                      Words.attempt(w.at(2)),
-                      w.at(3),
-                      Long.parseLong(w.named("epoch", "1")),
-                      List.of())),
-              Boolean.parseBoolean(w.named("polled", "false")));
+          new AgentEvent.Received(
+              new ReserveSlots(
+                  new Incarnation(w.named("target", SELF.value())),
+                  w.incarnation(1),
+                  w.number(2),
+                  (int) w.number(3),
+                  1_000));
+      case "return" -> new AgentEvent.Received(new CancelReservations(w.incarnation(1), w.from(2)));
+      case "launch" -> launch(w);
       case "cancel" ->
-          new AgentEvent.CancelRequested(
-              SELF, w.job(1), Long.parseLong(w.named("epoch", "1")), w.attempts(2));
+          new AgentEvent.Received(
+              new CancelTasks(
+                  SELF, w.job(1), Long.parseLong(w.named("epoch", "1")), w.attempts(2)));
       case "adopt" ->
-          new AgentEvent.AdoptRequested(
-              0,
-              SELF,
-              w.incarnation(1),
-              List.of(new AgentEvent.JobEpoch(w.job(2), w.number(3))),
-              Stream.of(w.named("gone", ""))
-                  .filter(one -> !one.isEmpty())
-                  .map(Incarnation::new)
-                  .toList());
+          new AgentEvent.Received(
+              new AdoptJobs(
+                  SELF,
+                  w.incarnation(1),
+                  List.of(new JobEpoch(w.job(2), w.number(3))),
+                  Stream.of(w.named("gone", ""))
+                      .filter(one -> !one.isEmpty())
+                      .map(Incarnation::new)
+                      .toList()));
       case "remove" ->
-          new AgentEvent.RemoveRequested(SELF, w.job(1), Long.parseLong(w.named("epoch", "1")));
-      case "ack" -> new AgentEvent.StatusesAcknowledged(w.attempts(1));
+          new AgentEvent.Received(
+              new RemoveJobData(SELF, w.job(1), Long.parseLong(w.named("epoch", "1"))));
+      case "ack" -> new AgentEvent.Received(new AcknowledgeStatuses(SELF, w.attempts(1)));
       case "succeeded" -> {
         var id = Words.attempt(w.at(1));
         var output =
@@ -129,15 +153,17 @@ final class AgentScript {
       case AgentEffect.InterruptTask(var id) -> "interrupt " + id;
       case AgentEffect.RemoveJobData(var job) -> "remove-data " + job;
       case AgentEffect.RemoveAttemptData(var id) -> "remove-data " + id;
-      case AgentEffect.AnswerSlots(_, long request, var granted, int waiting) ->
+      case AgentEffect.Respond(_, SlotsReserved(_, _, long request, var granted, int waiting)) ->
           "answer "
               + request
               + ": granted "
               + granted.stream().map(r -> r.id()).toList()
               + " waiting "
               + waiting;
-      case AgentEffect.AnswerLaunch(_, var answers) -> "answer " + answers;
-      case AgentEffect.AnswerInventory(_, var jobs, var refused, var running, var ended) ->
+      case AgentEffect.Respond(_, LaunchAnswered(_, _, var answers)) -> "answer " + answers;
+      case AgentEffect.Respond(
+              _,
+              JobsAdopted(_, _, var jobs, var refused, var running, var ended)) ->
           "inventory of "
               + jobs
               + " refused "
@@ -147,22 +173,23 @@ final class AgentScript {
               + " ended "
               + ended.stream().map(s -> s.id()).toList();
       case AgentEffect.AnswerOtherIncarnation _ -> "answer other incarnation";
-      case AgentEffect.Register(var to, var outputs) -> "register at " + to + " " + outputs;
-      case AgentEffect.SendHeartbeat(var to, var attempts, int free) ->
-          "beat to " + to + " " + attempts + " free " + free;
-      case AgentEffect.SendOffer(var to, var list) ->
+      case AgentEffect.Send(var to, Register(_, var outputs)) ->
+          "register at " + to + " " + outputs;
+      case AgentEffect.Send(var to, Heartbeat(_, _, var attempts)) ->
+          "beat to " + to + " " + attempts;
+      case AgentEffect.Send(var to, Offer(_, _, var list)) ->
           "offer to " + to + " " + list.stream().map(r -> r.id()).toList();
       case AgentEffect.AskJobs(var to, var jobs) -> "ask " + to + " about " + jobs;
       case AgentEffect.LookForSchedulers _ -> "look for schedulers";
-      case AgentEffect.SayLeaving(var to, boolean gone) ->
+      case AgentEffect.Send(var to, Leaving(_, _, boolean gone)) ->
           (gone ? "say gone to " : "say leaving to ") + to;
       case AgentEffect.Drained _ -> "drained";
-      case AgentEffect.SendStatuses(var to, var reports) ->
+      case AgentEffect.Send(var to, TaskUpdates(_, _, var reports)) ->
           "report to " + to + " " + reports.stream().map(AgentScript::text).toList();
     };
   }
 
-  private static String text(AgentEffect.Report report) {
+  private static String text(TaskUpdate report) {
     var followUp = report.followUp();
     return report.status().id()
         + (followUp == null

@@ -2,6 +2,22 @@ package io.mangonel.core.script;
 
 import io.mangonel.core.Bytes;
 import io.mangonel.core.graph.GraphTransition;
+import io.mangonel.core.message.TaskUpdate;
+import io.mangonel.core.message.ToExecutor;
+import io.mangonel.core.message.ToExecutor.AcknowledgeStatuses;
+import io.mangonel.core.message.ToExecutor.AdoptJobs;
+import io.mangonel.core.message.ToExecutor.CancelReservations;
+import io.mangonel.core.message.ToExecutor.CancelTasks;
+import io.mangonel.core.message.ToExecutor.LaunchTasks;
+import io.mangonel.core.message.ToExecutor.RemoveJobData;
+import io.mangonel.core.message.ToExecutor.ReserveSlots;
+import io.mangonel.core.message.ToScheduler.Heartbeat;
+import io.mangonel.core.message.ToScheduler.LaunchAnswered;
+import io.mangonel.core.message.ToScheduler.Leaving;
+import io.mangonel.core.message.ToScheduler.Offer;
+import io.mangonel.core.message.ToScheduler.Register;
+import io.mangonel.core.message.ToScheduler.SlotsReserved;
+import io.mangonel.core.message.ToScheduler.TaskUpdates;
 import io.mangonel.core.owner.Effect;
 import io.mangonel.core.owner.Event;
 import io.mangonel.core.owner.JobView;
@@ -17,6 +33,7 @@ import io.mangonel.core.suspicion.PeerEffect;
 import io.mangonel.core.suspicion.PeerEvent;
 import io.mangonel.core.suspicion.Sighting;
 import io.mangonel.core.suspicion.Succession;
+import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.ExecutorReservation;
 import io.mangonel.core.task.Failure;
 import io.mangonel.core.task.Incarnation;
@@ -104,7 +121,7 @@ final class OwnerScript {
               w.job(1), new JobPlan(Words.stages(w.at(2)), body(w.named("bytes", "3"))));
       case "reject-plan" -> new Event.PlanningFailed(w.job(1), "no such table", false);
       case "cancel" -> new Event.CancelRequested(w.job(1), "asked");
-      case "executor" -> new Event.ExecutorRegistered(Stored.executor(w), w.attempts(2));
+      case "executor" -> new Event.Received(new Register(Stored.executor(w), w.attempts(2)));
       case "load-executor" -> new Event.ExecutorLoaded(Stored.executor(w));
       case "load" -> new Event.JobLoaded(Stored.job(w), w.words().contains("claimed"));
       case "adopted" -> Stored.inventory(w);
@@ -114,19 +131,23 @@ final class OwnerScript {
       case "rows-wanted" ->
           new Event.RowsWanted(w.job(1), Integer.parseInt(w.named("partition", "0")));
       case "leaving" ->
-          new Event.ExecutorLeaving(
-              w.executor(1), w.incarnation(1), Boolean.parseBoolean(w.named("gone", "false")));
+          new Event.Received(
+              new Leaving(
+                  w.executor(1), w.incarnation(1), Boolean.parseBoolean(w.named("gone", "false"))));
       case "lost" -> new Event.ExecutorLost(w.executor(1), w.incarnation(1), "gone");
-      case "beat" -> new Event.Heartbeat(w.executor(1), w.incarnation(1), w.attempts(2));
+      case "beat" ->
+          new Event.Received(new Heartbeat(w.executor(1), w.incarnation(1), w.attempts(2)));
       case "offer" ->
-          new Event.Offer(w.executor(1), w.incarnation(1), w.reservations(1, nowMs + 3_000));
+          new Event.Received(
+              new Offer(w.executor(1), w.incarnation(1), w.reservations(1, nowMs + 3_000)));
       case "granted" ->
-          new Event.SlotsReserved(
-              w.executor(1),
-              w.incarnation(1),
-              Long.parseLong(w.named("request", "1")),
-              w.reservations(1, nowMs + 3_000),
-              Integer.parseInt(w.named("waiting", "0")));
+          new Event.Received(
+              new SlotsReserved(
+                  w.executor(1),
+                  w.incarnation(1),
+                  Long.parseLong(w.named("request", "1")),
+                  w.reservations(1, nowMs + 3_000),
+                  Integer.parseInt(w.named("waiting", "0"))));
       case "accepted" -> answer(w, new TaskLaunch.Answer.Accepted(Words.attempt(w.at(2))));
       case "rejected" ->
           answer(
@@ -253,7 +274,7 @@ final class OwnerScript {
   }
 
   private static Event answer(Words w, TaskLaunch.Answer answer) {
-    return new Event.LaunchAnswered(w.executor(1), w.incarnation(1), List.of(answer));
+    return new Event.Received(new LaunchAnswered(w.executor(1), w.incarnation(1), List.of(answer)));
   }
 
   private Event updates(Words w, TaskOutcome outcome) {
@@ -261,8 +282,9 @@ final class OwnerScript {
         w.named("read", "").isEmpty() ? List.of() : List.of(Words.attempt(w.named("read", "")));
     var status =
         new TaskStatus(Words.attempt(w.at(2)), w.executor(1), w.incarnation(1), inputs, outcome);
-    return new Event.TaskUpdates(
-        w.executor(1), w.incarnation(1), List.of(new Event.TaskUpdate(status, followUp(w))));
+    return new Event.Received(
+        new TaskUpdates(
+            w.executor(1), w.incarnation(1), List.of(new TaskUpdate(status, followUp(w)))));
   }
 
   private @Nullable ExecutorReservation followUp(Words w) {
@@ -336,24 +358,12 @@ final class OwnerScript {
     };
   }
 
-  private static String text(Effect effect) {
+  private String text(Effect effect) {
     return switch (effect) {
       case Effect.PlanJob(var job, _, boolean suspect) ->
           "plan " + job + (suspect ? " suspect" : "");
       case Effect.StopPlanning(var job) -> "stop-planning " + job;
-      case Effect.ReserveSlots(_, var run, long request, int wanted, _) ->
-          "reserve " + run + " request " + request + " wanted " + wanted;
-      case Effect.CancelReservations(_, var run, var list) ->
-          "return " + run + " " + list.stream().map(r -> r.id()).toList();
-      case Effect.LaunchTasks(_, var run, var list) ->
-          "launch " + run + " " + list.stream().map(OwnerScript::text).toList();
-      case Effect.CancelTasks(_, var run, _, long epoch, var ids) ->
-          "cancel " + run + " epoch " + epoch + " " + ids;
-      case Effect.AdoptJobs(_, var run, var jobs, var gone) ->
-          "adopt " + run + " " + jobs + (gone.isEmpty() ? "" : " gone " + gone);
-      case Effect.RemoveJobData(_, var run, var job, long epoch) ->
-          "remove " + run + " " + job + " epoch " + epoch;
-      case Effect.AcknowledgeStatuses(_, var run, var ids) -> "ack " + run + " " + ids;
+      case Effect.Send(var to, var message) -> text(to, message);
       case Effect.ExecutorAccepted(_, var run) -> "executor-accepted " + run;
       case Effect.AskToRegister(_, var run) -> "ask-to-register " + run;
       case Effect.Announce(_, var run) -> "announce to " + run;
@@ -375,6 +385,34 @@ final class OwnerScript {
       case Effect.ReadFence() -> "read-fence";
       case Effect.Fenced _ -> "fenced";
     };
+  }
+
+  private String text(ExecutorId to, ToExecutor message) {
+    return switch (message) {
+      case ReserveSlots(var run, _, long request, int wanted, _) ->
+          "reserve " + run + " request " + request + " wanted " + wanted;
+      case CancelReservations(_, var ids) -> "return " + incarnationOf(to) + " " + ids;
+      case LaunchTasks(var run, _, var list) ->
+          "launch " + run + " " + list.stream().map(OwnerScript::text).toList();
+      case CancelTasks(var run, _, long epoch, var ids) ->
+          "cancel " + run + " epoch " + epoch + " " + ids;
+      case AdoptJobs(var run, _, var jobs, var gone) ->
+          "adopt " + run + " " + jobs + (gone.isEmpty() ? "" : " gone " + gone);
+      case RemoveJobData(var run, var jobs) ->
+          jobs.stream()
+              .map(job -> "remove " + run + " " + job.job() + " epoch " + job.epoch())
+              .collect(Collectors.joining(", "));
+      case AcknowledgeStatuses(var run, var ids) -> "ack " + run + " " + ids;
+    };
+  }
+
+  private Incarnation incarnationOf(ExecutorId executor) {
+    return core.executors().stream()
+        .filter(view -> view.info().id().equals(executor))
+        .findFirst()
+        .orElseThrow()
+        .info()
+        .incarnation();
   }
 
   private void note(Effect effect) {

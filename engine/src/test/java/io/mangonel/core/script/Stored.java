@@ -1,7 +1,8 @@
 package io.mangonel.core.script;
 
 import io.mangonel.core.graph.GraphTransition;
-import io.mangonel.core.owner.Effect;
+import io.mangonel.core.message.JobEpoch;
+import io.mangonel.core.message.ToScheduler.JobsAdopted;
 import io.mangonel.core.owner.Event;
 import io.mangonel.core.record.ExecutorInfo;
 import io.mangonel.core.record.JobRequest;
@@ -86,12 +87,14 @@ final class Stored {
             .toList();
     long refused = Long.parseLong(w.named("refused", "0"));
     if (refused > 0) {
-      var higher = List.of(new Effect.JobEpoch(w.job(2), refused));
-      return new Event.JobsAdopted(
-          w.executor(1), w.incarnation(1), List.of(), higher, List.of(), List.of());
+      var higher = List.of(new JobEpoch(w.job(2), refused));
+      return new Event.Received(
+          new JobsAdopted(
+              w.executor(1), w.incarnation(1), List.of(), higher, List.of(), List.of()));
     }
-    return new Event.JobsAdopted(
-        w.executor(1), w.incarnation(1), List.of(w.job(2)), List.of(), running, ended);
+    return new Event.Received(
+        new JobsAdopted(
+            w.executor(1), w.incarnation(1), List.of(w.job(2)), List.of(), running, ended));
   }
 
   private static Stream<String> parts(String text) {

@@ -5,7 +5,10 @@ import io.mangonel.core.agent.AgentCore;
 import io.mangonel.core.agent.AgentEffect;
 import io.mangonel.core.agent.AgentEvent;
 import io.mangonel.core.agent.Limits;
-import io.mangonel.core.owner.Effect;
+import io.mangonel.core.message.ToScheduler;
+import io.mangonel.core.message.ToScheduler.Heartbeat;
+import io.mangonel.core.message.ToScheduler.Leaving;
+import io.mangonel.core.message.ToScheduler.Offer;
 import io.mangonel.core.owner.Event;
 import io.mangonel.core.record.ExecutorInfo;
 import io.mangonel.core.task.ExecutorId;
@@ -36,7 +39,9 @@ final class ExecutorNode {
   ExecutorNode(Cluster cluster, ExecutorId id, int run) {
     this.cluster = cluster;
     this.run = run;
-    this.agent = new AgentCore(id, new Incarnation(id + "#" + run), SLOTS, false, Limits.DEFAULTS);
+    var info =
+        new ExecutorInfo(id, new Incarnation(id + "#" + run), "h", 1, SLOTS, "duckdb", false);
+    this.agent = new AgentCore(info, Limits.DEFAULTS, List.of());
   }
 
   ExecutorId id() {
@@ -93,62 +98,35 @@ final class ExecutorNode {
   }
 
   private void perform(AgentEffect effect) {
-    ExecutorId id = id();
-    Incarnation self = agent.incarnation();
     switch (effect) {
       case AgentEffect.RunTask(var launch, boolean _) -> start(launch);
       case AgentEffect.InterruptTask(var attempt) ->
           cluster.atOnce(() -> ended(attempt, failed(new Failure.Killed("interrupted"))));
       case AgentEffect.RemoveJobData(var job) -> files.removeIf(file -> file.job().equals(job));
       case AgentEffect.RemoveAttemptData(var attempt) -> files.remove(attempt);
-      case AgentEffect.AnswerSlots(_, long request, var granted, int waiting) ->
-          send(caller, new Event.SlotsReserved(id, self, request, granted, waiting));
-      case AgentEffect.AnswerLaunch(_, var answers) ->
-          send(caller, new Event.LaunchAnswered(id, self, answers));
-      case AgentEffect.AnswerInventory(_, var jobs, var refused, var tasks, var ended) -> {
-        var higher = refused.stream().map(j -> new Effect.JobEpoch(j.job(), j.epoch())).toList();
-        send(caller, new Event.JobsAdopted(id, self, jobs, higher, tasks, ended));
-      }
-      case AgentEffect.Register(var to, var outputs) ->
-          send(
-              to,
-              new Event.ExecutorRegistered(
-                  new ExecutorInfo(id, self, "h", 1, SLOTS, "duckdb", false), outputs));
-      case AgentEffect.SendHeartbeat(var to, var attempts, _) ->
-          atOnce(to, new Event.Heartbeat(id, self, attempts));
-      case AgentEffect.SendOffer(var to, var slots) -> {
-        var offer = new Event.Offer(id, self, slots);
-        if (slots.stream().allMatch(slot -> slot.lane())) {
-          atOnce(to, offer); // Nothing here is small.
-        } else {
-          send(to, offer);
-        }
-      }
-      case AgentEffect.SendStatuses(var to, var reports) ->
-          send(
-              to,
-              new Event.TaskUpdates(
-                  id,
-                  self,
-                  reports.stream()
-                      .map(report -> new Event.TaskUpdate(report.status(), report.followUp()))
-                      .toList()));
+      case AgentEffect.Respond(_, var response) -> send(caller, response);
+      case AgentEffect.Send(var to, Heartbeat heartbeat) -> atOnce(to, heartbeat);
+      // No job here is small, so it does not matter when a lane arrives.
+      case AgentEffect.Send(var to, Offer offer)
+          when offer.reservations().stream().allMatch(slot -> slot.lane()) ->
+          atOnce(to, offer);
+      case AgentEffect.Send(_, Leaving _) -> {}
+      case AgentEffect.Send(var to, var message) -> send(to, message);
       case AgentEffect.LookForSchedulers _ ->
           cluster.schedulers().stream()
               .filter(one -> !one.dead())
               .forEach(one -> cluster.atOnce(() -> found(one.self())));
-      case AgentEffect.AnswerOtherIncarnation _,
-          AgentEffect.AskJobs _,
-          AgentEffect.SayLeaving _,
-          AgentEffect.Drained _ -> {}
+      case AgentEffect.AnswerOtherIncarnation _, AgentEffect.AskJobs _, AgentEffect.Drained _ -> {}
     }
   }
 
-  private void send(Incarnation to, Event event) {
+  private void send(Incarnation to, ToScheduler message) {
+    var event = new Event.Received(message);
     cluster.send(id() + " to " + to + " " + event, () -> cluster.scheduler(to).step(event));
   }
 
-  private void atOnce(Incarnation to, Event event) {
+  private void atOnce(Incarnation to, ToScheduler message) {
+    var event = new Event.Received(message);
     cluster.atOnce(() -> cluster.scheduler(to).step(event));
   }
 

@@ -7,7 +7,6 @@ import io.mangonel.core.owner.JobView;
 import io.mangonel.core.owner.SchedulerCore;
 import io.mangonel.core.record.Commit;
 import io.mangonel.core.task.ExecutorId;
-import io.mangonel.core.task.ExecutorReservation;
 import io.mangonel.core.task.Incarnation;
 import io.mangonel.core.task.JobId;
 import io.mangonel.scheduler.cluster.Takeovers;
@@ -137,32 +136,7 @@ final class SchedulerNode {
 
   private void perform(Effect effect) {
     switch (effect) {
-      case Effect.ReserveSlots(var id, var run, long request, int wanted, long ttlMs) ->
-          send(id, effect, new AgentEvent.SlotsRequested(0, run, self(), request, wanted, ttlMs));
-      case Effect.CancelReservations(var id, _, var slots) ->
-          send(
-              id,
-              effect,
-              new AgentEvent.ReservationsCancelled(
-                  self(), slots.stream().map(ExecutorReservation::id).toList()));
-      case Effect.LaunchTasks(var id, var run, var launches) ->
-          send(id, effect, new AgentEvent.LaunchRequested(0, run, self(), launches, false));
-      case Effect.CancelTasks(var id, var run, var job, long epoch, var attempts) ->
-          send(id, effect, new AgentEvent.CancelRequested(run, job, epoch, attempts));
-      case Effect.AdoptJobs(var id, var run, var jobs, var gone) ->
-          send(
-              id,
-              effect,
-              new AgentEvent.AdoptRequested(
-                  0,
-                  run,
-                  self(),
-                  jobs.stream().map(j -> new AgentEvent.JobEpoch(j.job(), j.epoch())).toList(),
-                  gone));
-      case Effect.RemoveJobData(var id, var run, var job, long epoch) ->
-          send(id, effect, new AgentEvent.RemoveRequested(run, job, epoch));
-      case Effect.AcknowledgeStatuses(var id, _, var attempts) ->
-          send(id, effect, new AgentEvent.StatusesAcknowledged(attempts));
+      case Effect.Send(var id, var message) -> send(id, effect, new AgentEvent.Received(message));
       case Effect.AskToRegister(var id, _) ->
           send(id, effect, new AgentEvent.RegistrationAsked(self()));
       case Effect.ReadFence _ ->

@@ -1,5 +1,20 @@
 package io.mangonel.workbench.scale;
 
+import io.mangonel.core.message.JobEpoch;
+import io.mangonel.core.message.TaskUpdate;
+import io.mangonel.core.message.ToExecutor.AcknowledgeStatuses;
+import io.mangonel.core.message.ToExecutor.AdoptJobs;
+import io.mangonel.core.message.ToExecutor.CancelReservations;
+import io.mangonel.core.message.ToExecutor.CancelTasks;
+import io.mangonel.core.message.ToExecutor.LaunchTasks;
+import io.mangonel.core.message.ToExecutor.RemoveJobData;
+import io.mangonel.core.message.ToExecutor.ReserveSlots;
+import io.mangonel.core.message.ToScheduler.Heartbeat;
+import io.mangonel.core.message.ToScheduler.JobsAdopted;
+import io.mangonel.core.message.ToScheduler.LaunchAnswered;
+import io.mangonel.core.message.ToScheduler.Offer;
+import io.mangonel.core.message.ToScheduler.SlotsReserved;
+import io.mangonel.core.message.ToScheduler.TaskUpdates;
 import io.mangonel.core.owner.Effect;
 import io.mangonel.core.owner.Event;
 import io.mangonel.core.record.ExecutorInfo;
@@ -50,7 +65,7 @@ final class DirectExecutors implements AutoCloseable {
   private @Nullable EventQueue adopter;
   private volatile int endingMax;
   private int endings; // Of its thread, as all that is not final or volatile.
-  private List<Effect.JobEpoch> adoptedJobs = List.of();
+  private List<JobEpoch> adoptedJobs = List.of();
   private List<JobId> adoptedIds = List.of();
   private volatile boolean closed;
 
@@ -61,7 +76,7 @@ final class DirectExecutors implements AutoCloseable {
   }
 
   /** What a scheduler wants, or that it is gone. */
-  private record Said(@Nullable Effect effect, EventQueue from) {}
+  private record Said(Effect.@Nullable Send effect, EventQueue from) {}
 
   /** A task that runs, and to whom its end is told. */
   private record Running(TaskLaunch launch, EventQueue owner) {}
@@ -125,7 +140,7 @@ final class DirectExecutors implements AutoCloseable {
   }
 
   /** Never waits; called by the loop. */
-  void take(Effect effect, EventQueue from) {
+  void take(Effect.Send effect, EventQueue from) {
     said.add(new Said(effect, from));
   }
 
@@ -167,38 +182,22 @@ final class DirectExecutors implements AutoCloseable {
               .filter(task -> task.owner == to)
               .map(task -> task.launch.id())
               .toList();
-      to.put(new Event.Heartbeat(node.info.id(), node.info.incarnation(), running));
+      to.put(new Event.Received(new Heartbeat(node.info.id(), node.info.incarnation(), running)));
     }
   }
 
-  private void perform(Effect effect, EventQueue from) {
-    switch (effect) {
-      case Effect.ReserveSlots ask -> reserve(node(ask.executor().value()), ask, from);
-      case Effect.CancelReservations cancel -> {
-        Node node = node(cancel.executor().value());
+  private void perform(Effect.Send send, EventQueue from) {
+    Node node = node(send.executor().value());
+    switch (send.message()) {
+      case ReserveSlots ask -> reserve(node, ask, from);
+      case CancelReservations cancel -> {
         node.free += cancel.reservations().size();
         offer(node);
       }
-      case Effect.LaunchTasks launch ->
-          launch(node(launch.executor().value()), launch.launches(), from);
-      case Effect.AcknowledgeStatuses(var executor, _, var attempts) ->
-          node(executor.value()).unheard.keySet().removeAll(attempts);
-      case Effect.AdoptJobs adopt -> adopt(node(adopt.executor().value()), adopt, from);
-      // Nothing that a simulated executor would have to do.
-      case Effect.OfJob _,
-          Effect.ExecutorAccepted _,
-          Effect.OfPeer _,
-          Effect.AskToRegister _,
-          Effect.Announce _,
-          Effect.PlanJob _,
-          Effect.StopPlanning _,
-          Effect.JobRefused _,
-          Effect.JobExists _,
-          Effect.ReadFence _,
-          Effect.ListOrphans _,
-          Effect.TrimStore _,
-          Effect.ClaimJobs _,
-          Effect.Fenced _ -> {}
+      case LaunchTasks launch -> launch(node, launch.launches(), from);
+      case AcknowledgeStatuses(_, var attempts) -> node.unheard.keySet().removeAll(attempts);
+      case AdoptJobs adopt -> adopt(node, adopt, from);
+      case CancelTasks _, RemoveJobData _ -> {}
     }
   }
 
@@ -217,7 +216,7 @@ final class DirectExecutors implements AutoCloseable {
     return node;
   }
 
-  private void reserve(Node node, Effect.ReserveSlots ask, EventQueue from) {
+  private void reserve(Node node, ReserveSlots ask, EventQueue from) {
     var granted = new ArrayList<ExecutorReservation>();
     while (granted.size() < ask.wanted() && node.free > 0) {
       granted.add(reservation(node, Optional.empty()));
@@ -228,8 +227,9 @@ final class DirectExecutors implements AutoCloseable {
       node.waiting.put(from, waiting);
     }
     from.put(
-        new Event.SlotsReserved(
-            node.info.id(), node.info.incarnation(), ask.request(), granted, waiting));
+        new Event.Received(
+            new SlotsReserved(
+                node.info.id(), node.info.incarnation(), ask.request(), granted, waiting)));
   }
 
   private ExecutorReservation reservation(Node node, Optional<JobId> job) {
@@ -257,7 +257,7 @@ final class DirectExecutors implements AutoCloseable {
       if (offered.size() < wanted) {
         node.waiting.put(to, wanted - offered.size());
       }
-      to.put(new Event.Offer(node.info.id(), node.info.incarnation(), offered));
+      to.put(new Event.Received(new Offer(node.info.id(), node.info.incarnation(), offered)));
     }
   }
 
@@ -266,7 +266,8 @@ final class DirectExecutors implements AutoCloseable {
         launches.stream()
             .<TaskLaunch.Answer>map(launch -> new TaskLaunch.Answer.Accepted(launch.id()))
             .toList();
-    from.put(new Event.LaunchAnswered(node.info.id(), node.info.incarnation(), answers));
+    from.put(
+        new Event.Received(new LaunchAnswered(node.info.id(), node.info.incarnation(), answers)));
     var ending = new ArrayList<TaskLaunch>();
     for (TaskLaunch launch : launches) {
       if (isHeld(launch.id().job())) {
@@ -292,19 +293,20 @@ final class DirectExecutors implements AutoCloseable {
   }
 
   private void end(Node node, List<TaskLaunch> launches, EventQueue owner) {
-    var updates = new ArrayList<Event.TaskUpdate>();
+    var updates = new ArrayList<TaskUpdate>();
     for (TaskLaunch launch : launches) {
       updates.add(update(node, launch));
     }
-    owner.put(new Event.TaskUpdates(node.info.id(), node.info.incarnation(), updates));
+    owner.put(
+        new Event.Received(new TaskUpdates(node.info.id(), node.info.incarnation(), updates)));
     offer(node);
   }
 
-  private Event.TaskUpdate update(Node node, TaskLaunch launch) {
+  private TaskUpdate update(Node node, TaskLaunch launch) {
     node.free++;
     @Nullable ExecutorReservation followUp =
         node.waiting.isEmpty() ? reservation(node, Optional.of(launch.id().job())) : null;
-    return new Event.TaskUpdate(status(node, launch), followUp);
+    return new TaskUpdate(status(node, launch), followUp);
   }
 
   private static TaskStatus status(Node node, TaskLaunch launch) {
@@ -320,26 +322,25 @@ final class DirectExecutors implements AutoCloseable {
     for (Node node : nodes.values()) {
       if (!node.unheard.isEmpty()) {
         var updates =
-            node.unheard.values().stream()
-                .map(status -> new Event.TaskUpdate(status, null))
-                .toList();
-        to.put(new Event.TaskUpdates(node.info.id(), node.info.incarnation(), updates));
+            node.unheard.values().stream().map(status -> new TaskUpdate(status, null)).toList();
+        to.put(
+            new Event.Received(new TaskUpdates(node.info.id(), node.info.incarnation(), updates)));
       }
     }
   }
 
   /** All are asked for the same: the list is made for the first of them. */
-  private List<JobId> idsOf(List<Effect.JobEpoch> jobs) {
+  private List<JobId> idsOf(List<JobEpoch> jobs) {
     if (!jobs.equals(adoptedJobs)) {
       adoptedJobs = jobs;
-      adoptedIds = List.copyOf(jobs.stream().map(Effect.JobEpoch::job).toList());
+      adoptedIds = List.copyOf(jobs.stream().map(JobEpoch::job).toList());
     }
     return adoptedIds;
   }
 
-  private void adopt(Node node, Effect.AdoptJobs adopt, EventQueue from) {
+  private void adopt(Node node, AdoptJobs adopt, EventQueue from) {
     var running = new ArrayList<TaskLaunch>();
-    for (Effect.JobEpoch job : adopt.jobs()) {
+    for (JobEpoch job : adopt.jobs()) {
       Map<TaskAttemptId, Running> tasks = node.running.remove(job.job());
       if (tasks != null) {
         tasks.values().forEach(task -> running.add(task.launch));
@@ -347,13 +348,14 @@ final class DirectExecutors implements AutoCloseable {
     }
     held.addAndGet(-running.size());
     from.put(
-        new Event.JobsAdopted(
-            node.info.id(),
-            node.info.incarnation(),
-            idsOf(adopt.jobs()),
-            List.of(),
-            running.stream().map(TaskLaunch::id).toList(),
-            List.of()));
+        new Event.Received(
+            new JobsAdopted(
+                node.info.id(),
+                node.info.incarnation(),
+                idsOf(adopt.jobs()),
+                List.of(),
+                running.stream().map(TaskLaunch::id).toList(),
+                List.of())));
     if (!running.isEmpty()) {
       end(node, running, from);
       running.forEach(launch -> node.unheard.put(launch.id(), status(node, launch)));

@@ -1,5 +1,9 @@
 package io.mangonel.workbench.scale;
 
+import io.mangonel.core.message.ToExecutor.AcknowledgeStatuses;
+import io.mangonel.core.message.ToExecutor.CancelTasks;
+import io.mangonel.core.message.ToExecutor.RemoveJobData;
+import io.mangonel.core.message.ToScheduler.Register;
 import io.mangonel.core.owner.Effect;
 import io.mangonel.core.owner.Event;
 import io.mangonel.core.owner.SchedulerCore;
@@ -149,7 +153,9 @@ final class DirectScheduler implements AutoCloseable {
 
   /** Makes the executors known to it, durably. */
   void registerExecutors() {
-    executors.infos().forEach(info -> events.put(new Event.ExecutorRegistered(info, List.of())));
+    executors
+        .infos()
+        .forEach(info -> events.put(new Event.Received(new Register(info, List.of()))));
   }
 
   /** Completes when the job's end is durable. */
@@ -181,9 +187,12 @@ final class DirectScheduler implements AutoCloseable {
 
   private void perform(Effect effect) {
     switch (effect) {
-      case Effect.AcknowledgeStatuses durable -> {
-        durable.attempts().forEach(attempt -> ended.accept(attempt.job()));
-        executors.take(effect, events);
+      case Effect.Send(_, CancelTasks _), Effect.Send(_, RemoveJobData _) -> {}
+      case Effect.Send send -> {
+        if (send.message() instanceof AcknowledgeStatuses durable) {
+          durable.attempts().forEach(attempt -> ended.accept(attempt.job()));
+        }
+        executors.take(send, events);
       }
       case Effect.JobAccepted _ -> accepted.incrementAndGet();
       case Effect.JobFinished(var job, _) -> end(job, effect);
@@ -195,11 +204,6 @@ final class DirectScheduler implements AutoCloseable {
       case Effect.ClaimJobs claim -> claims.claim(claim);
       case Effect.ReadFence _ -> committer.readFence();
       case Effect.Fenced(String message) -> onFatal.accept(new FencedException(message));
-      case Effect.ReserveSlots _,
-          Effect.CancelReservations _,
-          Effect.LaunchTasks _,
-          Effect.AdoptJobs _ ->
-          executors.take(effect, events);
       case Effect.OfJob _,
           Effect.ExecutorAccepted _,
           Effect.OfPeer _,

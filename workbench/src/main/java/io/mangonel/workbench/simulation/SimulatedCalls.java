@@ -1,11 +1,18 @@
 package io.mangonel.workbench.simulation;
 
 import io.mangonel.core.agent.AgentEvent;
+import io.mangonel.core.message.ToExecutor;
+import io.mangonel.core.message.ToExecutor.AcknowledgeStatuses;
+import io.mangonel.core.message.ToExecutor.AdoptJobs;
+import io.mangonel.core.message.ToExecutor.CancelReservations;
+import io.mangonel.core.message.ToExecutor.CancelTasks;
+import io.mangonel.core.message.ToExecutor.LaunchTasks;
+import io.mangonel.core.message.ToExecutor.RemoveJobData;
+import io.mangonel.core.message.ToExecutor.ReserveSlots;
+import io.mangonel.core.message.ToScheduler.LaunchAnswered;
 import io.mangonel.core.owner.Effect;
 import io.mangonel.core.owner.Event;
 import io.mangonel.core.task.ExecutorId;
-import io.mangonel.core.task.ExecutorReservation;
-import io.mangonel.core.task.Incarnation;
 import io.mangonel.core.task.TaskLaunch;
 import io.mangonel.workbench.simulation.oracle.LaunchWatch;
 import io.mangonel.workbench.simulation.world.World;
@@ -29,92 +36,56 @@ final class SimulatedCalls {
     this.launches = launches;
   }
 
-  /** If it is about an executor. */
+  /** Performs the effect if it is about an executor. */
   void perform(Effect effect) {
-    Incarnation self = scheduler.self();
-    switch (effect) {
-      case Effect.ReserveSlots(var id, var run, long request, int wanted, long ttl) ->
-          call(
-              id,
-              executor -> executor.slotsRequested(address, run, self, request, wanted, ttl),
-              new Event.SlotsUnanswered(id, run, request));
-      case Effect.CancelReservations(var id, _, var reservations) ->
-          send(
-              id,
-              new AgentEvent.ReservationsCancelled(
-                  self, reservations.stream().map(ExecutorReservation::id).toList()));
-      case Effect.LaunchTasks launch -> launch(launch);
-      case Effect.CancelTasks(var id, var run, var job, long epoch, var attempts) ->
-          send(id, new AgentEvent.CancelRequested(run, job, epoch, attempts));
-      case Effect.AdoptJobs(var id, var run, var jobs, var gone) -> {
-        var asked = jobs.stream().map(j -> new AgentEvent.JobEpoch(j.job(), j.epoch())).toList();
-        simulation.network.send(
-            address,
-            id.value(),
-            () -> simulation.executor(id).adoptRequested(address, run, self, asked, gone));
-      }
-      case Effect.RemoveJobData(var id, var run, var job, long epoch) ->
-          send(id, new AgentEvent.RemoveRequested(run, job, epoch));
-      case Effect.AcknowledgeStatuses(var id, _, var attempts) ->
-          send(id, new AgentEvent.StatusesAcknowledged(attempts));
-      case Effect.AskToRegister(var id, _) -> send(id, new AgentEvent.RegistrationAsked(self));
-      case Effect.Announce(var id, _) -> {
-        var schedulers = scheduler.member().addresses();
-        simulation.network.send(
-            address, id.value(), () -> simulation.executor(id).schedulersAnnounced(schedulers));
-      }
-      case Effect.PlanJob _,
-          Effect.StopPlanning _,
-          Effect.ReadFence _,
-          Effect.ListOrphans _,
-          Effect.TrimStore _,
-          Effect.ClaimJobs _,
-          Effect.Fenced _,
-          Effect.OfPeer _,
-          Effect.JobAccepted _,
-          Effect.RowsReady _,
-          Effect.JobExists _,
-          Effect.JobRefused _,
-          Effect.JobFinished _,
-          Effect.JobFailed _,
-          Effect.JobCancelled _,
-          Effect.ExecutorAccepted _ -> {}
+    if (effect instanceof Effect.Send(var to, var message)) {
+      send(to, message);
+    } else if (effect instanceof Effect.AskToRegister(var to, _)) {
+      send(to, new AgentEvent.RegistrationAsked(scheduler.self()));
+    } else if (effect instanceof Effect.Announce(var to, _)) {
+      var schedulers = scheduler.member().addresses();
+      deliver(to, executor -> executor.schedulersAnnounced(schedulers));
     }
   }
 
-  private void launch(Effect.LaunchTasks launch) {
-    launches.sent(launch.executor(), launch.launches());
-    var ids = launch.launches().stream().map(TaskLaunch::id).toList();
-    Incarnation run = launch.incarnation();
-    boolean polled =
-        simulation.executor(launch.executor()).setup.pull() && world.random.nextBoolean();
-    Consumer<SimulatedExecutor> request =
-        executor ->
-            executor.launchRequested(address, run, scheduler.self(), launch.launches(), polled);
-    if (polled) {
-      // The answer to a poll: whether it arrived, heartbeats show.
-      simulation.network.send(
-          address,
-          launch.executor().value(),
-          () -> request.accept(simulation.executor(launch.executor())));
+  private void launch(ExecutorId to, LaunchTasks message) {
+    launches.sent(to, message.launches());
+    var ids = message.launches().stream().map(TaskLaunch::id).toList();
+    if (simulation.executor(to).setup.pull() && world.random.nextBoolean()) {
+      // The launches travel as the answer to a poll. Only heartbeats show whether they arrived.
+      deliver(to, executor -> executor.polled(address, message));
       var accepted = ids.stream().<TaskLaunch.Answer>map(TaskLaunch.Answer.Accepted::new).toList();
-      var answer = new Event.LaunchAnswered(launch.executor(), run, accepted);
-      world.after(0, () -> scheduler.receive(answer));
+      world.after(0, () -> scheduler.receive(new LaunchAnswered(to, message.target(), accepted)));
     } else {
-      call(launch.executor(), request, new Event.LaunchUnanswered(launch.executor(), run, ids));
+      call(to, message, new Event.LaunchUnanswered(to, message.target(), ids));
+    }
+  }
+
+  private void send(ExecutorId to, ToExecutor message) {
+    switch (message) {
+      case ReserveSlots ask ->
+          call(to, ask, new Event.SlotsUnanswered(to, ask.target(), ask.request()));
+      case LaunchTasks launch -> launch(to, launch);
+      case AdoptJobs _ -> deliver(to, executor -> executor.called(address, message));
+      case CancelReservations _, CancelTasks _, RemoveJobData _, AcknowledgeStatuses _ ->
+          send(to, new AgentEvent.Received(message));
     }
   }
 
   void send(ExecutorId to, AgentEvent event) {
-    simulation.network.send(address, to.value(), () -> simulation.executor(to).receive(event));
+    deliver(to, executor -> executor.receive(event));
   }
 
   /** A call that is not delivered is reported as unanswered. */
-  private void call(ExecutorId to, Consumer<SimulatedExecutor> request, Event unanswered) {
-    boolean sent =
-        simulation.network.send(address, to.value(), () -> request.accept(simulation.executor(to)));
+  private void call(ExecutorId to, ToExecutor message, Event unanswered) {
+    boolean sent = deliver(to, executor -> executor.called(address, message));
     if (!sent || simulation.executor(to).dead()) {
       world.after(UNANSWERED_CALL_MS, () -> scheduler.receive(unanswered));
     }
+  }
+
+  private boolean deliver(ExecutorId to, Consumer<SimulatedExecutor> action) {
+    return simulation.network.send(
+        address, to.value(), () -> action.accept(simulation.executor(to)));
   }
 }

@@ -6,12 +6,15 @@ import io.mangonel.core.agent.AgentEffect;
 import io.mangonel.core.agent.AgentEvent;
 import io.mangonel.core.agent.Limits;
 import io.mangonel.core.agent.Recovered;
-import io.mangonel.core.owner.Effect;
-import io.mangonel.core.owner.Event;
+import io.mangonel.core.message.ToExecutor;
+import io.mangonel.core.message.ToExecutor.AdoptJobs;
+import io.mangonel.core.message.ToExecutor.LaunchTasks;
+import io.mangonel.core.message.ToScheduler;
+import io.mangonel.core.message.ToScheduler.Heartbeat;
+import io.mangonel.core.message.ToScheduler.LaunchAnswered;
 import io.mangonel.core.record.ExecutorInfo;
 import io.mangonel.core.suspicion.Sighting;
 import io.mangonel.core.task.ExecutorId;
-import io.mangonel.core.task.ExecutorReservation;
 import io.mangonel.core.task.Failure;
 import io.mangonel.core.task.Incarnation;
 import io.mangonel.core.task.InputLocation;
@@ -30,7 +33,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 
 /** An executor process: the agent's core and pretended tasks. A restart is another instance. */
 final class SimulatedExecutor {
@@ -64,7 +66,8 @@ final class SimulatedExecutor {
     this.process = new SimulatedProcess(world);
     this.setup = setup;
     var incarnation = new Incarnation(setup.id + "#" + run);
-    this.agent = new AgentCore(setup.id, incarnation, setup.slots, setup.pull, setup.limits, kept);
+    var info = new ExecutorInfo(setup.id, incarnation, "h", 1, setup.slots, "duckdb", setup.pull);
+    this.agent = new AgentCore(info, setup.limits, kept);
     this.outboxMax = setup.limits.outboxMax() + setup.slots + kept.size();
     kept.forEach(file -> files.put(file.id(), file));
     this.directory = new SimulatedDirectory(simulation, this, process);
@@ -135,28 +138,12 @@ final class SimulatedExecutor {
 
   // Requests of a scheduler. They return at once; answers travel back on their own.
 
-  void slotsRequested(
-      String caller, Incarnation target, Incarnation from, long request, int wanted, long ttl) {
-    long call = called(caller);
-    receive(new AgentEvent.SlotsRequested(call, target, from, request, wanted, ttl));
+  void called(String caller, ToExecutor message) {
+    receive(new AgentEvent.Received(open(caller), message));
   }
 
-  void launchRequested(
-      String caller,
-      Incarnation target,
-      Incarnation from,
-      List<TaskLaunch> launches,
-      boolean polled) {
-    receive(new AgentEvent.LaunchRequested(called(caller), target, from, launches, polled));
-  }
-
-  void adoptRequested(
-      String caller,
-      Incarnation target,
-      Incarnation from,
-      List<AgentEvent.JobEpoch> jobs,
-      List<Incarnation> gone) {
-    receive(new AgentEvent.AdoptRequested(called(caller), target, from, jobs, gone));
+  void polled(String caller, LaunchTasks message) {
+    receive(new AgentEvent.Polled(open(caller), message));
   }
 
   /** Whether it can say what it sees at that address. */
@@ -177,7 +164,7 @@ final class SimulatedExecutor {
         });
   }
 
-  private long called(String caller) {
+  private long open(String caller) {
     callers.put(++calls, caller);
     return calls;
   }
@@ -191,13 +178,13 @@ final class SimulatedExecutor {
   }
 
   private void step(AgentEvent event) {
-    if (event instanceof AgentEvent.AdoptRequested(_, var target, _, var jobs, _)
+    if (event instanceof AgentEvent.Received(_, AdoptJobs(var target, _, var jobs, _))
         && target.equals(agent.incarnation())) {
       jobs.forEach(job -> epochs.merge(job.job(), job.epoch(), Math::max));
     }
     agent.step(event, process.nowMs());
     for (AgentEffect effect : agent.ready()) {
-      if (world.verbose && !(effect instanceof AgentEffect.SendHeartbeat)) {
+      if (world.verbose && !(effect instanceof AgentEffect.Send(_, Heartbeat _))) {
         world.say(agent.incarnation() + " -> " + effect);
       }
       perform(effect);
@@ -220,7 +207,6 @@ final class SimulatedExecutor {
 
   private void perform(AgentEffect effect) {
     ExecutorId id = agent.executor();
-    Incarnation run = agent.incarnation();
     switch (effect) {
       case AgentEffect.RunTask(var launch, boolean _) -> run(launch);
       case AgentEffect.InterruptTask(var attempt) ->
@@ -228,87 +214,26 @@ final class SimulatedExecutor {
       case AgentEffect.RemoveJobData(var job) ->
           files.keySet().removeIf(file -> file.job().equals(job));
       case AgentEffect.RemoveAttemptData(var attempt) -> files.remove(attempt);
-      case AgentEffect.AnswerSlots(long call, long request, var granted, int waiting) -> {
-        var left = left(granted);
-        answer(
-            call,
-            scheduler ->
-                scheduler.receiveSlots(
-                    arrived ->
-                        new Event.SlotsReserved(
-                            id, run, request, left.stream().map(arrived).toList(), waiting)));
-      }
-      case AgentEffect.AnswerLaunch(long call, var answers) -> {
-        if (answers.stream().anyMatch(a -> !(a instanceof TaskLaunch.Answer.Accepted))) {
+      case AgentEffect.Respond(long call, var response) -> {
+        if (response instanceof LaunchAnswered(_, _, var answers)
+            && answers.stream().anyMatch(a -> !(a instanceof TaskLaunch.Answer.Accepted))) {
           world.count(Fault.LAUNCH_REJECTED);
         }
-        answer(call, scheduler -> scheduler.receive(new Event.LaunchAnswered(id, run, answers)));
-      }
-      case AgentEffect.AnswerInventory(long call, var jobs, var refused, var tasks, var ended) -> {
-        var higher = refused.stream().map(j -> new Effect.JobEpoch(j.job(), j.epoch())).toList();
-        var inventory = new Event.JobsAdopted(id, run, jobs, higher, tasks, ended);
-        answer(call, scheduler -> scheduler.receive(inventory));
+        answer(call, delivery(response));
       }
       case AgentEffect.AnswerOtherIncarnation(long call) -> callers.remove(call);
-      case AgentEffect.Register(var to, var outputs) ->
-          send(
-              to,
-              new Event.ExecutorRegistered(
-                  new ExecutorInfo(id, run, "h", 1, setup.slots, "duckdb", setup.pull), outputs));
-      case AgentEffect.SendHeartbeat(var to, var attempts, _) ->
-          send(to, new Event.Heartbeat(id, run, attempts));
-      case AgentEffect.SendOffer(var to, var reservations) -> {
-        var left = left(reservations);
-        sendTo(
-            to,
-            scheduler ->
-                scheduler.receiveSlots(
-                    arrived -> new Event.Offer(id, run, left.stream().map(arrived).toList())));
-      }
+      case AgentEffect.Send(var to, var message) -> sendTo(to, delivery(message));
       case AgentEffect.AskJobs(var to, var jobs) ->
           sendTo(to, scheduler -> scheduler.jobsAsked(id, jobs));
       case AgentEffect.LookForSchedulers _ -> directory.lookSoon();
       case AgentEffect.Drained _ -> simulation.drained(this);
-      case AgentEffect.SayLeaving(var to, boolean gone) ->
-          send(to, new Event.ExecutorLeaving(id, run, gone));
-      case AgentEffect.SendStatuses(var to, var reports) -> {
-        var left = reports.stream().map(this::left).toList();
-        sendTo(to, scheduler -> scheduler.receiveSlots(arrived -> updates(left, arrived)));
-      }
     }
   }
 
-  /** Slots travel with the time that they have left (clocks differ). */
-  private List<ExecutorReservation> left(List<ExecutorReservation> slots) {
-    return slots.stream().map(this::left).toList();
-  }
-
-  private ExecutorReservation left(ExecutorReservation slot) {
-    return slot.endingAt(slot.expiresAtMs() - process.nowMs());
-  }
-
-  private AgentEffect.Report left(AgentEffect.Report report) {
-    var followUp = report.followUp();
-    return followUp == null ? report : new AgentEffect.Report(report.status(), left(followUp));
-  }
-
-  private Event updates(
-      List<AgentEffect.Report> reports, UnaryOperator<ExecutorReservation> arrived) {
-    return new Event.TaskUpdates(
-        agent.executor(),
-        agent.incarnation(),
-        reports.stream()
-            .map(
-                report -> {
-                  var followUp = report.followUp();
-                  return new Event.TaskUpdate(
-                      report.status(), followUp == null ? null : arrived.apply(followUp));
-                })
-            .toList());
-  }
-
-  private void send(Incarnation to, Event event) {
-    sendTo(to, scheduler -> scheduler.receive(event));
+  /** Reservations travel with the time that they have left, because clocks differ. */
+  private Consumer<SimulatedScheduler> delivery(ToScheduler message) {
+    ToScheduler sent = message.shifted(-process.nowMs());
+    return scheduler -> scheduler.receive(sent);
   }
 
   /** To whoever is then where that scheduler was found. */

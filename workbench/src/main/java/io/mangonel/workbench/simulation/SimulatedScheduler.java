@@ -1,6 +1,8 @@
 package io.mangonel.workbench.simulation;
 
 import io.mangonel.core.agent.AgentEvent;
+import io.mangonel.core.message.ToScheduler;
+import io.mangonel.core.message.ToScheduler.Heartbeat;
 import io.mangonel.core.owner.Effect;
 import io.mangonel.core.owner.Event;
 import io.mangonel.core.owner.JobView;
@@ -10,7 +12,6 @@ import io.mangonel.core.record.Commit;
 import io.mangonel.core.record.StoredJob;
 import io.mangonel.core.suspicion.Lineage;
 import io.mangonel.core.task.ExecutorId;
-import io.mangonel.core.task.ExecutorReservation;
 import io.mangonel.core.task.Incarnation;
 import io.mangonel.core.task.JobId;
 import io.mangonel.core.task.TaskAttemptId;
@@ -29,8 +30,6 @@ import io.mangonel.workbench.simulation.world.World;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** A scheduler process: its core and what the shell does around it. A restart is another one. */
@@ -314,10 +313,9 @@ final class SimulatedScheduler {
     process.arrive(() -> step(event));
   }
 
-  /** With the time that they have left (clocks differ). */
-  void receiveSlots(Function<UnaryOperator<ExecutorReservation>, Event> event) {
-    process.arrive(
-        () -> step(event.apply(slot -> slot.endingAt(process.nowMs() + slot.expiresAtMs()))));
+  /** Takes a message and converts its reservations to this clock. */
+  void receive(ToScheduler message) {
+    process.arrive(() -> step(new Event.Received(message.shifted(process.nowMs()))));
   }
 
   void step(Event event) {
@@ -331,7 +329,8 @@ final class SimulatedScheduler {
     } else if (event instanceof Event.SchedulersListed list) {
       oracle.evidence().listed(self(), list.present());
     }
-    if (world.verbose && !(event instanceof Event.Tick || event instanceof Event.Heartbeat)) {
+    if (world.verbose
+        && !(event instanceof Event.Tick || event instanceof Event.Received(Heartbeat _))) {
       world.say(event);
     }
     core.step(event, process.nowMs());
@@ -464,15 +463,7 @@ final class SimulatedScheduler {
   private void perform(Effect effect) {
     switch (effect) {
       case Effect.PlanJob(var id, _, _) -> planning.plan(id);
-      case Effect.ReserveSlots _,
-          Effect.CancelReservations _,
-          Effect.LaunchTasks _,
-          Effect.CancelTasks _,
-          Effect.AdoptJobs _,
-          Effect.RemoveJobData _,
-          Effect.AcknowledgeStatuses _,
-          Effect.AskToRegister _,
-          Effect.Announce _ -> {} // Performed already.
+      case Effect.Send _, Effect.AskToRegister _, Effect.Announce _ -> {} // Performed already.
       case Effect.ReadFence() -> readFence();
       case Effect.ListOrphans _ -> member.listOrphans();
       case Effect.ClaimJobs claim -> member.claim(claim);

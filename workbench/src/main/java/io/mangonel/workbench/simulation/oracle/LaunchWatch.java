@@ -1,5 +1,13 @@
 package io.mangonel.workbench.simulation.oracle;
 
+import io.mangonel.core.message.ToScheduler.Heartbeat;
+import io.mangonel.core.message.ToScheduler.JobsAdopted;
+import io.mangonel.core.message.ToScheduler.LaunchAnswered;
+import io.mangonel.core.message.ToScheduler.Leaving;
+import io.mangonel.core.message.ToScheduler.Offer;
+import io.mangonel.core.message.ToScheduler.Register;
+import io.mangonel.core.message.ToScheduler.SlotsReserved;
+import io.mangonel.core.message.ToScheduler.TaskUpdates;
 import io.mangonel.core.owner.Event;
 import io.mangonel.core.owner.Limits;
 import io.mangonel.core.task.ExecutorId;
@@ -40,18 +48,15 @@ public final class LaunchWatch {
 
   /** Whatever an executor says of an attempt is an answer; a new run of it has none to give. */
   public void heard(Event event) {
-    if (event instanceof Event.LaunchAnswered answered) {
-      answered.answers().forEach(answer -> unheard.remove(answer.id()));
-    } else if (event instanceof Event.TaskUpdates updates) {
-      updates.updates().forEach(update -> unheard.remove(update.status().id()));
-    } else if (event instanceof Event.Heartbeat heartbeat) {
-      heartbeat.attempts().forEach(unheard::remove);
-    } else if (event instanceof Event.ExecutorRegistered(var info, _)) {
-      forget(info.id());
-    } else if (event instanceof Event.ExecutorLost lost) {
-      forget(lost.executor());
-    } else if (event instanceof Event.ExecutorLeaving leaving) {
-      forget(leaving.executor());
+    if (event instanceof Event.Received(var message)) {
+      switch (message) {
+        case LaunchAnswered(_, _, var answers) -> answers.forEach(one -> unheard.remove(one.id()));
+        case TaskUpdates(_, _, var all) -> all.forEach(one -> unheard.remove(one.status().id()));
+        case Heartbeat(_, _, var attempts) -> attempts.forEach(unheard::remove);
+        case Register register -> forget(register.executor());
+        case Leaving leaving -> forget(leaving.executor());
+        case Offer _, SlotsReserved _, JobsAdopted _ -> {}
+      }
     }
   }
 

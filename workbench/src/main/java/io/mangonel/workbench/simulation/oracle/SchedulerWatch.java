@@ -3,6 +3,9 @@ package io.mangonel.workbench.simulation.oracle;
 import static io.mangonel.workbench.simulation.oracle.Oracle.check;
 
 import io.mangonel.core.graph.GraphTransition;
+import io.mangonel.core.message.ToExecutor.AcknowledgeStatuses;
+import io.mangonel.core.message.ToExecutor.LaunchTasks;
+import io.mangonel.core.message.ToExecutor.RemoveJobData;
 import io.mangonel.core.owner.Effect;
 import io.mangonel.core.owner.Event;
 import io.mangonel.core.owner.Limits;
@@ -173,9 +176,9 @@ public final class SchedulerWatch {
 
   public void effect(Effect effect, long nowMs) {
     switch (effect) {
-      case Effect.LaunchTasks(_, _, var launches) ->
+      case Effect.Send(_, LaunchTasks(_, _, var launches)) ->
           launches.forEach(launch -> launches(launch, nowMs));
-      case Effect.AcknowledgeStatuses(var executor, var incarnation, var ids) ->
+      case Effect.Send(var executor, AcknowledgeStatuses(var incarnation, var ids)) ->
           acknowledges(executor, incarnation, ids);
       case Effect.JobAccepted(var job) -> oracle.accepted(job);
       case Effect.JobExists(var job, var existing) -> oracle.exists(job, existing);
@@ -183,7 +186,8 @@ public final class SchedulerWatch {
       case Effect.JobFinished(var job, var record) -> answer(job, record);
       case Effect.JobFailed(var job, var record) -> answer(job, record);
       case Effect.JobCancelled(var job, var record) -> answer(job, record);
-      case Effect.RemoveJobData(_, _, var job, _) -> oracle.removes(job);
+      case Effect.Send(_, RemoveJobData(_, var jobs)) ->
+          jobs.forEach(job -> oracle.removes(job.job()));
       case Effect.ExecutorAccepted(_, var run) ->
           check(store.wasRegistered(run), "D5: registered before it was stored: " + run);
       case Effect.Fenced _ -> fenced(nowMs);
@@ -199,10 +203,7 @@ public final class SchedulerWatch {
             "T14: planned again after many claims: " + job);
       }
       case Effect.StopPlanning _,
-          Effect.ReserveSlots _,
-          Effect.CancelReservations _,
-          Effect.CancelTasks _,
-          Effect.AdoptJobs _,
+          Effect.Send _,
           Effect.AskToRegister _,
           Effect.Announce _,
           Effect.JobRefused _,
