@@ -56,7 +56,6 @@ final class AgentEndpoint implements ExecutorEndpoint {
   private final ShuffleDirectory shuffle;
   private final Checksums checksums;
   private final LongSupplier clockMs;
-  private final Limits limits;
   private final SchedulerDirectory schedulers;
   private final AtomicLong calls = new AtomicLong();
   private final Map<Long, CompletableFuture<AgentEffect>> waiting = new ConcurrentHashMap<>();
@@ -70,8 +69,7 @@ final class AgentEndpoint implements ExecutorEndpoint {
       WorkDirectory work,
       Checksums checksums,
       SchedulerDirectory schedulers,
-      LongSupplier clockMs,
-      Limits limits) {
+      LongSupplier clockMs) {
     this.schedulers = schedulers;
     this.loop = loop;
     this.incarnation = incarnation;
@@ -79,7 +77,6 @@ final class AgentEndpoint implements ExecutorEndpoint {
     this.shuffle = work.shuffle();
     this.checksums = checksums;
     this.clockMs = clockMs;
-    this.limits = limits;
   }
 
   /** The agent's answer to a call; one that nobody waits for any more is dropped. */
@@ -113,7 +110,7 @@ final class AgentEndpoint implements ExecutorEndpoint {
 
   private List<TaskLaunch.Answer> launch(LaunchBatch batch, boolean polled) {
     Map<TaskAttemptId, TaskWork> works = works(batch);
-    if (undecided.size() + works.size() > limits.eventsMax()) {
+    if (undecided.size() + works.size() > Limits.EVENTS_MAX) {
       throw new Reply.Rejection("too many launches wait for their answer");
     }
     undecided.putAll(works);
@@ -260,7 +257,7 @@ final class AgentEndpoint implements ExecutorEndpoint {
     waiting.put(call, answer);
     try {
       tell(event.apply(call));
-      AgentEffect effect = Waits.get(answer, limits.callWaitMs());
+      AgentEffect effect = Waits.get(answer, Limits.CALL_WAIT_MS);
       if (effect instanceof AgentEffect.Respond(_, var response)) {
         return answerType.cast(response);
       }

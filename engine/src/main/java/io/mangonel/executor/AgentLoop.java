@@ -20,16 +20,14 @@ final class AgentLoop {
 
   private final LongSupplier clockMs;
   private final long tickMs;
-  private final Limits limits;
   private final BlockingQueue<AgentEvent> events;
   private @Nullable Thread thread;
   private volatile boolean stopped;
 
-  AgentLoop(LongSupplier clockMs, long tickMs, Limits limits) {
+  AgentLoop(LongSupplier clockMs, long tickMs) {
     this.clockMs = clockMs;
     this.tickMs = tickMs;
-    this.limits = limits;
-    this.events = new ArrayBlockingQueue<>(limits.eventsMax());
+    this.events = new ArrayBlockingQueue<>(Limits.EVENTS_MAX);
   }
 
   /**
@@ -62,7 +60,7 @@ final class AgentLoop {
         AgentEvent first = events.poll(tickMs, TimeUnit.MILLISECONDS);
         if (first != null) {
           round.add(first);
-          events.drainTo(round, limits.eventsPerRound() - 1);
+          events.drainTo(round, Limits.EVENTS_PER_ROUND - 1);
         }
         long nowMs = clockMs.getAsLong();
         if (nowMs - tickedAtMs >= tickMs) {

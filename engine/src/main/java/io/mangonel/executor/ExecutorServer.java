@@ -82,19 +82,17 @@ public final class ExecutorServer implements AutoCloseable {
     LongSupplier clockMs = monotonicClock();
     List<Recovered> recovered = work.records().recover();
     Checksums checksums = new Checksums();
-    loop = new AgentLoop(clockMs, limits.agent().tickMs(), limits);
+    loop = new AgentLoop(clockMs, io.mangonel.core.agent.Limits.TICK_MS);
     Consumer<AgentEvent> agent = loop::submit;
     SchedulerClient client = new SchedulerClient(channels);
-    directory =
-        new SchedulerDirectory(addresses(config.schedulers()), client, clockMs, agent, limits);
+    directory = new SchedulerDirectory(addresses(config.schedulers()), client, clockMs, agent);
     AgentEndpoint endpoint =
-        new AgentEndpoint(loop, incarnation, work, checksums, directory, clockMs, limits);
+        new AgentEndpoint(loop, incarnation, work, checksums, directory, clockMs);
     server = listen(config, endpoint);
     ExecutorInfo info = info(config, incarnation);
     core = new AgentCore(info, limits.agent(), recovered);
     links =
-        new SchedulerLinks(
-            info, config, client, directory, endpoint, agent, this::fail, clockMs, limits);
+        new SchedulerLinks(info, config, client, directory, endpoint, agent, this::fail, clockMs);
     ExecutorClient peers = new ExecutorClient(channels);
     cache = new FetchCache(work.fetched(), limits.fetchCacheBytesMax(), peers);
     ShuffleReader reader =
@@ -323,8 +321,8 @@ public final class ExecutorServer implements AutoCloseable {
     if (!loop.submit(new AgentEvent.DrainRequested())) {
       return;
     }
-    long waitMs = limits.agent().drainMs() + limits.agent().drainReportMs() + limits.stopMs();
-    if (!effects.awaitDrained(waitMs, limits.stopMs())) {
+    long waitMs = limits.agent().drainMs() + limits.agent().drainReportMs() + Limits.STOP_MS;
+    if (!effects.awaitDrained(waitMs, Limits.STOP_MS)) {
       LOG.warn("not drained within {} ms", waitMs);
     }
   }
@@ -339,10 +337,10 @@ public final class ExecutorServer implements AutoCloseable {
     directory.stop();
     server.close();
     cache.close();
-    if (!tasks.stopAll(limits.stopMs())) {
-      LOG.warn("some tasks did not stop within {} ms", limits.stopMs());
+    if (!tasks.stopAll(Limits.STOP_MS)) {
+      LOG.warn("some tasks did not stop within {} ms", Limits.STOP_MS);
     }
-    loop.stop(limits.stopMs());
+    loop.stop(Limits.STOP_MS);
     channels.close();
     closeQuietly("DuckDB", engine);
     closeQuietly("memory of results", allocator);

@@ -3,25 +3,12 @@ package io.mangonel.executor;
 import java.nio.file.Path;
 
 /**
- * Every limit of the executor's shell. Times in milliseconds.
+ * The limits of the executor's shell.
  *
- * @param agent those of the executor's decisions
- * @param task those of one attempt
- * @param spillBytesMax what DuckDB may put into its temporary files
- * @param fetchCacheBytesMax fetched files of other executors that are kept
- * @param eventsMax events that wait for the loop; callers block beyond it
- * @param eventsPerRound events taken at once
- * @param callWaitMs how long a call waits for the loop's answer
- * @param discoveryFirstMs while no scheduler is known, the first pause between two questions; it
- *     grows to {@code discoveryMs}
- * @param discoveryMs time between two questions to the same scheduler address
- * @param schedulerGoneMs a scheduler that did not answer for this long is gone until it answers
- * @param schedulersMax scheduler addresses remembered
- * @param statusCallsMax status messages under way to one scheduler. Each waits until it is durable,
- *     and the next small answer must not wait for that (rule D12); heartbeats have room beside them
- * @param statusTurnsMax and beyond so many of them, statuses that nobody waits for go together in
- *     the next
- * @param stopMs how long running tasks get to end when the executor stops
+ * @param agent the limits of its core
+ * @param task the limits of one attempt
+ * @param spillBytesMax how much DuckDB may put into temporary files
+ * @param fetchCacheBytesMax how much is kept of the files fetched from other executors
  * @param readInPlace whether files of executors on the same machine are read without a copy
  */
 public record Limits(
@@ -29,17 +16,39 @@ public record Limits(
     io.mangonel.executor.task.Limits task,
     long spillBytesMax,
     long fetchCacheBytesMax,
-    int eventsMax,
-    int eventsPerRound,
-    long callWaitMs,
-    long discoveryFirstMs,
-    long discoveryMs,
-    long schedulerGoneMs,
-    int schedulersMax,
-    int statusCallsMax,
-    int statusTurnsMax,
-    long stopMs,
     boolean readInPlace) {
+  /** Callers block while this many events wait for the loop. */
+  public static final int EVENTS_MAX = 10_000;
+
+  /** The most events that the loop takes at once. */
+  public static final int EVENTS_PER_ROUND = 500;
+
+  /** A call waits this long for the loop's answer. */
+  public static final long CALL_WAIT_MS = 5_000;
+
+  /** The first pause while no scheduler is known. It grows to {@link #DISCOVERY_MS}. */
+  public static final long DISCOVERY_FIRST_MS = 50;
+
+  /** The time between two questions to the same scheduler address. */
+  public static final long DISCOVERY_MS = 1_000;
+
+  /** A scheduler that has not answered for this long counts as dead until it answers. */
+  public static final long SCHEDULER_GONE_MS = 10_000;
+
+  /** This many scheduler addresses are remembered. */
+  public static final int SCHEDULERS_MAX = 100;
+
+  /**
+   * The most status calls under way to one scheduler. Each waits for a commit, and the next small
+   * answer must not wait behind it (rule D12). Heartbeats do not count.
+   */
+  public static final int STATUS_CALLS_MAX = 256;
+
+  /** Beyond this many calls, statuses that nobody waits for are merged into the next call. */
+  public static final int STATUS_TURNS_MAX = 4;
+
+  /** Running tasks get this long to end when the executor stops. */
+  public static final long STOP_MS = 5_000;
 
   /** Spilled data may take this share of what is free on its disk when the executor starts. */
   private static final double SPILL_SHARE = 0.8;
@@ -52,16 +61,6 @@ public record Limits(
         io.mangonel.executor.task.Limits.DEFAULTS,
         (long) (freeBytes * SPILL_SHARE),
         Math.min(io.mangonel.shuffle.Limits.CACHE_BYTES_DEFAULT, freeBytes / 4),
-        10_000,
-        500,
-        5_000,
-        50,
-        1_000,
-        10_000,
-        100,
-        256,
-        4,
-        5_000,
         true);
   }
 
@@ -70,28 +69,12 @@ public record Limits(
     return with(agent, false);
   }
 
-  /** The same but for {@link #agent}. */
+  /** Returns a copy with another {@link #agent}. */
   public Limits withAgent(io.mangonel.core.agent.Limits value) {
     return with(value, readInPlace);
   }
 
-  /** A copy: what may be changed is a parameter. */
   private Limits with(io.mangonel.core.agent.Limits newAgent, boolean newReadInPlace) {
-    return new Limits(
-        newAgent,
-        task,
-        spillBytesMax,
-        fetchCacheBytesMax,
-        eventsMax,
-        eventsPerRound,
-        callWaitMs,
-        discoveryFirstMs,
-        discoveryMs,
-        schedulerGoneMs,
-        schedulersMax,
-        statusCallsMax,
-        statusTurnsMax,
-        stopMs,
-        newReadInPlace);
+    return new Limits(newAgent, task, spillBytesMax, fetchCacheBytesMax, newReadInPlace);
   }
 }

@@ -33,7 +33,6 @@ final class SchedulerDirectory {
   private final SchedulerWitness witness;
   private final LongSupplier clockMs;
   private final Consumer<AgentEvent> agent;
-  private final Limits limits;
   private final List<HostPort> seeds;
   private final CountDownLatch stop = new CountDownLatch(1);
   private final Semaphore wake = new Semaphore(0);
@@ -53,14 +52,12 @@ final class SchedulerDirectory {
       List<HostPort> seeds,
       SchedulerClient client,
       LongSupplier clockMs,
-      Consumer<AgentEvent> agent,
-      Limits limits) {
+      Consumer<AgentEvent> agent) {
     this.seeds = List.copyOf(seeds);
     this.client = client;
     this.witness = new SchedulerWitness(client, this::knows);
     this.clockMs = clockMs;
     this.agent = agent;
-    this.limits = limits;
   }
 
   void start() {
@@ -98,13 +95,13 @@ final class SchedulerDirectory {
   }
 
   private void learn(HostPort address) {
-    if (byAddress.size() < limits.schedulersMax()) {
+    if (byAddress.size() < Limits.SCHEDULERS_MAX) {
       byAddress.putIfAbsent(address, new Seen(null, clockMs.getAsLong(), false));
     }
   }
 
   private void run() {
-    long nobodyMs = limits.discoveryFirstMs();
+    long nobodyMs = Limits.DISCOVERY_FIRST_MS;
     try {
       do {
         for (HostPort address : byAddress.keySet()) {
@@ -114,11 +111,11 @@ final class SchedulerDirectory {
         }
         // Often both have just been started: the first scheduler is found soon.
         boolean nobody = byIncarnation.isEmpty();
-        long pauseMs = nobody ? nobodyMs : limits.discoveryMs();
+        long pauseMs = nobody ? nobodyMs : Limits.DISCOVERY_MS;
         nobodyMs =
             nobody
-                ? Math.min(limits.discoveryMs(), nobodyMs + nobodyMs / 2)
-                : limits.discoveryFirstMs();
+                ? Math.min(Limits.DISCOVERY_MS, nobodyMs + nobodyMs / 2)
+                : Limits.DISCOVERY_FIRST_MS;
         if (wake.tryAcquire(pauseMs, TimeUnit.MILLISECONDS)) {
           wake.drainPermits();
         }
@@ -170,7 +167,7 @@ final class SchedulerDirectory {
       LOG.warn("no scheduler answers at {}, trying on: {}", address, reply);
       byAddress.put(address, new Seen(before.scheduler(), before.answeredAtMs(), true));
     }
-    if (silentMs > limits.schedulerGoneMs()) {
+    if (silentMs > Limits.SCHEDULER_GONE_MS) {
       if (before.scheduler() != null) {
         gone(address, before.scheduler());
         byAddress.put(address, new Seen(null, before.answeredAtMs(), true));

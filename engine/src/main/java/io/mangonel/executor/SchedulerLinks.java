@@ -52,7 +52,6 @@ final class SchedulerLinks {
   private final Consumer<AgentEvent> agent;
   private final Consumer<String> refused;
   private final LongSupplier clockMs;
-  private final Limits limits;
   private final CountDownLatch registered = new CountDownLatch(1);
   private final Map<Lane, Semaphore> lanes = new ConcurrentHashMap<>();
   private final Turns<Incarnation, TaskUpdate> turns;
@@ -82,8 +81,7 @@ final class SchedulerLinks {
       AgentEndpoint endpoint,
       Consumer<AgentEvent> agent,
       Consumer<String> refused,
-      LongSupplier clockMs,
-      Limits limits) {
+      LongSupplier clockMs) {
     this.self = self;
     this.config = config;
     this.client = client;
@@ -92,9 +90,8 @@ final class SchedulerLinks {
     this.agent = agent;
     this.refused = refused;
     this.clockMs = clockMs;
-    this.limits = limits;
     int waitingMax = io.mangonel.wire.Limits.STATUSES_PER_MESSAGE_MAX;
-    this.turns = new Turns<>(limits.statusTurnsMax(), waitingMax);
+    this.turns = new Turns<>(Limits.STATUS_TURNS_MAX, waitingMax);
   }
 
   /**
@@ -201,7 +198,7 @@ final class SchedulerLinks {
   }
 
   private void statuses(Incarnation scheduler, Consumer<HostPort> message) {
-    var _ = start(scheduler, Kind.STATUSES, limits.statusCallsMax(), message);
+    var _ = start(scheduler, Kind.STATUSES, Limits.STATUS_CALLS_MAX, message);
   }
 
   private static boolean canWait(TaskUpdate report) {
@@ -227,7 +224,7 @@ final class SchedulerLinks {
     if (peer == null) {
       return Optional.empty();
     }
-    if (lanes.size() > limits.schedulersMax() * Kind.values().length) {
+    if (lanes.size() > Limits.SCHEDULERS_MAX * Kind.values().length) {
       // Most belong to schedulers that are gone.
       lanes.clear();
     }

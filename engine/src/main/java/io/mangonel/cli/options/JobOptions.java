@@ -50,7 +50,7 @@ public final class JobOptions {
   }
 
   public SchedulerConfig.Jobs jobs() {
-    int most = Limits.DEFAULTS.jobsMax();
+    int most = Limits.JOBS_MAX;
     if (running < 1 || running > most) {
       throw CommandFailure.usage("--running-jobs must be from 1 to " + most);
     }

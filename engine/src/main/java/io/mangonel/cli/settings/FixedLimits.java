@@ -40,6 +40,7 @@ final class FixedLimits {
   }
 
   private static void ofRecord(String area, Record limits, List<Limit> into) {
+    ofConstants(area, limits.getClass(), into);
     for (RecordComponent component : limits.getClass().getRecordComponents()) {
       Object value;
       try {
@@ -58,7 +59,9 @@ final class FixedLimits {
 
   private static void ofConstants(String area, Class<?> limits, List<Limit> into) {
     for (Field field : limits.getDeclaredFields()) {
-      if (Modifier.isPublic(field.getModifiers()) && Modifier.isStatic(field.getModifiers())) {
+      if (Modifier.isPublic(field.getModifiers())
+          && Modifier.isStatic(field.getModifiers())
+          && !field.getType().equals(limits)) {
         try {
           String name = field.getName().replace('_', '-').toLowerCase(Locale.ROOT);
           into.add(new Limit(area + "." + name, String.valueOf(field.get(null))));

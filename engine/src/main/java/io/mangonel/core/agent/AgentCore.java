@@ -82,7 +82,7 @@ public final class AgentCore {
     this.incarnation = info.incarnation();
     this.pull = info.pull();
     this.limits = limits;
-    this.slots = new SlotTable(executor, incarnation, info.slots(), limits);
+    this.slots = new SlotTable(executor, incarnation, info.slots());
     this.jobs = new JobTable(limits);
     this.gone = new GoneSchedulers(limits.goneSchedulersMax());
     this.launches = new Launches(executor, incarnation, this.slots, jobs, gone, effects);
@@ -203,7 +203,7 @@ public final class AgentCore {
   /** A scheduler that starts again asks before the executor has found it by itself. */
   private void heardFrom(Incarnation scheduler, long nowMs) {
     if (!schedulers.contains(scheduler) && nowMs >= lookAtMs) {
-      lookAtMs = nowMs + limits.lookMs();
+      lookAtMs = nowMs + Limits.LOOK_MS;
       effects.add(new AgentEffect.LookForSchedulers());
     }
   }
@@ -355,7 +355,7 @@ public final class AgentCore {
       return;
     }
     var status = new TaskStatus(id, executor, incarnation, launch.decisiveInputs(), outcome);
-    jobs.ended(job, status, nowMs + limits.statusRetryMs());
+    jobs.ended(job, status, nowMs + Limits.STATUS_RETRY_MS);
     Incarnation to = recipient(job, nowMs);
     if (to != null) {
       var report = new TaskUpdate(status, followUp(job, id, inLane, nowMs));
@@ -380,7 +380,7 @@ public final class AgentCore {
     int others = pull ? schedulers.size() - 1 : slots.othersWaiting(job.owner);
     int share = slots.all() / (jobs.activeWith(job) + others);
     return others == 0 || job.runningTasks() + slots.reservedFor(id) < share
-        ? slots.reserve(job.owner, Optional.of(id), limits.reservationTtlMs(), nowMs)
+        ? slots.reserve(job.owner, Optional.of(id), Limits.RESERVATION_TTL_MS, nowMs)
         : null;
   }
 
@@ -392,7 +392,7 @@ public final class AgentCore {
     if (schedulers.contains(job.owner) || schedulers.isEmpty()) {
       return schedulers.isEmpty() ? null : job.owner;
     }
-    long turn = nowMs / limits.statusRetryMs() % schedulers.size();
+    long turn = nowMs / Limits.STATUS_RETRY_MS % schedulers.size();
     return schedulers.stream().skip(turn).findFirst().orElse(null);
   }
 
@@ -401,13 +401,13 @@ public final class AgentCore {
   private void tick(long nowMs) {
     long gapMs = tickedAtMs == 0 ? 0 : nowMs - tickedAtMs;
     tickedAtMs = nowMs;
-    if (gapMs > limits.tickGapMs()) {
+    if (gapMs > Limits.TICK_GAP_MS) {
       jobs.shift(gapMs);
       drain.shift(gapMs);
     }
     repeatStatuses(nowMs);
     if (nowMs >= heartbeatAtMs) {
-      heartbeatAtMs = nowMs + limits.heartbeatMs();
+      heartbeatAtMs = nowMs + Limits.HEARTBEAT_MS;
       schedulers.forEach(to -> heartbeat(to, nowMs));
     }
     if (pull) {
@@ -453,7 +453,7 @@ public final class AgentCore {
           if (window.size() < limits.outboxWindow()) {
             window.add(new TaskUpdate(status, null));
             jobs.put(
-                job, status.id(), new Attempt.Ended(status, false, nowMs + limits.statusRetryMs()));
+                job, status.id(), new Attempt.Ended(status, false, nowMs + Limits.STATUS_RETRY_MS));
           }
         });
     due.forEach((to, reports) -> send(to, new TaskUpdates(executor, incarnation, reports)));
@@ -485,7 +485,7 @@ public final class AgentCore {
     polled = next == null ? schedulers.first() : next;
     var offer = new ArrayList<ExecutorReservation>();
     while (slots.free() > 0) {
-      offer.add(slots.reserve(polled, Optional.empty(), limits.reservationTtlMs(), nowMs));
+      offer.add(slots.reserve(polled, Optional.empty(), Limits.RESERVATION_TTL_MS, nowMs));
     }
     send(polled, new Offer(executor, incarnation, offer));
   }

@@ -36,11 +36,11 @@ final class JobSweep {
     var window = new ArrayList<JobId>();
     var rest = askedUpTo == null ? jobs : jobs.tailMap(askedUpTo, false);
     for (var entry : (rest.isEmpty() ? jobs : rest).entrySet()) {
-      if (!entry.getValue().removed && window.size() < limits.sweepJobsMax()) {
+      if (!entry.getValue().removed && window.size() < Limits.SWEEP_JOBS_MAX) {
         window.add(entry.getKey());
       }
     }
-    askedUpTo = window.size() < limits.sweepJobsMax() ? null : window.getLast();
+    askedUpTo = window.size() < Limits.SWEEP_JOBS_MAX ? null : window.getLast();
     if (window.isEmpty()) {
       return Optional.empty();
     }

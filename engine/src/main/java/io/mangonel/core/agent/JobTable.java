@@ -109,7 +109,7 @@ final class JobTable {
   }
 
   boolean outboxFull() {
-    return outbox >= limits.outboxMax() || outboxBytes >= limits.outboxBytesMax();
+    return outbox >= limits.outboxMax() || outboxBytes >= Limits.OUTBOX_BYTES_MAX;
   }
 
   /** Attempts whose output is here. */
@@ -154,8 +154,8 @@ final class JobTable {
     if (nowMs < forgetAtMs) {
       return;
     }
-    forgetAtMs = nowMs + limits.forgetMs();
-    jobs.values().removeIf(job -> job.idle() && nowMs - job.heardAtMs > limits.jobMemoryMs());
+    forgetAtMs = nowMs + Limits.FORGET_MS;
+    jobs.values().removeIf(job -> job.idle() && nowMs - job.heardAtMs > Limits.JOB_MEMORY_MS);
   }
 
   void encode(RecordWriter out) {

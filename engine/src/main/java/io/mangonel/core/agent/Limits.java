@@ -1,74 +1,105 @@
 package io.mangonel.core.agent;
 
 /**
- * Every limit of the executor's side. Times in milliseconds.
- *
- * @param tickMs the longest time between two ticks
- * @param heartbeatMs time between heartbeats
- * @param reservationTtlMs life of a reservation that the executor makes by itself: a follow-up, or
- *     an offer
- * @param waitsMax schedulers that may wait for slots
- * @param goneSchedulersMax incarnations of schedulers that are remembered as gone
- * @param requestsMax answered slot requests that are remembered, to answer a repetition
- * @param outboxMax statuses without an acknowledgement; at this many, launches are refused
- * @param outboxWindow statuses sent at once to one scheduler
- * @param outboxBytesMax inline bytes in the outbox; at this many, launches are refused
- * @param statusRetryMs a status without an acknowledgement is sent again after this time
- * @param jobMemoryMs how long a removed job's epoch is remembered (rule T8)
- * @param forgetMs time between two looks for jobs to forget
- * @param tickGapMs a longer gap between ticks shifts every deadline by it: this process stood still
- *     (rule T11)
- * @param drainMs how long running tasks may go on when the executor was asked to end
- * @param drainReportMs and how long its last statuses may wait for their acknowledgement after that
- * @param sweepMs time between two questions which jobs are still known (rule T13)
- * @param sweepGraceMs a job is dropped when it is still unknown after this time
- * @param sweepJobsMax jobs in one question
- * @param lookMs the least time between two looks for a scheduler that spoke before it was found
+ * The limits of the executor's core. The components are the limits that a setting or a test
+ * changes; their defaults are the private constants of the same names.
  */
 public record Limits(
-    long tickMs,
-    long heartbeatMs,
-    long reservationTtlMs,
-    int waitsMax,
     int goneSchedulersMax,
-    int requestsMax,
     int outboxMax,
     int outboxWindow,
-    long outboxBytesMax,
-    long statusRetryMs,
-    long jobMemoryMs,
-    long forgetMs,
-    long tickGapMs,
     long drainMs,
     long drainReportMs,
     long sweepMs,
-    long sweepGraceMs,
-    int sweepJobsMax,
-    long lookMs) {
+    long sweepGraceMs) {
+  /** The longest time between two ticks. */
+  public static final long TICK_MS = 50;
+
+  /**
+   * A longer gap between ticks means that this process stood still, and shifts every deadline (rule
+   * T11).
+   */
+  public static final long TICK_GAP_MS = 2_000;
+
+  /** The time between two heartbeats. */
+  public static final long HEARTBEAT_MS = 500;
+
+  /** A reservation that the executor makes by itself, a follow-up or an offer, lasts this long. */
+  public static final long RESERVATION_TTL_MS = 3_000;
+
+  /** The most schedulers that may wait for slots. */
+  public static final int WAITS_MAX = 1_000;
+
+  /** This many dead scheduler incarnations are remembered. */
+  private static final int GONE_SCHEDULERS_MAX = 100;
+
+  /** This many slot requests are remembered, so that a repetition gets the same answer. */
+  public static final int REQUESTS_MAX = 1_000;
+
+  /** Launches are refused while this many statuses are not acknowledged. */
+  private static final int OUTBOX_MAX = 10_000;
+
+  /** The most statuses in one message to a scheduler. */
+  private static final int OUTBOX_WINDOW = 100;
+
+  /** Launches are refused while the unacknowledged statuses hold this many inline bytes. */
+  public static final long OUTBOX_BYTES_MAX = 64 << 20;
+
+  /** An unacknowledged status is sent again after this time. */
+  public static final long STATUS_RETRY_MS = 500;
+
+  /** The epoch of a removed job is remembered for this long (rule T8). */
+  public static final long JOB_MEMORY_MS = 600_000;
+
+  /** The time between two searches for jobs to forget. */
+  public static final long FORGET_MS = 10_000;
+
+  /** Running tasks may go on for this long after the executor was asked to stop. */
+  private static final long DRAIN_MS = 30_000;
+
+  /** After the drain, the last statuses wait this long for their acknowledgement. */
+  private static final long DRAIN_REPORT_MS = 2_000;
+
+  /** The executor asks this often which of its jobs are still known (rule T13). */
+  private static final long SWEEP_MS = 60_000;
+
+  /** A job is dropped when it is still unknown after this time. */
+  private static final long SWEEP_GRACE_MS = 300_000;
+
+  /** The most jobs in one such question. */
+  public static final int SWEEP_JOBS_MAX = 1_000;
+
+  /** The least time between two searches for a scheduler that called before it was found. */
+  public static final long LOOK_MS = 100;
+
   /** The only task of a job leaves a record, also without a file, when it ran for so long. */
   static final long WORTH_A_RECORD_MS = 200;
 
   public static final Limits DEFAULTS =
       new Limits(
-          50, 500, 3_000, 1_000, 100, 1_000, 10_000, 100, 64 << 20, 500, 600_000, 10_000, 2_000,
-          30_000, 2_000, 60_000, 300_000, 1_000, 100);
+          GONE_SCHEDULERS_MAX,
+          OUTBOX_MAX,
+          OUTBOX_WINDOW,
+          DRAIN_MS,
+          DRAIN_REPORT_MS,
+          SWEEP_MS,
+          SWEEP_GRACE_MS);
 
-  /** The same but for {@link #sweepMs} and {@link #sweepGraceMs}. */
+  /** Returns a copy with another {@link #sweepMs} and {@link #sweepGraceMs}. */
   public Limits withSweep(long everyMs, long graceMs) {
     return with(outboxMax, outboxWindow, drainMs, everyMs, graceMs);
   }
 
-  /** The same but for {@link #outboxMax} and {@link #outboxWindow}. */
+  /** Returns a copy with another {@link #outboxMax} and {@link #outboxWindow}. */
   public Limits withOutbox(int max, int window) {
     return with(max, window, drainMs, sweepMs, sweepGraceMs);
   }
 
-  /** The same but for {@link #drainMs}. */
+  /** Returns a copy with another {@link #drainMs}. */
   public Limits withDrainMs(long value) {
     return with(outboxMax, outboxWindow, value, sweepMs, sweepGraceMs);
   }
 
-  /** A copy: what may be changed is a parameter. */
   private Limits with(
       int newOutboxMax,
       int newOutboxWindow,
@@ -76,24 +107,12 @@ public record Limits(
       long newSweepMs,
       long newSweepGraceMs) {
     return new Limits(
-        tickMs,
-        heartbeatMs,
-        reservationTtlMs,
-        waitsMax,
         goneSchedulersMax,
-        requestsMax,
         newOutboxMax,
         newOutboxWindow,
-        outboxBytesMax,
-        statusRetryMs,
-        jobMemoryMs,
-        forgetMs,
-        tickGapMs,
         newDrainMs,
         drainReportMs,
         newSweepMs,
-        newSweepGraceMs,
-        sweepJobsMax,
-        lookMs);
+        newSweepGraceMs);
   }
 }

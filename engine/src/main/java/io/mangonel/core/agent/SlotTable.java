@@ -35,7 +35,6 @@ final class SlotTable {
   private final ExecutorId executor;
   private final Incarnation incarnation;
   private final int slots;
-  private final Limits limits;
   private final Map<String, Held> reservations = new TreeMap<>();
   private final Deque<Wait> line = new ArrayDeque<>();
   private final Map<Incarnation, Answered> answered = new TreeMap<>();
@@ -44,12 +43,11 @@ final class SlotTable {
   private boolean closed;
   private long reserved; // Reservations ever made: an id is used once.
 
-  SlotTable(ExecutorId executor, Incarnation incarnation, int slots, Limits limits) {
+  SlotTable(ExecutorId executor, Incarnation incarnation, int slots) {
     this.executor = executor;
     this.incarnation = incarnation;
     this.slots = slots;
-    this.limits = limits;
-    this.lanes = new LentLanes(executor, incarnation, limits.reservationTtlMs());
+    this.lanes = new LentLanes(executor, incarnation, Limits.RESERVATION_TTL_MS);
   }
 
   /** The slots beside these. */
@@ -90,7 +88,7 @@ final class SlotTable {
     }
     var ids = granted.stream().map(ExecutorReservation::id).toList();
     answered.put(scheduler, new Answered(request, ids));
-    if (answered.size() > limits.requestsMax()) {
+    if (answered.size() > Limits.REQUESTS_MAX) {
       answered.remove(answered.keySet().iterator().next());
     }
     int waiting = wanted - granted.size();
@@ -129,7 +127,7 @@ final class SlotTable {
         placed = true;
       }
     }
-    if (!placed && line.size() < limits.waitsMax()) {
+    if (!placed && line.size() < Limits.WAITS_MAX) {
       line.add(wait);
     }
   }

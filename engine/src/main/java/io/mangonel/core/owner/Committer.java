@@ -63,7 +63,6 @@ final class Committer {
   /** A transition's time in its entry. */
   private static final int TIME_BYTES = Long.BYTES;
 
-  private final Limits limits;
   private final long fenceRevision;
   private final Deque<Pending> gathering = new ArrayDeque<>();
   private final Map<JobId, Pending> openEntries = new TreeMap<>();
@@ -85,9 +84,8 @@ final class Committer {
   private boolean readFence;
   private boolean full;
 
-  Committer(long fenceRevision, Limits limits) {
+  Committer(long fenceRevision) {
     this.fenceRevision = fenceRevision;
-    this.limits = limits;
   }
 
   /** Gathered, not yet in a commit. */
@@ -184,7 +182,7 @@ final class Committer {
     gathering.add(pending);
     gatheringChanges++;
     gatheringBytes += pending.bytes;
-    dueMs = Math.min(dueMs, nowMs + limits.patientCommitMs());
+    dueMs = Math.min(dueMs, nowMs + Limits.PATIENT_COMMIT_MS);
     return pending;
   }
 
@@ -221,9 +219,9 @@ final class Committer {
   /** Whether launches may run ahead of the store any further (rule D9). */
   boolean mayLaunch(long nowMs) {
     return state != State.FENCED
-        && gatheringChanges + currentChanges <= limits.uncommittedChangesMax()
-        && gatheringBytes + currentBytes <= limits.uncommittedBytesMax()
-        && nowMs - oldestMs(nowMs) <= limits.uncommittedAgeMaxMs();
+        && gatheringChanges + currentChanges <= Limits.UNCOMMITTED_CHANGES_MAX
+        && gatheringBytes + currentBytes <= Limits.UNCOMMITTED_BYTES_MAX
+        && nowMs - oldestMs(nowMs) <= Limits.UNCOMMITTED_AGE_MAX_MS;
   }
 
   private long oldestMs(long nowMs) {
@@ -272,8 +270,8 @@ final class Committer {
         continue;
       }
       if (!changes.isEmpty()
-          && (operations + next.change.operations() > limits.commitOperationsMax()
-              || bytes + next.bytes > limits.commitBytesMax())) {
+          && (operations + next.change.operations() > Limits.COMMIT_OPERATIONS_MAX
+              || bytes + next.bytes > Limits.COMMIT_BYTES_MAX)) {
         break;
       }
       gathering.remove();
@@ -324,7 +322,7 @@ final class Committer {
       case DONE -> done();
       case UNKNOWN, NO_SPACE -> {
         state = State.PAUSED;
-        retryAtMs = nowMs + limits.commitRetryMs();
+        retryAtMs = nowMs + Limits.COMMIT_RETRY_MS;
       }
       case REFUSED -> read();
     }
@@ -354,7 +352,7 @@ final class Committer {
       return holders;
     } else if (mine && readCount == count && contestable(refused)) {
       state = State.PAUSED; // Whoever held a key has let it go.
-      retryAtMs = nowMs + limits.commitRetryMs();
+      retryAtMs = nowMs + Limits.COMMIT_RETRY_MS;
     } else {
       fence();
     }
@@ -423,7 +421,7 @@ final class Committer {
   void fenceUnreadable(long nowMs) {
     if (state == State.READING) {
       state = State.READING_PAUSED;
-      retryAtMs = nowMs + limits.commitRetryMs();
+      retryAtMs = nowMs + Limits.COMMIT_RETRY_MS;
     }
   }
 

@@ -26,7 +26,6 @@ import java.util.TreeMap;
  * that run there, and on the jobs of those. Who asks has checked the incarnation.
  */
 final class ExecutorEvents {
-  private final Limits limits;
   private final Committer committer;
   private final TaskManager tasks;
   private final ExecutorManager executors;
@@ -43,21 +42,19 @@ final class ExecutorEvents {
    * @param effects takes what need not wait for a commit
    */
   ExecutorEvents(
-      Limits limits,
       Committer committer,
       TaskManager tasks,
       ExecutorManager executors,
       Takeover takeover,
       JobLifecycle jobs,
       List<Effect> effects) {
-    this.limits = limits;
     this.committer = committer;
     this.tasks = tasks;
     this.executors = executors;
     this.takeover = takeover;
     this.jobs = jobs;
     this.effects = effects;
-    this.holders = new UnreachableHolders(tasks, executors, limits.executorSilentMs());
+    this.holders = new UnreachableHolders(tasks, executors, Limits.EXECUTOR_SILENT_MS);
   }
 
   /** It may not know that there is a scheduler here: it is told until it is heard of. */
@@ -253,7 +250,7 @@ final class ExecutorEvents {
   void update(TaskUpdates updates, boolean shared, long nowMs) {
     var statuses = accepted(updates, shared, nowMs);
     statuses.forEach(status -> executors.forget(updates.executor(), status.id()));
-    var changed = tasks.updateTaskStatuses(statuses, limits.transitionBytesMax(), nowMs);
+    var changed = tasks.updateTaskStatuses(statuses, Limits.TRANSITION_BYTES_MAX, nowMs);
     changed.forEach(job -> jobs.settle(job, nowMs));
     committer.afterCommit(
         new Effect.Send(
@@ -320,7 +317,7 @@ final class ExecutorEvents {
         .forEach(found -> attemptFailed(found.id(), found.executor(), unanswered, nowMs));
     takeover.tick(nowMs).forEach(job -> jobs.settle(job, nowMs));
     List.copyOf(announcedAtMs.entrySet()).stream()
-        .filter(entry -> nowMs - entry.getValue() >= limits.askMs())
+        .filter(entry -> nowMs - entry.getValue() >= Limits.ASK_MS)
         .flatMap(entry -> executors.info(entry.getKey()).stream())
         .forEach(info -> announce(info.id(), info.incarnation(), nowMs));
   }

@@ -63,15 +63,13 @@ final class ExecutorManager {
   record Found(TaskAttemptId id, ExecutorId executor) {}
 
   private final Incarnation self;
-  private final Limits limits;
   private final Map<ExecutorId, Executor> executors = new TreeMap<>();
   private final List<Effect> effects = new ArrayList<>();
   private final AdoptQuestion.Gathered questions = new AdoptQuestion.Gathered();
   private long requests;
 
-  ExecutorManager(Incarnation self, Limits limits) {
+  ExecutorManager(Incarnation self) {
     this.self = self;
-    this.limits = limits;
   }
 
   /** Drains the messages to executors. */
@@ -133,7 +131,7 @@ final class ExecutorManager {
     Executor executor = executors.get(id);
     return executor != null
         && !executor.leaving
-        && nowMs - executor.heardAtMs <= limits.executorSilentMs();
+        && nowMs - executor.heardAtMs <= Limits.EXECUTOR_SILENT_MS;
   }
 
   /** When a known executor was last heard of. */
@@ -190,7 +188,7 @@ final class ExecutorManager {
       } else if (ask == null
           && !executor.info.pull()
           && !executor.leaving
-          && nowMs - executor.heardAtMs <= limits.executorSilentMs()) {
+          && nowMs - executor.heardAtMs <= Limits.EXECUTOR_SILENT_MS) {
         idle.add(executor);
       }
     }
@@ -223,7 +221,7 @@ final class ExecutorManager {
     Ask ask = executor.ask;
     boolean live =
         ask != null
-            && nowMs - ask.firstSentMs < limits.reservationTtlMs()
+            && nowMs - ask.firstSentMs < Limits.RESERVATION_TTL_MS
             && (!ask.answered || ask.waiting > 0);
     return live ? ask : null;
   }
@@ -242,7 +240,7 @@ final class ExecutorManager {
                 self,
                 ask.request,
                 ask.wanted,
-                limits.reservationTtlMs())));
+                Limits.RESERVATION_TTL_MS)));
   }
 
   /** Nothing is left to launch: whoever lets this scheduler wait need not. */
@@ -430,12 +428,12 @@ final class ExecutorManager {
   Findings tick(long nowMs) {
     var findings = new Findings(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
     for (Executor executor : executors.values()) {
-      if (nowMs - executor.heardAtMs > limits.executorLostMs()) {
+      if (nowMs - executor.heardAtMs > Limits.EXECUTOR_LOST_MS) {
         findings.lost.add(executor.info);
         continue;
       }
       Ask ask = executor.ask;
-      if (ask != null && !ask.answered && nowMs - ask.sentAtMs >= limits.askMs()) {
+      if (ask != null && !ask.answered && nowMs - ask.sentAtMs >= Limits.ASK_MS) {
         repeatAsk(executor, ask, nowMs);
       }
       tickLaunches(executor, nowMs, findings);
@@ -448,12 +446,12 @@ final class ExecutorManager {
     for (var entry : executor.attempts.entrySet()) {
       Launched launched = entry.getValue();
       if (launched.accepted) {
-        if (nowMs - launched.seenAtMs > limits.missingAttemptMs()
+        if (nowMs - launched.seenAtMs > Limits.MISSING_ATTEMPT_MS
             && executor.beatAtMs > launched.seenAtMs) {
           findings.missing.add(new Found(entry.getKey(), executor.info.id()));
         }
-      } else if (nowMs - launched.sentAtMs >= limits.launchRetryMs()) {
-        if (launched.sends >= limits.launchSendsMax()) {
+      } else if (nowMs - launched.sentAtMs >= Limits.LAUNCH_RETRY_MS) {
+        if (launched.sends >= Limits.LAUNCH_SENDS_MAX) {
           findings.unlaunchable.add(new Found(entry.getKey(), executor.info.id()));
         } else {
           repeated.add(launched.launch);

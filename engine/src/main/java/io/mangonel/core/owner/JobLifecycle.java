@@ -102,8 +102,8 @@ final class JobLifecycle {
     } else if (before.isPresent()) {
       // Perhaps it is not made.
       committer.answerAfterCommit(new Effect.JobExists(id, before.get().id), nowMs);
-    } else if (tasks.openCount() >= limits.jobsMax()) {
-      effects.add(new Effect.JobRefused(id, "too many jobs: " + limits.jobsMax(), true));
+    } else if (tasks.openCount() >= Limits.JOBS_MAX) {
+      effects.add(new Effect.JobRefused(id, "too many jobs: " + Limits.JOBS_MAX, true));
     } else if (plan != null && !plan.small() && admission.full()) {
       String message =
           "the scheduler is full: %d jobs run and %d wait (--running-jobs, --queued-jobs); try again later"
@@ -113,10 +113,10 @@ final class JobLifecycle {
       effects.add(new Effect.JobRefused(id, "the state store is full; try again later", true));
     } else if (admission.space().refusal().isPresent()) {
       effects.add(new Effect.JobRefused(id, admission.space().refusal().get(), true));
-    } else if (RecordCodec.encodeRequest(request).length() > limits.requestBytesMax()) {
+    } else if (RecordCodec.encodeRequest(request).length() > Limits.REQUEST_BYTES_MAX) {
       effects.add(
           new Effect.JobRefused(
-              id, "the statement is larger than " + limits.requestBytesMax() + " bytes", false));
+              id, "the statement is larger than " + Limits.REQUEST_BYTES_MAX + " bytes", false));
     } else {
       create(queued, nowMs);
     }
@@ -284,7 +284,7 @@ final class JobLifecycle {
           epochBefore + " schedulers ended before they had planned it, perhaps because of it";
       end(job, new TerminalRecord.Failed(message, false, nowMs), nowMs);
     } else if (stored.plan() == null) {
-      boolean suspect = epochBefore >= limits.unsuspectedClaimsMax();
+      boolean suspect = epochBefore >= Limits.UNSUSPECTED_CLAIMS_MAX;
       effects.add(new Effect.PlanJob(job.id, job.request, suspect));
     }
   }
@@ -346,12 +346,12 @@ final class JobLifecycle {
   /** A record that no commit has room for would stop all that come after it (rule D9). */
   private TerminalRecord bounded(TerminalRecord.Finished finished) {
     int bytes = RecordCodec.encodeTerminalRecord(finished).length();
-    if (bytes <= limits.commitBytesMax()) {
+    if (bytes <= Limits.COMMIT_BYTES_MAX) {
       return finished;
     }
     String message =
         "the answer has %d parts, and the list of them %d bytes, more than the %d that are kept of a job"
-            .formatted(finished.result().size(), bytes, limits.commitBytesMax());
+            .formatted(finished.result().size(), bytes, Limits.COMMIT_BYTES_MAX);
     return new TerminalRecord.Failed(message, false, finished.endedAtMs());
   }
 
@@ -490,7 +490,7 @@ final class JobLifecycle {
       job.noExecutorSinceMs = 0;
     } else if (job.noExecutorSinceMs == 0) {
       job.noExecutorSinceMs = nowMs;
-    } else if (!job.publishing() && nowMs - job.noExecutorSinceMs >= limits.executorWaitMs()) {
+    } else if (!job.publishing() && nowMs - job.noExecutorSinceMs >= Limits.EXECUTOR_WAIT_MS) {
       String others =
           fingerprints.isEmpty()
               ? "there is no executor"
@@ -499,7 +499,7 @@ final class JobLifecycle {
           "no executor with DuckDB "
               + job.request.fingerprint()
               + ", for which the statement was planned, registered within "
-              + limits.executorWaitMs()
+              + Limits.EXECUTOR_WAIT_MS
               + " ms: "
               + others;
       end(job, new TerminalRecord.Failed(message, true, nowMs), nowMs);

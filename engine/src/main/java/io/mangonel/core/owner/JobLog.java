@@ -46,7 +46,7 @@ final class JobLog {
       changes.add(new Change.SnapshotChunkWritten(job, sequence, index, chunks.get(index)));
     }
     changes.add(new Change.SnapshotWritten(job, epoch, sequence, chunks.size()));
-    int step = limits.commitOperationsMax() / 2;
+    int step = Limits.COMMIT_OPERATIONS_MAX / 2;
     for (long first = oldestSequence; first <= sequence; first += step) {
       changes.add(new Change.LogTrimmed(job, first, Math.min(sequence, first + step - 1)));
     }

@@ -3,155 +3,180 @@ package io.mangonel.core.owner;
 import io.mangonel.core.graph.GraphLimits;
 
 /**
- * Every limit of the scheduler's side. Times in milliseconds.
- *
- * @param tickMs the longest time between two ticks
- * @param tickGapMs a longer gap between ticks shifts every deadline by it: this process stood
- *     still, not the others (rule T11)
- * @param attemptsMax failed attempts of a task that fail the job
- * @param stageAttemptsMax attempts of a stage that fail the job
- * @param executorDeathsMax deaths of executors while they ran a task that fail the job (rule T14)
- * @param unsuspectedClaimsMax schedulers that had a job without ever planning it; the next one has
- *     it planned in a process of its own first (rule T14)
- * @param unplannedClaimsMax schedulers that had a job without ever planning it; the next one fails
- *     it: planning it may be what ends them (rule T14)
- * @param jobsMax jobs that have not ended; beyond, a submit is refused
- * @param runningJobsMax planned jobs whose tasks are launched; beyond, a job waits in line. Small
- *     ones never wait
- * @param queuedJobsMax jobs in that line; beyond, a submit is refused
- * @param requestBytesMax size of a request
- * @param planChunkBytes size of a piece of a plan or of a snapshot
- * @param transitionBytesMax size of one transition; a status above it counts as failed
- * @param snapshotEvery log entries between snapshots
- * @param commitOperationsMax store operations in a commit (rule D9)
- * @param commitBytesMax bytes in a commit (rule D9)
- * @param uncommittedChangesMax changes and transitions not yet durable; beyond, nothing is launched
- * @param uncommittedBytesMax bytes not yet durable; beyond, nothing is launched
- * @param uncommittedAgeMaxMs age of the oldest one; beyond, nothing is launched
- * @param patientCommitMs how long changes that nobody waits for may gather before they are
- *     committed
- * @param commitRetryMs pause before a commit with an unknown outcome is sent again
- * @param executorSilentMs without a heartbeat for this long, an executor gets no launches
- * @param executorLostMs and after this long, its tasks and outputs are given up
- * @param reservationTtlMs life of a reservation and of a wait for one
- * @param askMs a request for slots, or for an inventory, without an answer is made again after this
- *     time, and so is an announcement to an executor that is not heard of
- * @param launchRetryMs a launch without an answer is sent again after this time
- * @param launchSendsMax and at most this often
- * @param missingAttemptMs an attempt that no heartbeat of its executor shows for this long is lost
- * @param adoptMs how long a new owner waits for inventories (rule T5)
- * @param executorWaitMs a job fails when for this long no executor has its engine version
- * @param retentionMs how long the result and the details of an ended job are kept after its end, or
- *     after its result was last read
- * @param endedJobsMax ended jobs that are kept so; beyond, the oldest is forgotten early
- * @param orphansEveryMs how often jobs without an owner are looked for when no scheduler has gone
- * @param orphansLostMs a search, or a claim, that is not answered for this long is made again
- * @param claimGraceMs a job that its heir has not claimed for this long is claimed by anybody
- * @param claimJobsMax jobs of one claim (rule T4)
+ * The limits of the scheduler's core. The components are the limits that a setting or a test
+ * changes; their defaults are the private constants of the same names.
  */
 public record Limits(
-    long tickMs,
-    long tickGapMs,
-    int attemptsMax,
-    int stageAttemptsMax,
-    int executorDeathsMax,
-    int unsuspectedClaimsMax,
     int unplannedClaimsMax,
-    int jobsMax,
     int runningJobsMax,
     int queuedJobsMax,
-    int requestBytesMax,
     int planChunkBytes,
-    int transitionBytesMax,
     int snapshotEvery,
-    int commitOperationsMax,
-    int commitBytesMax,
-    int uncommittedChangesMax,
-    int uncommittedBytesMax,
-    long uncommittedAgeMaxMs,
-    long patientCommitMs,
-    long commitRetryMs,
-    long executorSilentMs,
-    long executorLostMs,
-    long reservationTtlMs,
-    long askMs,
-    long launchRetryMs,
-    int launchSendsMax,
-    long missingAttemptMs,
-    long adoptMs,
-    long executorWaitMs,
-    long retentionMs,
-    int endedJobsMax,
-    long orphansEveryMs,
-    long orphansLostMs,
-    long claimGraceMs,
-    int claimJobsMax) {
+    long retentionMs) {
+  // Time.
+
+  /** The longest time between two ticks. */
+  public static final long TICK_MS = 50;
+
+  /**
+   * A longer gap between ticks means that this process stood still, and shifts every deadline (rule
+   * T11).
+   */
+  public static final long TICK_GAP_MS = 2_000;
+
+  // Jobs.
+
+  /** A submit is refused when this many jobs have not ended. */
+  public static final int JOBS_MAX = 10_000;
+
+  /** Further planned jobs wait in line. Small jobs never wait. */
+  private static final int RUNNING_JOBS_MAX = 1_000;
+
+  /** A submit is refused when this many jobs wait in line. */
+  private static final int QUEUED_JOBS_MAX = 5_000;
+
+  /** A job fails when one of its tasks has failed this often. */
+  public static final int ATTEMPTS_MAX = 4;
+
+  /** A job fails when one of its stages has been attempted this often. */
+  public static final int STAGE_ATTEMPTS_MAX = 16;
+
+  /** A job fails when this many executors have died while running one task (rule T14). */
+  public static final int EXECUTOR_DEATHS_MAX = 3;
+
+  /** A job fails when no executor has had its engine version for this long. */
+  public static final long EXECUTOR_WAIT_MS = 300_000;
+
+  /** An ended job's result and details are kept for this long after its end or its last read. */
+  private static final long RETENTION_MS = 600_000;
+
+  /** When more ended jobs are kept, the oldest is forgotten early. */
+  public static final int ENDED_JOBS_MAX = 5_000;
+
+  // The store.
+
+  /** The largest request. It has to fit into one commit. */
+  public static final int REQUEST_BYTES_MAX = 512 << 10;
+
+  /** Plans and snapshots are stored in pieces of this size. */
+  private static final int PLAN_CHUNK_BYTES = 256 << 10;
+
+  /** The largest transition. A larger status counts as a failure. */
+  public static final int TRANSITION_BYTES_MAX = 768 << 10;
+
+  /** The number of log entries between two snapshots. */
+  private static final int SNAPSHOT_EVERY = 64;
+
+  /** The most store operations in one commit (rule D9). */
+  public static final int COMMIT_OPERATIONS_MAX = 100;
+
+  /** The largest commit (rule D9). */
+  public static final int COMMIT_BYTES_MAX = 1 << 20;
+
+  /** Nothing is launched while more changes and transitions are not durable. */
+  public static final int UNCOMMITTED_CHANGES_MAX = 10_000;
+
+  /** Nothing is launched while more bytes are not durable. */
+  public static final int UNCOMMITTED_BYTES_MAX = 8 << 20;
+
+  /** Nothing is launched while an older change is not durable. */
+  public static final long UNCOMMITTED_AGE_MAX_MS = 5_000;
+
+  /** Changes that nobody waits for gather for this long before they are committed. */
+  public static final long PATIENT_COMMIT_MS = 50;
+
+  /** A commit with an unknown outcome is sent again after this pause. */
+  public static final long COMMIT_RETRY_MS = 100;
+
+  // Executors.
+
+  /** An executor gets no launches after this long without a heartbeat. */
+  public static final long EXECUTOR_SILENT_MS = 3_000;
+
+  /** An executor's tasks and outputs are given up after this long without a heartbeat. */
+  public static final long EXECUTOR_LOST_MS = 15_000;
+
+  /** A reservation, and a wait for one, expire after this time. */
+  public static final long RESERVATION_TTL_MS = 3_000;
+
+  /** An unanswered slot request, inventory request or announcement is repeated after this time. */
+  public static final long ASK_MS = 1_000;
+
+  /** An unanswered launch is sent again after this time. */
+  public static final long LAUNCH_RETRY_MS = 500;
+
+  /** A launch is given up when it has been sent this often. */
+  public static final int LAUNCH_SENDS_MAX = 20;
+
+  /** An attempt is lost when its executor's heartbeats have not shown it for this long. */
+  public static final long MISSING_ATTEMPT_MS = 5_000;
+
+  // Takeovers.
+
+  /** A new owner waits this long for inventories (rule T5). */
+  public static final long ADOPT_MS = 2_000;
+
+  /** Jobs without an owner are looked for this often, even if no scheduler has died. */
+  public static final long ORPHANS_EVERY_MS = 10_000;
+
+  /** An unanswered search or claim is repeated after this time. */
+  public static final long ORPHANS_LOST_MS = 30_000;
+
+  /** Any scheduler may claim a job that its designated new owner has left for this long. */
+  public static final long CLAIM_GRACE_MS = 2_000;
+
+  /** The most jobs in one claim (rule T4). */
+  public static final int CLAIM_JOBS_MAX = 50;
+
+  /**
+   * When this many owners never finished planning a job, the next one plans it in a separate
+   * process first (rule T14).
+   */
+  public static final int UNSUSPECTED_CLAIMS_MAX = 2;
+
+  /**
+   * When this many owners never finished planning a job, the next one fails it, because planning it
+   * may be what kills them (rule T14).
+   */
+  private static final int UNPLANNED_CLAIMS_MAX = 10;
 
   public static final Limits DEFAULTS =
       new Limits(
-          50, 2_000, 4, 16, 3, 2, 10, 10_000, 1_000, 5_000, 512 << 10, 256 << 10, 768 << 10, 64,
-          100, 1 << 20, 10_000, 8 << 20, 5_000, 50, 100, 3_000, 15_000, 3_000, 1_000, 500, 20,
-          5_000, 2_000, 300_000, 600_000, 5_000, 10_000, 30_000, 2_000, 50);
+          UNPLANNED_CLAIMS_MAX,
+          RUNNING_JOBS_MAX,
+          QUEUED_JOBS_MAX,
+          PLAN_CHUNK_BYTES,
+          SNAPSHOT_EVERY,
+          RETENTION_MS);
 
   /**
-   * So long a task that failed for want of something waits for an executor that has not tried it;
-   * those may be busy for hours, and then it is tried again where it failed.
+   * A task that ran out of a resource waits this long for an executor that has not tried it. Those
+   * may be busy for hours, so it is then retried where it failed.
    */
   static final long ELSEWHERE_MS = 300_000;
 
-  /** What a job may bear. */
+  /** Returns how often the parts of a job may fail. */
   GraphLimits graph() {
-    return new GraphLimits(attemptsMax, stageAttemptsMax, executorDeathsMax);
+    return new GraphLimits(ATTEMPTS_MAX, STAGE_ATTEMPTS_MAX, EXECUTOR_DEATHS_MAX);
   }
 
-  /** The same but for {@link #retentionMs}. */
+  /** Returns a copy with another {@link #retentionMs}. */
   public Limits withRetentionMs(long value) {
     return with(runningJobsMax, queuedJobsMax, value);
   }
 
-  /** The same but for {@link #runningJobsMax} and {@link #queuedJobsMax}. */
+  /** Returns a copy with another {@link #runningJobsMax} and {@link #queuedJobsMax}. */
   public Limits withJobs(int running, int queued) {
     return with(running, queued, retentionMs);
   }
 
-  /** A copy: what may be changed is a parameter. */
   private Limits with(int newRunningJobsMax, int newQueuedJobsMax, long newRetentionMs) {
     return new Limits(
-        tickMs,
-        tickGapMs,
-        attemptsMax,
-        stageAttemptsMax,
-        executorDeathsMax,
-        unsuspectedClaimsMax,
         unplannedClaimsMax,
-        jobsMax,
         newRunningJobsMax,
         newQueuedJobsMax,
-        requestBytesMax,
         planChunkBytes,
-        transitionBytesMax,
         snapshotEvery,
-        commitOperationsMax,
-        commitBytesMax,
-        uncommittedChangesMax,
-        uncommittedBytesMax,
-        uncommittedAgeMaxMs,
-        patientCommitMs,
-        commitRetryMs,
-        executorSilentMs,
-        executorLostMs,
-        reservationTtlMs,
-        askMs,
-        launchRetryMs,
-        launchSendsMax,
-        missingAttemptMs,
-        adoptMs,
-        executorWaitMs,
-        newRetentionMs,
-        endedJobsMax,
-        orphansEveryMs,
-        orphansLostMs,
-        claimGraceMs,
-        claimJobsMax);
+        newRetentionMs);
   }
 }

@@ -22,7 +22,6 @@ final class Membership {
   private record Claiming(Incarnation owner, long sinceMs) {}
 
   private final Incarnation self;
-  private final Limits limits;
   private final TreeSet<Incarnation> present = new TreeSet<>();
   private final Map<JobId, Long> orphanSinceMs = new TreeMap<>();
   private final Map<JobId, Claiming> claiming = new TreeMap<>();
@@ -32,9 +31,8 @@ final class Membership {
   private long orphansAskedMs;
   private boolean orphansUnderWay;
 
-  Membership(Incarnation self, Limits limits) {
+  Membership(Incarnation self) {
     this.self = self;
-    this.limits = limits;
   }
 
   /** Whether other schedulers may own jobs: from the first list on that a shared store gave. */
@@ -63,10 +61,10 @@ final class Membership {
     if (!listed) {
       return false;
     }
-    boolean lost = orphansUnderWay && nowMs - orphansAskedMs >= limits.orphansLostMs();
+    boolean lost = orphansUnderWay && nowMs - orphansAskedMs >= Limits.ORPHANS_LOST_MS;
     long sinceMs = nowMs - orphansAskedMs;
     boolean due =
-        sinceMs >= pauseMs() || (wantsOrphans && (!unreadable || sinceMs >= limits.askMs()));
+        sinceMs >= pauseMs() || (wantsOrphans && (!unreadable || sinceMs >= Limits.ASK_MS));
     if ((orphansUnderWay && !lost) || !due) {
       return false;
     }
@@ -79,7 +77,7 @@ final class Membership {
 
   /** While there are orphans that another should have claimed, they are looked at more often. */
   private long pauseMs() {
-    return orphanSinceMs.isEmpty() ? limits.orphansEveryMs() : limits.claimGraceMs();
+    return orphanSinceMs.isEmpty() ? Limits.ORPHANS_EVERY_MS : Limits.CLAIM_GRACE_MS;
   }
 
   /**
@@ -92,7 +90,7 @@ final class Membership {
    */
   List<Effect.ClaimJobs> orphans(
       List<Event.Orphan> orphans, boolean all, Predicate<JobId> known, boolean blind, long nowMs) {
-    claiming.values().removeIf(claim -> nowMs - claim.sinceMs >= limits.orphansLostMs());
+    claiming.values().removeIf(claim -> nowMs - claim.sinceMs >= Limits.ORPHANS_LOST_MS);
     var mine = new ArrayList<Event.Orphan>();
     var still = new TreeMap<JobId, Long>();
     for (Event.Orphan orphan : orphans) {
@@ -106,7 +104,7 @@ final class Membership {
       long sinceMs = Optional.ofNullable(orphanSinceMs.get(orphan.job())).orElse(nowMs);
       still.put(orphan.job(), sinceMs);
       boolean wanted =
-          !blind && (nowMs - sinceMs >= limits.claimGraceMs() || heir(orphan.job()).equals(self));
+          !blind && (nowMs - sinceMs >= Limits.CLAIM_GRACE_MS || heir(orphan.job()).equals(self));
       if (wanted || orphan.owner().equals(self)) {
         mine.add(orphan);
       }
@@ -131,7 +129,7 @@ final class Membership {
       batch.add(orphan.job());
       claiming.put(orphan.job(), new Claiming(orphan.owner(), nowMs));
       boolean last = i + 1 == mine.size() || !sameBatch(orphan, mine.get(i + 1));
-      if (last || batch.size() == limits.claimJobsMax()) {
+      if (last || batch.size() == Limits.CLAIM_JOBS_MAX) {
         claims.add(new Effect.ClaimJobs(orphan.owner(), batch));
         batch.clear();
       }

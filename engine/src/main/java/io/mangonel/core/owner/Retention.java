@@ -86,7 +86,7 @@ final class Retention {
   List<JobId> due(long durable, boolean pressed, long nowMs) {
     int divisor = pressed ? SpaceLimits.RETENTION_DIVISOR : 1;
     long keptMs = limits.retentionMs() / divisor;
-    int over = jobs.size() - limits.endedJobsMax() / divisor;
+    int over = jobs.size() - Limits.ENDED_JOBS_MAX / divisor;
     var due = new TreeSet<JobId>();
     for (Kept kept : byOrder) {
       if (over-- <= 0) {

@@ -20,7 +20,6 @@ import io.mangonel.core.record.ExecutorInfo;
 import io.mangonel.core.record.TerminalRecord;
 import io.mangonel.core.suspicion.PeerEvent;
 import io.mangonel.core.suspicion.Reach;
-import io.mangonel.core.suspicion.SuspicionLimits;
 import io.mangonel.core.suspicion.Suspicions;
 import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.Incarnation;
@@ -48,7 +47,6 @@ import java.util.TreeSet;
  */
 public final class SchedulerCore {
   private final Incarnation self;
-  private final Limits limits;
   private final Committer committer;
   private final Admission admission;
   private final TaskManager tasks;
@@ -73,18 +71,16 @@ public final class SchedulerCore {
    */
   public SchedulerCore(Incarnation self, long fenceRevision, Limits limits) {
     this.self = self;
-    this.limits = limits;
-    this.committer = new Committer(fenceRevision, limits);
+    this.committer = new Committer(fenceRevision);
     this.admission = new Admission(limits);
     this.tasks = new TaskManager(self, committer, admission);
-    this.executors = new ExecutorManager(self, limits);
+    this.executors = new ExecutorManager(self);
     this.takeover = new Takeover(tasks, executors, limits);
     this.jobs = new JobLifecycle(limits, committer, tasks, admission, executors, takeover, effects);
-    this.executorEvents =
-        new ExecutorEvents(limits, committer, tasks, executors, takeover, jobs, effects);
-    this.membership = new Membership(self, limits);
-    this.suspicions = new Suspicions(self, SuspicionLimits.DEFAULTS);
-    this.reach = new Reach(SuspicionLimits.DEFAULTS);
+    this.executorEvents = new ExecutorEvents(committer, tasks, executors, takeover, jobs, effects);
+    this.membership = new Membership(self);
+    this.suspicions = new Suspicions(self);
+    this.reach = new Reach();
   }
 
   /**
@@ -345,7 +341,7 @@ public final class SchedulerCore {
   private void tick() {
     long gap = tickedAtMs == 0 ? 0 : steppedAtMs - tickedAtMs;
     tickedAtMs = steppedAtMs;
-    if (gap > limits.tickGapMs()) {
+    if (gap > Limits.TICK_GAP_MS) {
       executors.shiftDeadlines(gap, steppedAtMs);
       takeover.shiftDeadlines(gap, steppedAtMs);
       jobs.shiftDeadlines(gap, steppedAtMs);
@@ -394,7 +390,7 @@ public final class SchedulerCore {
 
   private JobView.Line line(Job job, Map<JobId, Integer> stoppingByJob) {
     int stops = stoppingByJob.getOrDefault(job.id, 0);
-    return job.line(committer.durable(), admission.waits(job.id), stops, limits.executorWaitMs());
+    return job.line(committer.durable(), admission.waits(job.id), stops, Limits.EXECUTOR_WAIT_MS);
   }
 
   public List<ExecutorInfo.View> executors() {

@@ -176,7 +176,7 @@ final class Takeover {
     if (gathered.isEmpty() || (moreToCome && gathering)) {
       return;
     }
-    var round = new Round(gathered, nowMs + limits.adoptMs(), nowMs);
+    var round = new Round(gathered, nowMs + Limits.ADOPT_MS, nowMs);
     gathered.clear();
     rounds.add(round);
     executors.ids().forEach(id -> ask(round, id));
@@ -387,7 +387,7 @@ final class Takeover {
   /** This process stood still, not the executors: their time to answer moves (rule T11). */
   void shiftDeadlines(long byMs, long nowMs) {
     for (Round round : rounds) {
-      round.untilMs = Math.min(nowMs + limits.adoptMs(), round.untilMs + byMs);
+      round.untilMs = Math.min(nowMs + Limits.ADOPT_MS, round.untilMs + byMs);
     }
   }
 
@@ -402,7 +402,7 @@ final class Takeover {
         round.unheard.clear();
         finish(round, nowMs);
         changed.addAll(round.jobs.values());
-      } else if (nowMs - round.sentAtMs >= limits.askMs()) {
+      } else if (nowMs - round.sentAtMs >= Limits.ASK_MS) {
         round.sentAtMs = nowMs;
         round.unheard.forEach(id -> executors.adopt(id, round.question));
       }

@@ -15,13 +15,8 @@ import java.util.TreeSet;
 public final class Reach {
   private record Report(int executors, long atMs) {}
 
-  private final SuspicionLimits limits;
   private final Map<Incarnation, Report> peers = new TreeMap<>();
   private long blindSinceMs;
-
-  public Reach(SuspicionLimits limits) {
-    this.limits = limits;
-  }
 
   /** The schedulers that have a key. */
   public void listed(List<Incarnation> present) {
@@ -38,7 +33,7 @@ public final class Reach {
   public boolean blind(int executors, long nowMs) {
     int best =
         peers.values().stream()
-            .filter(report -> nowMs - report.atMs <= limits.reportMs())
+            .filter(report -> nowMs - report.atMs <= SuspicionLimits.REPORT_MS)
             .mapToInt(Report::executors)
             .max()
             .orElse(0);
@@ -52,7 +47,7 @@ public final class Reach {
     } else if (blindSinceMs == 0) {
       blindSinceMs = nowMs;
     }
-    return blindSinceMs > 0 && nowMs - blindSinceMs >= limits.uselessMs();
+    return blindSinceMs > 0 && nowMs - blindSinceMs >= SuspicionLimits.USELESS_MS;
   }
 
   /** This process stood still, and heard from nobody meanwhile (rule T11). */

@@ -1,47 +1,57 @@
 package io.mangonel.core.suspicion;
 
-/**
- * Every limit of suspicion. Times in milliseconds.
- *
- * @param refusalsMin refused attempts that count as "nobody is there"
- * @param triesMax attempts of a witness before it has seen nothing
- * @param tryPauseMs the least time between two attempts
- * @param tryLostMs an attempt that is not answered for this long is made again
- * @param askPauseMs after this time witnesses are asked again, and the peer is tried anew: evidence
- *     is of one moment
- * @param executorWitnessesMax executors that are asked at once
- * @param schedulerWitnessesMax schedulers that are asked at once
- * @param caseMs evidence that is not complete after this time is dropped: the lease decides
- * @param removeRetryMs a key that is still there after this time is deleted again
- * @param watchMs how long one whose key was deleted is looked for: alive, it proves an error
- * @param watchPauseMs time between two such looks
- * @param offMs how long an error ends suspicion between two schedulers (rule T2)
- * @param reportMs what a peer said of its reach counts for this long
- * @param uselessMs one that reaches far fewer executors than its peers for this long hands its jobs
- *     over (rule T3)
- */
-public record SuspicionLimits(
-    int refusalsMin,
-    int triesMax,
-    long tryPauseMs,
-    long tryLostMs,
-    long askPauseMs,
-    int executorWitnessesMax,
-    int schedulerWitnessesMax,
-    long caseMs,
-    long removeRetryMs,
-    long watchMs,
-    long watchPauseMs,
-    long offMs,
-    long reportMs,
-    long uselessMs) {
+/** The limits of suspicion, by which schedulers detect a dead peer before its lease ends. */
+public final class SuspicionLimits {
+  /** This many refused connections mean that nobody is there. */
+  public static final int REFUSALS_MIN = 2;
+
+  /** A witness reports that it saw nothing after this many attempts. */
+  public static final int TRIES_MAX = 3;
+
+  /** The least time between two attempts. */
+  public static final long TRY_PAUSE_MS = 30;
+
+  /** An unanswered attempt is repeated after this time. */
+  public static final long TRY_LOST_MS = 5_000;
+
+  /** Evidence holds for one moment, so the peer and the witnesses are asked again this often. */
+  public static final long ASK_PAUSE_MS = 500;
+
+  /** The most executors that are asked at once. */
+  public static final int EXECUTOR_WITNESSES_MAX = 3;
+
+  /** The most schedulers that are asked at once. */
+  public static final int SCHEDULER_WITNESSES_MAX = 2;
+
+  /** Incomplete evidence is dropped after this time, and the lease decides. */
+  public static final long CASE_MS = 10_000;
+
+  /** A key that is still there after this time is deleted again. */
+  public static final long REMOVE_RETRY_MS = 1_000;
+
+  /** A peer whose key was deleted is watched for this long. If it lives, the alarm was false. */
+  public static final long WATCH_MS = 30_000;
+
+  /** The time between two looks at such a peer. */
+  public static final long WATCH_PAUSE_MS = 2_000;
+
+  /** A false alarm switches suspicion off between two schedulers for this long (rule T2). */
+  public static final long OFF_MS = 600_000;
+
+  /** A peer's report of how many executors it reaches counts for this long. */
+  public static final long REPORT_MS = 5_000;
+
   /**
-   * Names of one process that its key tells. With the pauses of {@link Comeback} there are not more
-   * of them in the ten minutes for which one counts.
+   * A scheduler hands its jobs over when it has reached far fewer executors than its peers for this
+   * long (rule T3).
+   */
+  public static final long USELESS_MS = 10_000;
+
+  /**
+   * The most earlier incarnations that a scheduler's key lists. The pauses of {@link Comeback}
+   * allow no more within {@link #OFF_MS}.
    */
   public static final int NAMES_MAX = 32;
 
-  public static final SuspicionLimits DEFAULTS =
-      new SuspicionLimits(
-          2, 3, 30, 5_000, 500, 3, 2, 10_000, 1_000, 30_000, 2_000, 600_000, 5_000, 10_000);
+  private SuspicionLimits() {}
 }

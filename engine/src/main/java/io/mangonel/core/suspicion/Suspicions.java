@@ -60,7 +60,6 @@ public final class Suspicions {
   private static final long NEVER = -1;
 
   private final Incarnation self;
-  private final SuspicionLimits limits;
   private final Map<Incarnation, Case> cases = new TreeMap<>();
   private final TreeSet<Incarnation> connected = new TreeSet<>();
   private final TreeSet<Incarnation> present = new TreeSet<>();
@@ -73,9 +72,8 @@ public final class Suspicions {
   private final List<PeerEffect> effects = new ArrayList<>();
   private long inquiries;
 
-  public Suspicions(Incarnation self, SuspicionLimits limits) {
+  public Suspicions(Incarnation self) {
     this.self = self;
-    this.limits = limits;
     names.add(self);
   }
 
@@ -129,7 +127,7 @@ public final class Suspicions {
   }
 
   private void off(Incarnation peer, long nowMs) {
-    offUntilMs.put(peer, nowMs + limits.offMs());
+    offUntilMs.put(peer, nowMs + SuspicionLimits.OFF_MS);
     cases.remove(peer);
   }
 
@@ -213,7 +211,7 @@ public final class Suspicions {
   }
 
   private boolean proven(Case open) {
-    return open.replaced || open.refusals >= limits.refusalsMin();
+    return open.replaced || open.refusals >= SuspicionLimits.REFUSALS_MIN;
   }
 
   private void judge(Incarnation peer, Case open, long nowMs) {
@@ -251,7 +249,7 @@ public final class Suspicions {
               open -> {
                 if (open.removed()) {
                   watch(peer, open, executors, nowMs);
-                } else if (nowMs - open.sinceMs >= limits.caseMs()) {
+                } else if (nowMs - open.sinceMs >= SuspicionLimits.CASE_MS) {
                   cases.remove(peer);
                 } else {
                   pursue(peer, open, executors, nowMs);
@@ -263,10 +261,10 @@ public final class Suspicions {
   /** Looks for what is missing. When it does not come, all is looked at again. */
   private void pursue(
       Incarnation peer, Case open, Supplier<List<ExecutorId>> executors, long nowMs) {
-    if (open.askedAtMs != NEVER && nowMs - open.askedAtMs >= limits.askPauseMs()) {
+    if (open.askedAtMs != NEVER && nowMs - open.askedAtMs >= SuspicionLimits.ASK_PAUSE_MS) {
       open.fade();
     }
-    if (!proven(open) && due(open, limits.tryPauseMs(), nowMs)) {
+    if (!proven(open) && due(open, SuspicionLimits.TRY_PAUSE_MS, nowMs)) {
       tryPeer(peer, open, nowMs);
     }
     askIfDue(peer, open, executors, nowMs);
@@ -285,20 +283,20 @@ public final class Suspicions {
   /** Its key is, or will be, deleted: does it live after all? */
   private void watch(
       Incarnation peer, Case open, Supplier<List<ExecutorId>> executors, long nowMs) {
-    if (nowMs - open.removedAtMs >= limits.watchMs()) {
+    if (nowMs - open.removedAtMs >= SuspicionLimits.WATCH_MS) {
       cases.remove(peer);
-    } else if (due(open, limits.watchPauseMs(), nowMs)) {
+    } else if (due(open, SuspicionLimits.WATCH_PAUSE_MS, nowMs)) {
       tryPeer(peer, open, nowMs);
       ask(peer, open, executors, nowMs);
     }
-    if (present.contains(peer) && nowMs - open.removeSentAtMs >= limits.removeRetryMs()) {
+    if (present.contains(peer) && nowMs - open.removeSentAtMs >= SuspicionLimits.REMOVE_RETRY_MS) {
       remove(peer, open, nowMs);
     }
   }
 
   private boolean due(Case open, long pauseMs, long nowMs) {
     long sinceMs = nowMs - open.triedAtMs;
-    return open.trying ? sinceMs >= limits.tryLostMs() : sinceMs >= pauseMs;
+    return open.trying ? sinceMs >= SuspicionLimits.TRY_LOST_MS : sinceMs >= pauseMs;
   }
 
   private void ask(Incarnation peer, Case open, Supplier<List<ExecutorId>> executors, long nowMs) {
@@ -306,9 +304,9 @@ public final class Suspicions {
     var schedulers =
         connected.stream()
             .filter(other -> !other.equals(peer) && !other.equals(self))
-            .limit(limits.schedulerWitnessesMax())
+            .limit(SuspicionLimits.SCHEDULER_WITNESSES_MAX)
             .toList();
-    var asked = executors.get().stream().limit(limits.executorWitnessesMax()).toList();
+    var asked = executors.get().stream().limit(SuspicionLimits.EXECUTOR_WITNESSES_MAX).toList();
     if (!asked.isEmpty() || !schedulers.isEmpty()) {
       effects.add(new PeerEffect.AskWitnesses(peer, open.inquiry, asked, schedulers));
     }

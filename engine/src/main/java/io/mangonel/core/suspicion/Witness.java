@@ -7,22 +7,17 @@ import java.util.Optional;
  * than it saw. Of one question.
  */
 public final class Witness {
-  private final SuspicionLimits limits;
   private int tries;
   private int refusals;
   private boolean seen;
   private Sighting last = Sighting.SILENT;
 
-  public Witness(SuspicionLimits limits) {
-    this.limits = limits;
-  }
-
   /** How long to wait before the next attempt; empty when it has seen enough. */
   public Optional<Long> nextPauseMs() {
-    if (seen || tries >= limits.triesMax()) {
+    if (seen || tries >= SuspicionLimits.TRIES_MAX) {
       return Optional.empty();
     }
-    return Optional.of(tries == 0 ? 0 : limits.tryPauseMs());
+    return Optional.of(tries == 0 ? 0 : SuspicionLimits.TRY_PAUSE_MS);
   }
 
   /** An attempt was made. */
@@ -33,7 +28,7 @@ public final class Witness {
       case ALIVE, REPLACED -> seen = true;
       case REFUSED -> {
         refusals++;
-        seen = refusals >= limits.refusalsMin();
+        seen = refusals >= SuspicionLimits.REFUSALS_MIN;
       }
       case SILENT -> {}
     }

@@ -1,20 +1,29 @@
 package io.mangonel.executor.task;
 
-/**
- * Limits of one attempt.
- *
- * @param timeoutMs the longest it may run
- * @param publishMs the longest that publishing may take (rule T16); then it is tried elsewhere,
- *     from where this try has come to
- * @param partitionsInOneFileMax up to this many partitions go to one file that readers filter;
- *     beyond, each gets a file of its own (measured: filtering five times costs less than
- *     splitting)
- * @param inlineBytesMax a result up to this size travels in the task's status (rule D9); the parts
- *     of one answer share {@link #INLINE_PARTS_BYTES_MAX}
- * @param batchRows rows in an Arrow batch of a result
- */
+/** The limits of one attempt. Their defaults are the constants of the same names. */
 public record Limits(
     long timeoutMs, long publishMs, int partitionsInOneFileMax, int inlineBytesMax, int batchRows) {
+  /** The longest that an attempt may run. */
+  private static final long TIMEOUT_MS = 4 * 3_600_000L;
+
+  /** Publishing that takes longer is continued on another executor (rule T16). */
+  private static final long PUBLISH_MS = 300_000;
+
+  /**
+   * Up to this many partitions share one file that readers filter, which was measured to cost less
+   * than splitting. More partitions get a file each.
+   */
+  private static final int PARTITIONS_IN_ONE_FILE_MAX = 5;
+
+  /**
+   * A result up to this size travels in the task's status (rule D9). The parts of one answer share
+   * {@link #INLINE_PARTS_BYTES_MAX}.
+   */
+  private static final int INLINE_BYTES_MAX = 64 << 10;
+
+  /** The rows in one Arrow batch of a result. */
+  private static final int BATCH_ROWS = 16_384;
+
   /**
    * How much nicer than the rest of the process the threads of long tasks are: where both want a
    * core, these get a tenth of it.
@@ -27,19 +36,20 @@ public record Limits(
   /** Work on files that is under way, or hangs. */
   static final int FILE_THREADS_MAX = 64;
 
-  public static final Limits DEFAULTS = new Limits(4 * 3_600_000L, 300_000, 5, 64 << 10, 16_384);
+  public static final Limits DEFAULTS =
+      new Limits(TIMEOUT_MS, PUBLISH_MS, PARTITIONS_IN_ONE_FILE_MAX, INLINE_BYTES_MAX, BATCH_ROWS);
 
   /** What may travel in the status of one task of an answer with so many parts. */
   int inlineBytesMax(int parts) {
     return Math.min(inlineBytesMax, INLINE_PARTS_BYTES_MAX / parts);
   }
 
-  /** The same but for {@link #timeoutMs}. */
+  /** Returns a copy with another {@link #timeoutMs}. */
   public Limits withTimeoutMs(long value) {
     return new Limits(value, publishMs, partitionsInOneFileMax, inlineBytesMax, batchRows);
   }
 
-  /** The same but for {@link #publishMs}. */
+  /** Returns a copy with another {@link #publishMs}. */
   public Limits withPublishMs(long value) {
     return new Limits(timeoutMs, value, partitionsInOneFileMax, inlineBytesMax, batchRows);
   }

@@ -254,7 +254,7 @@ public final class SchedulerRun implements AutoCloseable {
             events,
             committer::commit,
             effects::perform,
-            new EventLoop.Pace(setup.clock, setup.limits.tickMs()),
+            new EventLoop.Pace(setup.clock, Limits.TICK_MS),
             metrics::waitedForLoop,
             setup.onFatal);
     started = new Started(core, store, committer, claims, upkeep, effects, loop);

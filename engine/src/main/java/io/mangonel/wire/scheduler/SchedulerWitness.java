@@ -1,7 +1,6 @@
 package io.mangonel.wire.scheduler;
 
 import io.mangonel.core.suspicion.Sighting;
-import io.mangonel.core.suspicion.SuspicionLimits;
 import io.mangonel.core.suspicion.Witness;
 import io.mangonel.core.task.Incarnation;
 import io.mangonel.wire.HostPort;
@@ -72,7 +71,7 @@ public final class SchedulerWitness {
     if (!known.test(address)) {
       return Sighting.SILENT;
     }
-    var witness = new Witness(SuspicionLimits.DEFAULTS);
+    var witness = new Witness();
     try {
       for (Optional<Long> pauseMs = witness.nextPauseMs();
           pauseMs.isPresent();

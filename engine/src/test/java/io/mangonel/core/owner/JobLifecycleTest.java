@@ -50,7 +50,7 @@ class JobLifecycleTest {
   void aJobWhoseEngineVersionNobodyHasFailsWithTheVersionsThatThereAre() {
     run.executor("v9");
     run.submit(JOB, 0, ONE_TASK);
-    run.pass(Limits.DEFAULTS.executorWaitMs() - OwnerRun.TICK_MS);
+    run.pass(Limits.EXECUTOR_WAIT_MS - OwnerRun.TICK_MS);
     assertThat(run.effects(Effect.JobFailed.class)).isEmpty();
     run.pass(2 * OwnerRun.TICK_MS);
 
@@ -63,7 +63,7 @@ class JobLifecycleTest {
   void standingStillIsNoTimeInWhichAnExecutorCouldHaveCome() {
     run.submit(JOB, 0, ONE_TASK);
     run.pass(2_000);
-    run.nowMs += 2 * Limits.DEFAULTS.executorWaitMs();
+    run.nowMs += 2 * Limits.EXECUTOR_WAIT_MS;
     run.step(new Event.Tick());
     assertThat(run.effects(Effect.JobFailed.class)).isEmpty();
 

@@ -40,8 +40,13 @@ final class AgentScript {
   private static final Incarnation SELF = new Incarnation("e1#1");
   private static final Limits LIMITS =
       new Limits(
-          50, 500, 3_000, 10, 2, 10, 2, 10, 1 << 20, 500, 600_000, 10_000, 2_000, 5_000, 1_000,
-          60_000, 180_000, 10, 100);
+          /* goneSchedulersMax= */ 2,
+          /* outboxMax= */ 2,
+          /* outboxWindow= */ 10,
+          /* drainMs= */ 5_000,
+          /* drainReportMs= */ 1_000,
+          /* sweepMs= */ 60_000,
+          /* sweepGraceMs= */ 180_000);
 
   private AgentCore agent = agent(2, List.of());
   private long nowMs = 1_000;

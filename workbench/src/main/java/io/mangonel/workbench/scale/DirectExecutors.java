@@ -46,7 +46,7 @@ final class DirectExecutors implements AutoCloseable {
   private static final long HEARTBEAT_MS = 1_000;
 
   /** As executors do. */
-  private static final long REPEAT_MS = io.mangonel.core.agent.Limits.DEFAULTS.statusRetryMs();
+  private static final long REPEAT_MS = io.mangonel.core.agent.Limits.STATUS_RETRY_MS;
 
   private static final long RESERVATION_MS = 3_600_000;
   private static final long POLL_MS = 20;

@@ -112,7 +112,7 @@ final class DirectScheduler implements AutoCloseable {
             events,
             committer::commit,
             this::perform,
-            new EventLoop.Pace(clock, LIMITS.tickMs()),
+            new EventLoop.Pace(clock, io.mangonel.core.owner.Limits.TICK_MS),
             _ -> {},
             onFatal);
     executors.join(events);

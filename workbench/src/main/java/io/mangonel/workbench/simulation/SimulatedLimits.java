@@ -27,44 +27,14 @@ final class SimulatedLimits {
     Limits d = Limits.DEFAULTS;
     boolean small = scenario.wild() && random.nextBoolean();
     return new Limits(
-        d.tickMs(),
-        d.tickGapMs(),
-        d.attemptsMax(),
-        d.stageAttemptsMax(),
-        d.executorDeathsMax(),
-        d.unsuspectedClaimsMax(),
         scenario.wild() && random.nextBoolean()
             ? 1 + random.nextInt(UNPLANNED_CLAIMS_MAX)
             : d.unplannedClaimsMax(),
-        d.jobsMax(),
         1 + random.nextInt(RUNNING_JOBS_MAX),
         1 + random.nextInt(QUEUED_JOBS_MAX),
-        d.requestBytesMax(),
         small ? CHUNK_BYTES_MIN + random.nextInt(2 * CHUNK_BYTES_MIN) : d.planChunkBytes(),
-        d.transitionBytesMax(),
         1 + random.nextInt(SNAPSHOT_EVERY_MAX),
-        d.commitOperationsMax(),
-        d.commitBytesMax(),
-        d.uncommittedChangesMax(),
-        d.uncommittedBytesMax(),
-        d.uncommittedAgeMaxMs(),
-        d.patientCommitMs(),
-        d.commitRetryMs(),
-        d.executorSilentMs(),
-        d.executorLostMs(),
-        d.reservationTtlMs(),
-        d.askMs(),
-        d.launchRetryMs(),
-        d.launchSendsMax(),
-        d.missingAttemptMs(),
-        d.adoptMs(),
-        d.executorWaitMs(),
-        RETENTION_MS,
-        d.endedJobsMax(),
-        d.orphansEveryMs(),
-        d.orphansLostMs(),
-        d.claimGraceMs(),
-        d.claimJobsMax());
+        RETENTION_MS);
   }
 
   static io.mangonel.core.agent.Limits agent(Random random, Scenario scenario) {

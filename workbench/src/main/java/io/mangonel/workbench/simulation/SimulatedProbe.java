@@ -1,7 +1,6 @@
 package io.mangonel.workbench.simulation;
 
 import io.mangonel.core.suspicion.Sighting;
-import io.mangonel.core.suspicion.SuspicionLimits;
 import io.mangonel.core.suspicion.Witness;
 import io.mangonel.core.task.Incarnation;
 import io.mangonel.workbench.simulation.world.Network;
@@ -67,7 +66,7 @@ final class SimulatedProbe {
 
   /** As often as a witness has to look. */
   void testify(Incarnation scheduler, String address, Consumer<Sighting> then) {
-    testify(new Witness(SuspicionLimits.DEFAULTS), scheduler, address, then);
+    testify(new Witness(), scheduler, address, then);
   }
 
   private void testify(

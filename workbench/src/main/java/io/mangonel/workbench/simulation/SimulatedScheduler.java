@@ -95,7 +95,7 @@ final class SimulatedScheduler {
     Lineage lineage = fenced.lineage();
     identity.before.ifPresent(was -> core.inherit(was.core.suspicionOffUntilMs(), lineage.names()));
     lineage.off().forEach(other -> core.cameBack(other, world.nowMs()));
-    this.launches = new LaunchWatch(limits, TICK_MS);
+    this.launches = new LaunchWatch(TICK_MS);
     this.watch = oracle.started(self);
     this.calls = new SimulatedCalls(this, launches);
     this.peers = new SimulatedPeers(this);

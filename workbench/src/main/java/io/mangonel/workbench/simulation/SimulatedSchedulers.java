@@ -30,7 +30,7 @@ final class SimulatedSchedulers {
    * found yet holds itself for blind for as long as its peers' last words count, though all of them
    * stand still now.
    */
-  private static final long ALONE_MAX_MS = SuspicionLimits.DEFAULTS.reportMs() + 5_000;
+  private static final long ALONE_MAX_MS = SuspicionLimits.REPORT_MS + 5_000;
 
   /** And where links are cut, one may think for a while that it is blind (rule T3). */
   private static final long ALONE_AND_CUT_MAX_MS = 12_000;
@@ -287,10 +287,7 @@ final class SimulatedSchedulers {
       simulation.network.cut(scheduler.address(), executor, forMs);
       simulation.network.cut(executor, scheduler.address(), forMs);
     }
-    long uselessMs =
-        Limits.DEFAULTS.executorSilentMs()
-            + SuspicionLimits.DEFAULTS.uselessMs()
-            + USELESS_SLACK_MS;
+    long uselessMs = Limits.EXECUTOR_SILENT_MS + SuspicionLimits.USELESS_MS + USELESS_SLACK_MS;
     if (mild && forMs > uselessMs) {
       world.after(uselessMs, () -> checkUseless(scheduler));
     }

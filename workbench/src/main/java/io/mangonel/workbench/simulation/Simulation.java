@@ -55,7 +55,7 @@ public final class Simulation {
   private static final int DOWN_MAX_MS = 3_000;
 
   /** Well below the time after which it is given up. */
-  private static final int RESTART_MAX_MS = (int) Limits.DEFAULTS.executorLostMs() / 2;
+  private static final int RESTART_MAX_MS = (int) Limits.EXECUTOR_LOST_MS / 2;
 
   private static final int STOPPED_MAX_MS = 20_000;
   private static final int CUT_MAX_MS = 8_000;
@@ -63,7 +63,7 @@ public final class Simulation {
   private static final int SHORT_CUT_MAX_MS = 3_000;
 
   /** Shorter than what anybody takes for a death. */
-  private static final int PAUSE_MAX_MS = (int) Limits.DEFAULTS.executorLostMs() - 4_000;
+  private static final int PAUSE_MAX_MS = (int) Limits.EXECUTOR_LOST_MS - 4_000;
 
   final World world;
   final Network network;

@@ -31,17 +31,15 @@ final class DurableGraph {
   private final Map<String, Running> running = new TreeMap<>();
   private final Map<String, Winner> winners = new TreeMap<>();
   private final Set<TaskAttemptId> launched = new HashSet<>();
-  private final Limits limits;
   private final Map<String, Integer> failures = new TreeMap<>(); // Those that cost an attempt.
   private final Map<String, Integer> deaths = new TreeMap<>(); // Of executors, while it ran there.
   private final Set<TaskAttemptId> won = new HashSet<>(); // Whatever became of them.
   private int sentPartition = -1;
   private boolean publishing;
 
-  DurableGraph(List<StageSpec> plan, Lineage lineage, Limits limits) {
+  DurableGraph(List<StageSpec> plan, Lineage lineage) {
     this.plan = plan;
     this.lineage = lineage;
-    this.limits = limits;
   }
 
   /** The attempts that the most unlucky task has lost. */
@@ -132,7 +130,7 @@ final class DurableGraph {
     Oracle.check(
         !winners.containsKey(place), "a finished task runs again: " + id + " of " + winners);
     Oracle.check(
-        deaths.getOrDefault(place, 0) < limits.executorDeathsMax(),
+        deaths.getOrDefault(place, 0) < Limits.EXECUTOR_DEATHS_MAX,
         "T14: runs again after " + deaths + ": " + id);
     Oracle.check(!running.containsKey(place), "two attempts at a time: " + id + " of " + running);
     running.put(place, new Running(id, executor));

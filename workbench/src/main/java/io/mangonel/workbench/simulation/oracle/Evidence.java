@@ -39,7 +39,6 @@ public final class Evidence {
   /** Two processes of which one deleted the key of the other, which lived. */
   private record Duel(String suspecting, String victim) {}
 
-  private final SuspicionLimits limits = SuspicionLimits.DEFAULTS;
   private final Map<Incarnation, List<Seen>> seen = new TreeMap<>();
   private final Map<Incarnation, Map<Incarnation, File>> files = new TreeMap<>();
   private final Map<Incarnation, String> processes = new TreeMap<>();
@@ -113,7 +112,7 @@ public final class Evidence {
 
   private int weight(Sighting sighting) {
     return switch (sighting) {
-      case REPLACED -> limits.refusalsMin();
+      case REPLACED -> SuspicionLimits.REFUSALS_MIN;
       case REFUSED -> 1;
       case ALIVE, SILENT -> 0;
     };
@@ -129,7 +128,7 @@ public final class Evidence {
       throw new AssertionError("T1: no stream broke, or it is there again: " + what);
     }
     check(
-        file.refusals >= limits.refusalsMin() && file.witnessed,
+        file.refusals >= SuspicionLimits.REFUSALS_MIN && file.witnessed,
         "T1: it was seen alive, and too little was seen since: " + what);
     Map<String, Integer> refused = new TreeMap<>();
     for (Seen one : seen.getOrDefault(peer, List.of())) {
@@ -139,11 +138,12 @@ public final class Evidence {
       }
     }
     check(
-        refused.getOrDefault(observer, 0) >= limits.refusalsMin(),
+        refused.getOrDefault(observer, 0) >= SuspicionLimits.REFUSALS_MIN,
         "T1: not refused twice: " + what + ", " + refused);
     check(
         refused.entrySet().stream()
-            .anyMatch(e -> !e.getKey().equals(observer) && e.getValue() >= limits.refusalsMin()),
+            .anyMatch(
+                e -> !e.getKey().equals(observer) && e.getValue() >= SuspicionLimits.REFUSALS_MIN),
         "T1: nobody else saw it: " + what + ", " + refused);
     check(!knows(scheduler, peer), "T2: suspects again after an error: " + what);
   }
@@ -185,7 +185,7 @@ public final class Evidence {
     return files.getOrDefault(scheduler, Map.of()).values().stream()
         .anyMatch(
             file ->
-                nowMs - file.reachAtMs <= limits.reportMs() + NEWS_SLACK_MS
+                nowMs - file.reachAtMs <= SuspicionLimits.REPORT_MS + NEWS_SLACK_MS
                     && 2 * executors < file.reach);
   }
 }

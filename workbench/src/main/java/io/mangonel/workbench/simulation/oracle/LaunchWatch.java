@@ -37,9 +37,9 @@ public final class LaunchWatch {
   /**
    * @param tickMs the time between two ticks
    */
-  public LaunchWatch(Limits limits, long tickMs) {
-    this.ticksMax = (int) (limits.launchRetryMs() / tickMs) + TICKS_SLACK;
-    this.tickGapMs = limits.tickGapMs();
+  public LaunchWatch(long tickMs) {
+    this.ticksMax = (int) (Limits.LAUNCH_RETRY_MS / tickMs) + TICKS_SLACK;
+    this.tickGapMs = Limits.TICK_GAP_MS;
   }
 
   public void sent(ExecutorId executor, List<TaskLaunch> launches) {

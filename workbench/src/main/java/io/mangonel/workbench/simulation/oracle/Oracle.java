@@ -201,7 +201,7 @@ public final class Oracle {
     long nowMs = world.nowMs();
     switch (change) {
       case Change.PlanWritten(var job, var plan) ->
-          graphs.put(job, new DurableGraph(plan.stages(), lineage, limits));
+          graphs.put(job, new DurableGraph(plan.stages(), lineage));
       case Change.Transitions entry -> {
         entry.transitions().forEach(graph(entry.job())::apply);
         for (GraphTransition transition : entry.transitions()) {
@@ -430,7 +430,7 @@ public final class Oracle {
     if (record instanceof TerminalRecord.Failed failed
         && failed.message().contains(" times, last")) {
       check(
-          graph(job).failuresMost() >= limits.attemptsMax(),
+          graph(job).failuresMost() >= Limits.ATTEMPTS_MAX,
           "failed after " + graph(job).failuresMost() + " attempts: " + failed);
     }
     if (record instanceof TerminalRecord.Failed failed

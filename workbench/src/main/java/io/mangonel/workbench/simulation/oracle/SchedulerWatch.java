@@ -131,8 +131,8 @@ public final class SchedulerWatch {
     check(store.count(self) == commit.count(), "D2: sent before the one before was settled");
     int operations = 1 + commit.changes().stream().mapToInt(Change::operations).sum();
     int bytes = commit.changes().stream().mapToInt(Change::bytes).sum();
-    check(operations <= limits.commitOperationsMax(), "D9: " + operations + " operations");
-    check(bytes <= limits.commitBytesMax(), "D9: " + bytes + " bytes");
+    check(operations <= Limits.COMMIT_OPERATIONS_MAX, "D9: " + operations + " operations");
+    check(bytes <= Limits.COMMIT_BYTES_MAX, "D9: " + bytes + " bytes");
     for (TaskAttemptId id : endedIn(commit)) {
       check(!acknowledged.contains(id), "D5: acknowledged before it was committed: " + id);
     }
@@ -279,7 +279,7 @@ public final class SchedulerWatch {
     check(
         settled()
             || (open != null && oracle.isVoid(open))
-            || nowMs - openSinceMs <= limits.uncommittedAgeMaxMs()
+            || nowMs - openSinceMs <= Limits.UNCOMMITTED_AGE_MAX_MS
             || !store.present(self), // What it does then executors and store refuse.
         "D9: launched " + (nowMs - openSinceMs) + " ms ahead of the store");
     check(
