@@ -2,7 +2,6 @@ package io.mangonel.executor;
 
 import io.mangonel.core.agent.AgentEffect;
 import io.mangonel.core.message.ToScheduler.JobsAdopted;
-import io.mangonel.executor.work.AttemptRecords;
 import io.mangonel.executor.work.WorkDirectory;
 import io.mangonel.shuffle.ShuffleDirectory;
 import java.io.IOException;
@@ -20,7 +19,6 @@ final class AgentEffects {
   private final AgentEndpoint endpoint;
   private final SchedulerLinks links;
   private final ShuffleDirectory shuffle;
-  private final AttemptRecords records;
   private final CountDownLatch drained = new CountDownLatch(1);
 
   AgentEffects(Tasks tasks, AgentEndpoint endpoint, SchedulerLinks links, WorkDirectory work) {
@@ -28,7 +26,6 @@ final class AgentEffects {
     this.endpoint = endpoint;
     this.links = links;
     this.shuffle = work.shuffle();
-    this.records = work.records();
   }
 
   /** In their order, but calls are answered last: a launch is taken before it is answered. */
@@ -43,8 +40,6 @@ final class AgentEffects {
       case AgentEffect.InterruptTask interrupt -> tasks.interrupt(interrupt.attempt());
       case AgentEffect.RemoveJobData remove ->
           delete("job " + remove.job(), () -> shuffle.removeJob(remove.job()));
-      case AgentEffect.RemoveAttemptData remove ->
-          delete("attempt " + remove.attempt(), () -> records.remove(remove.attempt()));
       case AgentEffect.Send(var to, var message) -> links.send(to, message);
       case AgentEffect.AskJobs ask -> links.askJobs(ask);
       case AgentEffect.LookForSchedulers _ -> links.lookForSchedulers();

@@ -28,9 +28,6 @@ public sealed interface AgentEffect {
   /** Delete all files of the job. Its tasks have been interrupted; late files go too. */
   record RemoveJobData(JobId job) implements AgentEffect {}
 
-  /** Delete the files of one attempt: nobody will read them. */
-  record RemoveAttemptData(TaskAttemptId attempt) implements AgentEffect {}
-
   // Answers to calls.
 
   /** Answers the call that brought a message. */

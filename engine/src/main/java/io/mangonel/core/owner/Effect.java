@@ -29,9 +29,6 @@ public sealed interface Effect {
    */
   record PlanJob(JobId job, JobRequest request, boolean suspect) implements Effect {}
 
-  /** Nobody waits for the plan any more; optional to obey. */
-  record StopPlanning(JobId job) implements Effect {}
-
   // To executors.
 
   /** Sends a message. Its response, if it has one, comes back as {@link Event.Received}. */

@@ -13,7 +13,6 @@ import io.mangonel.core.suspicion.Succession;
 import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.Incarnation;
 import io.mangonel.core.task.JobId;
-import io.mangonel.core.task.TaskAttemptId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -95,21 +94,16 @@ public sealed interface Event {
   /** A message arrived from the executor that it names. Its reservations are by this clock. */
   record Received(ToScheduler message) implements Event {}
 
-  /** Its death is certain. Silence is the core's own business. */
+  /**
+   * An executor is known to be dead. The core scripts use this to lose one without letting time
+   * pass; in a running scheduler the core detects the loss from the executor's silence.
+   */
   record ExecutorLost(ExecutorId executor, Incarnation incarnation, String reason)
       implements Event {}
 
   /** No answer to {@link ToExecutor.ReserveSlots}: it may have been received or not. */
   record SlotsUnanswered(ExecutorId executor, Incarnation incarnation, long request)
       implements Event {}
-
-  /** No answer to {@link ToExecutor.LaunchTasks}; the core sends it again with the same ids. */
-  record LaunchUnanswered(ExecutorId executor, Incarnation incarnation, List<TaskAttemptId> ids)
-      implements Event {
-    public LaunchUnanswered {
-      ids = List.copyOf(ids);
-    }
-  }
 
   // The store.
 

@@ -150,9 +150,6 @@ final class JobLifecycle {
         .find(holder.job())
         .ifPresent(
             job -> {
-              if (!job.ended() && job.graph == null) {
-                effects.add(new Effect.StopPlanning(job.id));
-              }
               if (job.light) {
                 stopLight(job);
               }
@@ -356,9 +353,6 @@ final class JobLifecycle {
   }
 
   void end(Job job, TerminalRecord record, long nowMs) {
-    if (job.graph == null) {
-      effects.add(new Effect.StopPlanning(job.id));
-    }
     int all = job.graph == null ? 0 : job.graph.taskCount();
     int done = job.graph == null ? 0 : job.graph.successfulTasks();
     job.end = record;

@@ -134,7 +134,6 @@ public final class SchedulerCore {
           executorEvents.lose(id, incarnation, reason, nowMs);
       case Event.SlotsUnanswered(var id, var run, long request) ->
           ifKnown(id, run, () -> executors.slotsUnanswered(id, request, nowMs));
-      case Event.LaunchUnanswered _ -> {} // The next tick after its time repeats it.
       case Event.CommitAnswered(long count, var outcome) -> {
         committer.answered(count, outcome, nowMs);
         jobs.epochsDurable(nowMs);

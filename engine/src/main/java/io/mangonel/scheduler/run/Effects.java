@@ -63,8 +63,6 @@ public final class Effects implements AutoCloseable {
   void perform(Effect effect) {
     switch (effect) {
       case Effect.PlanJob plan -> run(() -> planning.planJob(plan));
-      // The plan is ignored when it comes.
-      case Effect.StopPlanning _ -> {}
       case Effect.Send(var to, AcknowledgeStatuses message) -> {
         // A call that still waits for the acknowledgement takes it along as its answer.
         if (!statuses.acknowledge(message.attempts())) {

@@ -157,7 +157,6 @@ final class AgentScript {
           "run " + launch.id() + (inLane ? " in the lane" : "");
       case AgentEffect.InterruptTask(var id) -> "interrupt " + id;
       case AgentEffect.RemoveJobData(var job) -> "remove-data " + job;
-      case AgentEffect.RemoveAttemptData(var id) -> "remove-data " + id;
       case AgentEffect.Respond(_, SlotsReserved(_, _, long request, var granted, int waiting)) ->
           "answer "
               + request

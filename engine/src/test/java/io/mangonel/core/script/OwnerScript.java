@@ -362,7 +362,6 @@ final class OwnerScript {
     return switch (effect) {
       case Effect.PlanJob(var job, _, boolean suspect) ->
           "plan " + job + (suspect ? " suspect" : "");
-      case Effect.StopPlanning(var job) -> "stop-planning " + job;
       case Effect.Send(var to, var message) -> text(to, message);
       case Effect.ExecutorAccepted(_, var run) -> "executor-accepted " + run;
       case Effect.AskToRegister(_, var run) -> "ask-to-register " + run;

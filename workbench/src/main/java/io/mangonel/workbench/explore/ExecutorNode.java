@@ -103,7 +103,6 @@ final class ExecutorNode {
       case AgentEffect.InterruptTask(var attempt) ->
           cluster.atOnce(() -> ended(attempt, failed(new Failure.Killed("interrupted"))));
       case AgentEffect.RemoveJobData(var job) -> files.removeIf(file -> file.job().equals(job));
-      case AgentEffect.RemoveAttemptData(var attempt) -> files.remove(attempt);
       case AgentEffect.Respond(_, var response) -> send(caller, response);
       case AgentEffect.Send(var to, Heartbeat heartbeat) -> atOnce(to, heartbeat);
       // No job here is small, so it does not matter when a lane arrives.

@@ -210,7 +210,6 @@ final class DirectScheduler implements AutoCloseable {
           Effect.AskToRegister _,
           Effect.Announce _,
           Effect.PlanJob _,
-          Effect.StopPlanning _,
           Effect.JobExists _ -> {} // Nobody here waits for it.
     }
   }

@@ -213,7 +213,6 @@ final class SimulatedExecutor {
           end(attempt, new TaskOutcome.Failed(new Failure.Killed("interrupted")));
       case AgentEffect.RemoveJobData(var job) ->
           files.keySet().removeIf(file -> file.job().equals(job));
-      case AgentEffect.RemoveAttemptData(var attempt) -> files.remove(attempt);
       case AgentEffect.Respond(long call, var response) -> {
         if (response instanceof LaunchAnswered(_, _, var answers)
             && answers.stream().anyMatch(a -> !(a instanceof TaskLaunch.Answer.Accepted))) {

@@ -477,7 +477,6 @@ final class SimulatedScheduler {
           Effect.JobFinished _,
           Effect.JobFailed _,
           Effect.JobCancelled _,
-          Effect.StopPlanning _,
           Effect.TrimStore _, // Nobody measures the store here.
           Effect.ExecutorAccepted _ -> {} // Clients ask.
       case Effect.OfPeer(var wanted) -> peers.perform(wanted);

@@ -202,8 +202,7 @@ public final class SchedulerWatch {
             stored == null || stored.epochBefore(self) < limits.unplannedClaimsMax(),
             "T14: planned again after many claims: " + job);
       }
-      case Effect.StopPlanning _,
-          Effect.Send _,
+      case Effect.Send _,
           Effect.AskToRegister _,
           Effect.Announce _,
           Effect.JobRefused _,
