@@ -111,7 +111,11 @@ public final class ExecutionGraph {
   }
 
   public int runningTasks() {
-    return stages.runningTasks();
+    int tasks = 0;
+    for (Stage stage : stages.all()) {
+      tasks += stage.runningTasks();
+    }
+    return tasks;
   }
 
   /** In order of stage and partition. */
@@ -121,7 +125,9 @@ public final class ExecutionGraph {
 
   /** Those that run or ran something that counts. */
   public Set<ExecutorId> executors() {
-    return stages.executors();
+    var found = new TreeSet<ExecutorId>();
+    stages.all().forEach(stage -> stage.addExecutors(found));
+    return found;
   }
 
   public boolean isRunning(TaskAttemptId id) {
@@ -175,7 +181,12 @@ public final class ExecutionGraph {
 
   /** Whether a task that waits has failed somewhere, and may avoid that. */
   public boolean choosy() {
-    return stages.choosy();
+    for (Stage stage : stages.all()) {
+      if (stage.choosy()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** How many tasks that could be launched now avoid an executor, for those that are avoided. */

@@ -149,30 +149,6 @@ final class Stages {
     return counts;
   }
 
-  /** Whether a task that waits has failed somewhere. */
-  boolean choosy() {
-    for (Stage stage : stages) {
-      if (stage.choosy()) {
-        return true;
-      }
-    }
-    return false;
-  }
-
-  Set<ExecutorId> executors() {
-    var found = new TreeSet<ExecutorId>();
-    stages.forEach(stage -> stage.addExecutors(found));
-    return found;
-  }
-
-  int runningTasks() {
-    int tasks = 0;
-    for (Stage stage : stages) {
-      tasks += stage.runningTasks();
-    }
-    return tasks;
-  }
-
   void awaitHolders(Set<ExecutorId> holders) {
     awaited = new TreeSet<>(holders);
   }

@@ -33,23 +33,22 @@ final class PeerLink implements AutoCloseable {
   private boolean closed;
 
   /**
-   * Where it reports, and on what it waits before it tries again.
-   *
-   * @param left hears what one that ends leaves behind, before the core hears of it
+   * @param timer runs the next attempt to connect
+   * @param left is told, before the core, which jobs a stopping peer leaves behind
    */
-  record Surroundings(
+  PeerLink(
       Incarnation self,
       SchedulerClient client,
       EventQueue events,
       ScheduledExecutorService timer,
-      Consumer<Following.News> left) {}
-
-  PeerLink(Surroundings surroundings, Incarnation peer, HostPort address) {
-    this.self = surroundings.self;
-    this.client = surroundings.client;
-    this.events = surroundings.events;
-    this.timer = surroundings.timer;
-    this.left = surroundings.left;
+      Consumer<Following.News> left,
+      Incarnation peer,
+      HostPort address) {
+    this.self = self;
+    this.client = client;
+    this.events = events;
+    this.timer = timer;
+    this.left = left;
     this.peer = peer;
     this.address = address;
   }

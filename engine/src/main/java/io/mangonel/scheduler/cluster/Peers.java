@@ -62,26 +62,22 @@ public final class Peers implements AutoCloseable {
   private volatile @Nullable Members members;
   private boolean closed;
 
-  /** Whom it asks. */
-  public record Contacts(
-      SchedulerClient schedulers,
-      ExecutorClient executors,
-      Function<ExecutorId, Optional<HostPort>> executorAddress) {}
-
   /**
    * @param onFatal gets an error that no code of ours expected
    */
   public Peers(
       Incarnation self,
-      Contacts contacts,
+      SchedulerClient schedulers,
+      ExecutorClient executors,
+      Function<ExecutorId, Optional<HostPort>> executorAddress,
       EventQueue events,
       SchedulerMetrics metrics,
       Consumer<Throwable> onFatal) {
     this.metrics = metrics;
     this.self = self;
-    this.schedulers = contacts.schedulers;
-    this.executors = contacts.executors;
-    this.executorAddress = contacts.executorAddress;
+    this.schedulers = schedulers;
+    this.executors = executors;
+    this.executorAddress = executorAddress;
     this.events = events;
     this.onFatal = onFatal;
     this.witness = new SchedulerWitness(schedulers, this::isAddress);
@@ -119,9 +115,7 @@ public final class Peers implements AutoCloseable {
         if (before.remove(one.incarnation()) == null) {
           var link =
               new PeerLink(
-                  new PeerLink.Surroundings(self, schedulers, events, timer, this::left),
-                  one.incarnation(),
-                  address.get());
+                  self, schedulers, events, timer, this::left, one.incarnation(), address.get());
           links.put(one.incarnation(), link);
           fresh.add(link);
         }

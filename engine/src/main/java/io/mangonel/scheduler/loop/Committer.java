@@ -28,14 +28,12 @@ public final class Committer implements AutoCloseable {
   private final FencedStore store;
   private final EventQueue events;
   private final Clock clock;
-  private final Insight insight;
+  private final JobHistories histories;
+  private final SchedulerMetrics metrics;
   private final Thread thread;
 
   private volatile long busySinceMs = Long.MAX_VALUE;
   private long sentCount = -1;
-
-  /** Who watches the commits; called on the committer's thread. */
-  public record Insight(JobHistories histories, SchedulerMetrics metrics) {}
 
   private sealed interface Work {
     record Send(Commit commit) implements Work {}
@@ -51,9 +49,11 @@ public final class Committer implements AutoCloseable {
       FencedStore store,
       EventQueue events,
       Clock clock,
-      Insight insight,
+      JobHistories histories,
+      SchedulerMetrics metrics,
       Consumer<Throwable> onFatal) {
-    this.insight = insight;
+    this.histories = histories;
+    this.metrics = metrics;
     this.store = store;
     this.events = events;
     this.clock = clock;
@@ -120,11 +120,11 @@ public final class Committer implements AutoCloseable {
   private Commit.Outcome send(Commit commit) {
     if (commit.count() != sentCount) { // Else it is sent again, and was seen.
       sentCount = commit.count();
-      insight.histories().add(commit, clock.nowMs());
+      histories.add(commit, clock.nowMs());
     }
     long startNs = System.nanoTime();
     Commit.Outcome outcome = store.commit(commit);
-    insight.metrics().committed(commit, outcome, (System.nanoTime() - startNs) / NANOS_PER_SECOND);
+    metrics.committed(commit, outcome, (System.nanoTime() - startNs) / NANOS_PER_SECOND);
     return outcome;
   }
 

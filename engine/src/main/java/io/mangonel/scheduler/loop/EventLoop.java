@@ -31,9 +31,6 @@ public final class EventLoop implements AutoCloseable {
   private volatile long roundAtMs;
   private volatile boolean closed;
 
-  /** What time it is, and how often the core hears of it. */
-  public record Pace(Clock clock, long tickMs) {}
-
   /**
    * @param core made, with everything loaded into it
    * @param lag gets the seconds that an event has waited
@@ -44,7 +41,8 @@ public final class EventLoop implements AutoCloseable {
       EventQueue queue,
       Consumer<Commit> committer,
       Consumer<Effect> effects,
-      Pace pace,
+      Clock clock,
+      long tickMs,
       DoubleConsumer lag,
       Consumer<Throwable> onFatal) {
     this.core = core;
@@ -52,8 +50,8 @@ public final class EventLoop implements AutoCloseable {
     this.queue = queue;
     this.committer = committer;
     this.effects = effects;
-    this.clock = pace.clock();
-    this.tickMs = pace.tickMs();
+    this.clock = clock;
+    this.tickMs = tickMs;
     this.roundAtMs = clock.nowMs();
     this.thread =
         Thread.ofPlatform()

@@ -36,26 +36,26 @@ public final class Effects implements AutoCloseable {
   private final ExecutorService threads =
       Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("effect-", 0).factory());
 
-  /** What goes to the store, or to other schedulers on it. */
-  record StoreSide(Committer committer, Claims claims, Peers peers, StoreUpkeep upkeep) {}
-
   Effects(
       JobDirectory jobs,
       ExecutorDirectory executors,
       ExecutorCalls calls,
       StatusWaits statuses,
       Planning planning,
-      StoreSide store,
+      Committer committer,
+      Claims claims,
+      Peers peers,
+      StoreUpkeep upkeep,
       Consumer<Throwable> onFatal) {
     this.jobs = jobs;
     this.executors = executors;
     this.calls = calls;
     this.statuses = statuses;
     this.planning = planning;
-    this.committer = store.committer;
-    this.claims = store.claims;
-    this.peers = store.peers;
-    this.upkeep = store.upkeep;
+    this.committer = committer;
+    this.claims = claims;
+    this.peers = peers;
+    this.upkeep = upkeep;
     this.onFatal = onFatal;
   }
 

@@ -147,9 +147,15 @@ public final class SchedulerRun implements AutoCloseable {
     this.histories = new JobHistories(setup.self.value());
     this.followers = new Followers(setup.self);
     this.client = new ExecutorClient(setup.channels);
-    var contacts =
-        new Peers.Contacts(new SchedulerClient(setup.channels), client, executors::address);
-    this.peers = new Peers(setup.self, contacts, events, metrics, setup.onFatal);
+    this.peers =
+        new Peers(
+            setup.self,
+            new SchedulerClient(setup.channels),
+            client,
+            executors::address,
+            events,
+            metrics,
+            setup.onFatal);
     this.members = new Members(setup.backend, stored, events, peers::listed, setup.onFatal);
     this.planning =
         new Planning(
@@ -223,9 +229,7 @@ public final class SchedulerRun implements AutoCloseable {
     } else {
       loading.load(core, store, nowMs);
     }
-    var committer =
-        new Committer(
-            store, events, setup.clock, new Committer.Insight(histories, metrics), setup.onFatal);
+    var committer = new Committer(store, events, setup.clock, histories, metrics, setup.onFatal);
     var calls =
         new ExecutorCalls(
             this::schedulers,
@@ -246,7 +250,10 @@ public final class SchedulerRun implements AutoCloseable {
             calls,
             statuses,
             planning,
-            new Effects.StoreSide(committer, claims, peers, upkeep),
+            committer,
+            claims,
+            peers,
+            upkeep,
             setup.onFatal);
     var loop =
         new EventLoop(
@@ -254,7 +261,8 @@ public final class SchedulerRun implements AutoCloseable {
             events,
             committer::commit,
             effects::perform,
-            new EventLoop.Pace(setup.clock, Limits.TICK_MS),
+            setup.clock,
+            Limits.TICK_MS,
             metrics::waitedForLoop,
             setup.onFatal);
     started = new Started(core, store, committer, claims, upkeep, effects, loop);

@@ -35,7 +35,8 @@ class EventLoopTest {
         queue,
         commits::add,
         effects::add,
-        new EventLoop.Pace(clock, 60_000),
+        clock,
+        60_000,
         _ -> {},
         fatal::set);
   }

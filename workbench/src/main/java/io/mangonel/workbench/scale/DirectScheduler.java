@@ -98,12 +98,7 @@ final class DirectScheduler implements AutoCloseable {
     }
     var metrics = new SchedulerMetrics();
     committer =
-        new Committer(
-            store,
-            events,
-            clock,
-            new Committer.Insight(new JobHistories(self.value()), metrics),
-            onFatal);
+        new Committer(store, events, clock, new JobHistories(self.value()), metrics, onFatal);
     claims = new Claims(new Takeovers(store, stored), events, clock, _ -> {}, metrics, onFatal);
     members = shared ? new Members(backend, stored, events, _ -> {}, onFatal) : null;
     loop =
@@ -112,7 +107,8 @@ final class DirectScheduler implements AutoCloseable {
             events,
             committer::commit,
             this::perform,
-            new EventLoop.Pace(clock, io.mangonel.core.owner.Limits.TICK_MS),
+            clock,
+            io.mangonel.core.owner.Limits.TICK_MS,
             _ -> {},
             onFatal);
     executors.join(events);

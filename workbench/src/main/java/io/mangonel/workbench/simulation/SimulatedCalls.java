@@ -10,7 +10,6 @@ import io.mangonel.core.message.ToExecutor.LaunchTasks;
 import io.mangonel.core.message.ToExecutor.RemoveJobData;
 import io.mangonel.core.message.ToExecutor.ReserveSlots;
 import io.mangonel.core.message.ToScheduler.LaunchAnswered;
-import io.mangonel.core.owner.Effect;
 import io.mangonel.core.owner.Event;
 import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.TaskLaunch;
@@ -36,16 +35,10 @@ final class SimulatedCalls {
     this.launches = launches;
   }
 
-  /** Performs the effect if it is about an executor. */
-  void perform(Effect effect) {
-    if (effect instanceof Effect.Send(var to, var message)) {
-      send(to, message);
-    } else if (effect instanceof Effect.AskToRegister(var to, _)) {
-      send(to, new AgentEvent.RegistrationAsked(scheduler.self()));
-    } else if (effect instanceof Effect.Announce(var to, _)) {
-      var schedulers = scheduler.member().addresses();
-      deliver(to, executor -> executor.schedulersAnnounced(schedulers));
-    }
+  /** Tells an executor where the schedulers are. */
+  void announce(ExecutorId to) {
+    var schedulers = scheduler.member().addresses();
+    deliver(to, executor -> executor.schedulersAnnounced(schedulers));
   }
 
   private void launch(ExecutorId to, LaunchTasks message) {
@@ -61,7 +54,7 @@ final class SimulatedCalls {
     }
   }
 
-  private void send(ExecutorId to, ToExecutor message) {
+  void send(ExecutorId to, ToExecutor message) {
     switch (message) {
       case ReserveSlots ask ->
           call(to, ask, new Event.SlotsUnanswered(to, ask.target(), ask.request()));

@@ -394,7 +394,6 @@ final class SimulatedScheduler {
         world.say("  " + effect);
       }
       watch.effect(effect, world.nowMs());
-      calls.perform(effect);
       perform(effect);
     }
   }
@@ -463,7 +462,10 @@ final class SimulatedScheduler {
   private void perform(Effect effect) {
     switch (effect) {
       case Effect.PlanJob(var id, _, _) -> planning.plan(id);
-      case Effect.Send _, Effect.AskToRegister _, Effect.Announce _ -> {} // Performed already.
+      case Effect.Send(var to, var message) -> calls.send(to, message);
+      case Effect.AskToRegister(var to, _) ->
+          calls.send(to, new AgentEvent.RegistrationAsked(self()));
+      case Effect.Announce(var to, _) -> calls.announce(to);
       case Effect.ReadFence() -> readFence();
       case Effect.ListOrphans _ -> member.listOrphans();
       case Effect.ClaimJobs claim -> member.claim(claim);
