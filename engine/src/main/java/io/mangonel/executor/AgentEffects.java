@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Does what the agent wants done. Called on the loop's thread, so nothing here blocks. */
+/** Performs the agent's effects. It runs on the loop's thread, so no effect may block. */
 final class AgentEffects {
   private static final Logger LOG = LoggerFactory.getLogger(AgentEffects.class);
 
@@ -28,7 +28,7 @@ final class AgentEffects {
     this.shuffle = work.shuffle();
   }
 
-  /** In their order, but calls are answered last: a launch is taken before it is answered. */
+  /** Performs effects in order, but answers calls last, so that an accepted task has its plan. */
   void perform(List<AgentEffect> effects) {
     effects.forEach(this::act);
     effects.forEach(this::answer);

@@ -48,7 +48,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 
-/** Requests of schedulers become events of the agent, and its answers their answers. */
+/**
+ * Serves the calls of schedulers: it hands their messages to the core and returns its responses.
+ */
 final class AgentEndpoint implements ExecutorEndpoint {
   private final AgentLoop loop;
   private final Incarnation incarnation;
@@ -79,7 +81,7 @@ final class AgentEndpoint implements ExecutorEndpoint {
     this.clockMs = clockMs;
   }
 
-  /** The agent's answer to a call; one that nobody waits for any more is dropped. */
+  /** Completes a call with the agent's answer, unless the call has stopped waiting. */
   void answer(long call, AgentEffect answer) {
     CompletableFuture<AgentEffect> caller = waiting.remove(call);
     if (caller != null) {
@@ -87,7 +89,7 @@ final class AgentEndpoint implements ExecutorEndpoint {
     }
   }
 
-  /** The plan that came with a launch, once. */
+  /** Removes and returns the plan that came with a launch. */
   Optional<TaskWork> takeWork(TaskAttemptId id) {
     return Optional.ofNullable(undecided.remove(id));
   }
@@ -126,7 +128,7 @@ final class AgentEndpoint implements ExecutorEndpoint {
     return answer.answers();
   }
 
-  /** Work that was polled for; reservations it does not use are free again at once. */
+  /** Launches the work that a poll brought, and frees the reservations that it does not use. */
   void acceptPolled(LaunchBatch batch, List<ExecutorReservation> offered) {
     if (!batch.message().launches().isEmpty()) {
       launch(batch, true);

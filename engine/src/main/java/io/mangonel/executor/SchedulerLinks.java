@@ -38,8 +38,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the agent says to schedulers. Each message is sent once, on a virtual thread of its own; one
- * that fails, or finds too many before it, is dropped: the core says it again when its time comes.
+ * Sends the agent's messages to schedulers, each once and on its own virtual thread. A message is
+ * dropped if its call fails or too many are under way; the core repeats it later.
  */
 final class SchedulerLinks {
   private static final Logger LOG = LoggerFactory.getLogger(SchedulerLinks.class);

@@ -39,12 +39,13 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One executor as a state machine. The only authority over its slots: it grants, expires and takes
- * back reservations by itself. Confined to one thread; no IO, clock or randomness.
+ * One executor as a state machine. It is the only authority over its slots: it grants reservations
+ * and takes them back when they expire. It is confined to one thread and uses no IO, clock or
+ * randomness.
  *
- * <p>The shell's loop: {@code step} each event, then {@code ready()}, then perform the effects.
- * Times are milliseconds of a clock that never goes back within the process. {@code
- * ExecutorReservation.expiresAtMs} is by the clock of whoever holds the record: send the time left.
+ * <p>The shell calls {@code step} for each event, then {@code ready()}, and performs the effects.
+ * Times are milliseconds of a clock that never goes back within the process. The shell converts the
+ * reservations in a message with {@link ToScheduler#shifted}.
  */
 public final class AgentCore {
   private final ExecutorInfo info;
@@ -56,7 +57,7 @@ public final class AgentCore {
   private final JobTable jobs;
   private final TreeSet<Incarnation> schedulers = new TreeSet<>();
 
-  /** Ends of tasks in these steps: one message tells a scheduler of all. */
+  /** The tasks that ended since the last {@link #ready}. They are reported together. */
   private final Map<Incarnation, List<TaskUpdate>> fresh = new TreeMap<>();
 
   private final List<AgentEffect> effects = new ArrayList<>();
@@ -64,7 +65,7 @@ public final class AgentCore {
   private final Launches launches;
   private final JobSweep sweep;
   private final Drain drain;
-  private @Nullable Incarnation polled; // Whose turn it was last.
+  private @Nullable Incarnation polled; // This scheduler was polled last.
   private long heartbeatAtMs;
   private long lookAtMs;
   private long expiredReservations;
@@ -180,27 +181,27 @@ public final class AgentCore {
     return incarnation;
   }
 
-  /** Slots that neither run a task nor are reserved. */
+  /** Counts the slots that neither run a task nor are reserved. */
   public int freeSlots() {
     return slots.free();
   }
 
-  /** Slots that are held for a scheduler and run no task. */
+  /** Counts the slots that are held for a scheduler and run no task. */
   public int reservedSlots() {
     return slots.reservedNow();
   }
 
-  /** Reservations that came to their end unused, ever; without faults there are none. */
+  /** Counts the reservations that ever expired unused. Without faults there are none. */
   public long expiredReservations() {
     return expiredReservations;
   }
 
-  /** Statuses without an acknowledgement. */
+  /** Counts the statuses that are not acknowledged. */
   public int outboxSize() {
     return jobs.outbox();
   }
 
-  /** A scheduler that starts again asks before the executor has found it by itself. */
+  /** Looks for an unknown caller: a restarted scheduler may call before it has been found. */
   private void heardFrom(Incarnation scheduler, long nowMs) {
     if (!schedulers.contains(scheduler) && nowMs >= lookAtMs) {
       lookAtMs = nowMs + Limits.LOOK_MS;
@@ -222,7 +223,7 @@ public final class AgentCore {
       effects.add(new AgentEffect.AnswerOtherIncarnation(call));
       return;
     }
-    // One that is gone would not use them, and nobody would give them back.
+    // A dead scheduler would neither use the slots nor return them.
     int wanted = gone.contains(request.scheduler()) ? 0 : request.wanted();
     var grant =
         slots.request(request.scheduler(), request.request(), wanted, request.ttlMs(), nowMs);
@@ -279,7 +280,7 @@ public final class AgentCore {
     effects.add(new AgentEffect.RemoveJobData(id));
   }
 
-  /** Nobody owns the job. */
+  /** Removes a job that no scheduler knows. */
   private void drop(JobId id, long nowMs) {
     AgentJob job = jobs.find(id);
     if (job != null) {
@@ -293,7 +294,7 @@ public final class AgentCore {
       effects.add(new AgentEffect.AnswerOtherIncarnation(call));
       return;
     }
-    // Nobody would use or return the slots of those, whether anything of the jobs is here or not.
+    // The former owners will not use or return their slots, even if none of the jobs is here.
     request.gone().forEach(slots::forget);
     var adopted = new ArrayList<JobId>();
     var refused = new ArrayList<JobEpoch>();
@@ -306,7 +307,7 @@ public final class AgentCore {
         continue;
       }
       if (asked.epoch() > job.epoch && !job.owner.equals(request.scheduler())) {
-        // The one before has no key any more (rule D3): nobody would use or return its slots.
+        // The former owner has lost its key (rule D3), so it will not use or return its slots.
         slots.forget(job.owner);
       }
       job.epoch = asked.epoch();
@@ -364,9 +365,9 @@ public final class AgentCore {
   }
 
   /**
-   * The slot stays with the job while nobody else stands in line, or while the job has less than
-   * its share of the slots: as many as each gets of the jobs that are active here and of those who
-   * wait. A lane stays with its scheduler.
+   * Keeps the slot for the job if no other scheduler waits, or if the job has less than its share.
+   * The slots are shared equally among the active jobs and the waiting schedulers. A lane stays
+   * with its scheduler.
    */
   private @Nullable ExecutorReservation followUp(
       AgentJob job, TaskAttemptId ended, boolean inLane, long nowMs) {
@@ -385,8 +386,9 @@ public final class AgentCore {
   }
 
   /**
-   * The owner, or nobody. While the one that it knows is out of reach, another one in turn: who has
-   * taken the job over need not have told an executor that restarted since, and is among them.
+   * Returns the scheduler to report to, normally the job's owner. While the owner is out of reach,
+   * the others take turns: one of them has taken the job over, and an executor that has restarted
+   * since does not know which.
    */
   private @Nullable Incarnation recipient(AgentJob job, long nowMs) {
     if (schedulers.contains(job.owner) || schedulers.isEmpty()) {
@@ -490,7 +492,7 @@ public final class AgentCore {
     send(polled, new Offer(executor, incarnation, offer));
   }
 
-  /** All state, canonically: equal states give equal bytes. For comparing and hashing only. */
+  /** Encodes all state for comparing and hashing. Equal states give equal bytes. */
   public Bytes encode() {
     var out = new RecordWriter().text(executor.value()).text(incarnation.value()).flag(pull);
     slots.encode(out);

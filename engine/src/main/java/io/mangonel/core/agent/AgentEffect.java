@@ -8,24 +8,24 @@ import io.mangonel.core.task.TaskLaunch;
 import java.util.List;
 
 /**
- * What an executor wants done, in the order decided. The shell performs each once and retries
- * nothing; a message to a scheduler that fails is repeated by the core when its time comes.
+ * An action that the executor's core asks of its shell. The shell performs each once, in order, and
+ * retries nothing: the core itself repeats a message that was lost.
  */
 public sealed interface AgentEffect {
 
   // Tasks.
 
   /**
-   * Run it; answered by {@code TaskEnded}.
+   * Runs an attempt. The outcome is {@code TaskEnded}.
    *
-   * @param inLane in the slot beside the others, for what is small
+   * @param inLane whether it runs in the extra slot for small jobs
    */
   record RunTask(TaskLaunch launch, boolean inLane) implements AgentEffect {}
 
-  /** Interrupt it; {@code TaskEnded} still follows, with whatever outcome it came to. */
+  /** Interrupts an attempt. {@code TaskEnded} still follows, with any outcome. */
   record InterruptTask(TaskAttemptId attempt) implements AgentEffect {}
 
-  /** Delete all files of the job. Its tasks have been interrupted; late files go too. */
+  /** Deletes all files of a job whose tasks have been interrupted. */
   record RemoveJobData(JobId job) implements AgentEffect {}
 
   // Answers to calls.
@@ -33,7 +33,7 @@ public sealed interface AgentEffect {
   /** Answers the call that brought a message. */
   record Respond(long call, ToScheduler.Response message) implements AgentEffect {}
 
-  /** The request was meant for another run of this executor: answer so, with ours. */
+  /** Refuses a call that was meant for another incarnation of this executor. */
   record AnswerOtherIncarnation(long call) implements AgentEffect {}
 
   // To schedulers.
@@ -41,10 +41,10 @@ public sealed interface AgentEffect {
   /** Sends a message. Its reservations are by this clock. */
   record Send(Incarnation scheduler, ToScheduler.Request message) implements AgentEffect {}
 
-  /** A scheduler that is not known has spoken: see at once who is at the known addresses. */
+  /** Checks the known addresses at once, because an unknown scheduler has called. */
   record LookForSchedulers() implements AgentEffect {}
 
-  /** Ask which of these jobs are known; answered by {@code JobsKnown}. */
+  /** Asks a scheduler which of these jobs are known. The outcome is {@code JobsKnown}. */
   record AskJobs(Incarnation scheduler, List<JobId> jobs) implements AgentEffect {
     public AskJobs {
       jobs = List.copyOf(jobs);

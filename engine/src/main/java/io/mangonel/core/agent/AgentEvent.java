@@ -12,8 +12,8 @@ import java.util.List;
 public sealed interface AgentEvent {
 
   /**
-   * A scheduler is in reach: found by the seed list or in a heartbeat's answer. The agent registers
-   * there, heartbeats to it, and in pull mode polls it.
+   * A scheduler was found, by the seed list or in a heartbeat's answer. The agent registers there,
+   * sends it heartbeats and, in pull mode, polls it.
    */
   record SchedulerFound(Incarnation scheduler) implements AgentEvent {}
 
@@ -42,7 +42,7 @@ public sealed interface AgentEvent {
    */
   record Polled(long call, LaunchTasks message) implements AgentEvent {}
 
-  /** The answer to {@link AgentEffect.RunTask}: exactly one for each, whatever happened. */
+  /** An attempt has ended. This follows each {@link AgentEffect.RunTask} exactly once. */
   record TaskEnded(TaskAttemptId attempt, TaskOutcome outcome) implements AgentEvent {}
 
   /**
@@ -57,9 +57,9 @@ public sealed interface AgentEvent {
     }
   }
 
-  /** The process was asked to end: answered, in the end, by {@link AgentEffect.Drained}. */
+  /** The process was asked to stop. {@link AgentEffect.Drained} follows when it may. */
   record DrainRequested() implements AgentEvent {}
 
-  /** Time passed; at least each {@link Limits#tickMs()}. */
+  /** Time has passed. A tick comes at least every {@link Limits#TICK_MS}. */
   record Tick() implements AgentEvent {}
 }

@@ -12,7 +12,7 @@ import io.mangonel.core.task.TaskStatus;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Which launches an executor takes (rules T8 to T10). */
+/** Decides which launches an executor accepts (rules T8 to T10). */
 final class Launches {
   private final ExecutorId executor;
   private final Incarnation incarnation;
@@ -39,7 +39,7 @@ final class Launches {
     this.effects = effects;
   }
 
-  /** Answers each; what is taken runs. */
+  /** Answers each launch and runs the accepted ones. */
   void take(long call, LaunchTasks request, boolean polled, long nowMs) {
     var answers = new ArrayList<TaskLaunch.Answer>();
     for (TaskLaunch launch : request.launches()) {
@@ -68,7 +68,9 @@ final class Launches {
     return launch(launch, request.scheduler(), nowMs);
   }
 
-  /** The answer to a poll has no answer: a status says that the task does not run. */
+  /**
+   * Reports a rejected launch as a status, because the scheduler hears no response after a poll.
+   */
   private void reportRejected(TaskLaunch launch, TaskLaunch.Answer answer, long nowMs) {
     String why =
         switch (answer) {
@@ -79,7 +81,7 @@ final class Launches {
         };
     AgentJob job = jobs.find(launch.id().job());
     boolean ran = job != null && job.ran(launch.id());
-    // Without room, heartbeats show what does not run.
+    // If the outbox is full, heartbeats show that the attempt does not run.
     if (!why.isEmpty() && job != null && !job.removed && !ran && !jobs.outboxFull()) {
       var rejected = new TaskOutcome.Failed(new Failure.LaunchRejected(why));
       jobs.ended(

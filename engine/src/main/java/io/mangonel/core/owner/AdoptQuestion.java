@@ -13,13 +13,13 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /**
- * What executors are asked about at a takeover (rule T5).
+ * The jobs whose inventory a new owner requests (rule T5).
  *
- * @param gone schedulers that had the jobs before, each once, in order
+ * @param gone their former owners, sorted and without duplicates
  */
 record AdoptQuestion(List<JobEpoch> jobs, List<Incarnation> gone) {
   AdoptQuestion {
-    jobs = List.copyOf(jobs); // Once, and not for each executor that is asked.
+    jobs = List.copyOf(jobs); // The messages to all executors share this copy.
     gone = List.copyOf(gone);
   }
 
@@ -33,7 +33,7 @@ record AdoptQuestion(List<JobEpoch> jobs, List<Incarnation> gone) {
             .toList());
   }
 
-  /** Both in one message. */
+  /** Merges two questions into one. */
   AdoptQuestion with(AdoptQuestion more) {
     return new AdoptQuestion(
         Stream.concat(jobs.stream(), more.jobs.stream()).distinct().toList(),
@@ -45,7 +45,7 @@ record AdoptQuestion(List<JobEpoch> jobs, List<Incarnation> gone) {
     out.list(gone, (o, one) -> o.text(one.value()));
   }
 
-  /** What executors are to be asked, once for all that these steps want to know. */
+  /** Gathers the questions of one round of events, so that each executor gets one message. */
   static final class Gathered {
     private final Map<ExecutorId, List<AdoptQuestion>> questions = new TreeMap<>();
 
@@ -53,7 +53,7 @@ record AdoptQuestion(List<JobEpoch> jobs, List<Incarnation> gone) {
       questions.computeIfAbsent(id, _ -> new ArrayList<>()).add(question);
     }
 
-    /** Drains them. Mostly all are asked the same, which is put together once. */
+    /** Drains the questions. Executors that are asked the same share one merged question. */
     void take(BiConsumer<ExecutorId, AdoptQuestion> ask) {
       List<AdoptQuestion> last = List.of();
       var whole = new AdoptQuestion(List.of(), List.of());

@@ -10,22 +10,23 @@ import io.mangonel.core.task.JobId;
 import java.util.List;
 
 /**
- * What a scheduler wants done. The core gives an effect out only when it may be performed: what
- * must wait for a commit (rules D4, D5) has waited. The shell performs effects in any order, each
- * once, and reports outcomes as events; it retries nothing.
+ * An action that the scheduler's core asks of its shell. The core emits an effect only when it may
+ * be performed, so an effect that depends on a commit (rules D4, D5) has already waited for it. The
+ * shell performs each effect once, in any order, and reports the outcome as an event. It retries
+ * nothing.
  */
 public sealed interface Effect {
 
-  /** What waits for a commit on behalf of one job. */
+  /** An answer to the clients of one job, which may have to wait for a commit. */
   sealed interface OfJob extends Effect {
     JobId job();
   }
 
   /**
-   * Plan it, off the loop; answered by {@code JobSubmitted} or {@code PlanningFailed}.
+   * Plans the job off the loop. The outcome is {@code JobSubmitted} or {@code PlanningFailed}.
    *
-   * @param suspect whether schedulers have ended before they had planned it: it is to be planned in
-   *     a process of its own first (rule T14)
+   * @param suspect whether schedulers have died before they had planned it; if so, it is planned in
+   *     a separate process first (rule T14)
    */
   record PlanJob(JobId job, JobRequest request, boolean suspect) implements Effect {}
 
@@ -34,15 +35,15 @@ public sealed interface Effect {
   /** Sends a message. Its response, if it has one, comes back as {@link Event.Received}. */
   record Send(ExecutorId executor, ToExecutor message) implements Effect {}
 
-  /** Its registration is durable: answer the executor. */
+  /** Tells an executor that its registration is durable. */
   record ExecutorAccepted(ExecutorId executor, Incarnation incarnation) implements Effect {}
 
-  /** A heartbeat of someone unknown: ask it to register. */
+  /** Asks an unknown executor, which has sent a heartbeat, to register. */
   record AskToRegister(ExecutorId executor, Incarnation incarnation) implements Effect {}
 
   /**
-   * This scheduler has heard nothing of an executor that the store names: tell it where schedulers
-   * are. It finds them by others otherwise, and those may be gone.
+   * Tells an executor that is known only from the store where the schedulers are. It normally
+   * learns that from other schedulers, but those may be dead.
    */
   record Announce(ExecutorId executor, Incarnation incarnation) implements Effect {}
 
@@ -55,16 +56,16 @@ public sealed interface Effect {
   record JobRefused(JobId job, String message, boolean retryable) implements Effect {}
 
   /**
-   * The job was not taken, because another submit of the same under its idempotency key was first:
-   * whoever asked waits for that one (rule D6).
+   * The job was not taken, because the same request was submitted first under its idempotency key.
+   * The client waits for that job (rule D6).
    *
-   * @param existing durable; perhaps another scheduler's
+   * @param existing the earlier job, which is durable and may belong to another scheduler
    */
   record JobExists(JobId job, JobId existing) implements Effect {}
 
   /**
-   * It is durable that a client gets the rows of this partition of the answer, and whose they are:
-   * nothing can change them any more (rule D5).
+   * The rows of one partition of the answer may be sent. The store records which attempt made them,
+   * so they can no longer change (rule D5).
    */
   record RowsReady(JobId job, TerminalRecord.ResultPart part) implements OfJob {}
 
@@ -78,21 +79,21 @@ public sealed interface Effect {
   // To the store.
 
   /**
-   * Read this scheduler's key, linearizably, then who holds the idempotency keys of the jobs that
-   * the last commit creates; answered by {@code FenceRead} or {@code FenceUnreadable}.
+   * Reads this scheduler's key linearizably, then the holders of the idempotency keys of the jobs
+   * that the last commit creates. The outcome is {@code FenceRead} or {@code FenceUnreadable}.
    */
   record ReadFence() implements Effect {}
 
   /**
-   * Read the headers of all jobs, then the keys of all schedulers; answered by {@code
+   * Reads the headers of all jobs, then the keys of all schedulers. The outcome is {@code
    * OrphansListed} or {@code OrphansUnreadable}.
    */
   record ListOrphans() implements Effect {}
 
   /**
-   * Become the owner of these jobs, in a transaction that requires that {@code owner} has no key
-   * and that their headers are as they were (rule D3). For each that is ours then, {@code
-   * JobLoaded}; at last {@code ClaimAnswered}.
+   * Claims jobs, in a transaction that requires that {@code owner} has no key and that their
+   * headers are unchanged (rule D3). The outcome is a {@code JobLoaded} for each job that was won,
+   * followed by {@code ClaimAnswered}.
    */
   record ClaimJobs(Incarnation owner, List<JobId> jobs) implements Effect {
     public ClaimJobs {
@@ -100,19 +101,19 @@ public sealed interface Effect {
     }
   }
 
-  /** Find out about another scheduler, or delete its key. */
+  /** Probes another scheduler, asks witnesses about it, or deletes its key. */
   record OfPeer(PeerEffect effect) implements Effect {}
 
   /**
-   * Delete now what is behind jobs that are no longer kept, and old history, and then measure.
+   * Deletes old history and the details of expired jobs, then measures the store.
    *
-   * @param first whether this scheduler is the one that compacts for all (rule D10)
+   * @param first whether this scheduler compacts the store for the whole cluster (rule D10)
    */
   record TrimStore(boolean first) implements Effect {}
 
   /**
-   * This scheduler lost its key, or gives it up: it owns nothing any more. The last effect of a
-   * core; the shell drops it, lets its key go if that is there, and starts a new incarnation.
+   * This scheduler has lost its key or gives it up, and owns no job any more. This is the last
+   * effect of a core: the shell drops the core, releases the key and starts a new incarnation.
    */
   record Fenced(String message) implements Effect {}
 }

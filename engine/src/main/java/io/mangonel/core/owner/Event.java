@@ -36,14 +36,14 @@ public sealed interface Event {
    */
   record JobQueued(JobId job, JobRequest request, @Nullable JobPlan plan, boolean firstSend)
       implements Event {
-    /** Not planned yet. */
+    /** Makes the event for a job that has no plan yet. */
     public JobQueued(JobId job, JobRequest request) {
       this(job, request, null, false);
     }
 
     /**
-     * Whether its client is told of it before it is stored (rule D12): it is light, and nobody else
-     * can have sent it, so that no other job can turn out to be its own.
+     * Returns whether the client is answered before the job is stored (rule D12). That requires a
+     * light job whose idempotency key no other submit can hold.
      */
     public boolean answersAhead() {
       boolean uncontested = firstSend || request.idempotencyKey().isEmpty();
@@ -51,18 +51,18 @@ public sealed interface Event {
     }
   }
 
-  /** The answer to {@link Effect.PlanJob}: it can run. Ignored when the job has ended. */
+  /** The job was planned and can run. The event is ignored if the job has ended. */
   record JobSubmitted(JobId job, JobPlan plan) implements Event {}
 
-  /** The answer to {@link Effect.PlanJob}: the statement is wrong, or planning failed. */
+  /** The job could not be planned, because the statement is wrong or the planner failed. */
   record PlanningFailed(JobId job, String message, boolean retryable) implements Event {}
 
-  /** Someone wants the job to end; possible in every state, ignored for an ended job. */
+  /** A client cancels the job. The event is ignored if the job has ended or is publishing. */
   record CancelRequested(JobId job, String reason) implements Event {}
 
-  // Those who wait for a job, or read its rows.
+  // Clients that wait for a job or read its rows.
 
-  /** What they do. */
+  /** An action of a job's clients. */
   sealed interface OfClients extends Event {}
 
   /**
@@ -73,20 +73,19 @@ public sealed interface Event {
    */
   record ClientsLeft(JobId job, boolean ticketUnused) implements OfClients {}
 
-  /** After {@link ClientsLeft}: somebody waits for the job again. */
+  /** A client waits for the job again after {@link ClientsLeft}. */
   record ClientReturned(JobId job) implements OfClients {}
 
   /**
-   * A client waits for the rows of a partition of the answer, and has all of those before it.
-   * Answered by {@link Effect.RowsReady} as soon as they are there; said again now and then while
-   * the client waits.
+   * A client waits for one partition of the answer and has all earlier ones. The shell repeats this
+   * now and then until {@link Effect.RowsReady} answers it.
    */
   record RowsWanted(JobId job, int partition) implements OfClients {}
 
-  /** Someone begins to read the result of an ended job, or was about to. */
+  /** A client is about to read the result of an ended job. */
   record ReadingBegins(JobId job) implements OfClients {}
 
-  /** The end of a {@link ReadingBegins}, whatever came of it. */
+  /** A read that {@link ReadingBegins} announced has ended, successfully or not. */
   record ReadingEnds(JobId job) implements OfClients {}
 
   // Executors.
@@ -101,13 +100,13 @@ public sealed interface Event {
   record ExecutorLost(ExecutorId executor, Incarnation incarnation, String reason)
       implements Event {}
 
-  /** No answer to {@link ToExecutor.ReserveSlots}: it may have been received or not. */
+  /** A {@link ToExecutor.ReserveSlots} got no response. The executor may have received it. */
   record SlotsUnanswered(ExecutorId executor, Incarnation incarnation, long request)
       implements Event {}
 
   // The store.
 
-  /** What became of a sending of the commit with this count. */
+  /** One sending of the commit with this count has an outcome. */
   record CommitAnswered(long count, Commit.Outcome outcome) implements Event {}
 
   /**
@@ -123,7 +122,7 @@ public sealed interface Event {
       holders = List.copyOf(holders);
     }
 
-    /** Without a contested submit. */
+    /** Makes the event for a commit without a contested idempotency key. */
     public FenceRead(long createRevision, long count) {
       this(createRevision, count, List.of());
     }
@@ -142,24 +141,24 @@ public sealed interface Event {
   record StoreMeasured(long usedBytes, long quotaBytes, boolean takesNothing) implements Event {}
 
   /**
-   * A job of the store whose owner is gone, and that no other can become any more.
+   * A job of a dead scheduler was loaded, and no other scheduler can take it any more.
    *
-   * @param claimed whether it was claimed, which made its epoch; else the core makes the next one
+   * @param claimed whether a claim has already raised its epoch; if not, the core raises it
    */
   record JobLoaded(StoredJob job, boolean claimed) implements Event {}
 
-  /** A job of the store that a scheduler ended that is gone, and whose details are still there. */
+  /** The store still has the details of a job that was ended by a scheduler that has since died. */
   record EndedJobLoaded(JobId job, long epoch) implements Event {}
 
   // Other schedulers, on a store that they share.
 
-  /** What the store says of them. */
+  /** News about other schedulers and their jobs. */
   sealed interface OfCluster extends Event {}
 
   /**
-   * The schedulers that have a key; perhaps no longer true.
+   * These schedulers had a key when the store was read.
    *
-   * @param successions which of them were others before
+   * @param successions the earlier incarnations of their processes
    */
   record SchedulersListed(List<Incarnation> present, List<Succession> successions)
       implements OfCluster {
@@ -168,13 +167,13 @@ public sealed interface Event {
       successions = List.copyOf(successions);
     }
 
-    /** All began as who they are. */
+    /** Makes the event for schedulers without earlier incarnations. */
     public SchedulersListed(List<Incarnation> present) {
       this(present, List.of());
     }
   }
 
-  /** Learnt of another scheduler, other than by the store. */
+  /** News about another scheduler arrived over the network and not from the store. */
   record OfPeer(PeerEvent event) implements OfCluster {}
 
   /**
@@ -185,8 +184,8 @@ public sealed interface Event {
   record Orphan(JobId job, Incarnation owner, boolean planned) {}
 
   /**
-   * Perhaps, once a scheduler is gone, before all are listed: some that are known without asking,
-   * as they were a while ago. They are claimed at once, and the claim shows what is so no more.
+   * A scheduler has died, and a recent list shows these jobs as its own. They are claimed at once,
+   * without waiting for a new list; the claim fails for those that have changed.
    */
   record OrphansKnown(List<Orphan> orphans) implements OfCluster {
     public OrphansKnown {
@@ -211,12 +210,12 @@ public sealed interface Event {
     }
   }
 
-  /** Start-up: a registration of the store. */
+  /** An executor's registration was read from the store at start-up. */
   record ExecutorLoaded(ExecutorInfo info) implements Event {}
 
   /**
-   * Time passed; at least each {@link Limits#tickMs()}. Everything that an event missed is found by
-   * the next one.
+   * Time has passed. A tick comes at least every {@link Limits#TICK_MS}, and makes up for lost
+   * events.
    */
   record Tick() implements Event {}
 }

@@ -22,8 +22,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * What executors say, and what their silence says, put into effect: on their slots, on the tasks
- * that run there, and on the jobs of those. Who asks has checked the incarnation.
+ * Applies the messages of executors, and their silence, to their slots, tasks and jobs. Where a
+ * method takes only an executor's id, the caller has checked the incarnation.
  */
 final class ExecutorEvents {
   private final Committer committer;
@@ -35,7 +35,7 @@ final class ExecutorEvents {
   private final UnreachableHolders holders;
   private final Lanes lanes = new Lanes();
 
-  /** Those of which only the store has told, and when each was told of this scheduler. */
+  /** The executors known only from the store, and when this scheduler last announced itself. */
   private final Map<ExecutorId, Long> announcedAtMs = new TreeMap<>();
 
   /**
@@ -57,7 +57,7 @@ final class ExecutorEvents {
     this.holders = new UnreachableHolders(tasks, executors, Limits.EXECUTOR_SILENT_MS);
   }
 
-  /** It may not know that there is a scheduler here: it is told until it is heard of. */
+  /** Adds an executor from the store. This scheduler announces itself there until it answers. */
   void loaded(ExecutorInfo info, long nowMs) {
     executors.register(info, nowMs);
     announce(info.id(), info.incarnation(), nowMs);
@@ -108,7 +108,7 @@ final class ExecutorEvents {
     }
   }
 
-  /** The executor is gone. */
+  /** Gives up a dead executor with its tasks and outputs. */
   void lose(ExecutorId id, Incarnation incarnation, String reason, long nowMs) {
     if (executors.remove(id, incarnation)) {
       announcedAtMs.remove(id);
@@ -119,7 +119,7 @@ final class ExecutorEvents {
     }
   }
 
-  /** What ran there is lost, and what it made except {@code kept}. */
+  /** Marks an incarnation's running tasks as lost, and its outputs except {@code kept}. */
   private void gone(
       ExecutorId id, Incarnation incarnation, List<TaskAttemptId> kept, String reason, long nowMs) {
     for (Job job : tasks.open()) {
@@ -134,7 +134,10 @@ final class ExecutorEvents {
     lanes.forget(id);
   }
 
-  /** With what runs in its present incarnation: an owner before may have heard of that first. */
+  /**
+   * Returns {@code kept} and the attempts of the executor's current incarnation, which a former
+   * owner may have known before this scheduler did.
+   */
   private List<TaskAttemptId> stillThere(
       ExecutionGraph graph, ExecutorId id, List<TaskAttemptId> kept) {
     Incarnation now = executors.info(id).map(ExecutorInfo::incarnation).orElse(null);
@@ -145,7 +148,7 @@ final class ExecutorEvents {
     return there;
   }
 
-  /** The executor takes no more tasks; {@code gone}: and runs none. What it made is still there. */
+  /** Stops launching on an executor, and fails its attempts if it is gone. Its outputs stay. */
   void leaving(ExecutorId id, boolean gone, long nowMs) {
     var unreported = executors.leaving(id, gone);
     var lost = new Failure.ExecutorLost("executor " + id + " left");
@@ -265,9 +268,8 @@ final class ExecutorEvents {
   }
 
   /**
-   * The statuses that count now. A job that still hears inventories takes none: it would not know
-   * what to make of it yet. One launched above the epoch known here is for whoever has taken the
-   * job over.
+   * Returns the statuses that can be applied now. Those of a job that still awaits inventories are
+   * kept for later. An attempt from a higher epoch is left to the job's new owner.
    */
   private List<TaskStatus> accepted(TaskUpdates updates, boolean shared, long nowMs) {
     var accepted = new ArrayList<TaskStatus>();
@@ -303,7 +305,7 @@ final class ExecutorEvents {
         });
   }
 
-  /** Time passed: who is lost, what is missing, what to send again. */
+  /** Gives up silent executors and missing attempts, and repeats unanswered messages. */
   void tick(long nowMs) {
     var findings = executors.tick(nowMs);
     for (ExecutorInfo info : findings.lost()) {

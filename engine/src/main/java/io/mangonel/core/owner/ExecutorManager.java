@@ -29,11 +29,11 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which executors exist, which are alive, what was asked of them and what was launched there. An
- * executor is silent after one bound without a heartbeat (no launches), lost after another.
+ * Tracks the executors, the slots requested from them and the attempts launched there. An executor
+ * without heartbeats first counts as silent and gets no launches; later it is lost.
  */
 final class ExecutorManager {
-  /** What this scheduler wants of an executor. */
+  /** This scheduler's latest slot request to an executor. */
   private record Ask(
       long request, int wanted, long firstSentMs, long sentAtMs, boolean answered, int waiting) {}
 
@@ -48,7 +48,7 @@ final class ExecutorManager {
     @Nullable Ask ask;
     final Map<TaskAttemptId, Launched> attempts = new TreeMap<>();
 
-    /** It said that it takes no more tasks. */
+    /** Whether the executor has said that it takes no more tasks. */
     boolean leaving;
 
     Executor(ExecutorInfo info, long heardAtMs) {
@@ -57,7 +57,7 @@ final class ExecutorManager {
     }
   }
 
-  /** What the passing of time showed. */
+  /** The executors and attempts whose deadlines a tick found to have passed. */
   record Findings(List<ExecutorInfo> lost, List<Found> missing, List<Found> unlaunchable) {}
 
   record Found(TaskAttemptId id, ExecutorId executor) {}
@@ -126,7 +126,7 @@ final class ExecutorManager {
     return executor(id).info.fingerprint();
   }
 
-  /** Only to be asked of an executor that {@link #knows} found. */
+  /** Returns whether the executor may get launches. The caller has checked its incarnation. */
   boolean alive(ExecutorId id, long nowMs) {
     Executor executor = executors.get(id);
     return executor != null
@@ -134,12 +134,12 @@ final class ExecutorManager {
         && nowMs - executor.heardAtMs <= Limits.EXECUTOR_SILENT_MS;
   }
 
-  /** When a known executor was last heard of. */
+  /** Returns when a known executor was last heard from. */
   long heardAtMs(ExecutorId id) {
     return executor(id).heardAtMs;
   }
 
-  /** A heartbeat of the current incarnation. */
+  /** Takes a heartbeat of the current incarnation. */
   void heard(ExecutorId id, List<TaskAttemptId> attempts, long nowMs) {
     Executor executor = executor(id);
     executor.heardAtMs = nowMs;
@@ -164,7 +164,7 @@ final class ExecutorManager {
     }
   }
 
-  /** What happened between the end of the pause and the tick that noticed it did not wait. */
+  /** Shifts a time, but not into the future: it may date from after the pause. */
   private static long shifted(long atMs, long byMs, long nowMs) {
     return Math.min(nowMs, atMs + byMs);
   }
@@ -172,11 +172,11 @@ final class ExecutorManager {
   // Slots.
 
   /**
-   * Asks executors so that what is unanswered covers {@code demand} tasks, those with the most room
-   * first. Who has an unanswered request, or lets this scheduler wait, is not asked again until
+   * Requests slots until the unanswered requests cover {@code demand} tasks, first from the
+   * executors with the most room. An executor with an open request or wait is not asked again until
    * that expires.
    *
-   * @param avoided how many of the tasks avoid an executor
+   * @param avoided how many of the tasks avoid each executor
    */
   void reserveSlots(int demand, Map<ExecutorId, Integer> avoided, long nowMs) {
     int need = demand;
@@ -243,7 +243,7 @@ final class ExecutorManager {
                 Limits.RESERVATION_TTL_MS)));
   }
 
-  /** Nothing is left to launch: whoever lets this scheduler wait need not. */
+  /** Ends all waits for slots, because nothing is left to launch. */
   void stopWaiting(long nowMs) {
     for (Executor executor : executors.values()) {
       Ask ask = live(executor, nowMs);
@@ -272,7 +272,7 @@ final class ExecutorManager {
     }
   }
 
-  /** No answer: sent again under the same name, so that what was granted is not lost. */
+  /** Repeats an unanswered request under the same number, so that granted slots are not lost. */
   void slotsUnanswered(ExecutorId id, long request, long nowMs) {
     Ask ask = executor(id).ask;
     if (ask != null && ask.request == request && !ask.answered) {
@@ -326,14 +326,14 @@ final class ExecutorManager {
     return new Launched(launched.launch, true, launched.sends, launched.sentAtMs, nowMs);
   }
 
-  /** A running attempt that a new owner found there. */
+  /** Tracks a running attempt that an inventory showed. */
   void adopt(ExecutorId id, TaskLaunch launch, long nowMs) {
     executor(id).attempts.put(launch.id(), new Launched(launch, true, 1, nowMs, nowMs));
   }
 
   /**
-   * What still counts as running on an executor that came back has ended there, and its status is
-   * on the way.
+   * Tracks the attempts that still count as running on a restarted executor. They have ended there,
+   * and their statuses are on the way.
    */
   void track(Job job, ExecutorId id, long nowMs) {
     Executor executor = executors.get(id);
@@ -348,14 +348,14 @@ final class ExecutorManager {
     }
   }
 
-  /** Returns what it runs, when it is gone: nobody will report that. */
+  /** Marks the executor as leaving. If it is gone, this returns its unreported attempts. */
   List<TaskAttemptId> leaving(ExecutorId id, boolean gone) {
     Executor executor = executor(id);
     executor.leaving = true;
     return gone ? List.copyOf(executor.attempts.keySet()) : List.of();
   }
 
-  /** Forgets attempts and returns what stops them. */
+  /** Forgets attempts and returns the effects that cancel them. */
   List<Effect> giveUp(Job job, List<ExecutionGraph.RunningTask> attempts) {
     var byExecutor = new TreeMap<ExecutorId, List<TaskAttemptId>>();
     for (var attempt : attempts) {
@@ -374,7 +374,7 @@ final class ExecutorManager {
     return cancels;
   }
 
-  /** What removes a job's data from all that have some, {@code except} those. */
+  /** Returns the effects that remove a job's data from its holders, apart from {@code except}. */
   List<Effect> dataOf(Job job, Set<ExecutorId> except) {
     var removals = new ArrayList<Effect>();
     for (ExecutorId id : job.holders.keySet()) {
@@ -387,7 +387,7 @@ final class ExecutorManager {
     return removals;
   }
 
-  /** What removes the data of a job of which nobody knows any more who has some. */
+  /** Returns the effects that remove the data of a job whose holders are no longer known. */
   List<Effect> dataEverywhere(JobId job, long epoch) {
     var removals = new ArrayList<Effect>();
     for (Executor executor : executors.values()) {
@@ -397,7 +397,7 @@ final class ExecutorManager {
     return removals;
   }
 
-  /** The engine versions of all that are heard of. */
+  /** Returns the engine versions of the executors in reach. */
   SortedSet<String> fingerprints(long nowMs) {
     var found = new TreeSet<String>();
     inReach(nowMs).forEach(id -> found.add(fingerprint(id)));
@@ -424,7 +424,7 @@ final class ExecutorManager {
     return launched != null && !launched.accepted;
   }
 
-  /** Repeats what was not answered; tells who was lost and what is missing. */
+  /** Repeats unanswered messages, and returns the lost executors and attempts. */
   Findings tick(long nowMs) {
     var findings = new Findings(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
     for (Executor executor : executors.values()) {
@@ -477,12 +477,12 @@ final class ExecutorManager {
         .toList();
   }
 
-  /** Those heard from a moment ago. */
+  /** Returns the executors that are neither silent nor leaving. */
   List<ExecutorId> inReach(long nowMs) {
     return executors.keySet().stream().filter(id -> alive(id, nowMs)).toList();
   }
 
-  /** Executors that answer, for a new owner's questions; as it is, not as it was. */
+  /** Returns a live view of the ids of all known executors. */
   Set<ExecutorId> ids() {
     return Collections.unmodifiableSet(executors.keySet());
   }

@@ -33,17 +33,17 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * One scheduler as a state machine: events in, {@link Ready} out. Confined to the event loop's
- * thread; no IO, clock or randomness, so that a run is a function of its events and can be
- * replayed.
+ * One scheduler as a state machine: events go in, and a {@link Ready} comes out. It is confined to
+ * the event loop's thread and uses no IO, clock or randomness, so a run is a function of its events
+ * and can be replayed.
  *
- * <p>The shell's loop: take up to N events, {@code step} each, then {@code ready()} once; send the
- * commit, perform the effects, enqueue every outcome as an event. Times are milliseconds since 1970
- * by a clock that never goes back within the process (start time plus monotonic time).
+ * <p>The shell calls {@code step} for a batch of events and then {@code ready()} once. It sends the
+ * commit, performs the effects and enqueues every outcome as an event. Times are milliseconds since
+ * 1970 by a clock that never goes back within the process.
  *
- * <p>Start-up: write this scheduler's key with count 0 and a new incarnation, read its creation
- * revision, make a core, step an {@code ExecutorLoaded} for each registration and a {@code
- * JobLoaded} for each queued and active job, and then everything else.
+ * <p>At start-up the shell writes the key of a new incarnation with count 0, reads its creation
+ * revision and makes a core. Before any other event it steps an {@code ExecutorLoaded} for each
+ * registration and a {@code JobLoaded} for each queued or active job.
  */
 public final class SchedulerCore {
   private final Incarnation self;
@@ -84,20 +84,21 @@ public final class SchedulerCore {
   }
 
   /**
-   * The one before of this process knew errors of suspicion (rule T2); before the first event.
+   * Takes over the false alarms known to this process's previous incarnation (rule T2). Call it
+   * before the first event.
    *
-   * @param names of this process until now
+   * @param names the earlier incarnations of this process
    */
   public void inherit(Map<Incarnation, Long> suspicionOffUntilMs, List<Incarnation> names) {
     suspicions.inherit(suspicionOffUntilMs, names);
   }
 
-  /** This process is back after an error of suspicion (rule T2); before the first event. */
+  /** Notes that a peer wrongly took this process for dead (rule T2). Call it before any event. */
   public void cameBack(Incarnation suspectedBy, long nowMs) {
     suspicions.cameBack(suspectedBy, nowMs);
   }
 
-  /** What the next incarnation of this process inherits. */
+  /** Returns the false alarms for the next incarnation to {@link #inherit}. */
   public Map<Incarnation, Long> suspicionOffUntilMs() {
     return suspicions.offUntilMs();
   }
@@ -203,7 +204,7 @@ public final class SchedulerCore {
             });
   }
 
-  /** What writes goes on without its client. */
+  /** Cancels the reading jobs whose clients have left. A job that writes goes on. */
   private void endAbandoned() {
     for (JobId id : absent.due(steppedAtMs)) {
       jobs.open(id)
@@ -296,8 +297,8 @@ public final class SchedulerCore {
   }
 
   /**
-   * As {@link #ready}, once this scheduler ends: what was decided becomes durable, and what waited
-   * for that is said. Nothing else is begun.
+   * Replaces {@link #ready} while this scheduler stops. It commits the decisions already made and
+   * releases the effects that waited for them, but begins nothing new.
    */
   public Ready remaining() {
     effects.clear();
@@ -308,12 +309,12 @@ public final class SchedulerCore {
     return new Ready(committer.nextCommit(steppedAtMs).orElse(null), committer.release());
   }
 
-  /** Whether all that was decided is durable, or never will be by this scheduler. */
+  /** Returns whether every decision is durable or can no longer be committed by this scheduler. */
   public boolean settled() {
     return committer.settled();
   }
 
-  /** Finds what no event has caused. */
+  /** Puts held slots to use and matches the slot requests to the current demand. */
   private void reconcile() {
     if (!committer.mayLaunch(steppedAtMs)) {
       return;
@@ -328,7 +329,7 @@ public final class SchedulerCore {
     }
   }
 
-  /** What another incarnation says is ignored. */
+  /** Runs the action only if this is the executor's registered incarnation. */
   private void ifKnown(ExecutorId id, Incarnation incarnation, Runnable action) {
     if (executors.knows(id, incarnation)) {
       action.run();
@@ -366,19 +367,19 @@ public final class SchedulerCore {
     return self;
   }
 
-  /** A job that has not ended, or that ended within its retention. */
+  /** Returns a job that has not ended or is still within its retention. */
   public Optional<JobView> job(JobId job) {
     return tasks.find(job).map(found -> found.view(line(found, stopping.byJob())));
   }
 
-  /** Of these ended jobs, those whose result and details are still kept. */
+  /** Returns those of the ended jobs whose result and details are still kept. */
   public Set<JobId> kept(Set<JobId> ended) {
     var kept = new TreeSet<>(ended);
     kept.removeIf(job -> !jobs.retention().keeps(job));
     return kept;
   }
 
-  /** Every job of {@link #job}, in order of submission, without its tasks. */
+  /** Lists all jobs in order of submission, without their tasks. */
   public List<JobView.Line> jobs() {
     Map<JobId, Integer> byJob = stopping.byJob();
     return tasks.all().stream()
@@ -398,12 +399,12 @@ public final class SchedulerCore {
         .toList();
   }
 
-  /** How many executors this scheduler hears from: its peers are told (rule T3). */
+  /** Counts the executors that this scheduler hears from. Its peers are told (rule T3). */
   public int executorsInReach() {
     return executors.inReach(steppedAtMs).size();
   }
 
-  /** All state, canonically: equal states give equal bytes. For comparing and hashing only. */
+  /** Encodes all state for comparing and hashing. Equal states give equal bytes. */
   public Bytes encode() {
     var out = new RecordWriter().text(self.value()).number(tickedAtMs).flag(fencedTold);
     committer.encode(out);

@@ -33,8 +33,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Effects on executors: each method makes one call, waits for its answer or deadline, and reports
- * what came of it. Called on virtual threads.
+ * Sends the core's messages to executors and enqueues their responses. A call blocks until its
+ * response or its deadline, so callers use virtual threads.
  */
 public final class ExecutorCalls {
   private static final Logger LOG = LoggerFactory.getLogger(ExecutorCalls.class);
@@ -44,11 +44,11 @@ public final class ExecutorCalls {
   private final ExecutorDirectory executors;
   private final LaunchBatches batches;
 
-  /** The core launches no more than that ahead of the answers. */
+  /** Launches wait here for their call. The core never gets further ahead than fits. */
   private final Turns<Incarnation, TaskLaunch> turns =
       new Turns<>(ShellLimits.LAUNCH_CALLS_MAX, ShellLimits.LAUNCHES_WAITING_MAX);
 
-  /** Many jobs that end together are one call. */
+  /** The removals of jobs that end together are merged into one call. */
   private final Turns<Incarnation, JobEpoch> removals =
       new Turns<>(1, ShellLimits.REMOVALS_WAITING_MAX);
 

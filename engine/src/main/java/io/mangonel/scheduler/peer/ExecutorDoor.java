@@ -31,8 +31,8 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * What executors and other schedulers say, as events; on their call's virtual thread, which waits
- * for the answer.
+ * Serves the calls of executors and other schedulers, and hands their messages to the core. Each
+ * call waits for its answer on its own virtual thread.
  */
 public final class ExecutorDoor implements SchedulerEndpoint {
   private final Host host;
@@ -104,7 +104,7 @@ public final class ExecutorDoor implements SchedulerEndpoint {
   @Override
   public HeartbeatAnswer heartbeat(Heartbeat heartbeat) {
     enqueue(heartbeat);
-    // Answered after the heartbeat was taken and its effects performed.
+    // This returns once the core has taken the heartbeat and its effects are performed.
     events.ask(core -> core.self());
     boolean registered = !executors.takeUnknown(heartbeat.executor(), heartbeat.incarnation());
     return new HeartbeatAnswer(host.self, registered, host.schedulers.get());
@@ -140,7 +140,7 @@ public final class ExecutorDoor implements SchedulerEndpoint {
     return polls.await(offer.executor(), offer.incarnation(), host.self, poll);
   }
 
-  /** Takes every offer; what the core does not use it cancels. */
+  /** Takes every offer. The core cancels the reservations that it does not use. */
   @Override
   public void offerSlots(Offer offer) {
     enqueue(offer);

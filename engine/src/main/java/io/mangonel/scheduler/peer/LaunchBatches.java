@@ -20,12 +20,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Launches with all that an executor needs to run them, in messages of bounded size. */
+/** Adds plans and addresses to launches, and splits them into messages of bounded size. */
 public final class LaunchBatches {
-  /** What one launch takes beside its plan and its inputs. */
+  /** The estimated size of a launch without its plan and its inputs. */
   private static final int LAUNCH_BYTES = 1 << 10;
 
-  /** What an input takes with one file, mostly names; and each further file. */
+  /** The estimated size of an input without its files. */
   private static final int INPUT_BYTES = 256;
 
   private static final int FILE_BYTES = 128;

@@ -59,7 +59,7 @@ public final class Effects implements AutoCloseable {
     this.onFatal = onFatal;
   }
 
-  /** Called by the loop only. */
+  /** Performs one effect. Only the event loop calls this. */
   void perform(Effect effect) {
     switch (effect) {
       case Effect.PlanJob plan -> run(() -> planning.planJob(plan));

@@ -66,8 +66,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One incarnation of a scheduler: its core, and everything that core lives on. Made first, so that
- * its services can be bound; started once the address is known.
+ * Wires, starts and stops one incarnation of a scheduler: its core and the shell around it. It is
+ * constructed first, so that its services can be bound, and started once the address is known.
  */
 public final class SchedulerRun implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SchedulerRun.class);
@@ -106,7 +106,7 @@ public final class SchedulerRun implements AutoCloseable {
   private volatile Map<Incarnation, Long> suspicionOffUntilMs = Map.of();
 
   private record Started(
-      SchedulerCore core, // Of the loop, until that is closed.
+      SchedulerCore core, // The loop's thread owns it until the loop is closed.
       FencedStore store,
       Committer committer,
       Claims claims,
@@ -196,12 +196,14 @@ public final class SchedulerRun implements AutoCloseable {
         polls);
   }
 
-  /** What executors and other schedulers call. Calls wait until the run is started. */
+  /**
+   * Returns the service for executors and other schedulers. Calls wait until the run has started.
+   */
   public SchedulerEndpoint door() {
     return door;
   }
 
-  /** Where all known schedulers listen, this one first. */
+  /** Returns the addresses of all known schedulers, this one first. */
   private List<HostPort> schedulers() {
     HostPort mine = address;
     Set<HostPort> all = new LinkedHashSet<>(mine == null ? List.of() : List.of(mine));
@@ -223,8 +225,8 @@ public final class SchedulerRun implements AutoCloseable {
     store.lineage().off().forEach(other -> core.cameBack(other, nowMs));
     loadExecutors(core, nowMs);
     if (setup.shared) {
-      // Before anything that is in the queue already: what an executor reports may be of a job that
-      // is another's, and is not acknowledged then (rule T10).
+      // The core must know that the store is shared before it takes a queued status, or it would
+      // acknowledge one of another scheduler's job (rule T10).
       core.step(new Event.SchedulersListed(stored.schedulerIncarnations()), nowMs);
     } else {
       loading.load(core, store, nowMs);
@@ -286,7 +288,7 @@ public final class SchedulerRun implements AutoCloseable {
     sweepOften(sweep);
   }
 
-  /** Not asked for while the loop hangs: then nobody hears from this scheduler. */
+  /** Sends news to the peers. It goes through the loop, so a hung loop makes this one silent. */
   private void tellFollowers() {
     events.ask(SchedulerCore::executorsInReach).ifPresent(followers::tell);
   }
@@ -315,7 +317,7 @@ public final class SchedulerRun implements AutoCloseable {
   }
 
   private StoreSweep sweep(FencedStore store) {
-    // Without an answer all count as kept: the next sweep asks again.
+    // If the loop does not answer, all jobs count as kept until the next sweep.
     UnaryOperator<Set<JobId>> kept = ended -> events.ask(asked -> asked.kept(ended)).orElse(ended);
     var endedJobs = new EndedJobs(setup.self, members, events);
     return setup.shared
@@ -341,8 +343,8 @@ public final class SchedulerRun implements AutoCloseable {
   }
 
   /**
-   * Waits until the jobs of the store are claimed; false when that takes long. One that comes back
-   * after a pause is not waited for as long as one that starts: others may be there.
+   * Waits until the run has started, and returns false if that takes too long. The wait is shorter
+   * for a scheduler that comes back after losing its key, because others can serve the client.
    */
   public boolean awaitStart() {
     long mostMs =
@@ -368,10 +370,10 @@ public final class SchedulerRun implements AutoCloseable {
                 work.run();
               } catch (StateException e) {
                 if (!handedOver.get()) {
-                  LOG.warn("not done now: {}", e.getMessage()); // The store is away: the next time.
+                  LOG.warn("not done now: {}", e.getMessage()); // The next period tries again.
                 }
               } catch (RuntimeException | Error fatal) {
-                if (!handedOver.get()) { // Else the store is being closed.
+                if (!handedOver.get()) { // After a handover, errors come from closing the store.
                   setup.onFatal.accept(fatal);
                 }
               }
@@ -464,11 +466,11 @@ public final class SchedulerRun implements AutoCloseable {
   }
 
   /**
-   * Decides nothing more and lets its key go: another scheduler claims its jobs now, without
-   * waiting for a lease to end. Clients and executors hear of it from there.
+   * Stops deciding and gives up the key, so that another scheduler claims the jobs without waiting
+   * for the lease to end.
    *
-   * @param refuse run when the key is gone; closes the port, before the streams to peers end: who
-   *     loses one tries the port, and is to find nobody
+   * @param refuse closes the port. It runs after the key is gone and before the streams to peers
+   *     end, because a peer that loses its stream probes the port and must find it closed
    */
   public void handOver(Runnable refuse) {
     Started run = started;
@@ -477,7 +479,7 @@ public final class SchedulerRun implements AutoCloseable {
       run.loop.close();
       run.committer.close();
       events.close();
-      members.leave(); // Else this one hears of its own end, too, and takes time from the others.
+      members.leave(); // Reacting to its own end would take processor time from the others.
       followers.leave(run.loop::jobsLeft);
       run.store.letGo();
       refuse.run();
@@ -501,7 +503,7 @@ public final class SchedulerRun implements AutoCloseable {
     }
   }
 
-  /** Takes what only the process knows; the one before is closed, and this one not started. */
+  /** Takes over the in-memory state of the previous incarnation. Call it before {@link #start}. */
   public void inherit(SchedulerRun closed) {
     jobs.inherit(closed.jobs);
     Started run = closed.started;

@@ -23,8 +23,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What an executor answers to schedulers and other executors. Called on virtual threads, so a
- * method may block, but only within the deadline of its call ({@link Limits}). A {@link
+ * The service that an executor offers to schedulers and other executors. Methods run on virtual
+ * threads and may block within the deadline of their call ({@link Limits}). A {@link
  * Reply.Rejection} refuses the request with its message.
  */
 public interface ExecutorEndpoint {
@@ -33,7 +33,7 @@ public interface ExecutorEndpoint {
   /** The scheduler will not use these reservations. */
   void cancelReservations(CancelReservations cancel);
 
-  /** One answer per launch, in order. */
+  /** Returns one answer per launch, in order. */
   List<TaskLaunch.Answer> launchTasks(LaunchBatch batch);
 
   void cancelTasks(CancelTasks cancel);
@@ -45,15 +45,15 @@ public interface ExecutorEndpoint {
   /** These statuses are safe with an owner. */
   void acknowledgeStatuses(AcknowledgeStatuses acknowledgement);
 
-  /** Schedulers are at these addresses: whoever is there wants to be registered with. */
+  /** Tells the executor to register with the schedulers at these addresses. */
   void schedulersAnnounced(List<HostPort> schedulers);
 
-  /** What this executor sees of a scheduler. */
+  /** Probes a scheduler and returns what this executor saw. */
   Sighting witness(Incarnation scheduler, HostPort address);
 
   ShuffleDescription describeShuffle();
 
-  /** Who answers here. */
+  /** Returns this executor's id. */
   ExecutorId executor();
 
   /**

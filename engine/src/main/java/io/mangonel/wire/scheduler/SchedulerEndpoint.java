@@ -19,8 +19,8 @@ import io.mangonel.wire.scheduler.SchedulerMessages.StatusAnswer;
 import java.util.List;
 
 /**
- * What a scheduler answers to executors and other schedulers. Called on virtual threads, so a
- * method may block, but only within the deadline of its call ({@link Limits}). A {@link
+ * The service that a scheduler offers to executors and other schedulers. Methods run on virtual
+ * threads and may block within the deadline of their call ({@link Limits}). A {@link
  * Reply.Rejection} refuses the request with its message.
  */
 public interface SchedulerEndpoint {
@@ -33,13 +33,10 @@ public interface SchedulerEndpoint {
 
   void leave(Leaving departure);
 
-  /**
-   * Those of {@code jobs} that an owner has, or that ended and are still kept, from one read of the
-   * store (rule T13).
-   */
+  /** Returns the jobs that have an owner or are still kept, by one read of the store (rule T13). */
   List<JobId> knownJobs(List<JobId> jobs);
 
-  /** May answer before the commit, with nothing, and acknowledge later. */
+  /** Takes statuses. The call may return before their commit; they are then acknowledged later. */
   StatusAnswer updateTaskStatus(TaskUpdates update);
 
   /**
@@ -51,9 +48,9 @@ public interface SchedulerEndpoint {
   /** Takes the slots. The scheduler cancels the reservations that it does not use. */
   void offerSlots(Offer offer);
 
-  /** Another scheduler wants to hear from this one for as long as both live: told at once. */
+  /** Sends news to another scheduler, at once and then for as long as both live. */
   void follow(Follower follower);
 
-  /** What this scheduler sees of another one. */
+  /** Probes another scheduler and returns what this one saw. */
   Sighting witness(Incarnation scheduler, HostPort address);
 }

@@ -17,7 +17,7 @@ import io.mangonel.workbench.simulation.oracle.LaunchWatch;
 import io.mangonel.workbench.simulation.world.World;
 import java.util.function.Consumer;
 
-/** What a scheduler says to executors. */
+/** Carries a scheduler's messages to executors over the simulated network. */
 final class SimulatedCalls {
   private static final long UNANSWERED_CALL_MS = 300;
 
