@@ -37,12 +37,17 @@ final class EtcdProcesses implements AutoCloseable {
    */
   EtcdProcesses(Path directory, Path data, int schedulerCount, int executorCount)
       throws IOException {
+    this(directory, data, schedulerCount, executorCount, Build.CURRENT);
+  }
+
+  EtcdProcesses(Path directory, Path data, int schedulerCount, int executorCount, Build build)
+      throws IOException {
     this.directory = directory;
     this.data = data;
     this.etcd = LocalEtcd.start(executable(), directory.resolve("etcd"));
     try {
       for (int i = 0; i < schedulerCount; i++) {
-        schedulers.add(ServerProcess.start("scheduler" + i, directory, scheduler("0", "0")));
+        schedulers.add(ServerProcess.start("scheduler" + i, directory, build, scheduler("0", "0")));
       }
       for (ServerProcess scheduler : schedulers) {
         String ready = scheduler.awaitReady();
@@ -50,7 +55,7 @@ final class EtcdProcesses implements AutoCloseable {
         httpPorts.add(port("http=http", ready));
       }
       for (int i = 0; i < executorCount; i++) {
-        executors.add(ServerProcess.start("executor" + i, directory, executorArguments(i)));
+        executors.add(ServerProcess.start("executor" + i, directory, build, executorArguments(i)));
       }
       executors.forEach(ServerProcess::awaitReady);
       await().atMost(BOUND).until(() -> addresses.stream().allMatch(this::knowsExecutors));

@@ -28,18 +28,31 @@ final class ServerProcess implements AutoCloseable {
   private final String name;
   private final Path directory;
   private final List<Path> logs = new ArrayList<>();
+  private Build build;
   private MangonelProcess process;
 
-  private ServerProcess(String name, Path directory, List<String> arguments) throws IOException {
+  private ServerProcess(String name, Path directory, Build build, List<String> arguments)
+      throws IOException {
     this.name = name;
     this.directory = directory;
+    this.build = build;
     this.process = launch(arguments);
   }
 
   /** Starts it without waiting. */
   static ServerProcess start(String name, Path directory, List<String> arguments)
       throws IOException {
-    return new ServerProcess(name, Files.createDirectories(directory), arguments);
+    return start(name, directory, Build.CURRENT, arguments);
+  }
+
+  static ServerProcess start(String name, Path directory, Build build, List<String> arguments)
+      throws IOException {
+    return new ServerProcess(name, Files.createDirectories(directory), build, arguments);
+  }
+
+  /** Chooses the build that the next start runs. */
+  void install(Build next) {
+    build = next;
   }
 
   /** Once more, after it ended. */
@@ -53,7 +66,7 @@ final class ServerProcess implements AutoCloseable {
     // Should the test's JVM die, so do they.
     all.add("--exit-with-parent");
     Path files = Files.createDirectory(directory.resolve(name + "-" + logs.size()));
-    MangonelProcess started = MangonelProcess.start(directory, files, all);
+    MangonelProcess started = MangonelProcess.startCommand(directory, files, build.command(all));
     logs.add(started.err());
     return started;
   }

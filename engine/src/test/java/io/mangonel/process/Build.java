@@ -1,0 +1,56 @@
+package io.mangonel.process;
+
+import io.mangonel.cli.MangonelProcess;
+import io.mangonel.cli.Programs;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A compiled version of Mangonel with its own libraries. */
+record Build(String classPath) {
+  static final Build CURRENT =
+      new Build(
+          System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")));
+
+  /** Compiles the engine of a commit, unless an earlier run has left it below {@code target}. */
+  static synchronized Build ofCommit(String commit) throws IOException, InterruptedException {
+    Path sources = Path.of("target", "releases", commit).toAbsolutePath();
+    Path libraries = sources.resolve("engine/target/classpath.txt");
+    // Maven writes this file last.
+    if (!Files.exists(libraries)) {
+      Programs.require(
+          "commit " + commit + " in the history (git fetch --unshallow)",
+          "git cat-file -e " + commit);
+      String tar = Files.createDirectories(sources).resolve("sources.tar").toString();
+      Programs.run(Programs.CHECKOUT, "git", "archive", "-o", tar, commit);
+      Programs.run(sources, "tar", "-xf", tar);
+      Programs.run(
+          sources,
+          "mvn",
+          "-B",
+          "-q",
+          "-Dfast",
+          "-P!spotless",
+          "-Dmaven.gitcommitid.skip",
+          "-Dgit.commit.id.abbrev=" + commit,
+          "-Dmaven.repo.local=" + Programs.mavenRepository(),
+          "--projects=engine",
+          "process-classes");
+    }
+    return new Build(
+        sources.resolve("engine/target/classes")
+            + File.pathSeparator
+            + Files.readString(libraries).strip());
+  }
+
+  /** The command that runs {@code mangonel} of this build. */
+  List<String> command(List<String> arguments) {
+    List<String> command =
+        new ArrayList<>(MangonelProcess.command(List.of(), "io.mangonel.cli.Main", arguments));
+    command.set(command.indexOf("-cp") + 1, classPath);
+    return command;
+  }
+}
