@@ -4,7 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.mangonel</groupId>
   <artifactId>mangonel</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.1.0</version>
   <packaging>pom</packaging>
   <name>Mangonel</name>
   <licenses>
@@ -14,6 +14,7 @@
   </licenses>
 
   <modules>
+    <module>client</module>
     <module>engine</module>
     <module>workbench</module>
   </modules>

@@ -9,7 +9,7 @@ RUN groupadd --system --gid 10001 mangonel \
  && chown mangonel:mangonel /var/lib/mangonel /data /output
 
 # The archive is named exactly, because engine/target may also hold those of earlier versions.
-ARG VERSION=0.1.0-SNAPSHOT
+ARG VERSION=0.1.0
 ADD engine/target/mangonel-${VERSION}.tar.gz /opt/mangonel/
 RUN ln -s /opt/mangonel/mangonel-${VERSION}/bin/mangonel /usr/local/bin/mangonel \
  && mangonel --version

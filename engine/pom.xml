@@ -5,12 +5,13 @@
   <parent>
     <groupId>io.mangonel</groupId>
     <artifactId>mangonel</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.1.0</version>
   </parent>
   <artifactId>mangonel-engine</artifactId>
   <name>Mangonel engine</name>
 
   <dependencies>
+    <dependency><groupId>io.mangonel</groupId><artifactId>mangonel-client</artifactId><version>${project.version}</version><classifier>plain</classifier></dependency>
     <dependency><groupId>org.duckdb</groupId><artifactId>duckdb_jdbc</artifactId><version>${duckdb.version}</version></dependency>
     <dependency><groupId>org.apache.arrow</groupId><artifactId>flight-sql</artifactId><version>${arrow.version}</version><exclusions><exclusion><groupId>org.apache.arrow</groupId><artifactId>arrow-memory-netty</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>org.apache.arrow</groupId><artifactId>flight-core</artifactId><version>${arrow.version}</version><exclusions><exclusion><groupId>org.apache.arrow</groupId><artifactId>arrow-memory-netty</artifactId></exclusion></exclusions></dependency>

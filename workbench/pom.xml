@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.mangonel</groupId>
     <artifactId>mangonel</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.1.0</version>
   </parent>
   <artifactId>mangonel-workbench</artifactId>
   <name>Mangonel workbench</name>

@@ -3,7 +3,7 @@ package io.mangonel.executor;
 import io.mangonel.core.task.Failure;
 import io.mangonel.core.task.TaskOutcome;
 import io.mangonel.core.task.TaskOutput;
-import io.mangonel.wire.VirtualMachineMetrics;
+import io.mangonel.wire.server.VirtualMachineMetrics;
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.Gauge;
 import io.prometheus.metrics.core.metrics.Histogram;

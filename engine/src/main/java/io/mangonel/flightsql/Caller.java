@@ -9,6 +9,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.mangonel.scheduler.query.StatementRequest;
+import io.mangonel.wire.ClientHeaders;
 import io.mangonel.wire.Connection;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;

@@ -3,6 +3,7 @@ package io.mangonel.flightsql;
 import io.mangonel.core.task.JobId;
 import io.mangonel.scheduler.query.Answer;
 import io.mangonel.scheduler.query.UnfinishedException;
+import io.mangonel.wire.ClientHeaders;
 import java.io.IOException;
 import java.util.UUID;
 import java.util.concurrent.Callable;

@@ -7,6 +7,7 @@ import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.mangonel.scheduler.query.Answer;
 import io.mangonel.scheduler.query.QueryService;
+import io.mangonel.wire.ClientHeaders;
 import java.nio.file.Path;
 
 /**

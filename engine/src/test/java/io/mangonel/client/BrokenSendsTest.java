@@ -11,7 +11,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
-import io.mangonel.flightsql.ClientHeaders;
+import io.mangonel.wire.ClientHeaders;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;

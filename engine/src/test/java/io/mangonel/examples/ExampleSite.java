@@ -30,7 +30,8 @@ final class ExampleSite implements AutoCloseable {
         Programs.CHECKOUT,
         "sh",
         "-c",
-        "tar -c --exclude=target --exclude=.venv -f - examples | tar -xf - -C \"$0\"",
+        "tar -c --exclude=target --exclude=.venv -f - examples client pom.xml */pom.xml | tar -xf -"
+            + " -C \"$0\"",
         directory.toString());
     String java =
         MangonelProcess.command(List.of(), "io.mangonel.cli.Main", List.of()).stream()

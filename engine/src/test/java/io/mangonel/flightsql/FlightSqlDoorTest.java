@@ -14,6 +14,7 @@ import io.mangonel.executor.ExecutorConfig;
 import io.mangonel.executor.ExecutorServer;
 import io.mangonel.scheduler.SchedulerConfig;
 import io.mangonel.scheduler.SchedulerServer;
+import io.mangonel.wire.ClientHeaders;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -24,6 +24,11 @@ class HouseRulesTest {
   }
 
   @Test
+  void noPackageIsInTwoJars() {
+    assertThat(Layout.splitPackages(files)).isEmpty();
+  }
+
+  @Test
   void packagesHaveNoCycles() {
     assertThat(Layout.cycles(files)).isEmpty();
   }

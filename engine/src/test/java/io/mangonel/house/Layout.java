@@ -40,10 +40,11 @@ final class Layout {
           Map.entry("state.etcd", List.of("core", "state")),
           Map.entry("planner.*", List.of("planner.*", "core", "core.task", "core.graph")),
           Map.entry("catalog", List.of("core.*", "state", "planner.*")),
-          Map.entry("wire", List.of("wire.proto", "core.*")),
+          Map.entry("wire", List.of()),
+          Map.entry("wire.server", List.of("wire", "wire.proto", "core.*")),
           Map.entry("wire.proto", List.of()),
-          Map.entry("wire.executor", List.of("wire", "wire.proto", "core.*")),
-          Map.entry("wire.peer", List.of("wire", "wire.proto", "core.*")),
+          Map.entry("wire.executor", List.of("wire", "wire.server", "wire.proto", "core.*")),
+          Map.entry("wire.peer", List.of("wire", "wire.server", "wire.proto", "core.*")),
           Map.entry("wire.scheduler", List.of("wire.*", "core.*")),
           Map.entry("shuffle", List.of("core.*", "planner.*", "wire.*")),
           Map.entry("tpch", List.of("files")),
@@ -69,7 +70,8 @@ final class Layout {
               "executor.work", List.of("core", "core.agent", "core.task", "shuffle", "files")),
           Map.entry("flightsql.*", plus(SHELL, "flightsql.*", "scheduler.*", "web")),
           Map.entry("web.*", plus(SHELL, "web.*", "scheduler.*")),
-          Map.entry("client", List.of("flightsql", "planner.*", "wire")),
+          Map.entry("client", List.of("planner.text", "wire")),
+          Map.entry("planner.text", List.of()),
           Map.entry("cli.*", List.of("*")),
           Map.entry("workbench.*", List.of("*")),
           Map.entry("", List.of()));
@@ -128,6 +130,21 @@ final class Layout {
         .distinct()
         .filter(name -> MAY_IMPORT.keySet().stream().noneMatch(pattern -> fits(pattern, name)))
         .map(name -> name + " is a package the design does not name")
+        .toList();
+  }
+
+  /** Packages that have sources in more than one module. */
+  static List<String> splitPackages(List<SourceFile> files) {
+    Map<String, Set<String>> modules = new TreeMap<>();
+    for (SourceFile file : files) {
+      if (file.isMain()) {
+        String module = file.path().substring(0, file.path().lastIndexOf("/src/main/"));
+        modules.computeIfAbsent(file.packageName(), _ -> new TreeSet<>()).add(module);
+      }
+    }
+    return modules.entrySet().stream()
+        .filter(entry -> entry.getValue().size() > 1)
+        .map(entry -> "package " + entry.getKey() + " is in " + entry.getValue())
         .toList();
   }
 

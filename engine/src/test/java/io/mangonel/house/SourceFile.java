@@ -27,7 +27,7 @@ record SourceFile(String path, String text, CompilationUnitTree tree, SourcePosi
   static List<SourceFile> ofRepository() throws IOException {
     Path root = Path.of("").toAbsolutePath().resolveSibling("");
     List<Code> codes = new ArrayList<>();
-    for (String module : List.of("engine", "workbench")) {
+    for (String module : List.of("client", "engine", "workbench")) {
       try (Stream<Path> files = Files.walk(root.resolve(module).resolve("src"))) {
         for (Path file :
             files.filter(file -> file.toString().endsWith(".java")).sorted().toList()) {

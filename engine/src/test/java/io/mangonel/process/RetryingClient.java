@@ -4,7 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.mangonel.cli.options.ClientOptions.HostAndPort;
 import io.mangonel.cluster.Rows;
-import io.mangonel.flightsql.ClientHeaders;
+import io.mangonel.wire.ClientHeaders;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

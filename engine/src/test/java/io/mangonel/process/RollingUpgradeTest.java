@@ -96,11 +96,11 @@ class RollingUpgradeTest {
   }
 
   private static void append(MangonelClient client, int round) {
-    String sql =
-        "COPY (SELECT %d AS round, i FROM numbers WHERE i %% %d = 0) TO 'appended' (FORMAT parquet,"
-            + " PER_THREAD_OUTPUT, APPEND)";
-    assertThat(client.execute(sql.formatted(round, ROWS / APPENDED_ROWS)).readAll())
-        .hasToString("[[%d]]", APPENDED_ROWS);
+    String rows =
+        "SELECT %d AS round, i FROM numbers WHERE i %% %d = 0"
+            .formatted(round, ROWS / APPENDED_ROWS);
+    String sql = "COPY (" + rows + ") TO 'appended' (FORMAT parquet, PER_THREAD_OUTPUT, APPEND)";
+    assertThat(client.execute(sql).readAll()).hasToString("[[%d]]", APPENDED_ROWS);
   }
 
   private static void assertAllNumbers(QueryResult result) {

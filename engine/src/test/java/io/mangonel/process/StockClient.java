@@ -1,7 +1,7 @@
 package io.mangonel.process;
 
 import io.mangonel.cli.options.ClientOptions.HostAndPort;
-import io.mangonel.flightsql.ClientHeaders;
+import io.mangonel.wire.ClientHeaders;
 import org.apache.arrow.flight.CallOption;
 import org.apache.arrow.flight.FlightCallHeaders;
 import org.apache.arrow.flight.FlightClient;

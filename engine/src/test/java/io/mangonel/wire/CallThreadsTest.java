@@ -12,6 +12,7 @@ import io.grpc.stub.StreamObserver;
 import io.mangonel.wire.proto.HeartbeatRequest;
 import io.mangonel.wire.proto.HeartbeatResponse;
 import io.mangonel.wire.proto.SchedulerServiceGrpc;
+import io.mangonel.wire.server.Calls;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -53,6 +53,7 @@ import io.mangonel.wire.scheduler.SchedulerMessages.RegistrationAnswer;
 import io.mangonel.wire.scheduler.SchedulerMessages.SchedulerDescription;
 import io.mangonel.wire.scheduler.SchedulerMessages.StatusAnswer;
 import io.mangonel.wire.scheduler.SchedulerPeerService;
+import io.mangonel.wire.server.Calls;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -4,7 +4,7 @@ import io.mangonel.core.graph.GraphTransition;
 import io.mangonel.core.record.Change;
 import io.mangonel.core.record.Commit;
 import io.mangonel.core.record.TerminalRecord;
-import io.mangonel.wire.VirtualMachineMetrics;
+import io.mangonel.wire.server.VirtualMachineMetrics;
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.core.metrics.Histogram;

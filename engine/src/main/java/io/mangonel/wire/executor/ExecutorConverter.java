@@ -12,7 +12,6 @@ import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.Incarnation;
 import io.mangonel.core.task.JobId;
 import io.mangonel.core.task.TaskLaunch;
-import io.mangonel.wire.GraphConverter;
 import io.mangonel.wire.HostPort;
 import io.mangonel.wire.executor.ExecutorMessages.LaunchBatch;
 import io.mangonel.wire.executor.ExecutorMessages.Peer;
@@ -26,6 +25,7 @@ import io.mangonel.wire.proto.LaunchTasksResponse.Answer;
 import io.mangonel.wire.proto.RemoveJobDataRequest;
 import io.mangonel.wire.proto.ReserveSlotsRequest;
 import io.mangonel.wire.proto.ReserveSlotsResponse;
+import io.mangonel.wire.server.GraphConverter;
 import java.util.List;
 
 /** The messages of the executor's service as records and back; see {@link GraphConverter}. */

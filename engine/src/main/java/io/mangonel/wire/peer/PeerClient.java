@@ -1,7 +1,6 @@
 package io.mangonel.wire.peer;
 
 import io.mangonel.core.task.JobId;
-import io.mangonel.wire.Calls;
 import io.mangonel.wire.Channels;
 import io.mangonel.wire.HostPort;
 import io.mangonel.wire.Limits;
@@ -18,6 +17,7 @@ import io.mangonel.wire.proto.ReadResultRequest;
 import io.mangonel.wire.proto.ReattachRequest;
 import io.mangonel.wire.proto.ReattachResponse;
 import io.mangonel.wire.proto.Received;
+import io.mangonel.wire.server.Calls;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 

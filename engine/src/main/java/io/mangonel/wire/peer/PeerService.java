@@ -4,7 +4,6 @@ import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.StreamObserver;
 import io.mangonel.core.task.JobId;
-import io.mangonel.wire.Calls;
 import io.mangonel.wire.Limits;
 import io.mangonel.wire.peer.PeerEndpoint.Awaited;
 import io.mangonel.wire.peer.PeerEndpoint.Reattached;
@@ -17,6 +16,7 @@ import io.mangonel.wire.proto.ReadResultRequest;
 import io.mangonel.wire.proto.ReattachRequest;
 import io.mangonel.wire.proto.ReattachResponse;
 import io.mangonel.wire.proto.Received;
+import io.mangonel.wire.server.Calls;
 import java.util.function.Supplier;
 
 /** Puts a {@link PeerEndpoint} behind gRPC. */

@@ -9,7 +9,6 @@ import io.mangonel.core.message.ToScheduler.TaskUpdates;
 import io.mangonel.core.record.ExecutorInfo;
 import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.Incarnation;
-import io.mangonel.wire.GraphConverter;
 import io.mangonel.wire.HostPort;
 import io.mangonel.wire.proto.DescribeSchedulerResponse;
 import io.mangonel.wire.proto.HeartbeatRequest;
@@ -25,6 +24,7 @@ import io.mangonel.wire.scheduler.SchedulerMessages.Registration;
 import io.mangonel.wire.scheduler.SchedulerMessages.RegistrationAnswer;
 import io.mangonel.wire.scheduler.SchedulerMessages.SchedulerDescription;
 import io.mangonel.wire.scheduler.SchedulerMessages.StatusAnswer;
+import io.mangonel.wire.server.GraphConverter;
 
 /** The messages of the scheduler's service as records and back; see {@link GraphConverter}. */
 final class SchedulerConverter {

@@ -5,8 +5,6 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.mangonel.core.task.Incarnation;
 import io.mangonel.core.task.JobId;
-import io.mangonel.wire.Calls;
-import io.mangonel.wire.Sightings;
 import io.mangonel.wire.executor.ExecutorConverter;
 import io.mangonel.wire.proto.DescribeSchedulerRequest;
 import io.mangonel.wire.proto.DescribeSchedulerResponse;
@@ -27,6 +25,8 @@ import io.mangonel.wire.proto.UpdateTaskStatusRequest;
 import io.mangonel.wire.proto.UpdateTaskStatusResponse;
 import io.mangonel.wire.proto.WitnessSchedulerRequest;
 import io.mangonel.wire.proto.WitnessSchedulerResponse;
+import io.mangonel.wire.server.Calls;
+import io.mangonel.wire.server.Sightings;
 import java.util.List;
 import java.util.function.Supplier;
 

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class Sources {
   private final Path root;
   private final Path engine;
+  private final Path client;
 
   /**
    * @param root the repository
@@ -27,6 +28,7 @@ final class Sources {
   Sources(Path root) {
     this.root = root;
     this.engine = root.resolve("engine/src/main/java");
+    this.client = root.resolve("client/src/main/java");
   }
 
   Path mutants() {
@@ -46,7 +48,7 @@ final class Sources {
   }
 
   /**
-   * Writes the changed files below {@code to}, at their places below the source directory.
+   * Writes the changed files below {@code to}, at their places in the repository.
    *
    * @throws SourceEdit.MisfitException when an edit does not fit the sources any more
    */
@@ -58,12 +60,12 @@ final class Sources {
       changed.put(file, edit.apply(before));
     }
     for (var file : changed.entrySet()) {
-      Path copy = to.resolve(engine.relativize(file.getKey()).toString());
+      Path copy = to.resolve(root.relativize(file.getKey()).toString());
       Files.createDirectories(copy.getParent());
       Files.writeString(copy, file.getValue());
     }
     return changed.keySet().stream()
-        .map(file -> to.resolve(engine.relativize(file).toString()))
+        .map(file -> to.resolve(root.relativize(file).toString()))
         .toList();
   }
 
@@ -83,8 +85,9 @@ final class Sources {
   }
 
   private List<Path> files(String where) throws IOException {
-    try (Stream<Path> files = Files.walk(engine)) {
-      return files
+    try (Stream<Path> ofEngine = Files.walk(engine);
+        Stream<Path> ofClient = Files.walk(client)) {
+      return Stream.concat(ofEngine, ofClient)
           .filter(file -> file.toString().endsWith(".java"))
           .filter(file -> file.endsWith(where) || isIn(file.getParent(), where))
           .sorted()

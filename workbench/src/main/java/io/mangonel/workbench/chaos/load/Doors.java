@@ -6,7 +6,7 @@ import io.mangonel.cli.client.StatementSession;
 import io.mangonel.cli.options.ClientOptions.HostAndPort;
 import io.mangonel.cli.options.CommandFailure;
 import io.mangonel.flightsql.AdminActions;
-import io.mangonel.flightsql.ClientHeaders;
+import io.mangonel.wire.ClientHeaders;
 import io.mangonel.workbench.contest.Answer;
 import java.io.IOException;
 import java.net.MalformedURLException;

@@ -1,4 +1,4 @@
-package io.mangonel.wire;
+package io.mangonel.wire.server;
 
 import io.prometheus.metrics.instrumentation.jvm.JvmBufferPoolMetrics;
 import io.prometheus.metrics.instrumentation.jvm.JvmClassLoadingMetrics;

@@ -1,7 +1,7 @@
 package io.mangonel.client;
 
 import io.mangonel.client.ClientException.Kind;
-import io.mangonel.flightsql.ClientHeaders;
+import io.mangonel.wire.ClientHeaders;
 import io.mangonel.wire.HostPort;
 import io.mangonel.wire.Reply;
 import java.net.ConnectException;

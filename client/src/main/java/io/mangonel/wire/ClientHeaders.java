@@ -1,4 +1,4 @@
-package io.mangonel.flightsql;
+package io.mangonel.wire;
 
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -52,6 +52,9 @@ public final class ClientHeaders {
    * answer: the connection broke, and what came of the call is not known.
    */
   public static final String ANSWERED = "mangonel-answered";
+
+  /** The name, in {@link #SETTINGS}, of the time limit of a statement in milliseconds. */
+  public static final String TIMEOUT_SETTING = "mangonel_statement_timeout_ms";
 
   private ClientHeaders() {}
 

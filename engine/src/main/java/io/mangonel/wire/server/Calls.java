@@ -1,7 +1,9 @@
-package io.mangonel.wire;
+package io.mangonel.wire.server;
 
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import io.mangonel.wire.HostPort;
+import io.mangonel.wire.Reply;
 import io.mangonel.wire.proto.Received;
 import java.util.function.Supplier;
 import org.slf4j.Logger;

@@ -1,4 +1,4 @@
-package io.mangonel.wire;
+package io.mangonel.wire.server;
 
 import com.google.protobuf.ByteString;
 import io.mangonel.core.Bytes;
@@ -14,6 +14,7 @@ import io.mangonel.core.task.TaskLaunch;
 import io.mangonel.core.task.TaskOutcome;
 import io.mangonel.core.task.TaskOutput;
 import io.mangonel.core.task.TaskStatus;
+import io.mangonel.wire.HostPort;
 import io.mangonel.wire.proto.Failure.Kind;
 import io.mangonel.wire.proto.Reservation;
 import io.mangonel.wire.proto.TaskAttempt;

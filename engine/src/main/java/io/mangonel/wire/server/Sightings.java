@@ -1,7 +1,8 @@
-package io.mangonel.wire;
+package io.mangonel.wire.server;
 
 import io.mangonel.core.suspicion.Sighting;
 import io.mangonel.core.task.Incarnation;
+import io.mangonel.wire.HostPort;
 import io.mangonel.wire.proto.WitnessSchedulerRequest;
 import io.mangonel.wire.proto.WitnessSchedulerResponse;
 

@@ -1,7 +1,7 @@
 package io.mangonel.client;
 
-import io.mangonel.flightsql.ClientHeaders;
 import io.mangonel.wire.ArrowMemory;
+import io.mangonel.wire.ClientHeaders;
 import io.mangonel.wire.HostPort;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.mangonel.client;
 
-import io.mangonel.planner.database.SessionSettings;
+import io.mangonel.wire.ClientHeaders;
 import io.mangonel.wire.HostPort;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -96,7 +96,7 @@ public final class MangonelClient implements AutoCloseable {
     }
     SortedMap<String, String> settings = new TreeMap<>(options.settings);
     if (!options.timeout.isZero()) {
-      settings.put(SessionSettings.STATEMENT_TIMEOUT, String.valueOf(options.timeout.toMillis()));
+      settings.put(ClientHeaders.TIMEOUT_SETTING, String.valueOf(options.timeout.toMillis()));
     }
     String directory = options.directory.toAbsolutePath().toString();
     var setup = new ClientSession.Setup(parsed, directory, settings, options.retry.toMillis());
