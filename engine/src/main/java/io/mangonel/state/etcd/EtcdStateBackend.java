@@ -219,7 +219,10 @@ public final class EtcdStateBackend implements StateBackend {
       if (!piece.isMore() || rows.size() >= limit || piece.getKvs().isEmpty()) {
         return rows;
       }
-      revision = piece.getHeader().getRevision();
+      if (revision == 0) {
+        // A header names etcd's current revision, also when an older one was asked for.
+        revision = piece.getHeader().getRevision();
+      }
       next = rows.getLast().getKey().concat(ByteSequence.from(new byte[1]));
     }
   }

@@ -17,6 +17,7 @@ import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -122,7 +123,7 @@ final class EtcdTokens implements ClientInterceptor {
 
   /** Unless another call has asked for a new one since. */
   private synchronized void forget(String shown) {
-    if (token != null && shown.equals(token.getNow(null))) {
+    if (token != null && token.state() == Future.State.SUCCESS && shown.equals(token.resultNow())) {
       token = null;
     }
   }

@@ -129,7 +129,8 @@ final class EtcdWatch implements StateBackend.Watch {
   }
 
   private void restartLater() {
-    CompletableFuture.delayedExecutor(EtcdLimits.WATCH_PAUSE_MS, TimeUnit.MILLISECONDS)
+    CompletableFuture.delayedExecutor(
+            EtcdLimits.WATCH_PAUSE_MS, TimeUnit.MILLISECONDS, Thread::startVirtualThread)
         .execute(this::restart);
   }
 
@@ -142,24 +143,24 @@ final class EtcdWatch implements StateBackend.Watch {
       old = watcher;
       watcher = null;
     }
-    if (old != null) {
-      old.close();
+    try {
+      if (old != null) {
+        old.close();
+      }
+      // The wait needs a bound: jetcd never completes a call whose client is closed between two
+      // tries.
+      GetOption counted = GetOption.builder().withCountOnly(true).build();
+      var present =
+          EtcdCalls.ask(
+              () -> connection.client().getKVClient().get(range.from(), counted),
+              EtcdLimits.ANSWER_MS);
+      begin(present.getHeader().getRevision());
+      queue.offer(new Change.Lost()); // What changed before the present.
+    } catch (EtcdCalls.FailedCall | RuntimeException e) {
+      LOG.debug(
+          "the watch of {} {} has not begun again: {}", range.keyspace, range.prefix, e.toString());
+      restartLater();
     }
-    GetOption counted = GetOption.builder().withCountOnly(true).build();
-    var _ =
-        connection
-            .client()
-            .getKVClient()
-            .get(range.from(), counted)
-            .whenComplete(
-                (present, failure) -> {
-                  if (failure != null) {
-                    restartLater();
-                  } else {
-                    begin(present.getHeader().getRevision());
-                    queue.offer(new Change.Lost()); // What changed before the present.
-                  }
-                });
   }
 
   @Override

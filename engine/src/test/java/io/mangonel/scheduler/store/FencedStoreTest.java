@@ -262,6 +262,24 @@ class FencedStoreTest {
   }
 
   @Test
+  void aListOfJobsReadsOnlyTheRecordsThatAreNew() {
+    FencedStore store = register("a");
+    var counted = new LossyStore(backend);
+    JobArchive archive = new JobArchive(counted);
+    for (int i = 0; i < 100; i++) {
+      JobId job = new JobId("20260101-000000-000-%08d".formatted(i));
+      done(
+          store,
+          i,
+          new Change.JobCreated(job, 1, request("key-" + i)),
+          new Change.JobEnded(job, 1, new TerminalRecord.Failed("no", true, 100), 0, 0, 0));
+      counted.reads = 0;
+      assertThat(archive.newest(1_000)).hasSize(i + 1);
+      assertThat(counted.reads).as("the request and the end of the new job").isEqualTo(2);
+    }
+  }
+
+  @Test
   void aJobIsKnownFromItsCreationUntilItsDetailsGo() {
     FencedStore store = register("a");
     JobId nobody = new JobId("20260101-000000-000-00000009");

@@ -13,6 +13,9 @@ final class LossyStore implements StateBackend {
   int loseAnswers;
   int lost;
 
+  /** Calls that read values, not only keys. */
+  int reads;
+
   LossyStore(StateBackend store) {
     this.store = store;
   }
@@ -29,11 +32,13 @@ final class LossyStore implements StateBackend {
 
   @Override
   public Optional<Entry> get(Keyspace keyspace, String key) {
+    reads++;
     return store.get(keyspace, key);
   }
 
   @Override
   public List<Entry> scan(Keyspace keyspace, String prefix, String after, int limit) {
+    reads++;
     return store.scan(keyspace, prefix, after, limit);
   }
 

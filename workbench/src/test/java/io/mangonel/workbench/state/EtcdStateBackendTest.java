@@ -26,9 +26,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -119,6 +121,33 @@ class EtcdStateBackendTest implements StateBackendContract, ScanContract {
           .isSortedAccordingTo(java.util.Comparator.comparing(StateBackend.Entry::key));
       assertThat(store.scanKeys(ACTIVE_JOBS, "", "", 10_000)).hasSize(1_000);
     }
+  }
+
+  @Test
+  void aScanOfManyPiecesSeesATransactionWholeOrNotAtAll() {
+    try (StateBackend store = open()) {
+      for (int from = 100; from < 600; from += 100) {
+        store.putTxn(puts(IntStream.range(from, from + 100), 0));
+      }
+      var writer =
+          CompletableFuture.runAsync(
+              () -> {
+                for (int value = 1; value <= 100; value++) {
+                  store.putTxn(puts(IntStream.of(100, 599), value));
+                }
+              });
+      do {
+        List<StateBackend.Entry> all = store.scan(ACTIVE_JOBS, "", "", 1_000);
+        assertThat(all.getLast().value()).isEqualTo(all.getFirst().value());
+      } while (!writer.isDone());
+      writer.join();
+    }
+  }
+
+  private static List<Operation> puts(IntStream keys, int value) {
+    return keys.<Operation>mapToObj(
+            key -> new Operation.Put(ACTIVE_JOBS, "" + key, bytes("" + value)))
+        .toList();
   }
 
   @Test

@@ -174,6 +174,33 @@ class EtcdSetupsTest {
     }
   }
 
+  /**
+   * Commits that fail replace the connection, also while a watch is trying to begin again on it.
+   */
+  @Test
+  void watchesOutliveConnectionsThatAreReplacedWhileEtcdIsDown() throws Exception {
+    Queue<Change> changes = new ConcurrentLinkedQueue<>();
+    Bytes value = Bytes.of(new byte[1]);
+    try (EtcdMembers etcd = start(newer, 0, List.of());
+        StateBackend store = open(etcd, false);
+        var _ = store.watch(ACTIVE_JOBS, "", changes::add)) {
+      etcd.kill(0);
+      await()
+          .atMost(BOUND)
+          .during(Duration.ofSeconds(4))
+          .until(() -> !(store.put(ACTIVE_JOBS, "a", value) instanceof CommitOutcome.Done));
+      etcd.startAgain(0);
+      await()
+          .atMost(BOUND)
+          .untilAsserted(
+              () -> {
+                assertThat(store.put(ACTIVE_JOBS, "a", value))
+                    .isInstanceOf(CommitOutcome.Done.class);
+                assertThat(changes).anyMatch(Change.Put.class::isInstance);
+              });
+    }
+  }
+
   private static List<String> told(ListAppender<ILoggingEvent> log) {
     return List.copyOf(log.list).stream().map(ILoggingEvent::getFormattedMessage).toList();
   }
