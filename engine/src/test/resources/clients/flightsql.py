@@ -7,6 +7,7 @@ import threading
 
 import adbc_driver_flightsql.dbapi as flightsql
 import pyarrow
+import pyarrow.flight
 
 ENDLESS = "SELECT count(*) FROM range(10000000) a, range(10000000) b WHERE a.range < b.range"
 COOKIES = {"adbc.flight.sql.rpc.with_cookie_middleware": "true"}
@@ -31,7 +32,22 @@ def cancel(connection):
         timer.join()
 
 
+def with_password(uri):
+    """The token is the session, also when another client has asked for it."""
+    _, token = pyarrow.flight.connect(uri).authenticate_basic_token("ada", "secret")
+    password = {"username": "ada", "password": "secret"}
+    for options in [password, password | COOKIES, {"adbc.flight.sql.authorization_header": token.decode()}]:
+        with flightsql.connect(uri, db_kwargs=options, autocommit=True) as connection, connection.cursor() as cursor:
+            cursor.execute("CREATE TEMP VIEW wide AS SELECT repeat('x', 1100), MAP {i: [i]} FROM range(20000) t(i)")
+            cursor.execute("FROM wide")
+            table = cursor.fetch_arrow_table()
+            table.validate(full=True)
+            assert table.num_rows == 20_000
+            assert (connection.adbc_current_catalog, connection.adbc_current_db_schema) == ("mangonel", "main")
+
+
 def main(uri):
+    with_password(uri)
     with flightsql.connect(uri, db_kwargs=COOKIES, autocommit=True) as connection, connection.cursor() as cursor:
         cursor.execute("SELECT i, 'n' || i AS name FROM range(1000000) t(i)")
         table = cursor.fetch_arrow_table()

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -100,16 +101,18 @@ public final class Sessions {
    */
   public CatalogOutcome set(
       String id, String principal, String name, @Nullable String value, long nowMs) {
+    return edit(id, principal, nowMs, settings -> settings.compute(name, (_, _) -> value));
+  }
+
+  /** Changes settings in one step. The edit is repeated when another change came between. */
+  CatalogOutcome edit(
+      String id, String principal, long nowMs, Consumer<SortedMap<String, String>> edit) {
     return change(
         id,
         principal,
         session -> {
           SortedMap<String, String> settings = new TreeMap<>(session.settings);
-          if (value == null) {
-            settings.remove(name);
-          } else {
-            settings.put(name, value);
-          }
+          edit.accept(settings);
           return new Session(principal, engine, nowMs, settings, session.temporary);
         });
   }

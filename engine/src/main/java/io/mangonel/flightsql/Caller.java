@@ -8,6 +8,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
+import io.grpc.StatusException;
 import io.mangonel.scheduler.query.StatementRequest;
 import io.mangonel.wire.ClientHeaders;
 import io.mangonel.wire.Connection;
@@ -24,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Who calls, from the headers of the call. Values are percent-encoded UTF-8, as in a URL's query.
  *
- * @param sessionId {@code mangonel-session}, else the cookie of a Flight session, else null
+ * @param sessionId {@code mangonel-session}, else that of a {@link BearerToken}, else the cookie of
+ *     a Flight session, else null
  * @param offeredSession the session of a call without one, if its client keeps the cookie that the
  *     answer brings; null for a call with a session
  * @param directory {@code mangonel-directory}: what relative paths are relative to, absolute
@@ -85,29 +87,43 @@ record Caller(
       } catch (IllegalArgumentException e) {
         call.close(Status.INVALID_ARGUMENT.withDescription(e.getMessage()), new Metadata());
         return new ServerCall.Listener<>() {};
+      } catch (StatusException e) {
+        call.close(e.getStatus(), new Metadata());
+        return new ServerCall.Listener<>() {};
       }
-      ServerCall<Q, A> answered = caller.offeredSession == null ? call : offering(call, caller);
+      String offered = caller.offeredSession;
+      ServerCall<Q, A> answered = offered == null ? call : offering(call, offered);
       return Contexts.interceptCall(
           Context.current().withValue(KEY, caller), answered, headers, next);
     }
 
     /** The answer's headers bring the cookie; a client that keeps none does not notice. */
-    private static <Q, A> ServerCall<Q, A> offering(ServerCall<Q, A> call, Caller caller) {
+    private static <Q, A> ServerCall<Q, A> offering(ServerCall<Q, A> call, String session) {
       return new ForwardingServerCall.SimpleForwardingServerCall<>(call) {
         @Override
         public void sendHeaders(Metadata headers) {
-          headers.put(SET_COOKIE, SESSION_COOKIE + "=" + caller.offeredSession);
+          setCookie(session, headers);
           super.sendHeaders(headers);
         }
       };
     }
   }
 
-  private static Caller read(Metadata headers, Connection connection) {
-    String session = decoded(headers, SESSION).or(() -> cookie(headers)).orElse(null);
+  static String newSession() {
+    return UUID.randomUUID().toString();
+  }
+
+  static void setCookie(String session, Metadata metadata) {
+    metadata.put(SET_COOKIE, SESSION_COOKIE + "=" + session);
+  }
+
+  private static Caller read(Metadata headers, Connection connection) throws StatusException {
+    Optional<String> ofToken = BearerToken.session(headers);
+    String session =
+        decoded(headers, SESSION).or(() -> ofToken).or(() -> cookie(headers)).orElse(null);
     return new Caller(
         session,
-        session == null ? UUID.randomUUID().toString() : null,
+        session == null ? newSession() : null,
         decoded(headers, DIRECTORY).map(Caller::absolute).orElse(null),
         decoded(headers, IDEMPOTENCY_KEY).orElse(null),
         number(ClientHeaders.BROKEN_SENDS, headers.get(BROKEN_SENDS)),

@@ -53,6 +53,7 @@ public final class FlightSqlDoor implements AutoCloseable {
                 new SessionCommands(queries, defaultDirectory),
                 new MetadataCommands(queries, schemas, sender, defaultDirectory),
                 new TypeInfoCommands(sender),
+                new SqlInfoCommands(queries.engineVersion()),
                 new AdminActions(new AdminApi(queries))),
             calls);
     BindableService flight =
@@ -62,7 +63,10 @@ public final class FlightSqlDoor implements AutoCloseable {
     service =
         () ->
             ServerInterceptors.intercept(
-                poll.addTo(flight.bindService()), sessions, new Caller.Interceptor());
+                poll.addTo(flight.bindService()),
+                sessions,
+                new Handshake(),
+                new Caller.Interceptor());
   }
 
   public BindableService service() {

@@ -5,6 +5,9 @@ final class Limits {
   /** Arrow memory of all calls together: batches on their way to clients. */
   static final long ARROW_BYTES_MAX = 1L << 30;
 
+  /** A batch for a client. With its framing it stays below gRPC's default limit of 4 MiB. */
+  static final long BATCH_BYTES_MAX = (4L << 20) - 4096;
+
   /** Rows that travel inside a ticket (EXPLAIN), compressed; below gRPC's default of 4 MiB. */
   static final int TICKET_BYTES_MAX = 1 << 20;
 

@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -132,9 +131,9 @@ final class MetadataCommands {
     return view.temporary() ? TEMPORARY : VIEW;
   }
 
-  /** An empty name is that of what has no catalogue, which nothing is; drivers mean any by it. */
+  /** An empty name asks for objects without a catalogue, and there are none. */
   private static boolean isHere(String catalog) {
-    return catalog.isEmpty() || catalog.equalsIgnoreCase(Definition.DATABASE);
+    return catalog.equalsIgnoreCase(Definition.DATABASE);
   }
 
   private List<Definition> definitions() {
@@ -163,9 +162,9 @@ final class MetadataCommands {
         .filter(each -> types.isEmpty() || types.contains(type(each)))
         .filter(each -> schema.test(each.schema()) && name.test(each.name()))
         .sorted(
-            Comparator.comparing(MetadataCommands::type)
-                .thenComparing(Definition::schema)
-                .thenComparing(Definition::name))
+            Comparator.comparing(Definition::schema)
+                .thenComparing(Definition::name)
+                .thenComparing(MetadataCommands::type))
         .toList();
   }
 
@@ -173,9 +172,11 @@ final class MetadataCommands {
   private Schema columns(Definition view) {
     String schema = view.temporary() ? "" : Sql.identifier(view.schema()) + ".";
     String sql = "FROM " + schema + Sql.identifier(view.name());
-    if (!(queries.describe(request(sql)) instanceof Answer.Ok<Submission.Header>(var header))) {
+    Answer<Submission.Header> described = queries.describe(request(sql));
+    if (described instanceof Answer.UserFault) {
       return new Schema(List.of());
     }
+    Submission.Header header = Calls.value(described);
     List<Field> fields = new ArrayList<>();
     for (ResultColumn column : header.columns()) {
       Field field = schemas.field(column.name(), column.clientType(), header.timeZone());
@@ -194,6 +195,7 @@ final class MetadataCommands {
             .tableName(view.name())
             .typeName(column.type())
             .isAutoIncrement(false)
+            .isCaseSensitive(column.type().equals("VARCHAR"))
             .isReadOnly(true)
             .isSearchable(true);
     if (field.getType() instanceof ArrowType.Decimal decimal) {
@@ -221,7 +223,7 @@ final class MetadataCommands {
     Pattern compiled =
         Pattern.compile(
             regex.toString(), Pattern.CASE_INSENSITIVE | Pattern.UNICODE_CASE | Pattern.DOTALL);
-    return name -> compiled.matcher(name.toLowerCase(Locale.ROOT)).matches();
+    return name -> compiled.matcher(name).matches();
   }
 
   private static void text(VectorSchemaRoot root, String column, int row, String value) {

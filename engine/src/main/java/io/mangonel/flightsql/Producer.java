@@ -55,17 +55,18 @@ final class Producer implements FlightSqlProducer {
   private final SessionCommands sessions;
   private final MetadataCommands metadata;
   private final TypeInfoCommands types;
-  private final SqlInfoCommands sqlInfo = new SqlInfoCommands();
+  private final SqlInfoCommands sqlInfo;
   private final AdminActions admin;
   private final Executor calls;
 
-  /** The families of commands, but for those that need nothing. */
+  /** The families of commands. */
   record Families(
       StatementCommands statements,
       PreparedStatementCommands prepared,
       SessionCommands sessions,
       MetadataCommands metadata,
       TypeInfoCommands types,
+      SqlInfoCommands sqlInfo,
       AdminActions admin) {}
 
   /**
@@ -78,6 +79,7 @@ final class Producer implements FlightSqlProducer {
     this.sessions = families.sessions();
     this.metadata = families.metadata();
     this.types = families.types();
+    this.sqlInfo = families.sqlInfo();
     this.admin = families.admin();
     this.calls = calls;
   }

@@ -1,6 +1,8 @@
 package io.mangonel.flightsql;
 
+import io.mangonel.planner.database.SessionSettings;
 import io.mangonel.planner.ir.Sql;
+import io.mangonel.planner.names.Definition;
 import io.mangonel.scheduler.query.Answer;
 import io.mangonel.scheduler.query.QueryService;
 import io.mangonel.scheduler.query.StatementRequest;
@@ -8,9 +10,9 @@ import io.mangonel.scheduler.query.Submission;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.apache.arrow.flight.CallStatus;
 import org.apache.arrow.flight.CloseSessionResult;
 import org.apache.arrow.flight.GetSessionOptionsResult;
@@ -19,6 +21,7 @@ import org.apache.arrow.flight.SessionOptionValue;
 import org.apache.arrow.flight.SessionOptionValueFactory;
 import org.apache.arrow.flight.SetSessionOptionsRequest;
 import org.apache.arrow.flight.SetSessionOptionsResult;
+import org.apache.arrow.flight.SetSessionOptionsResult.ErrorValue;
 
 /**
  * Flight's sessions: an option is a setting, as {@code SET} and {@code RESET} change it, or {@code
@@ -27,6 +30,7 @@ import org.apache.arrow.flight.SetSessionOptionsResult;
 final class SessionCommands {
   private static final String CATALOG = "catalog";
   private static final String SCHEMA = "schema";
+  private static final String SEARCH_PATH = "search_path";
 
   private final QueryService queries;
   private final Path defaultDirectory;
@@ -47,40 +51,46 @@ final class SessionCommands {
     request
         .getSessionOptions()
         .forEach(
-            (name, value) -> {
-              if (!set(name, value)) {
-                errors.put(
-                    name,
-                    new SetSessionOptionsResult.Error(
-                        SetSessionOptionsResult.ErrorValue.INVALID_VALUE));
-              }
-            });
+            (name, value) ->
+                set(name, value)
+                    .ifPresent(
+                        error -> errors.put(name, new SetSessionOptionsResult.Error(error))));
     return new SetSessionOptionsResult(errors);
   }
 
-  private boolean set(String name, SessionOptionValue value) {
+  private Optional<ErrorValue> set(String name, SessionOptionValue value) {
     String text = value.acceptVisitor(new AsText());
-    String sql =
-        switch (name.toLowerCase(Locale.ROOT)) {
-          case CATALOG -> "USE " + Sql.identifier(Objects.requireNonNullElse(text, "mangonel"));
-          case SCHEMA -> "USE " + Sql.identifier(Objects.requireNonNullElse(text, "main"));
-          default ->
-              text == null
-                  ? "RESET " + Sql.identifier(name)
-                  : "SET " + Sql.identifier(name) + " = " + Sql.literal(text);
-        };
-    return switch (queries.submit(request(sql))) {
-      case Answer.Ok<Submission> _ -> true;
-      case Answer.UserFault<Submission> _ -> false;
-      case Answer<Submission> other -> {
-        Calls.value(other);
-        yield false;
-      }
-    };
+    if (name.equalsIgnoreCase(CATALOG)) {
+      // There is one catalogue. Naming it must not undo a schema that the same request sets.
+      return text == null || text.equalsIgnoreCase(Definition.DATABASE)
+          ? Optional.empty()
+          : Optional.of(ErrorValue.INVALID_VALUE);
+    }
+    if (name.equalsIgnoreCase(SCHEMA) || name.equalsIgnoreCase(SEARCH_PATH)) {
+      return run("USE " + Sql.identifier(Objects.requireNonNullElse(text, Definition.MAIN)));
+    }
+    if (SessionSettings.canonicalName(name).isEmpty()) {
+      return Optional.of(ErrorValue.INVALID_NAME);
+    }
+    return run(
+        text == null
+            ? "RESET " + Sql.identifier(name)
+            : "SET " + Sql.identifier(name) + " = " + Sql.literal(text));
+  }
+
+  private Optional<ErrorValue> run(String sql) {
+    Answer<Submission> answer = queries.submit(request(sql));
+    if (answer instanceof Answer.UserFault) {
+      return Optional.of(ErrorValue.INVALID_VALUE);
+    }
+    Calls.value(answer);
+    return Optional.empty();
   }
 
   GetSessionOptionsResult get() {
     Map<String, SessionOptionValue> options = new HashMap<>();
+    options.put(CATALOG, SessionOptionValueFactory.makeSessionOptionValue(Definition.DATABASE));
+    options.put(SCHEMA, SessionOptionValueFactory.makeSessionOptionValue(Definition.MAIN));
     Calls.value(queries.sessionSettings(request("")))
         .forEach(
             (name, value) ->

@@ -53,7 +53,7 @@ final class SqlInfoCommands {
   };
   private static final String[] NUMERIC = {
     "ABS", "ACOS", "ASIN", "ATAN", "ATAN2", "CEILING", "COS", "COT", "DEGREES", "EXP", "FLOOR",
-    "LOG", "LOG10", "MOD", "PI", "POWER", "RADIANS", "RAND", "ROUND", "SIGN", "SIN", "SQRT", "TAN"
+    "LOG", "LOG10", "MOD", "PI", "POWER", "RADIANS", "RANDOM", "ROUND", "SIGN", "SIN", "SQRT", "TAN"
   };
   private static final String[] STRING = {
     "ASCII", "CHAR_LENGTH", "CHR", "CONCAT", "LCASE", "LEFT", "LENGTH", "LOWER", "LTRIM",
@@ -85,8 +85,8 @@ final class SqlInfoCommands {
 
   private final SqlInfoBuilder builder = new SqlInfoBuilder();
 
-  SqlInfoCommands() {
-    server();
+  SqlInfoCommands(String engineVersion) {
+    server(engineVersion);
     language();
     statements();
     limits();
@@ -97,10 +97,11 @@ final class SqlInfoCommands {
     builder.send(List.copyOf(command.getInfoList()), listener);
   }
 
-  private void server() {
+  /** Clients choose their SQL dialect by the first word of the version. */
+  private void server(String engineVersion) {
     builder
         .withFlightSqlServerName("Mangonel")
-        .withFlightSqlServerVersion(version())
+        .withFlightSqlServerVersion("duckdb " + engineVersion + " (Mangonel " + version() + ")")
         .withFlightSqlServerArrowVersion(arrowVersion())
         .withFlightSqlServerReadOnly(false)
         .withFlightSqlServerSql(true)

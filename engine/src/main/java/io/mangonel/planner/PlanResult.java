@@ -3,6 +3,7 @@ package io.mangonel.planner;
 import io.mangonel.planner.names.Definition;
 import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.text.DefinitionKind;
+import io.mangonel.planner.text.TransactionStep;
 
 /** What a statement turned out to be. */
 public sealed interface PlanResult {
@@ -24,6 +25,9 @@ public sealed interface PlanResult {
    */
   record Drop(DefinitionKind kind, String schema, String name, boolean ifExists, boolean cascade)
       implements PlanResult {}
+
+  /** The beginning or the end of a transaction. */
+  record Transaction(TransactionStep step) implements PlanResult {}
 
   /** Right, and nothing to do. */
   record Done() implements PlanResult {}

@@ -133,6 +133,7 @@ public final class Planner implements AutoCloseable {
       case StatementHead.CreateSchema schema -> definitions(request).createSchema(schema);
       case StatementHead.CreateType type -> definitions(request).createType(type);
       case StatementHead.Drop drop -> definitions(request).drop(drop);
+      case StatementHead.Transaction(var step) -> new PlanResult.Transaction(step);
       case StatementHead.Use use -> definitions(request).use(use.schema());
       case StatementHead.Setting setting ->
           Settings.isSchema(setting)
@@ -231,6 +232,7 @@ public final class Planner implements AutoCloseable {
               StatementHead.CreateType _,
               StatementHead.Drop _,
               StatementHead.Use _,
+              StatementHead.Transaction _,
               StatementHead.Setting _,
               StatementHead.Malformed _,
               StatementHead.Other _ ->

@@ -118,6 +118,7 @@ class StatementsTest {
               + drop.name()
               + (drop.ifExists() ? " if exists" : "")
               + (drop.cascade() ? " cascade" : "");
+      case PlanResult.Transaction(var step) -> step.name();
       case PlanResult.Done _ -> "done";
       case PlanResult.Set set -> "set " + set.name() + " to " + set.value();
       case PlanResult.Rejected rejected -> "rejected\n" + rejected.message();

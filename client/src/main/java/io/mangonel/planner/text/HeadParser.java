@@ -55,6 +55,9 @@ final class HeadParser {
       case "SET" -> set(first);
       case "RESET" -> reset(first);
       case "USE" -> use(first);
+      case "BEGIN", "START" -> transaction(TransactionStep.BEGIN);
+      case "COMMIT", "END" -> transaction(TransactionStep.COMMIT);
+      case "ROLLBACK", "ABORT" -> transaction(TransactionStep.ROLLBACK);
       case "COPY" -> new CopyParser(sql, tokens, at).parse(first);
       default -> new StatementHead.Other(first.value(), first.start());
     };
@@ -239,6 +242,22 @@ final class HeadParser {
           "one " + kind.title() + " is dropped at a time", position());
     }
     return new StatementHead.Drop(kind, name.schema, name.name, ifExists, cascade);
+  }
+
+  private StatementHead transaction(TransactionStep step) {
+    if (!accept("TRANSACTION")) {
+      accept("WORK");
+    }
+    boolean mode = step == TransactionStep.BEGIN && accept("READ");
+    boolean readOnly = mode && accept("ONLY");
+    if (mode && !readOnly && !accept("WRITE")) {
+      return new StatementHead.Malformed("ONLY or WRITE expected after READ", position());
+    }
+    return at == tokens.size()
+        ? new StatementHead.Transaction(readOnly ? TransactionStep.BEGIN_READ_ONLY : step)
+        : new StatementHead.Malformed(
+            "the statement should end here: there are no isolation levels or savepoints",
+            position());
   }
 
   private StatementHead use(Token first) {

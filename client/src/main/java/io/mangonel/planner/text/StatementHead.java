@@ -106,6 +106,9 @@ public sealed interface StatementHead {
    */
   record CopyOption(String name, String value, int position) {}
 
+  /** BEGIN, COMMIT, ROLLBACK or a synonym. */
+  record Transaction(TransactionStep step) implements StatementHead {}
+
   /** Where names are looked up from now on. */
   record Use(String schema) implements StatementHead {}
 

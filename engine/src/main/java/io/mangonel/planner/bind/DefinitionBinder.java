@@ -34,13 +34,12 @@ public final class DefinitionBinder {
       return binder.with(
           (here, connection) -> {
             ParsedStatement parsed = here.parser.parse(connection, sql);
-            if (!parsed.asksCatalog()) {
-              return new Question(false, sql, null);
-            }
             var definitions =
                 new DefinitionSet(
                     here.parser, connection, context.definitions(), context.currentSchema());
-            return new Question(true, sql, definitions.rowsOf(parsed));
+            return definitions.asksCatalog(parsed)
+                ? new Question(true, sql, definitions.rowsOf(parsed))
+                : new Question(false, sql, null);
           });
     } catch (RejectedException e) {
       return new Question(false, sql, null);

@@ -331,11 +331,11 @@ public final class StatementBinder implements AutoCloseable {
     if (parsed.error() != null) {
       throw new RejectedException(parsed.error(), parsed.errorRange());
     }
-    if (parsed.asksCatalog()) {
-      throw new RejectedException("only a statement of its own can read the catalogue");
-    }
     String schema = context.currentSchema();
     var definitions = new DefinitionSet(here.parser, connection, context.definitions(), schema);
+    if (definitions.asksCatalog(parsed)) {
+      throw new RejectedException("only a statement of its own can read the catalogue");
+    }
     if (!schema.equals(Definition.MAIN) && definitions.schema(schema).isEmpty()) {
       throw new RejectedException(
           "the schema \"" + schema + "\" is gone: USE main, or another schema");

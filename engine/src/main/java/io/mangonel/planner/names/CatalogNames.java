@@ -10,8 +10,40 @@ final class CatalogNames {
 
   private static final Set<String> SCHEMAS = Set.of("information_schema", "pg_catalog");
 
+  /** The qualifiers under which DuckDB looks for its own views and macros. */
+  private static final Set<String> SEARCHED = Set.of("", "main", "system", "pg_catalog");
+
+  private static final Set<String> FUNCTIONS =
+      Set.of("current_schemas", "pg_get_constraintdef", "pg_get_viewdef");
+
   private static final Set<String> TABLES =
-      Set.of("sqlite_master", "sqlite_schema", "sqlite_temp_master", "sqlite_temp_schema");
+      Set.of(
+          "pg_am",
+          "pg_attrdef",
+          "pg_attribute",
+          "pg_class",
+          "pg_collation",
+          "pg_constraint",
+          "pg_database",
+          "pg_depend",
+          "pg_description",
+          "pg_enum",
+          "pg_index",
+          "pg_indexes",
+          "pg_namespace",
+          "pg_prepared_statements",
+          "pg_proc",
+          "pg_sequence",
+          "pg_sequences",
+          "pg_settings",
+          "pg_tables",
+          "pg_tablespace",
+          "pg_type",
+          "pg_views",
+          "sqlite_master",
+          "sqlite_schema",
+          "sqlite_temp_master",
+          "sqlite_temp_schema");
 
   /** As tables and as functions. */
   private static final Set<String> LISTS =
@@ -19,6 +51,7 @@ final class CatalogNames {
           "duckdb_columns",
           "duckdb_constraints",
           "duckdb_databases",
+          "duckdb_dependencies",
           "duckdb_functions",
           "duckdb_indexes",
           "duckdb_keywords",
@@ -26,10 +59,12 @@ final class CatalogNames {
           "duckdb_sequences",
           "duckdb_settings",
           "duckdb_tables",
+          "duckdb_triggers",
           "duckdb_types",
           "duckdb_variables",
           "duckdb_views",
           "pragma_database_list",
+          "pragma_database_size",
           "pragma_show",
           "pragma_table_info");
 
@@ -38,10 +73,20 @@ final class CatalogNames {
 
   private CatalogNames() {}
 
-  static boolean isTable(String schema, String name) {
-    String lower = name.toLowerCase(Locale.ROOT);
-    return SCHEMAS.contains(schema.toLowerCase(Locale.ROOT))
-        || (schema.isEmpty() && (TABLES.contains(lower) || LISTS.contains(lower)));
+  static boolean isSchema(String schema) {
+    return SCHEMAS.contains(schema.toLowerCase(Locale.ROOT));
+  }
+
+  /** Whether the name means a view of the catalogue, unless a user's view hides it. */
+  static boolean isTable(Reference table) {
+    return isSchema(table.schema())
+        || (SEARCHED.contains(table.schema())
+            && (TABLES.contains(table.name()) || LISTS.contains(table.name())));
+  }
+
+  /** Whether the name means a function that reads the catalogue, unless a user's macro hides it. */
+  static boolean isFunction(Reference function) {
+    return SEARCHED.contains(function.schema()) && FUNCTIONS.contains(function.name());
   }
 
   static boolean isTableFunction(String name) {

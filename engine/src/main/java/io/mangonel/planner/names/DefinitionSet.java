@@ -16,6 +16,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What names mean to a statement, and which of it the statement needs. */
@@ -71,6 +72,24 @@ public final class DefinitionSet {
   /** Whether a table of this name, without a schema, is a view. */
   public boolean containsView(String name) {
     return !find(new Reference("", name), currentSchema, TABLES).isEmpty();
+  }
+
+  /** Whether a statement reads the catalogue. A user's definition hides one of DuckDB's own. */
+  public boolean asksCatalog(ParsedStatement statement) {
+    return asksCatalog(statement, currentSchema);
+  }
+
+  private boolean asksCatalog(ParsedStatement statement, String schema) {
+    Stream<Reference> arguments =
+        statement.calls().stream()
+            .filter(call -> TableArguments.isTableNamed(call.function()))
+            .flatMap(call -> call.names().stream());
+    return statement.asksCatalog()
+        || Stream.concat(statement.tables().stream(), arguments)
+            .anyMatch(name -> CatalogNames.isTable(name) && find(name, schema, TABLES).isEmpty())
+        || statement.functions().stream()
+            .anyMatch(
+                name -> CatalogNames.isFunction(name) && find(name, schema, FUNCTIONS).isEmpty());
   }
 
   /** The first thing outside the catalogue that a statement reads rows of, or null. */
@@ -261,7 +280,7 @@ public final class DefinitionSet {
   private ParsedStatement parsed(Definition definition, String text, String prefix)
       throws RejectedException, SQLException {
     ParsedStatement parsed = parser.parse(connection, text);
-    if (parsed.asksCatalog()) {
+    if (asksCatalog(parsed, definition.schema())) {
       throw new RejectedException(
           definition.kind().title()
               + " \""

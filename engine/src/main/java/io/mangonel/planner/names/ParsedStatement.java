@@ -1,5 +1,6 @@
 package io.mangonel.planner.names;
 
+import io.mangonel.planner.text.DefinitionKind;
 import io.mangonel.planner.text.TextEdits.Range;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * @param types types named anywhere, DuckDB's own among them
  * @param calls its table functions, with what their arguments may name
  * @param queries the queries that it has as texts: {@code query('SELECT ...')}
- * @param asksCatalog whether it reads what is in the catalogue: {@code information_schema.tables},
- *     {@code SHOW TABLES}
+ * @param asksCatalog whether it reads the catalogue, whatever users have defined: {@code
+ *     information_schema.tables}, {@code SHOW TABLES}
  * @param asksSession whether it reads where names are looked up: {@code current_schema()}
  * @param shows whether it has a SHOW, DESCRIBE or SUMMARIZE in it
  * @param parameters whether it has parameters
@@ -59,6 +60,11 @@ public record ParsedStatement(
   public ParsedStatement naming(Definition definition) {
     var name =
         new Reference(definition.temporary() ? "temp" : definition.schema(), definition.name());
+    SortedSet<Reference> named = new TreeSet<>(Set.of(name));
+    SortedSet<Reference> none = new TreeSet<>();
+    boolean macro =
+        definition.kind() == DefinitionKind.MACRO
+            || definition.kind() == DefinitionKind.TABLE_MACRO;
     return new ParsedStatement(
         error,
         errorRange,
@@ -66,9 +72,9 @@ public record ParsedStatement(
         statements,
         files,
         qualifiers,
-        new TreeSet<>(Set.of(name)),
-        new TreeSet<>(Set.of(name)),
-        new TreeSet<>(Set.of(name)),
+        definition.kind() == DefinitionKind.VIEW ? named : none,
+        macro ? named : none,
+        named,
         List.of(),
         List.of(),
         asksCatalog,

@@ -297,8 +297,11 @@ public final class StatementParser {
     private void baseTable(JsonNode node, boolean common) {
       String name = node.path("table_name").asText();
       String schema = node.path("schema_name").asText();
-      tables.add(reference(node.path("schema_name"), node.path("table_name")));
-      asksCatalog |= CatalogNames.isTable(schema, name);
+      Reference table = reference(node.path("schema_name"), node.path("table_name"));
+      if (!common || !CatalogNames.isTable(table)) {
+        tables.add(table);
+      }
+      asksCatalog |= CatalogNames.isSchema(schema);
       int first = tokenAt(node);
       boolean alias = !node.path("alias").asText().isEmpty();
       if (isDatabase(node.path("catalog_name"))) {
@@ -409,10 +412,14 @@ public final class StatementParser {
           at + 2 < tokens.size() && tokens.get(at + 1).isSymbol('.') && tokens.get(at + 2).isName();
       String first = tokens.get(at).value();
       var plain = new Reference("", first);
-      tables.add(plain);
+      // A column may be named like a view of the catalogue.
+      if (!CatalogNames.isTable(plain)
+          || (at > 0 && BEFORE_A_NAME.contains(upper(tokens.get(at - 1))))) {
+        tables.add(plain);
+      }
       functions.add(plain);
       types.add(plain);
-      asksCatalog |= CatalogNames.isTable(first, "") || CatalogNames.isTableFunction(first);
+      asksCatalog |= CatalogNames.isSchema(first) || CatalogNames.isTableFunction(first);
       asksSession |= CatalogNames.isOfSession(first);
       if (qualified) {
         var both = new Reference(first, tokens.get(at + 2).value());

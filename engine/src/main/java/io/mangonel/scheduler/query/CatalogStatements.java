@@ -6,6 +6,7 @@ import io.mangonel.catalog.Meanings;
 import io.mangonel.catalog.Meanings.Meaning;
 import io.mangonel.catalog.Sessions;
 import io.mangonel.catalog.Sessions.Session;
+import io.mangonel.catalog.TransactionLog;
 import io.mangonel.core.record.JobRequest;
 import io.mangonel.planner.PlanResult;
 import io.mangonel.planner.database.SessionSettings;
@@ -178,18 +179,24 @@ public final class CatalogStatements {
     String session = statement.sessionId();
     return session == null
         ? needsSession("the end of a session")
-        : answer(sessions.close(session, statement.principal()));
+        : answer(transaction(session, statement.principal()).commit())
+            .then(_ -> answer(sessions.close(session, statement.principal())));
   }
 
-  private static Answer<Submission> needsSession(String what) {
+  TransactionLog transaction(String session, String principal) {
+    return new TransactionLog(sessions, session, principal, clock::nowMs);
+  }
+
+  static Answer<Submission> needsSession(String what) {
     return new Answer.UserFault<>(
         what
-            + " belongs to a session, and this client has none: let it keep cookies (ADBC:"
+            + " belongs to a session, and this client has none: give it a user and a"
+            + " password, let it keep cookies (ADBC:"
             + " adbc.flight.sql.rpc.with_cookie_middleware=true) or send a mangonel-session"
             + " header");
   }
 
-  private static Answer<Submission> answer(CatalogOutcome outcome) {
+  static Answer<Submission> answer(CatalogOutcome outcome) {
     return switch (outcome) {
       case CatalogOutcome.Done() -> new Answer.Ok<>(new Submission.Immediate(List.of(), List.of()));
       case CatalogOutcome.Wrong(String message) -> new Answer.UserFault<>(message);

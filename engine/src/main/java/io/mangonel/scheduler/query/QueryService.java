@@ -40,7 +40,10 @@ public final class QueryService {
     static Serving of(SchedulerRun run, CatalogStatements catalog, long executorWaitMs) {
       var reports = new JobReports(run);
       return new Serving(
-          run, new Submissions(run, catalog, executorWaitMs), new Results(run, reports), reports);
+          run,
+          new Submissions(run, catalog, reports, executorWaitMs),
+          new Results(run, reports),
+          reports);
     }
   }
 
@@ -331,19 +334,22 @@ public final class QueryService {
 
   /** What holds in the request's session: what it has set, and defaults of this server. */
   public Answer<SortedMap<String, String>> sessionSettings(StatementRequest request) {
-    SortedMap<String, String> settings = catalog.settings(request);
-    settings.put(SessionSettings.STATEMENT_TIMEOUT, catalog.timeout(settings));
-    return new Answer.Ok<>(settings);
+    return whenStarted(
+        _ -> {
+          SortedMap<String, String> settings = catalog.settings(request);
+          settings.put(SessionSettings.STATEMENT_TIMEOUT, catalog.timeout(settings));
+          return new Answer.Ok<>(settings);
+        });
   }
 
   /** Forgets the request's session: a statement in it begins a new one. */
   public Answer<Submission> closeSession(StatementRequest request) {
-    return catalog.closeSession(request);
+    return whenStarted(_ -> catalog.closeSession(request));
   }
 
   /** Schemas, views and macros: the catalogue's and those of the request's session. */
   public Answer<List<Definition>> definitions(StatementRequest request) {
-    return new Answer.Ok<>(catalog.definitions(request));
+    return whenStarted(_ -> new Answer.Ok<>(catalog.definitions(request)));
   }
 
   /** Whether the request's session has ever set anything that is still kept. */

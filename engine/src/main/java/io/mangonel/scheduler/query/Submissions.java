@@ -61,11 +61,14 @@ final class Submissions {
   private final long executorWaitMs;
   private final JobIds ids = new JobIds();
   private final EarlyPlans earlyPlans;
+  private final TransactionStatements transactions;
 
-  Submissions(SchedulerRun run, CatalogStatements catalog, long executorWaitMs) {
+  Submissions(
+      SchedulerRun run, CatalogStatements catalog, JobReports reports, long executorWaitMs) {
     this.run = run;
     this.catalog = catalog;
     this.executorWaitMs = executorWaitMs;
+    this.transactions = new TransactionStatements(catalog, reports);
     this.earlyPlans = new EarlyPlans(run, catalog);
   }
 
@@ -83,7 +86,12 @@ final class Submissions {
       // A client that asks first then runs it for what it changes.
       case PlanResult.Query(QueryPlan plan) -> plan.writes() ? List.of() : plan.columns();
       case PlanResult.Explain _ -> CatalogStatements.EXPLAIN_COLUMNS;
-      case PlanResult.Create _, PlanResult.Drop _, PlanResult.Done _, PlanResult.Set _ -> List.of();
+      case PlanResult.Create _,
+          PlanResult.Drop _,
+          PlanResult.Done _,
+          PlanResult.Set _,
+          PlanResult.Transaction _ ->
+          List.of();
       case PlanResult.Rejected _ -> throw new IllegalStateException("was answered");
     };
   }
@@ -420,7 +428,13 @@ final class Submissions {
       StatementRequest statement, JobRequest request, PlanResult result) {
     if (changes(result)) {
       run.clientJobs().reattachment().moveOn(request);
+      return transactions.change(request, () -> perform(statement, request, result));
     }
+    return perform(statement, request, result);
+  }
+
+  private Answer<Submission> perform(
+      StatementRequest statement, JobRequest request, PlanResult result) {
     return switch (result) {
       case PlanResult.Query(QueryPlan plan) ->
           start(request, PlannedQuery.of(plan), statement.firstSend());
@@ -428,6 +442,7 @@ final class Submissions {
       case PlanResult.Create create -> catalog.create(statement, create);
       case PlanResult.Drop drop -> catalog.drop(statement, drop);
       case PlanResult.Done _ -> new Answer.Ok<>(new Submission.Immediate(List.of(), List.of()));
+      case PlanResult.Transaction(var step) -> transactions.run(request, step);
       case PlanResult.Set set -> catalog.set(statement, set);
       case PlanResult.Rejected(String message) -> new Answer.UserFault<>(message);
     };
@@ -438,7 +453,11 @@ final class Submissions {
     return switch (result) {
       case PlanResult.Create _, PlanResult.Drop _ -> true;
       case PlanResult.Query(QueryPlan plan) -> !PlannedQuery.readsOnly(plan);
-      case PlanResult.Explain _, PlanResult.Done _, PlanResult.Set _, PlanResult.Rejected _ ->
+      case PlanResult.Explain _,
+          PlanResult.Done _,
+          PlanResult.Set _,
+          PlanResult.Transaction _,
+          PlanResult.Rejected _ ->
           false;
     };
   }

@@ -1,0 +1,85 @@
+package io.mangonel.flightsql;
+
+import org.apache.arrow.flight.BackpressureStrategy.CallbackBackpressureStrategy;
+import org.apache.arrow.flight.BackpressureStrategy.WaitResult;
+import org.apache.arrow.flight.CallStatus;
+import org.apache.arrow.flight.FlightProducer.ServerStreamListener;
+import org.apache.arrow.memory.BufferAllocator;
+import org.apache.arrow.vector.VectorLoader;
+import org.apache.arrow.vector.VectorSchemaRoot;
+import org.apache.arrow.vector.VectorUnloader;
+import org.apache.arrow.vector.ipc.message.ArrowRecordBatch;
+import org.apache.arrow.vector.types.pojo.Schema;
+
+/**
+ * Writes one stream of rows to a client, no faster than it reads. A batch has at most {@link
+ * Limits#BATCH_BYTES_MAX} bytes, unless it is a single row.
+ */
+final class BatchWriter implements AutoCloseable {
+  /** The header of an IPC message has two longs for each vector and for each buffer. */
+  private static final long HEADER_ENTRY_BYTES = 2L * Long.BYTES;
+
+  private final CallbackBackpressureStrategy client = new CallbackBackpressureStrategy();
+  private final ServerStreamListener listener;
+  private final VectorSchemaRoot sent;
+
+  BatchWriter(Schema schema, BufferAllocator allocator, ServerStreamListener listener) {
+    this.listener = listener;
+    client.register(listener);
+    sent = VectorSchemaRoot.create(schema, allocator);
+    listener.start(sent);
+  }
+
+  /**
+   * Rows can differ widely in size, so a batch that is too large is halved and measured again.
+   *
+   * @param rows have the layout of the stream's schema
+   * @return false when the client has left
+   */
+  boolean write(VectorSchemaRoot rows) {
+    int count = rows.getRowCount();
+    try (ArrowRecordBatch batch = new VectorUnloader(rows).getRecordBatch()) {
+      if (count <= 1 || bytes(batch) <= Limits.BATCH_BYTES_MAX) {
+        if (!awaitClient()) {
+          return false;
+        }
+        new VectorLoader(sent).load(batch);
+        listener.putNext();
+        return true;
+      }
+    }
+    int half = count / 2;
+    return write(rows, 0, half) && write(rows, half, count - half);
+  }
+
+  private boolean write(VectorSchemaRoot rows, int first, int count) {
+    try (VectorSchemaRoot part = rows.slice(first, count)) {
+      return write(part);
+    }
+  }
+
+  private static long bytes(ArrowRecordBatch batch) {
+    return batch.computeBodyLength()
+        + HEADER_ENTRY_BYTES * (batch.getNodes().size() + batch.getBuffers().size());
+  }
+
+  private boolean awaitClient() {
+    for (long waited = 0; waited < Limits.CLIENT_STALL_MAX_MS; waited += Limits.CLIENT_WAIT_MS) {
+      WaitResult result = client.waitForListener(Limits.CLIENT_WAIT_MS);
+      if (result == WaitResult.READY) {
+        return true;
+      }
+      if (result == WaitResult.CANCELLED || listener.isCancelled()) {
+        return false;
+      }
+    }
+    throw CallStatus.TIMED_OUT
+        .withDescription("the client read nothing for " + Limits.CLIENT_STALL_MAX_MS + " ms")
+        .toRuntimeException();
+  }
+
+  @Override
+  public void close() {
+    sent.close();
+  }
+}
