@@ -25,7 +25,8 @@ def main(address):
     assert sum(batch.num_rows for batch in numbers.to_pyarrow_batches()) == 10
     assert con.sql("SELECT * FROM read_parquet('numbers.parquet')").count().execute() == 10
     assert con.create_view("sums", sums, overwrite=True).count().execute() == 2
-    con.drop_view("sums")
+    # With this sqlglot, drop_view() of Ibis 12 leaves the name out of its statement.
+    con.raw_sql("DROP VIEW sums").close()
     try:
         con.table("sums")
         raise AssertionError("no error")

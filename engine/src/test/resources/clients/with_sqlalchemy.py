@@ -9,12 +9,9 @@ import sqlalchemy as sa
 def read(engine):
     inspector = sa.inspect(engine)
     assert "shop" in inspector.get_schema_names()
-    assert inspector.get_view_names(schema="shop") == ["sales"]
     assert inspector.has_table("sales", schema="shop")
     assert not inspector.has_table("missing")
-    metadata = sa.MetaData()
-    metadata.reflect(engine, schema="shop", views=True)
-    sales = metadata.tables["shop.sales"]
+    sales = sa.Table("sales", sa.MetaData(), schema="shop", autoload_with=engine)
     types = {column.name: column.type.python_type.__name__ for column in sales.columns}
     assert types == {"id": "int", "name": "str", "price": "Decimal", "day": "date"}, types
     query = (
@@ -25,7 +22,6 @@ def read(engine):
         .limit(5)
     )
     assert pandas.read_sql(query, engine).values.tolist() == [["n0", 3], ["n1", 4]]
-    assert len(pandas.read_sql_table("sales", engine, schema="shop")) == 10
     assert len(pandas.read_sql(sa.text("FROM shop.sales WHERE id < :n"), engine, params={"n": 4})) == 4
     with engine.connect() as first, engine.connect() as second:
         first.execute(sa.text("SET VARIABLE x = 7"))
@@ -42,6 +38,9 @@ def main(address):
             " FROM range(10) t(i)) TO 'sales.parquet'")).all()
         connection.execute(sa.text("CREATE OR REPLACE VIEW shop.sales AS FROM 'sales.parquet'"))
     read(engine)
+    # sqlalchemy-adbc cannot do these: it lists only the table type "view", and Flight SQL's is "VIEW".
+    assert sa.inspect(engine).get_view_names(schema="shop") == ["sales"]
+    assert len(pandas.read_sql_table("sales", engine, schema="shop")) == 10
     with engine.connect() as connection:
         connection.execute(sa.text("CREATE OR REPLACE VIEW stays AS SELECT 1"))
         try:

@@ -1,5 +1,6 @@
 package io.mangonel.flightsql;
 
+import io.mangonel.wire.ArrowBatches;
 import org.apache.arrow.flight.BackpressureStrategy.CallbackBackpressureStrategy;
 import org.apache.arrow.flight.BackpressureStrategy.WaitResult;
 import org.apache.arrow.flight.CallStatus;
@@ -7,7 +8,6 @@ import org.apache.arrow.flight.FlightProducer.ServerStreamListener;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.VectorLoader;
 import org.apache.arrow.vector.VectorSchemaRoot;
-import org.apache.arrow.vector.VectorUnloader;
 import org.apache.arrow.vector.ipc.message.ArrowRecordBatch;
 import org.apache.arrow.vector.types.pojo.Schema;
 
@@ -16,9 +16,6 @@ import org.apache.arrow.vector.types.pojo.Schema;
  * Limits#BATCH_BYTES_MAX} bytes, unless it is a single row.
  */
 final class BatchWriter implements AutoCloseable {
-  /** The header of an IPC message has two longs for each vector and for each buffer. */
-  private static final long HEADER_ENTRY_BYTES = 2L * Long.BYTES;
-
   private final CallbackBackpressureStrategy client = new CallbackBackpressureStrategy();
   private final ServerStreamListener listener;
   private final VectorSchemaRoot sent;
@@ -31,36 +28,20 @@ final class BatchWriter implements AutoCloseable {
   }
 
   /**
-   * Rows can differ widely in size, so a batch that is too large is halved and measured again.
-   *
    * @param rows have the layout of the stream's schema
    * @return false when the client has left
    */
   boolean write(VectorSchemaRoot rows) {
-    int count = rows.getRowCount();
-    try (ArrowRecordBatch batch = new VectorUnloader(rows).getRecordBatch()) {
-      if (count <= 1 || bytes(batch) <= Limits.BATCH_BYTES_MAX) {
-        if (!awaitClient()) {
-          return false;
-        }
-        new VectorLoader(sent).load(batch);
-        listener.putNext();
-        return true;
-      }
-    }
-    int half = count / 2;
-    return write(rows, 0, half) && write(rows, half, count - half);
+    return ArrowBatches.cut(rows, Limits.BATCH_BYTES_MAX, this::put);
   }
 
-  private boolean write(VectorSchemaRoot rows, int first, int count) {
-    try (VectorSchemaRoot part = rows.slice(first, count)) {
-      return write(part);
+  private boolean put(ArrowRecordBatch batch) {
+    if (!awaitClient()) {
+      return false;
     }
-  }
-
-  private static long bytes(ArrowRecordBatch batch) {
-    return batch.computeBodyLength()
-        + HEADER_ENTRY_BYTES * (batch.getNodes().size() + batch.getBuffers().size());
+    new VectorLoader(sent).load(batch);
+    listener.putNext();
+    return true;
   }
 
   private boolean awaitClient() {

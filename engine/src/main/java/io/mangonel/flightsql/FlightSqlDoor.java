@@ -53,7 +53,7 @@ public final class FlightSqlDoor implements AutoCloseable {
                 new SessionCommands(queries, defaultDirectory),
                 new MetadataCommands(queries, schemas, sender, defaultDirectory),
                 new TypeInfoCommands(sender),
-                new SqlInfoCommands(queries.engineVersion()),
+                new SqlInfoCommands(sender, queries.engineVersion()),
                 new AdminActions(new AdminApi(queries))),
             calls);
     BindableService flight =

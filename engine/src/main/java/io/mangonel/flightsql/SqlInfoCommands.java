@@ -4,8 +4,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.arrow.flight.FlightProducer.ServerStreamListener;
+import org.apache.arrow.flight.sql.FlightSqlProducer.Schemas;
 import org.apache.arrow.flight.sql.SqlInfoBuilder;
 import org.apache.arrow.flight.sql.impl.FlightSql.CommandGetSqlInfo;
+import org.apache.arrow.flight.sql.impl.FlightSql.SqlInfo;
 import org.apache.arrow.flight.sql.impl.FlightSql.SqlNullOrdering;
 import org.apache.arrow.flight.sql.impl.FlightSql.SqlOuterJoinsSupportLevel;
 import org.apache.arrow.flight.sql.impl.FlightSql.SqlSupportedCaseSensitivity;
@@ -19,7 +21,7 @@ import org.apache.arrow.flight.sql.impl.FlightSql.SupportedAnsi92SqlGrammarLevel
 import org.apache.arrow.flight.sql.impl.FlightSql.SupportedSqlGrammar;
 import org.apache.arrow.vector.VectorSchemaRoot;
 
-/** What the server can do, for every code there is. A limit of 0 means that there is none known. */
+/** What the server can do. A limit of 0 means that there is none known. */
 final class SqlInfoCommands {
   private static final long NONE_KNOWN = 0;
   private static final long NO_TRANSACTIONS = 0;
@@ -84,8 +86,10 @@ final class SqlInfoCommands {
   };
 
   private final SqlInfoBuilder builder = new SqlInfoBuilder();
+  private final ResultSender sender;
 
-  SqlInfoCommands(String engineVersion) {
+  SqlInfoCommands(ResultSender sender, String engineVersion) {
+    this.sender = sender;
     server(engineVersion);
     language();
     statements();
@@ -94,7 +98,18 @@ final class SqlInfoCommands {
 
   /** All there is when the client asks for nothing in particular. */
   void send(CommandGetSqlInfo command, ServerStreamListener listener) {
-    builder.send(List.copyOf(command.getInfoList()), listener);
+    List<Integer> known = command.getInfoList().stream().filter(SqlInfoCommands::isKnown).toList();
+    if (known.isEmpty() && command.getInfoCount() > 0) {
+      sender.send(Schemas.GET_SQL_INFO_SCHEMA, listener, root -> root.setRowCount(0));
+    } else {
+      builder.send(known, listener);
+    }
+  }
+
+  /** Arrow's builder fails on a code without a value, and takes none for the concurrencies. */
+  private static boolean isKnown(int code) {
+    SqlInfo info = SqlInfo.forNumber(code);
+    return info != null && !info.name().startsWith("SQL_SUPPORTED_CONCURRENCIES_");
   }
 
   /** Clients choose their SQL dialect by the first word of the version. */

@@ -119,6 +119,22 @@ class AdbcDriverTest {
   }
 
   @Test
+  void aLoginIsASession() throws Exception {
+    Map<String, Object> options = new HashMap<>();
+    AdbcDriver.PARAM_URI.set(options, "grpc+tcp://127.0.0.1:" + cluster.port());
+    AdbcDriver.PARAM_USERNAME.set(options, "ada");
+    AdbcDriver.PARAM_PASSWORD.set(options, "secret");
+    try (AdbcDatabase withPassword = new FlightSqlDriver(allocator).open(options);
+        AdbcConnection session = withPassword.connect();
+        AdbcStatement statement = session.createStatement()) {
+      statement.setSqlQuery("SET VARIABLE x = 7");
+      statement.executeUpdate();
+      statement.setSqlQuery("SELECT getvariable('x')");
+      assertThat(rows(statement)).containsExactly("7");
+    }
+  }
+
+  @Test
   void aViewIsMade() throws Exception {
     try (AdbcStatement statement = connection.createStatement()) {
       statement.setSqlQuery("CREATE OR REPLACE VIEW by_adbc AS SELECT 1 AS one");

@@ -2,12 +2,16 @@ package io.mangonel.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mangonel.core.task.JobId;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.arrow.flight.FlightInfo;
+import org.apache.arrow.memory.RootAllocator;
+import org.apache.arrow.vector.ipc.ArrowStreamReader;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -60,11 +64,9 @@ class BatchSizeTest {
         "{'m': MAP {i: i > 5}}"
       })
   void cuttingABatchKeepsItsValues(String value) throws Exception {
-    String query =
-        "SELECT v, repeat('x', CASE WHEN i IN (3, 4, 77) THEN $size ELSE 0 END) FROM range(101) t(i)"
-            + " LEFT JOIN (SELECT i, "
-            + value
-            + " AS v FROM range(50) t(i) WHERE i % 7 <> 4) USING (i) ORDER BY i";
+    String padding = "repeat('x', CASE WHEN i IN (3, 4, 77) THEN $size ELSE 0 END)";
+    String nullable = "([" + value + "])[CASE WHEN i < 50 AND i % 7 <> 4 THEN 1 ELSE 2 END]";
+    String query = "SELECT " + nullable + ", " + padding + " FROM range(101) t(i)";
     List<String> whole = client.run(query.replace("$size", "0"));
     List<String> cut = client.run(query.replace("$size", "2200000"));
     assertThat(cut.stream().map(row -> row.replace("x".repeat(2_200_000), "")).toList())
@@ -82,6 +84,25 @@ class BatchSizeTest {
                 .mapToInt(rows -> rows)
                 .sum())
         .isEqualTo(20_000);
+  }
+
+  @Test
+  void anExecutorCutsWhatASchedulerShouldNotHoldAtOnce() throws Exception {
+    FlightInfo info =
+        client.sql.execute("SELECT i, {'a': MAP {i: [repeat('x', 40000)]}} FROM range(1000) t(i)");
+    List<Integer> stored = new ArrayList<>();
+    var job = new JobId(new String(info.getAppMetadata(), StandardCharsets.UTF_8));
+    try (var result = ClientCluster.value(cluster.queries().openResult(job, 60_000));
+        var allocator = new RootAllocator();
+        var reader = new ArrowStreamReader(result.arrow(), allocator)) {
+      while (reader.loadNextBatch()) {
+        stored.add(reader.getVectorSchemaRoot().getRowCount());
+      }
+    }
+    assertThat(stored).containsExactly(500, 500);
+    assertThat(client.rows(info).getLast())
+        .startsWith("999|")
+        .contains(":999,", "x".repeat(40_000));
   }
 
   @Test

@@ -67,6 +67,25 @@ class CatalogNamesTest {
   }
 
   @Test
+  void aQualifiedNameWorksAfterEveryKeyword() throws Exception {
+    CallOption token = client.logIn();
+    client.run("CREATE VIEW lasting AS SELECT 1 AS a", token);
+    client.run("CREATE TEMP VIEW own AS SELECT 1 AS a", token);
+    for (String keyword : List.of("DESCRIBE ", "SUMMARIZE ", "TABLE ", "FROM ")) {
+      for (String name :
+          List.of(
+              "mangonel.main.lasting",
+              "mangonel.lasting",
+              "main.own",
+              "temp.own",
+              "temp.main.own")) {
+        assertThat(client.run(keyword + name, token)).isEqualTo(client.run(keyword + "lasting"));
+      }
+    }
+    assertThat(client.run("TABLE mangonel.lasting UNION ALL FROM mangonel.lasting")).hasSize(2);
+  }
+
+  @Test
   void theNamesOfUsersHideThoseOfTheCatalogue() throws Exception {
     CallOption token = client.logIn();
     client.run("COPY (SELECT 7 AS pg_type) TO 'seven.csv'");

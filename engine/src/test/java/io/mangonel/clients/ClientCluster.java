@@ -43,17 +43,7 @@ final class ClientCluster implements AutoCloseable {
   /** Each scheduler with a configuration of its own. */
   ClientCluster(Path directory, SchedulerConfig... configs) throws IOException {
     for (SchedulerConfig config : configs) {
-      schedulers.add(
-          SchedulerServer.startAmong(
-              config,
-              store,
-              queries -> {
-                doors.add(new FlightSqlDoor(queries, directory));
-                return List.of(doors.getLast().service());
-              },
-              fatal -> {
-                throw new IllegalStateException(fatal);
-              }));
+      startScheduler(directory, config);
     }
     for (int i = 0; i < 2; i++) {
       startExecutor(directory, i);
@@ -63,6 +53,26 @@ final class ClientCluster implements AutoCloseable {
         throw new IOException("an executor did not register");
       }
     }
+  }
+
+  private void startScheduler(Path directory, SchedulerConfig config) throws IOException {
+    schedulers.add(
+        SchedulerServer.startAmong(
+            config,
+            store,
+            queries -> {
+              doors.add(new FlightSqlDoor(queries, directory));
+              return List.of(doors.getLast().service());
+            },
+            fatal -> {
+              throw new IllegalStateException(fatal);
+            }));
+  }
+
+  /** Replaces the last scheduler with a new one over the same store. */
+  void restartOther(Path directory) throws IOException {
+    schedulers.removeLast().close();
+    startScheduler(directory, local(directory).withTimeZone(null));
   }
 
   private static SchedulerConfig local(Path directory) {

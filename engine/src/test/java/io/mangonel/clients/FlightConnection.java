@@ -1,6 +1,7 @@
 package io.mangonel.clients;
 
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -58,7 +59,11 @@ final class FlightConnection implements AutoCloseable {
             int at = row;
             rows.add(
                 batch.getFieldVectors().stream()
-                    .map(vector -> String.valueOf(vector.getObject(at)))
+                    .map(
+                        vector ->
+                            vector.getObject(at) instanceof byte[] bytes
+                                ? HexFormat.of().formatHex(bytes)
+                                : String.valueOf(vector.getObject(at)))
                     .collect(Collectors.joining("|")));
           }
         },

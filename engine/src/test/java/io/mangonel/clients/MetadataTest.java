@@ -8,12 +8,12 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.apache.arrow.flight.CallOption;
 import org.apache.arrow.flight.FlightInfo;
 import org.apache.arrow.flight.GetSessionOptionsRequest;
 import org.apache.arrow.flight.SetSessionOptionsRequest;
 import org.apache.arrow.flight.SetSessionOptionsResult.ErrorValue;
-import org.apache.arrow.flight.sql.impl.FlightSql.SqlInfo;
 import org.apache.arrow.flight.sql.impl.FlightSql.XdbcDataType;
 import org.apache.arrow.flight.sql.util.TableRef;
 import org.junit.jupiter.api.AfterAll;
@@ -107,15 +107,9 @@ class MetadataTest {
         .asString()
         .startsWith("1|duckdb " + version)
         .contains("Mangonel");
-  }
-
-  @Test
-  void sqlInfoHasEveryCode() throws Exception {
-    List<String> rows = client.rows(client.sql.getSqlInfo());
-    assertThat(
-            rows.stream().map(row -> Integer.valueOf(row.substring(0, row.indexOf('|')))).toList())
-        .containsExactlyInAnyOrderElementsOf(
-            SqlInfo.getDescriptor().getValues().stream().map(code -> code.getNumber()).toList());
+    assertThat(client.rows(client.sql.getSqlInfo(new int[] {10_001}))).isEmpty();
+    assertThat(client.rows(client.sql.getSqlInfo(IntStream.range(0, 1000).toArray())))
+        .hasSameElementsAs(client.rows(client.sql.getSqlInfo()));
   }
 
   @Test

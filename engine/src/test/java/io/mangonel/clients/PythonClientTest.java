@@ -9,22 +9,39 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Python's ADBC driver with pyarrow and pandas. */
+/** Python's clients as they are published. Their requirements conflict, so each has a venv. */
 class PythonClientTest {
-  private static final Path SCRIPT = Path.of("src/test/resources/clients/flightsql.py");
+  private static final Path SCRIPTS = Path.of("src/test/resources/clients");
   private static final Duration END_MAX = Duration.ofSeconds(10);
 
   @TempDir Path directory;
 
   @Test
   void aPythonClientWorks() throws Exception {
-    Path python = PythonEnvironment.program("python");
+    check("flightsql.py", PythonEnvironment.program("python"));
+  }
+
+  @Test
+  void bothSqlAlchemyDialectsWork() throws Exception {
+    check(
+        "with_sqlalchemy.py",
+        PythonEnvironment.python("sqlalchemy", 11, SCRIPTS.resolve("sqlalchemy-requirements.txt")));
+  }
+
+  @Test
+  void ibisWorks() throws Exception {
+    check(
+        "with_ibis.py",
+        PythonEnvironment.python("ibis", 12, SCRIPTS.resolve("ibis-requirements.txt")));
+  }
+
+  private void check(String script, Path python) throws Exception {
     try (ClientCluster cluster = new ClientCluster(directory)) {
       String output =
           Programs.run(
               Path.of("."),
               python.toString(),
-              SCRIPT.toString(),
+              SCRIPTS.resolve(script).toString(),
               "grpc://127.0.0.1:" + cluster.port());
       assertThat(output).endsWith("all right\n");
       await().atMost(END_MAX).until(() -> cluster.runningTasks() == 0);

@@ -4,26 +4,30 @@ import io.mangonel.cli.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 
-/** A virtual environment with the packages of the notebook example, made once for all tests. */
+/** Virtual environments of Python, each made once for all tests. */
 public final class PythonEnvironment {
-  private static final Path HOME = Path.of("target/clients/python").toAbsolutePath();
-  private static final Path WANTED =
+  private static final Path HOMES = Path.of("target/clients").toAbsolutePath();
+  private static final Path NOTEBOOK =
       Programs.CHECKOUT.resolve("examples/notebook/requirements.txt");
-  private static final Path INSTALLED = HOME.resolve("requirements.txt");
 
   private PythonEnvironment() {}
 
-  /** The path of one of its programs, such as {@code python}. */
-  public static synchronized Path program(String name) throws IOException, InterruptedException {
-    if (!Files.exists(INSTALLED) || Files.mismatch(INSTALLED, WANTED) >= 0) {
-      Programs.require(
-          "Python 3.11 or newer with venv",
-          "python3 -c 'import ensurepip, sys; assert sys.version_info >= (3, 11)'");
-      Programs.run(Programs.CHECKOUT, "python3", "-m", "venv", HOME.toString());
+  /** A program, such as {@code python}, among the packages of the notebook example. */
+  public static Path program(String name) throws IOException, InterruptedException {
+    return python("python", 11, NOTEBOOK).resolveSibling(name);
+  }
+
+  /** An interpreter of at least version 3.{@code minorMin} that has the required packages. */
+  static synchronized Path python(String name, int minorMin, Path requirements)
+      throws IOException, InterruptedException {
+    Path home = HOMES.resolve(name);
+    Path installed = home.resolve("requirements.txt");
+    if (!Files.exists(installed) || Files.mismatch(installed, requirements) >= 0) {
       Programs.run(
-          HOME,
+          Programs.CHECKOUT, interpreter(minorMin), "-m", "venv", "--clear", home.toString());
+      Programs.run(
+          home,
           "bin/python",
           "-m",
           "pip",
@@ -32,9 +36,22 @@ public final class PythonEnvironment {
           "--no-compile",
           "--only-binary=:all:",
           "-r",
-          WANTED.toString());
-      Files.copy(WANTED, INSTALLED, StandardCopyOption.REPLACE_EXISTING);
+          requirements.toAbsolutePath().toString());
+      Files.copy(requirements, installed);
     }
-    return HOME.resolve("bin").resolve(name);
+    return home.resolve("bin/python");
+  }
+
+  /** Looks for a Python that is new enough on the PATH, then among those of pyenv. */
+  private static String interpreter(int minorMin) throws IOException, InterruptedException {
+    String search =
+        """
+        for p in python3 python3.12 python3.13 "${PYENV_ROOT:-$HOME/.pyenv}"/versions/*/bin/python3; do
+          "$p" -c 'import ensurepip, sys; assert sys.version_info >= (3, %d)' && echo "$p" && exit
+        done
+        """
+            .formatted(minorMin);
+    Programs.require("Python 3." + minorMin + " or newer with venv", search);
+    return Programs.run(Programs.CHECKOUT, "sh", "-c", search).strip();
   }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mangonel.core.RecordReader;
 import io.mangonel.state.Keyspace;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.DriverManager;
 import java.util.List;
@@ -49,6 +50,22 @@ class TransactionsTest {
     assertThat(other.run("SELECT getvariable('x')", token)).containsExactly("7");
     assertThat(other.run("SELECT getvariable('x') IS NULL", client.logIn()))
         .containsExactly("true");
+  }
+
+  @Test
+  void aTokenOutlivesTheSchedulerThatIssuedIt() throws Exception {
+    try (var own = new ClientCluster(Files.createDirectory(directory.resolve("restart")));
+        var first = new FlightConnection(own.portOfOther())) {
+      CallOption token = first.logIn();
+      first.run("BEGIN", token);
+      first.run("CREATE TEMP VIEW survivor AS SELECT 1", token);
+      own.restartOther(directory);
+      try (var second = new FlightConnection(own.portOfOther())) {
+        assertThat(second.rows(second.sql.getTables(null, null, "survivor", null, false), token))
+            .hasSize(1);
+        assertThatThrownBy(() -> second.run("ROLLBACK", token)).hasMessageContaining("survivor");
+      }
+    }
   }
 
   @Test

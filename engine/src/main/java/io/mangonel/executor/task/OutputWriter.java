@@ -11,6 +11,7 @@ import io.mangonel.planner.stage.StageOutput.Partitioning;
 import io.mangonel.planner.stage.TaskSql;
 import io.mangonel.shuffle.Checksums;
 import io.mangonel.shuffle.ShuffleDirectory;
+import io.mangonel.wire.ArrowBatches;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.file.Files;
@@ -23,6 +24,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.apache.arrow.memory.BufferAllocator;
+import org.apache.arrow.vector.VectorLoader;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.arrow.vector.ipc.ArrowReader;
 import org.apache.arrow.vector.ipc.ArrowStreamWriter;
@@ -33,6 +35,9 @@ import org.duckdb.DuckDBResultSet;
 final class OutputWriter {
   private static final String RESULT_FILE = "result.arrows";
   private static final String SHUFFLE_FILE = "data.parquet";
+
+  /** A scheduler holds one whole batch in memory for each client that reads. */
+  private static final long BATCH_BYTES_MAX = 32L << 20;
 
   private final ShuffleDirectory shuffle;
   private final BufferAllocator allocator;
@@ -63,7 +68,7 @@ final class OutputWriter {
         BufferAllocator child = allocator.newChildAllocator("result", 0, Long.MAX_VALUE);
         ArrowReader reader = (ArrowReader) rows.arrowExportStream(child, limits.batchRows());
         ResultOutput output = new ResultOutput(file, limits.inlineBytesMax(parts))) {
-      long count = copy(reader, output, stop);
+      long count = copy(reader, child, output, stop);
       List<OutputFile> files =
           output.isInFile()
               ? List.of(
@@ -77,15 +82,25 @@ final class OutputWriter {
     }
   }
 
-  private static long copy(ArrowReader reader, ResultOutput output, TaskStop stop)
+  private static long copy(
+      ArrowReader reader, BufferAllocator memory, ResultOutput output, TaskStop stop)
       throws IOException {
     VectorSchemaRoot batch = reader.getVectorSchemaRoot();
     long count = 0;
-    try (ArrowStreamWriter writer =
-        new ArrowStreamWriter(batch, reader, Channels.newChannel(output))) {
+    try (VectorSchemaRoot written = VectorSchemaRoot.create(batch.getSchema(), memory);
+        ArrowStreamWriter writer =
+            new ArrowStreamWriter(written, reader, Channels.newChannel(output))) {
       writer.start();
       while (stop.reason().isEmpty() && reader.loadNextBatch()) {
-        writer.writeBatch();
+        ArrowBatches.cut(
+            batch,
+            BATCH_BYTES_MAX,
+            part -> {
+              new VectorLoader(written).load(part);
+              writer.writeBatch();
+              written.clear();
+              return true;
+            });
         count += batch.getRowCount();
       }
       writer.end();

@@ -304,16 +304,10 @@ public final class StatementParser {
       asksCatalog |= CatalogNames.isSchema(schema);
       int first = tokenAt(node);
       boolean alias = !node.path("alias").asText().isEmpty();
-      if (isDatabase(node.path("catalog_name"))) {
-        unqualify(first, "");
-      } else if (isDatabase(node.path("schema_name"))) {
-        unqualify(first, Definition.MAIN);
-      } else if (DefinitionSet.mayBeTemporary(schema) && first >= 0 && !schema.isEmpty()) {
-        // What is temporary is in a schema that users do not know.
-        Token token = tokens.get(first);
-        qualifiers.add(
-            new Qualifier(
-                new Range(token.start(), token.end()), NeededDefinition.TEMPORARY_SCHEMA, name));
+      if (!schema.isEmpty()) {
+        for (int start : first >= 0 ? List.of(first) : startsOf(node.at("/qualified_name/path"))) {
+          unqualifyTable(node, start);
+        }
       }
       boolean plain = schema.isEmpty() && !common;
       var function = FileFormats.functionOf(name);
@@ -331,6 +325,43 @@ public final class StatementParser {
           // TABLE x, DESCRIBE x and their kind have no place for an alias.
           files.add(fileName(token, function.get(), true));
         }
+      }
+    }
+
+    /** DuckDB gives no position for the name after DESCRIBE, SUMMARIZE, SHOW or TABLE. */
+    private List<Integer> startsOf(JsonNode path) {
+      List<Integer> starts = new ArrayList<>();
+      for (int start = 1; start + 2 * (path.size() - 1) < tokens.size(); start++) {
+        boolean same = BEFORE_A_NAME.contains(upper(tokens.get(start - 1)));
+        for (int part = 0; same && part < path.size(); part++) {
+          int at = start + 2 * part;
+          same =
+              tokens.get(at).value().equals(path.path(part).asText())
+                  && (part == 0 || tokens.get(at - 1).isSymbol('.'));
+        }
+        if (same) {
+          starts.add(start);
+        }
+      }
+      return starts;
+    }
+
+    private void unqualifyTable(JsonNode table, int first) {
+      int start = tokens.get(first).start();
+      if (qualifiers.stream().anyMatch(known -> known.range().start() == start)) {
+        return;
+      }
+      if (isDatabase(table.path("catalog_name"))) {
+        unqualify(first, "");
+      } else if (isDatabase(table.path("schema_name"))) {
+        unqualify(first, Definition.MAIN);
+      } else if (DefinitionSet.mayBeTemporary(table.path("schema_name").asText())) {
+        // What is temporary is in a schema that users do not know.
+        boolean withCatalog = table.path("catalog_name").asText().equalsIgnoreCase("temp");
+        var range = new Range(start, tokens.get(withCatalog ? first + 2 : first).end());
+        qualifiers.add(
+            new Qualifier(
+                range, NeededDefinition.TEMPORARY_SCHEMA, table.path("table_name").asText()));
       }
     }
 
