@@ -8,6 +8,9 @@ RUN groupadd --system --gid 10001 mangonel \
  && mkdir -p /opt/mangonel /var/lib/mangonel /data /output \
  && chown mangonel:mangonel /var/lib/mangonel /data /output
 
+# Each new container would make its own start-up archive, within the memory that is meant for its server.
+ENV MANGONEL_ARCHIVE=off
+
 # The archive is named exactly, because engine/target may also hold those of earlier versions.
 ARG VERSION=0.1.0
 ADD engine/target/mangonel-${VERSION}.tar.gz /opt/mangonel/

@@ -120,8 +120,42 @@
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>java-of-the-distribution</id>
+            <phase>prepare-package</phase>
+            <goals><goal>run</goal></goals>
+            <configuration>
+              <target>
+                <!-- Maven itself may run on an older Java. -->
+                <exec executable="${project.basedir}/../mangonel" outputproperty="jdk" logError="true" failonerror="true">
+                  <arg value="--java-home"/>
+                </exec>
+                <delete dir="${project.build.directory}/runtime"/>
+                <exec executable="${jdk}/bin/jlink" failonerror="true">
+                  <arg line="--add-modules java.se,jdk.httpserver,jdk.management,jdk.net,jdk.unsupported"/>
+                  <!-- Loaded as services, so no class names them. -->
+                  <arg line="--add-modules jdk.charsets,jdk.localedata,jdk.naming.dns,jdk.zipfs"/>
+                  <!-- For looking into a running server. -->
+                  <arg line="--add-modules jdk.jcmd,jdk.jfr,jdk.management.agent"/>
+                  <arg line="--no-header-files --no-man-pages --generate-cds-archive --output"/>
+                  <arg file="${project.build.directory}/runtime"/>
+                </exec>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-assembly-plugin</artifactId>
         <version>3.7.1</version>
+        <configuration>
+          <appendAssemblyId>false</appendAssemblyId>
+          <attach>false</attach>
+          <tarLongFileMode>posix</tarLongFileMode>
+        </configuration>
         <executions>
           <execution>
             <id>distribution</id>
@@ -129,10 +163,16 @@
             <goals><goal>single</goal></goals>
             <configuration>
               <finalName>mangonel-${project.version}</finalName>
-              <appendAssemblyId>false</appendAssemblyId>
-              <attach>false</attach>
-              <tarLongFileMode>posix</tarLongFileMode>
               <descriptors><descriptor>src/assembly/distribution.xml</descriptor></descriptors>
+            </configuration>
+          </execution>
+          <execution>
+            <id>distribution-with-java</id>
+            <phase>package</phase>
+            <goals><goal>single</goal></goals>
+            <configuration>
+              <finalName>mangonel-${project.version}-${os.detected.classifier}</finalName>
+              <descriptors><descriptor>src/assembly/with-java.xml</descriptor></descriptors>
             </configuration>
           </execution>
         </executions>

@@ -4,17 +4,5 @@
   <id>distribution</id>
   <formats><format>tar.gz</format></formats>
   <baseDirectory>mangonel-${project.version}</baseDirectory>
-  <dependencySets>
-    <dependencySet><outputDirectory>lib</outputDirectory><scope>runtime</scope></dependencySet>
-  </dependencySets>
-  <files>
-    <file><source>../mangonel</source><outputDirectory>bin</outputDirectory><fileMode>0755</fileMode></file>
-    <file><source>../LICENSE</source></file>
-    <file><source>../README.md</source></file>
-    <file><source>../CHANGELOG.md</source></file>
-  </files>
-  <fileSets>
-    <fileSet><directory>../docs</directory><outputDirectory>docs</outputDirectory></fileSet>
-    <fileSet><directory>../deploy</directory><outputDirectory>deploy</outputDirectory></fileSet>
-  </fileSets>
+  <componentDescriptors><componentDescriptor>src/assembly/contents.xml</componentDescriptor></componentDescriptors>
 </assembly>

@@ -33,8 +33,10 @@ import picocli.CommandLine.UnmatchedArgumentException;
     header = "A distributed SQL engine in which every executor is a DuckDB.",
     description = {
       "",
-      "Run a query right here:     mangonel sql -c \"SELECT 42\"",
+      "Run a query right here:      mangonel sql -c \"SELECT 42\"",
       "See it work on this machine: mangonel demo",
+      "Run a checkout's tests:      mangonel test",
+      "Prepare for fast starts:     mangonel prepare",
       ""
     },
     footer = {

@@ -71,7 +71,8 @@ public final class MachineChecks {
           "does not load: " + String.valueOf(e.getMessage()).lines().findFirst().orElse(""),
           "see that "
               + System.getProperty("java.io.tmpdir")
-              + " is writable and not mounted noexec; in a checkout, remove target/launcher/native-*");
+              + " is writable and not mounted noexec; remove ~/.cache/mangonel or, in a checkout,"
+              + " target/launcher/native-*");
     }
   }
 

@@ -135,6 +135,12 @@ class DeployTest {
       String[] words = rooted(line).split("[ =]", 3);
       switch (words[0]) {
         case "ARG" -> buildArguments.put(words[1], words[2]);
+        case "ENV" -> {
+          for (String pair : rooted(line).substring("ENV ".length()).split(" ", -1)) {
+            String[] parts = pair.split("=", 2);
+            buildArguments.put(parts[0], parts[1]);
+          }
+        }
         case "ADD" ->
             run("for a in %s; do tar xzf $a -C %s || exit; done".formatted(words[1], words[2]));
         case "RUN" -> {
@@ -171,6 +177,9 @@ class DeployTest {
     Files.createSymbolicLink(
         target.resolve(archive.orElseThrow().getFileName()), archive.orElseThrow());
     run("mkdir mangonel-0.0.1 && tar czf engine/target/mangonel-0.0.1.tar.gz mangonel-0.0.1");
+    run(
+        "cd engine/target && cp mangonel-0.0.1.tar.gz mangonel-%s-linux-x86_64.tar.gz"
+            .formatted(BuildVersion.read().version()));
     buildImage();
     assertThat(run("ls opt/mangonel").lines())
         .containsExactly("mangonel-" + BuildVersion.read().version());

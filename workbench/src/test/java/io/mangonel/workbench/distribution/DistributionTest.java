@@ -11,24 +11,34 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The tar.gz, unpacked elsewhere and run from another directory. */
+/** The two archives, unpacked elsewhere and run from another directory. */
 class DistributionTest {
-  private static final long MAX_S = 120;
+  private static final long MAX_S = 400;
 
   @TempDir Path directory;
+  private final Map<String, String> environment = new HashMap<>();
 
   /** The archive of this build: none of its classes is newer. */
   static Optional<Path> archive() throws IOException {
+    return archive("");
+  }
+
+  private static Optional<Path> archive(String suffix) throws IOException {
+    String name =
+        Pattern.quote("mangonel-" + BuildVersion.read().version()) + suffix + "\\.tar\\.gz";
     Path target = Path.of("").toAbsolutePath().resolveSibling("engine").resolve("target");
     Path classes = target.resolve("classes");
     if (!Files.isDirectory(classes)) {
@@ -37,7 +47,7 @@ class DistributionTest {
     FileTime compiled = newest(classes, ".*\\.class").orElseThrow();
     try (Stream<Path> files = Files.list(target)) {
       for (Path file : files.toList()) {
-        if (file.getFileName().toString().matches("mangonel-\\d.*\\.tar\\.gz")
+        if (file.getFileName().toString().matches(name)
             && Files.getLastModifiedTime(file).compareTo(compiled) >= 0) {
           return Optional.of(file);
         }
@@ -66,7 +76,9 @@ class DistributionTest {
             .directory(elsewhere.toFile())
             .redirectOutput(directory.resolve(name + ".out").toFile())
             .redirectError(directory.resolve(name + ".err").toFile());
-    builder.environment().put("MANGONEL_JAVA_HOME", System.getProperty("java.home"));
+    builder.environment().keySet().removeIf(variable -> variable.startsWith("MANGONEL_"));
+    builder.environment().putAll(environment);
+    builder.environment().put("XDG_CACHE_HOME", directory.resolve("cache").toString());
     builder.environment().put("MANGONEL_CONFIG", "none");
     return builder.start();
   }
@@ -91,17 +103,55 @@ class DistributionTest {
   }
 
   @Test
-  void itRunsWhereItIsPutAndWritesNothingThere() throws Exception {
-    Optional<Path> archive = archive();
+  void thePortableArchiveRunsOnTheMachinesJava() throws Exception {
+    Path home = unpack(archive());
+    assertThat(home.resolve("runtime")).doesNotExist();
+    String readme = Files.readString(home.resolve("README.md"));
+    assertThat(readme).contains("bin/mangonel demo").doesNotContain("./mangonel", "mvn ");
+    assertThat(Pattern.compile("]\\((.+?)\\)").matcher(readme).results())
+        .isNotEmpty()
+        .allSatisfy(link -> assertThat(home.resolve(link.group(1))).exists());
+    environment.put("MANGONEL_JAVA_HOME", System.getProperty("java.home"));
+    environment.put("MANGONEL_ARCHIVE", "off");
+    assertRunsAndWritesNothingInto(home);
+  }
+
+  @Test
+  void theOtherRunsOnItsOwnJavaWithAStartUpArchive() throws Exception {
+    Path home = unpack(archive("-(linux|osx)-\\w+"));
+    String program = home.resolve("bin/mangonel").toString();
+    environment.put("JAVA_HOME", System.getProperty("java.home"));
+    assertThat(run("java", List.of(program, "--java-home")))
+        .isEqualTo(home.resolve("runtime").toRealPath() + "\n");
+    assertThat(home.resolve("runtime/lib/jspawnhelper")).isExecutable();
+    Set<Path> shipped = files(home);
+    run("prepare", List.of(program, "prepare"));
+    assertThat(files(home)).isEqualTo(shipped);
+
+    Set<Path> cached = files(directory.resolve("cache"));
+    environment.put("TZ", "Asia/Tokyo");
+    environment.put("MANGONEL_JAVA_OPTS", "-Xlog:class+load:file=loaded.txt");
+    assertRunsAndWritesNothingInto(home);
+    assertThat(Files.readAllLines(directory.resolve("elsewhere/loaded.txt")))
+        .filteredOn(line -> line.contains(" io.mangonel.cli.Main source"))
+        .singleElement()
+        .asString()
+        .endsWith("shared objects file");
+    assertThat(files(directory.resolve("cache"))).isEqualTo(cached);
+  }
+
+  private Path unpack(Optional<Path> archive) throws Exception {
     if (!"all".equals(System.getProperty("mangonel.require"))) {
       assumeTrue(archive.isPresent(), "no archive of this build: it is made by 'mvn package'");
     }
     Path installed = Files.createDirectory(directory.resolve("installed"));
     run("tar", List.of("tar", "xzf", archive.orElseThrow().toString(), "-C", installed.toString()));
-    Path home;
     try (Stream<Path> roots = Files.list(installed)) {
-      home = roots.findFirst().orElseThrow();
+      return roots.findFirst().orElseThrow();
     }
+  }
+
+  private void assertRunsAndWritesNothingInto(Path home) throws Exception {
     assertThat(home.resolve("LICENSE")).exists();
     assertThat(home.resolve("docs/operations.md")).exists();
     Set<Path> before = files(home);
