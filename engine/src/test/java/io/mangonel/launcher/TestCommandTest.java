@@ -28,19 +28,18 @@ class TestCommandTest {
     shell(
         0,
         """
-        mkdir -p bin scripts faketime engine/src/test/lint
+        mkdir -p bin scripts engine/src/test/lint
         for tool in bash sh dirname mkdir rm git grep sort head tail tee cat timeout sleep ln; do
           ln -s "$(command -v $tool)" bin
         done
         """);
     Files.writeString(
         directory.resolve("scripts/test"),
-        Files.readString(ROOT.resolve("scripts/test"))
-            .replace(":/usr/sbin:/sbin", "")
-            .replaceAll("'\\S+/faketime'", "faketime"));
+        Files.readString(ROOT.resolve("scripts/test")).replace(":/usr/sbin:/sbin", ""));
     String tools =
         "apt-get shellcheck npm etcd chromium go python3 prometheus promtool curl script ps ip nft";
-    for (String tool : List.of((tools + " systemd-analyze mkfs.ext4").split(" ", -1))) {
+    for (String tool :
+        List.of((tools + " systemd-analyze mkfs.ext4 etcdctl faketime").split(" ", -1))) {
       program("bin/" + tool, "echo " + tool + " \"$@\"");
     }
     program("bin/id", "echo 0");
@@ -79,7 +78,7 @@ class TestCommandTest {
   @Test
   void theLauncherNamesTheSteps() throws Exception {
     assertThat(shell(2, "'" + ROOT + "/mangonel' test lnit"))
-        .contains("no step 'lnit'", "install lint verify mutants chaos");
+        .contains("no step 'lnit'", "install lint verify stores mutants chaos");
   }
 
   @Test
@@ -92,6 +91,7 @@ class TestCommandTest {
             TOTAL,
             "lint: passed",
             "verify: passed after",
+            "stores: passed",
             "mutants: passed",
             "chaos: passed");
     assertThat(directory.resolve("target/ci.log")).content().contains("mangonel.require=all");
@@ -113,7 +113,7 @@ class TestCommandTest {
   @Test
   void aStepEndsWithItsTime() throws Exception {
     program("bin/mvn", "sleep 100");
-    assertThat(shell(1, "SECONDS=3689 PATH=$PWD/bin bash scripts/test verify"))
+    assertThat(shell(1, "SECONDS=3389 PATH=$PWD/bin bash scripts/test verify"))
         .contains("mangonel: stopped", "verify: FAILED");
   }
 
