@@ -2,10 +2,28 @@
 
 /** An answer that is an error; `status` is 0 when the scheduler could not be reached. */
 export class ApiError extends Error {
+  /**
+   * @param {string} message
+   * @param {number} status
+   */
   constructor(message, status) {
     super(message);
     this.status = status;
   }
+}
+
+/** @param {unknown} problem */
+export const messageOf = (problem) => problem instanceof Error ? problem.message : String(problem);
+
+/** What SET changes belongs to this tab. */
+export function session() {
+  let id = sessionStorage.getItem('mangonel-session');
+  if (!id) {
+    const random = crypto.getRandomValues(new Uint8Array(16));
+    id = 'page-' + [...random].map((octet) => octet.toString(16).padStart(2, '0')).join('');
+    sessionStorage.setItem('mangonel-session', id);
+  }
+  return id;
 }
 
 const SKEW_MIN_MS = 2000;
@@ -14,6 +32,7 @@ let skewMs = 0;
 /** What time it is for the scheduler, whose clock may be another than this browser's. */
 export const serverNow = () => Date.now() + skewMs;
 
+/** @param {Response} response */
 function watchClock(response) {
   const date = Date.parse(response.headers.get('date') ?? '');
   const apart = date - Date.now();
@@ -23,7 +42,12 @@ function watchClock(response) {
 
 const REQUEST_MAX_MS = 45000;
 
-async function request(path, options, signal) {
+/**
+ * @param {string} path
+ * @param {RequestInit} options
+ * @param {AbortSignal} [signal]
+ */
+async function send(path, options, signal) {
   const limit = AbortSignal.timeout(REQUEST_MAX_MS);
   let response;
   try {
@@ -33,6 +57,11 @@ async function request(path, options, signal) {
     throw new ApiError('The scheduler does not answer.', 0);
   }
   watchClock(response);
+  return response;
+}
+
+/** @param {Response} response */
+async function read(response) {
   let body;
   try {
     body = await response.json();
@@ -44,22 +73,57 @@ async function request(path, options, signal) {
   return {body, status: response.status};
 }
 
+/**
+ * @param {string} path
+ * @param {RequestInit} options
+ * @param {AbortSignal} [signal]
+ */
+const request = async (path, options, signal) => read(await send(path, options, signal));
+
+/**
+ * Throws the error that a download would begin with. It reads no more than the start of the file.
+ * @param {string} path
+ */
+export async function probe(path) {
+  const response = await send(path, {});
+  if (response.ok) await response.body?.cancel();
+  else await read(response);
+}
+
+/**
+ * @param {string} path
+ * @param {AbortSignal} [signal]
+ */
 export const get = async (path, signal) => (await request(path, {}, signal)).body;
 
-/** With the status: a result that is not there yet is 202. */
+/**
+ * With the status: a result that is not there yet is 202.
+ * @param {string} path
+ * @param {AbortSignal} [signal]
+ */
 export const getWithStatus = (path, signal) => request(path, {}, signal);
 
+/**
+ * @param {string} path
+ * @param {object} body
+ * @param {AbortSignal} [signal]
+ */
 export async function post(path, body, signal) {
   const options = {method: 'POST', headers: {'Content-Type': 'application/json'}, body: JSON.stringify(body)};
   return (await request(path, options, signal)).body;
 }
 
+/** @type {Set<(reachable: boolean) => void>} */
 const listeners = new Set();
 let reachable = true;
 
-/** Calls `listener(true | false)` when the scheduler comes and goes. */
+/**
+ * Calls `listener(true | false)` when the scheduler comes and goes.
+ * @param {(reachable: boolean) => void} listener
+ */
 export const onReachable = (listener) => listeners.add(listener);
 
+/** @param {boolean} now */
 function tell(now) {
   if (now !== reachable) {
     reachable = now;
@@ -72,8 +136,10 @@ const RETRY_MAX_MS = 5000;
 /**
  * Repeats `work(signal)` every `pauseMs()` milliseconds until stopped. A hidden page does not ask. When
  * the scheduler is away it asks less and less often, and goes on by itself when it is back.
- *
- * @returns {{stop: function(), now: function()}}
+ * @param {(signal: AbortSignal) => Promise<void>} work
+ * @param {() => number} pauseMs
+ * @param {(problem: ApiError) => void} [onError]
+ * @returns {{stop: () => void, now: () => void}}
  */
 export function repeat(work, pauseMs, onError) {
   const ended = new AbortController();

@@ -1,6 +1,6 @@
 // Which page is shown, and what is the same on all of them.
 
-import {announce, h, show, text} from './dom.js';
+import {announce, find, h, show, text, within} from './dom.js';
 import {get, onReachable, repeat} from './api.js';
 import * as jobs from './jobs.js';
 import * as job from './job.js';
@@ -8,7 +8,7 @@ import * as executors from './executors.js';
 import * as schedulers from './schedulers.js';
 import * as sql from './sql.js';
 
-const main = document.getElementById('main');
+const main = find('#main', HTMLElement);
 let leave = () => {};
 
 function route() {
@@ -17,14 +17,16 @@ function route() {
   leave = () => {};
   show(main);
   for (const link of document.querySelectorAll('nav a')) {
-    const current = link.dataset.page === (page || 'jobs');
+    const current = link.getAttribute('data-page') === (page || 'jobs');
     if (current) link.setAttribute('aria-current', 'page');
     else link.removeAttribute('aria-current');
   }
-  const open = {
+  /** @type {Record<string, [{open: (main: HTMLElement, id: string) => () => void}, string]>} */
+  const pages = {
     '': [jobs, 'Jobs'], jobs: id ? [job, `Job ${id}`] : [jobs, 'Jobs'],
     sql: [sql, 'SQL'], executors: [executors, 'Executors'], schedulers: [schedulers, 'Schedulers'],
-  }[page];
+  };
+  const open = Object.hasOwn(pages, page) && pages[page];
   if (!open) {
     document.title = 'Mangonel';
     show(main, h('h1', null, 'There is no such page'), h('p', null, h('a', {href: '#/jobs'}, 'To the jobs')));
@@ -37,35 +39,38 @@ function route() {
 
 // Themes.
 
-const theme = document.getElementById('theme');
-const THEMES = {auto: 'Auto', light: 'Light', dark: 'Dark'};
+const theme = find('#theme', HTMLElement);
+/** @type {Record<string, string>} */
+const THEMES = {auto: 'Theme: system', light: 'Theme: light', dark: 'Theme: dark'};
 
+/** @param {string} name */
 function applyTheme(name) {
   document.documentElement.dataset.theme = name;
   text(theme, THEMES[name]);
-  theme.setAttribute('aria-label', `Colours: ${THEMES[name]}. Press for the next.`);
-  theme.title = 'Light or dark';
+  theme.title = 'Switch between light, dark and the theme of your system';
 }
 
 theme.addEventListener('click', () => {
   const names = Object.keys(THEMES);
-  const next = names[(names.indexOf(document.documentElement.dataset.theme) + 1) % names.length];
+  const next = names[(names.indexOf(document.documentElement.dataset.theme ?? '') + 1) % names.length];
   localStorage.setItem('mangonel-theme', next);
   applyTheme(next);
 });
-applyTheme(THEMES[localStorage.getItem('mangonel-theme')] ? localStorage.getItem('mangonel-theme') : 'auto');
+const chosen = localStorage.getItem('mangonel-theme') ?? '';
+applyTheme(THEMES[chosen] ? chosen : 'auto');
 
 // Keys.
 
-const shortcuts = document.getElementById('shortcuts');
-document.getElementById('help').addEventListener('click', () => shortcuts.showModal());
+const shortcuts = find('#shortcuts', HTMLDialogElement);
+find('#help', HTMLElement).addEventListener('click', () => shortcuts.showModal());
 let prefix = 0;
 
 document.addEventListener('keydown', (event) => {
-  const typing = event.target.closest?.('input, textarea, select, dialog');
+  const typing = within(event, 'input, textarea, select, dialog');
   if (typing || event.ctrlKey || event.metaKey || event.altKey) return;
   const afterPrefix = Date.now() - prefix < 1500;
   prefix = 0;
+  /** @type {Record<string, string>} */
   const pages = {j: '#/jobs', s: '#/sql', e: '#/executors', c: '#/schedulers'};
   if (afterPrefix && pages[event.key]) {
     location.hash = pages[event.key];
@@ -84,13 +89,14 @@ document.addEventListener('keydown', (event) => {
 // The cluster in the corner, and whether the scheduler is there at all.
 
 onReachable((now) => {
-  document.getElementById('offline').hidden = now;
+  find('#offline', HTMLElement).hidden = now;
   if (now) announce('The scheduler is back');
 });
 
-const cluster = document.getElementById('cluster');
+const cluster = find('#cluster', HTMLElement);
 repeat(
   async (signal) => {
+    /** @type {Api['Cluster']} */
     const now = await get('api/cluster', signal);
     cluster.hidden = false;
     text(cluster, now.executors === 0 ? 'no executor' : `${now.running_tasks} of ${now.slots} slots busy`);

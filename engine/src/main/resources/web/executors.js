@@ -1,6 +1,6 @@
 // The executors.
 
-import {h, keyed, show, text} from './dom.js';
+import {find, h, keyed, show, text} from './dom.js';
 import {get, repeat} from './api.js';
 import {ago, bytes} from './format.js';
 
@@ -10,23 +10,25 @@ function row() {
   cells[2].append(h('div', {class: 'progress'},
       h('progress', {max: '1', value: '0', 'aria-label': 'Slots busy'}),
       h('span', {class: 'progress-text'})));
-  const element = h('tr', null, cells);
-  element.cells_ = cells;
-  return element;
+  return h('tr', null, cells);
 }
 
+/**
+ * @param {HTMLTableRowElement} element
+ * @param {Api['Executor']} executor
+ */
 function update(element, executor) {
-  const [id, state, slots, memory, contact, address, version] = element.cells_;
+  const [id, state, slots, memory, contact, address, version] = element.cells;
   text(id, executor.id);
-  id.title = `incarnation ${executor.incarnation}`;
-  if (state.firstChild?.dataset.state !== executor.state) {
+  id.title = `Id of this run of the executor: ${executor.incarnation}`;
+  if (state.firstElementChild?.getAttribute('data-state') !== executor.state) {
     show(state, h('span', {class: `badge ${executor.state === 'alive' ? 'completed' : 'failed'}`,
-        'data-state': executor.state}, executor.state === 'alive' ? 'Alive' : 'Silent'));
+        'data-state': executor.state}, executor.state === 'alive' ? 'Alive' : 'Not answering'));
   }
-  const [bar, label] = slots.firstChild.children;
+  const bar = find('progress', HTMLProgressElement, slots);
   bar.max = executor.slots;
   bar.value = executor.running;
-  text(label, `${executor.running}/${executor.slots}`);
+  text(find('span', HTMLElement, slots), `${executor.running}/${executor.slots}`);
   text(memory, executor.memory_bytes === null
       ? '–' : `${bytes(executor.memory_bytes)}, ${executor.threads} ${executor.threads === 1 ? 'thread' : 'threads'}`);
   text(contact, ago(executor.heartbeat_age_ms));
@@ -34,6 +36,7 @@ function update(element, executor) {
   text(version, executor.duckdb_version);
 }
 
+/** @param {HTMLElement} main */
 export function open(main) {
   const body = h('tbody');
   const table = h('table', {class: 'list'},
@@ -47,8 +50,9 @@ export function open(main) {
   table.hidden = true;
   show(main, h('div', {class: 'page-head'}, h('h1', null, 'Executors')),
       h('div', {class: 'card table-card'}, loading, h('div', {class: 'scroll'}, table), empty),
-    h('p', {class: 'note'}, 'Busy slots are those that run a task of this scheduler.'));
+    h('p', {class: 'note'}, 'A slot runs one task at a time. Only the tasks of this scheduler count as busy.'));
   const poll = repeat(async (signal) => {
+    /** @type {{executors: Api['Executor'][]}} */
     const {executors} = await get('api/executors', signal);
     keyed(body, executors, (executor) => executor.id, row, update);
     loading.hidden = true;

@@ -2,25 +2,36 @@
 
 const WHOLE = new Intl.NumberFormat('en-US');
 
+/** @param {number} n */
 export const count = (n) => WHOLE.format(n);
 
-/** 12,345 -> 12.3k: where there is little room. */
+/**
+ * 1 row, 2 rows.
+ * @param {number} n
+ * @param {string} noun
+ */
+export const counted = (n, noun) => `${count(n)} ${noun}${n === 1 ? '' : 's'}`;
+
+/**
+ * 12,345 -> 12.3k: where there is little room.
+ * @param {number} n
+ */
 export function short(n) {
-  for (const [size, unit] of [[1e12, 'T'], [1e9, 'G'], [1e6, 'M'], [1e4, 'k']]) {
+  for (const [unit, size] of Object.entries({T: 1e12, G: 1e9, M: 1e6, k: 1e4})) {
     if (n >= size) return (n / (unit === 'k' ? 1e3 : size)).toFixed(1) + unit;
   }
   return count(n);
 }
 
+/** @param {number} n */
 export function bytes(n) {
-  let value = n;
-  for (const unit of ['B', 'kB', 'MB', 'GB', 'TB']) {
-    if (value < 1000 || unit === 'TB') return (unit === 'B' || value >= 100
-        ? Math.round(value) : value.toFixed(1)) + ' ' + unit;
-    value /= 1000;
-  }
+  const units = ['B', 'kB', 'MB', 'GB', 'TB'];
+  const power = Math.max(0, units.findLastIndex((_, i) => n >= 1000 ** i));
+  const value = n / 1000 ** power;
+  return `${power === 0 || value >= 100 ? Math.round(value) : value.toFixed(1)} ${units[power]}`;
 }
 
+/** @param {number} ms */
 export function duration(ms) {
   if (ms < 0) return '0 ms';
   if (ms < 1000) return Math.round(ms) + ' ms';
@@ -33,18 +44,26 @@ export function duration(ms) {
 const TIME = new Intl.DateTimeFormat('en-GB', {dateStyle: 'medium', timeStyle: 'medium'});
 const CLOCK = new Intl.DateTimeFormat('en-GB', {timeStyle: 'medium'});
 
+/** @param {number} ms */
 export const time = (ms) => TIME.format(ms);
 
-/** The time of today; before that with the date. */
+/**
+ * The time of today; before that with the date.
+ * @param {number} ms
+ */
 export function when(ms) {
   return new Date(ms).toDateString() === new Date().toDateString() ? CLOCK.format(ms) : TIME.format(ms);
 }
 
+/** @param {number} ms */
 export function ago(ms) {
   return ms < 1500 ? 'just now' : duration(ms) + ' ago';
 }
 
-/** s-01234567-89ab... -> s-01234567 */
+/**
+ * s-01234567-89ab... -> s-01234567
+ * @param {string} id
+ */
 export const shortId = (id) => id.replace(/^([a-z]+-[0-9a-f]{8})[-0-9a-f]*$/, '$1');
 
 export const STATES = {
@@ -56,15 +75,26 @@ export const STATES = {
   CANCELLED: 'Cancelled',
 };
 
-/** Cancelled or failed, but for the tasks that executors still run. */
+/**
+ * Cancelled or failed, but for the tasks that executors still run.
+ * @param {Api['Job']} job
+ */
 export const shownState = (job) => job.stopping_tasks > 0 ? 'STOPPING' : job.state;
 
-/** Publishing has no way back. */
+/**
+ * Publishing has no way back.
+ * @param {string} state
+ */
 export const cancellable = (state) => state === 'QUEUED' || state === 'RUNNING';
 
+/** @param {string} state */
 export const running = (state) => ['QUEUED', 'RUNNING', 'PUBLISHING'].includes(state);
 
-/** How long a job took or has been at it; the clock of the browser may be another than the scheduler's. */
+/**
+ * How long a job took or has been at it; the clock of the browser may be another than the scheduler's.
+ * @param {Api['Job']} job
+ * @param {number} now
+ */
 export function jobDuration(job, now) {
   const end = job.ended_ms ?? Math.max(now, job.submitted_ms);
   return duration(end - job.submitted_ms);

@@ -11,7 +11,32 @@ const MARGIN = 10;
 const SWEEPS = 6;
 const SHRINK_MIN = 0.75;
 
-/** Layers of nodes; an edge over several layers gets a point in each. */
+/**
+ * A stage, or a point through which a long edge passes.
+ * @typedef {object} Vertex
+ * @property {number} id the stage; for a point, the stage whose rows pass it
+ * @property {number} layer
+ * @property {boolean} point
+ * @property {Vertex[]} before
+ * @property {Vertex[]} after
+ * @property {number} at its position in the layer
+ * @property {number} x
+ * @property {number} y
+ * @property {number} height
+ */
+
+/**
+ * @param {number} id
+ * @param {number} layer
+ * @param {boolean} point
+ * @returns {Vertex}
+ */
+const vertex = (id, layer, point) => ({id, layer, point, before: [], after: [], at: 0, x: 0, y: 0, height: 0});
+
+/**
+ * Layers of nodes; an edge over several layers gets a point in each.
+ * @param {Api['Stage'][]} stages
+ */
 export function layout(stages) {
   const layer = new Map();
   for (const stage of stages) {
@@ -22,21 +47,22 @@ export function layout(stages) {
     const readers = stages.filter((other) => other.inputs.some((input) => input.stage === stage.id));
     if (readers.length) layer.set(stage.id, Math.min(...readers.map((reader) => layer.get(reader.id))) - 1);
   }
+  /** @type {Vertex[][]} */
   const layers = [];
+  /** @param {Vertex} node */
   const put = (node) => (layers[node.layer] ??= []).push(node);
-  const nodes = new Map(stages.map((stage) => [stage.id,
-      {id: stage.id, layer: layer.get(stage.id), before: [], after: []}]));
-  nodes.forEach(put);
+  const nodes = Object.fromEntries(stages.map(({id}) => [id, vertex(id, layer.get(id), false)]));
+  Object.values(nodes).forEach(put);
   const edges = [];
   for (const stage of stages) {
     for (const input of stage.inputs) {
-      const path = [nodes.get(input.stage)];
+      const path = [nodes[input.stage]];
       for (let at = layer.get(input.stage) + 1; at < layer.get(stage.id); at++) {
-        const point = {layer: at, point: true, before: [], after: []};
+        const point = vertex(input.stage, at, true);
         put(point);
         path.push(point);
       }
-      path.push(nodes.get(stage.id));
+      path.push(nodes[stage.id]);
       for (let i = 1; i < path.length; i++) {
         path[i].before.push(path[i - 1]);
         path[i - 1].after.push(path[i]);
@@ -48,16 +74,22 @@ export function layout(stages) {
   place(layers);
   const all = layers.flat();
   return {
-    nodes: [...nodes.values()],
+    nodes: Object.values(nodes),
     edges,
     width: Math.max(...all.map((node) => node.x)) + NODE.width + MARGIN,
     height: Math.max(...all.map((node) => node.y + node.height)) + MARGIN,
   };
 }
 
+/** @param {Vertex[][]} layers */
 function order(layers) {
+  /** @param {Vertex[]} list */
   const number = (list) => list.forEach((node, i) => (node.at = i));
   layers.forEach(number);
+  /**
+   * @param {Vertex[]} list
+   * @param {Vertex} node
+   */
   const mean = (list, node) => (list.length
       ? list.reduce((sum, other) => sum + other.at, 0) / list.length : node.at);
   for (let sweep = 0; sweep < SWEEPS; sweep++) {
@@ -69,8 +101,11 @@ function order(layers) {
   }
 }
 
+/** @param {Vertex[][]} layers */
 function place(layers) {
+  /** @param {Vertex} node */
   const height = (node) => (node.point ? POINT_HEIGHT : NODE.height);
+  /** @param {Vertex[]} list */
   const total = (list) => list.reduce((sum, node) => sum + height(node) + GAP.y, -GAP.y);
   const tallest = Math.max(...layers.map(total));
   layers.forEach((list, i) => {
@@ -84,7 +119,9 @@ function place(layers) {
   });
 }
 
+/** @param {Vertex[]} path */
 function curve(path) {
+  /** @param {Vertex} node */
   const middle = (node) => node.y + node.height / 2;
   let d = `M${path[0].x + NODE.width} ${middle(path[0])}`;
   for (let i = 1; i < path.length; i++) {
@@ -98,6 +135,10 @@ function curve(path) {
   return d;
 }
 
+/**
+ * @param {Api['Stage']} stage
+ * @param {Api['JobDetail']} job
+ */
 export function stageState(stage, job) {
   if (stage.done === stage.tasks) return 'completed';
   if (job.state === 'FAILED'
@@ -106,20 +147,36 @@ export function stageState(stage, job) {
   return stage.running > 0 || stage.done > 0 ? 'running' : 'queued';
 }
 
-/** Whether an attempt ended in a failure of its own. */
+/**
+ * Whether an attempt ended in a failure of its own.
+ * @param {Api['Attempt']} attempt
+ */
 export const failed = (attempt) => !['SUCCEEDED', 'RUNNING', 'JOB_ENDED'].includes(attempt.outcome);
 
-const KINDS = {HASH: 'hash', ALL: 'all', SAME: 'same'};
+const KINDS = {HASH: 'split by key', ALL: 'all to each task', SAME: 'task to task'};
 const KIND_WORDS = {HASH: 'by hash', ALL: 'all rows to every task', SAME: 'task by task'};
 
 /** Draws a job's stages; `update(job, selected)` keeps the drawing in step. */
 export class Graph {
+  /**
+   * @param {HTMLElement} host
+   * @param {(stage: number) => void} onSelect
+   */
   constructor(host, onSelect) {
     this.host = host;
     this.onSelect = onSelect;
     this.shape = '';
+    /** @type {Record<number, {group: SVGElement, parts: Record<string, SVGElement>}>} */
+    this.nodes = {};
+    /** @type {{producer: number, consumer: number, kind: string, label: SVGElement, path: SVGElement}[]} */
+    this.edges = [];
   }
 
+  /**
+   * @param {Api['JobDetail']} job
+   * @param {number} selected
+   * @param {Map<number, Span>} times
+   */
   update(job, selected, times) {
     const shape = JSON.stringify(job.stages.map((stage) => [stage.id, stage.inputs]));
     if (shape !== this.shape) {
@@ -127,19 +184,21 @@ export class Graph {
       this.draw(job.stages);
     }
     for (const stage of job.stages) this.updateNode(stage, job, stage.id === selected, times.get(stage.id));
+    const stages = Object.fromEntries(job.stages.map((stage) => [stage.id, stage]));
     for (const {producer, consumer, kind, label, path} of this.edges) {
-      const stage = job.stages.find((one) => one.id === producer);
+      const stage = stages[producer];
       // What each task reads whole flows once for each of them.
-      const readers = kind === 'ALL' ? job.stages.find((one) => one.id === consumer).tasks : 1;
-      text(label.lastChild, stage.rows > 0 || stage.done > 0
+      const readers = kind === 'ALL' ? stages[consumer].tasks : 1;
+      text(label.children[1], stage.rows > 0 || stage.done > 0
           ? `${short(stage.rows)} rows · ${bytes(stage.bytes)}${readers > 1 ? ` × ${readers}` : ''}` : '');
       path.classList.toggle('flows', stage.done > 0 && job.ended_ms === null);
     }
   }
 
+  /** @param {Api['Stage'][]} stages */
   draw(stages) {
     const plan = layout(stages);
-    this.nodes = new Map();
+    this.nodes = {};
     this.edges = [];
     const svg = s('svg', {
       viewBox: `0 0 ${plan.width} ${plan.height}`, width: plan.width, height: plan.height, role: 'group',
@@ -166,6 +225,7 @@ export class Graph {
     this.host.replaceChildren(svg);
   }
 
+  /** @param {Vertex} node */
   drawNode(node) {
     const parts = {
       title: s('text', {x: 14, y: 22, class: 'node-title'}, `Stage ${node.id}`),
@@ -181,7 +241,7 @@ export class Graph {
       class: 'node', tabindex: '0', role: 'button', transform: `translate(${node.x} ${node.y})`,
           'data-stage': node.id,
       onclick: select,
-      onkeydown: (event) => {
+      onkeydown: (/** @type {KeyboardEvent} */ event) => {
         if (event.key === 'Enter' || event.key === ' ') {
           event.preventDefault();
           select();
@@ -190,15 +250,21 @@ export class Graph {
     }, s('rect', {width: NODE.width, height: NODE.height, rx: 8, class: 'node-box'}),
         s('rect', {width: 5, height: NODE.height - 16, x: 0, y: 8, rx: 2, class: 'node-mark'}),
         Object.values(parts));
-    this.nodes.set(node.id, {group, parts});
+    this.nodes[node.id] = {group, parts};
     return group;
   }
 
+  /**
+   * @param {Api['Stage']} stage
+   * @param {Api['JobDetail']} job
+   * @param {boolean} selected
+   * @param {Span} [time]
+   */
   updateNode(stage, job, selected, time) {
-    const {group, parts} = this.nodes.get(stage.id);
+    const {group, parts} = this.nodes[stage.id];
     const state = stageState(stage, job);
     group.setAttribute('data-state', state);
-    group.setAttribute('data-done', stage.done);
+    group.setAttribute('data-done', String(stage.done));
     group.setAttribute('aria-pressed', String(selected));
     group.setAttribute('aria-label',
         `Stage ${stage.id}, ${state}, ${stage.done} of ${stage.tasks} tasks done`);
@@ -209,8 +275,8 @@ export class Graph {
     text(parts.time, time ? duration(time.end - time.start) : '');
     const room = NODE.width - 26;
     const done = (stage.done / stage.tasks) * room;
-    parts.bar.setAttribute('width', done);
-    parts.busy.setAttribute('x', 14 + done);
-    parts.busy.setAttribute('width', job.ended_ms === null ? (stage.running / stage.tasks) * room : 0);
+    parts.bar.setAttribute('width', String(done));
+    parts.busy.setAttribute('x', String(14 + done));
+    parts.busy.setAttribute('width', String(job.ended_ms === null ? (stage.running / stage.tasks) * room : 0));
   }
 }

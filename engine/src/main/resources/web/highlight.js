@@ -13,7 +13,10 @@ const WORDS = new Set(
 
 const TOKEN = /(--[^\n]*|\/\*[\s\S]*?(?:\*\/|$))|('(?:[^']|'')*(?:'|$))|("(?:[^"]|"")*(?:"|$))|(\b\d+(?:\.\d+)?(?:[eE][+-]?\d+)?\b)|([A-Za-z_][A-Za-z_0-9]*)/g;
 
-/** Nodes for a text; beyond some length it stays plain. */
+/**
+ * Nodes for a text; beyond some length it stays plain.
+ * @param {string} sql
+ */
 export function highlighted(sql) {
   if (sql.length > 50000) return [sql];
   const nodes = [];
@@ -30,6 +33,16 @@ export function highlighted(sql) {
   return nodes;
 }
 
-/** A block of SQL. */
+/**
+ * The statement on one line, without its comments.
+ * @param {string} sql
+ */
+export const oneLine = (sql) =>
+  sql.replace(TOKEN, (token, comment) => comment ? ' ' : token).replace(/\s+/g, ' ').trim();
+
+/**
+ * A block of SQL.
+ * @param {string} sql
+ */
 export const sqlBlock = (sql) => h('pre', {class: 'sql', tabindex: '0', 'aria-label': 'SQL'},
     h('code', null, highlighted(sql)));

@@ -1,18 +1,24 @@
 // One job: its graph, its time line, its stages.
 
 import {announce, copyButton, h, keyed, show, text} from './dom.js';
-import {get, repeat, serverNow} from './api.js';
+import {get, messageOf, repeat, serverNow} from './api.js';
 import {badge, cancel, confirmCancel} from './jobs.js';
-import {bytes, cancellable, count, duration, jobDuration, running, shortId, shownState, time}
+import {bytes, cancellable, count, counted, duration, jobDuration, running, shortId, shownState, time}
     from './format.js';
 import {failed, Graph, stageState} from './graph.js';
 import {stageColour, Timeline} from './timeline.js';
 import {sqlBlock} from './highlight.js';
+import {downloads} from './download.js';
 
 const TASKS_SHOWN = 200;
 const FAILURES_SHOWN = 50;
 
-/** The first launch and the last report of each stage. */
+/**
+ * The first launch and the last report of each stage.
+ * @param {Api['JobDetail']} job
+ * @param {number} now
+ * @returns {Map<number, Span>}
+ */
 function stageTimes(job, now) {
   const times = new Map();
   for (const attempt of job.attempts) {
@@ -26,22 +32,33 @@ function stageTimes(job, now) {
   return times;
 }
 
+/** @param {string} name */
 function fact(name) {
   const value = h('dd');
   return {element: h('div', null, h('dt', null, name), value), value};
 }
 
+/**
+ * @param {string} title
+ * @param {...Child} children
+ */
 function section(title, ...children) {
   const heading = h('h2', null, title);
   return h('section', {class: 'card'}, heading, children);
 }
 
+/**
+ * @param {HTMLElement} main
+ * @param {string} id
+ */
 export function open(main, id) {
   const state = h('span', {class: 'state'});
   const cancelButton = h('button', {type: 'button', class: 'danger', hidden: true}, 'Cancel job');
   const edit = h('button', {type: 'button'}, 'Open in editor');
+  const files = downloads(id);
+  files.hidden = true;
   const facts = Object.fromEntries(['Submitted', 'Time', 'Planning', 'Tasks', 'Rows', 'User',
-      'Owner'].map((name) => [name, fact(name)]));
+      'Scheduler'].map((name) => [name, fact(name)]));
   const error = h('div', {class: 'error', role: 'alert', hidden: true});
   const note = h('p', {class: 'hint', hidden: true});
   const statement = h('div');
@@ -64,15 +81,18 @@ export function open(main, id) {
   show(main,
     h('div', {class: 'page-head'},
       h('h1', null, h('a', {href: '#/jobs', class: 'crumb'}, 'Jobs'), ' ', h('span', {class: 'job-id'}, id)),
-          state, h('span', {class: 'grow'}), edit, cancelButton),
+          state, h('span', {class: 'grow'}), files, edit, cancelButton),
     loading, content);
 
-  let job = null;
+  /** @type {Api['JobDetail']} */
+  let job;
+  /** @type {number | null} */
   let selected = null;
   let shownStage = '';
   const graph = new Graph(graphHost, select);
   const timeline = new Timeline(timelineHost, select);
 
+  /** @param {number} stage */
   function select(stage) {
     selected = stage;
     paint();
@@ -81,10 +101,11 @@ export function open(main, id) {
   function paint() {
     const now = job.ended_ms ?? Math.max(serverNow(), job.submitted_ms);
     const shown = shownState(job);
-    if (state.firstChild?.dataset.state !== shown) {
+    if (state.firstElementChild?.getAttribute('data-state') !== shown) {
       show(state, badge(shown));
       announce(`Job ${badge(shown).textContent}`);
     }
+    files.hidden = job.state !== 'COMPLETED' || job.stages.length === 0;
     cancelButton.hidden = !cancellable(shown);
     text(facts.Submitted.value, time(job.submitted_ms));
     text(facts.Time.value, jobDuration(job, now));
@@ -93,12 +114,13 @@ export function open(main, id) {
     text(facts.Rows.value, job.state === 'COMPLETED' ? count(job.rows) : '–');
     text(facts.User.value, job.principal);
     const owner = job.owners.at(-1);
-    text(facts.Owner.value, owner ? `${shortId(owner.scheduler)}, epoch ${job.epoch}` : `epoch ${job.epoch}`);
-    facts.Owner.value.title = owner?.scheduler ?? '';
+    const takeovers = job.epoch > 1 ? `, after ${counted(job.epoch - 1, 'takeover')}` : '';
+    text(facts.Scheduler.value, (owner ? shortId(owner.scheduler) : 'unknown') + takeovers);
+    facts.Scheduler.value.title = owner?.scheduler ?? '';
     error.hidden = job.error === null;
     text(error, job.error ?? '');
-    const notes = [job.notice, job.fallback && `it runs whole, as one task: ${job.fallback}`]
-        .filter(Boolean).map((one) => `${one[0].toUpperCase()}${one.slice(1)}.`);
+    const notes = [job.notice, job.fallback && `this statement is not distributed and runs as one task: ${job.fallback}`]
+        .flatMap((one) => one ? `${one[0].toUpperCase()}${one.slice(1)}.` : []);
     note.hidden = notes.length === 0;
     text(note, notes.join(' '));
     if (!statement.firstChild) {
@@ -111,10 +133,11 @@ export function open(main, id) {
       graph.shape = '';
     } else {
       const broken = job.state === 'FAILED' && job.attempts.findLast(failed);
-      selected ??= broken ? broken.stage : job.stages.at(-1).id;
+      selected ??= broken ? broken.stage : job.stages[job.stages.length - 1].id;
       const times = stageTimes(job, now);
       graph.update(job, selected, times);
-      paintStage(job.stages.find((stage) => stage.id === selected), times.get(selected));
+      const stage = job.stages.find((one) => one.id === selected);
+      if (stage) paintStage(stage, times.get(selected));
     }
     timeline.update(job, now);
     paintFailures();
@@ -125,9 +148,13 @@ export function open(main, id) {
     return all ? `${job.stages.reduce((sum, stage) => sum + stage.done, 0)} of ${all}` : '–';
   };
 
-  let taskBody = null;
-  let stageFacts = null;
+  let taskBody = h('tbody');
+  let stageFacts = h('span');
 
+  /**
+   * @param {Api['Stage']} stage
+   * @param {Span} [times]
+   */
   function paintStage(stage, times) {
     const key = `${stage.id} ${stage.sql}`;
     if (key !== shownStage) {
@@ -142,16 +169,16 @@ export function open(main, id) {
         h('div', {class: 'scroll tall'}, h('table', {class: 'list dense'},
           h('thead', null, h('tr', null,
               [['Task', 'num'], ['State', ''], ['Executor', ''], ['Time', 'num'], ['Rows', 'num'],
-              ['Bytes', 'num'], ['Failed attempts', 'num']].map(([name, kind]) => h('th',
+              ['Output size', 'num'], ['Failed attempts', 'num']].map(([name, kind]) => h('th',
               {scope: 'col', class: kind}, name)))),
           taskBody)),
         stage.by_task.length > TASKS_SHOWN
             && h('p', {class: 'note'}, `The first ${TASKS_SHOWN} of ${count(stage.by_task.length)} tasks.`));
     }
     text(stageFacts, [stageState(stage, job), times && duration(times.end - times.start),
-        `${count(stage.rows)} rows`, bytes(stage.bytes),
-        stage.attempt > 0 && `outputs lost ${stage.attempt} times`,
-        !stage.deterministic && 'not reproducible'].filter(Boolean).join(' · '));
+        counted(stage.rows, 'row'), bytes(stage.bytes),
+        stage.attempt > 0 && `rerun ${counted(stage.attempt, 'time')} because its output was lost`,
+        !stage.deterministic && 'a rerun may give different rows'].filter(Boolean).join(' · '));
     const last = new Map();
     for (const attempt of job.attempts) if (attempt.stage === stage.id) last.set(attempt.partition, attempt);
     keyed(taskBody, stage.by_task.slice(0, TASKS_SHOWN), (task) => task.partition,
@@ -192,7 +219,7 @@ export function open(main, id) {
     try {
       await cancel(id);
     } catch (problem) {
-      announce(problem.message);
+      announce(messageOf(problem));
     }
     cancelButton.disabled = false;
     poll.now();

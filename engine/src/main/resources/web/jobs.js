@@ -1,17 +1,23 @@
 // The list of jobs.
 
-import {announce, h, keyed, show, text} from './dom.js';
-import {get, post, repeat, serverNow} from './api.js';
+import {announce, find, h, keyed, show, text, within} from './dom.js';
+import {get, messageOf, post, repeat, serverNow} from './api.js';
 import {cancellable, count, jobDuration, shownState, STATES, time, when} from './format.js';
+import {overview} from './overview.js';
 
+/** @type {Record<string, string>} */
 const LABELS = {...STATES, STOPPING: 'Stopping'};
 const PAGE = 50;
 const kept = {search: '', state: '', offset: 0};
 
-/** Asks before it cancels. */
+/**
+ * Asks before it cancels.
+ * @param {string} id
+ * @returns {Promise<boolean>}
+ */
 export function confirmCancel(id) {
-  const dialog = document.getElementById('confirm');
-  text(document.getElementById('confirm-text'),
+  const dialog = find('#confirm', HTMLDialogElement);
+  text(find('#confirm-text', HTMLElement),
       `Cancel job ${id}? Its running tasks are stopped and its result is lost.`);
   dialog.returnValue = 'no';
   dialog.showModal();
@@ -19,12 +25,15 @@ export function confirmCancel(id) {
       {once: true}));
 }
 
+/** @param {string} id */
 export async function cancel(id) {
+  /** @type {Api['Job']} */
   const job = await post(`api/jobs/${encodeURIComponent(id)}/cancel`, {});
   announce(`Job ${id}: ${cancellable(job.state) ? 'cancel requested' : STATES[job.state]}`);
   return job;
 }
 
+/** @param {string} state */
 export const badge = (state) => h('span', {class: `badge ${state.toLowerCase()}`, 'data-state': state},
     LABELS[state] ?? state);
 
@@ -33,47 +42,54 @@ function progress() {
   return h('div', {class: 'progress'}, bar, h('span', {class: 'progress-text'}));
 }
 
+/**
+ * @param {Element} element
+ * @param {Api['Job']} job
+ */
 function updateProgress(element, job) {
-  const [bar, label] = element.children;
+  const bar = find('progress', HTMLProgressElement, element);
   const known = job.tasks > 0;
   bar.hidden = !known;
   bar.max = job.tasks || 1;
   bar.value = job.done_tasks;
   bar.setAttribute('aria-label', 'Tasks done');
-  text(label, known ? `${job.done_tasks}/${job.tasks}` : '');
+  text(find('span', HTMLElement, element), known ? `${job.done_tasks}/${job.tasks}` : '');
 }
 
+/** @param {Api['JobLine']} job */
 function row(job) {
-  const cells = {
-    state: h('td', {class: 'c-state'}),
-    sql: h('td', {class: 'c-sql'}, h('a', {href: `#/jobs/${encodeURIComponent(job.id)}`, class: 'sql-line'})),
-    submitted: h('td', {class: 'c-time'}),
-    duration: h('td', {class: 'num c-duration'}),
-    tasks: h('td', {class: 'c-tasks'}, progress()),
-    rows: h('td', {class: 'num c-rows'}),
-    who: h('td', {class: 'c-who'}),
-    act: h('td', {class: 'c-act'}),
-  };
-  const element = h('tr', null, Object.values(cells));
-  element.cells_ = cells;
-  return element;
+  return h('tr', null,
+    h('td', {class: 'c-state'}),
+    h('td', {class: 'c-sql'}, h('a', {href: `#/jobs/${encodeURIComponent(job.id)}`, class: 'sql-line'})),
+    h('td', {class: 'c-time'}),
+    h('td', {class: 'num c-duration'}),
+    h('td', {class: 'c-tasks'}, progress()),
+    h('td', {class: 'num c-rows'}),
+    h('td', {class: 'c-who'}),
+    h('td', {class: 'c-act'}));
 }
 
+/**
+ * @param {HTMLTableRowElement} element
+ * @param {Api['JobLine']} job
+ * @param {number} now
+ * @param {() => void} refresh
+ */
 function update(element, job, now, refresh) {
-  const cells = element.cells_;
+  const [status, sql, submitted, duration, tasks, rows, who, act] = element.cells;
   const state = shownState(job);
-  if (cells.state.firstChild?.dataset.state !== state) show(cells.state, badge(state));
-  cells.state.title = job.notice ?? '';
-  const link = cells.sql.firstChild;
-  text(link, job.sql.replace(/\s+/g, ' ').trim());
+  if (status.firstElementChild?.getAttribute('data-state') !== state) show(status, badge(state));
+  status.title = job.notice ?? '';
+  const link = find('a', HTMLElement, sql);
+  text(link, job.sql_line);
   link.title = job.error ?? job.sql;
-  text(cells.submitted, when(job.submitted_ms));
-  cells.submitted.title = time(job.submitted_ms);
-  text(cells.duration, jobDuration(job, now));
-  updateProgress(cells.tasks.firstChild, job);
-  text(cells.rows, job.state === 'COMPLETED' ? count(job.rows) : '');
-  text(cells.who, job.principal);
-  if (cancellable(state) && !cells.act.firstChild) {
+  text(submitted, when(job.submitted_ms));
+  submitted.title = time(job.submitted_ms);
+  text(duration, jobDuration(job, now));
+  updateProgress(tasks, job);
+  text(rows, job.state === 'COMPLETED' ? count(job.rows) : '');
+  text(who, job.principal);
+  if (cancellable(state) && !act.firstChild) {
     const button = h('button', {type: 'button', class: 'small', 'aria-label': `Cancel job ${job.id}`},
         'Cancel');
     button.addEventListener('click', async () => {
@@ -82,17 +98,18 @@ function update(element, job, now, refresh) {
       try {
         await cancel(job.id);
       } catch (problem) {
-        announce(problem.message);
+        announce(messageOf(problem));
         button.disabled = false;
       }
       refresh();
     });
-    show(cells.act, button);
-  } else if (!cancellable(state) && cells.act.firstChild) {
-    show(cells.act);
+    show(act, button);
+  } else if (!cancellable(state) && act.firstChild) {
+    show(act);
   }
 }
 
+/** @param {HTMLElement} main */
 export function open(main) {
   const search = h('input', {
     id: 'search', type: 'search', placeholder: 'Search SQL, id, user, error', 'aria-label': 'Search jobs',
@@ -112,14 +129,21 @@ export function open(main) {
   const back = h('button', {type: 'button', class: 'small'}, 'Newer');
   const on = h('button', {type: 'button', class: 'small'}, 'Older');
   const skeleton = h('div', {class: 'loading', 'aria-label': 'Loading'}, h('i'), h('i'), h('i'));
+  const summary = overview();
   show(main,
     h('div', {class: 'page-head'}, h('h1', null, 'Jobs'),
         h('a', {class: 'button primary', href: '#/sql'}, 'New statement')),
+    summary.element,
     h('div', {class: 'filters'}, search, chips),
     h('div', {class: 'card table-card'}, skeleton, h('div', {class: 'scroll'}, table), empty),
     h('div', {class: 'pager'}, range, h('span', {class: 'grow'}), back, on));
   table.hidden = true;
 
+  /**
+   * @param {string} state
+   * @param {string} label
+   * @param {string} number
+   */
   function chip(state, label, number) {
     const button = h('button', {type: 'button', class: 'chip', 'aria-pressed': String(kept.state === state)},
         label, h('span', {class: 'chip-count'}, number));
@@ -134,16 +158,19 @@ export function open(main) {
   for (const [state, label] of [['', 'All'], ...Object.entries(STATES)]) chips.append(chip(state, label, ''));
 
   let asked = 0;
+  /** @param {AbortSignal} [signal] */
   async function load(signal) {
     const mine = ++asked;
-    const query = new URLSearchParams({offset: kept.offset, limit: PAGE});
+    const query = new URLSearchParams({offset: String(kept.offset), limit: String(PAGE)});
     if (kept.search) query.set('search', kept.search);
     if (kept.state) query.set('state', kept.state);
+    /** @type {[{jobs: Api['JobLine'][], total: number}, Api['Cluster']]} */
     const [list, cluster] = await Promise.all([get('api/jobs?' + query, signal), get('api/cluster', signal)]);
     if (mine !== asked) return;
+    summary.update(cluster);
     const counts = [Object.values(cluster.jobs).reduce((a, b) => a + b, 0),
-        ...Object.keys(STATES).map((state) => cluster.jobs[state])];
-    [...chips.children].forEach((one, i) => text(one.lastChild, count(counts[i])));
+        ...Object.keys(STATES).map((state) => cluster.jobs[/** @type {keyof STATES} */ (state)])];
+    [...chips.children].forEach((one, i) => text(one.children[0], count(counts[i])));
     const now = serverNow();
     keyed(body, list.jobs, (job) => job.id, row,
         (element, job) => update(element, job, now, () => poll.now()));
@@ -185,11 +212,12 @@ export function open(main) {
     kept.offset += PAGE;
     poll.now();
   });
+  /** @param {KeyboardEvent} event */
   const keys = (event) => {
     if (event.key !== 'ArrowDown' && event.key !== 'ArrowUp') return;
-    if (event.target.closest?.('select, textarea, dialog')) return;
-    const links = [...body.querySelectorAll('a.sql-line')];
-    const at = links.indexOf(document.activeElement);
+    if (within(event, 'select, textarea, dialog')) return;
+    const links = [...body.querySelectorAll('a')];
+    const at = links.findIndex((link) => link === document.activeElement);
     const next = links[event.key === 'ArrowDown' ? at + 1 : Math.max(0, at - 1)];
     if (next) {
       next.focus();

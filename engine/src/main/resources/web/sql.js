@@ -1,27 +1,19 @@
 // The SQL editor: one statement at a time, its rows a page at a time.
 
 import {announce, copyButton, h, show} from './dom.js';
-import {ApiError, getWithStatus, post} from './api.js';
-import {badge, cancel} from './jobs.js';
+import {messageOf} from './api.js';
+import {downloads} from './download.js';
+import {editor} from './editor.js';
+import {badge} from './jobs.js';
 import {count, duration, short} from './format.js';
-import {highlighted} from './highlight.js';
+import {oneLine} from './highlight.js';
+import {PAGE, Run} from './run.js';
+import {tableList} from './tables.js';
 
-const PAGE = 200;
 const HISTORY_MAX = 50;
-const WAIT_MS = 2000;
 const OFFSET_MAX = 100000;
 
-/** What SET changes belongs to this tab. */
-function session() {
-  let id = sessionStorage.getItem('mangonel-session');
-  if (!id) {
-    const random = crypto.getRandomValues(new Uint8Array(16));
-    id = 'page-' + [...random].map((octet) => octet.toString(16).padStart(2, '0')).join('');
-    sessionStorage.setItem('mangonel-session', id);
-  }
-  return id;
-}
-
+/** @returns {string[]} */
 function history() {
   try {
     const list = JSON.parse(localStorage.getItem('mangonel-history') ?? '[]');
@@ -31,6 +23,7 @@ function history() {
   }
 }
 
+/** @param {string} sql */
 function remember(sql) {
   const list = [sql, ...history().filter((one) => one !== sql)].slice(0, HISTORY_MAX);
   try {
@@ -43,90 +36,22 @@ function remember(sql) {
 const NUMERIC = /^(TINYINT|SMALLINT|INTEGER|BIGINT|HUGEINT|UTINYINT|USMALLINT|UINTEGER|UBIGINT|UHUGEINT|FLOAT|DOUBLE|DECIMAL)/;
 
 // What runs goes on while another page is looked at.
+/** @type {Run | null} */
 let current = null;
 
-class Run {
-  constructor(sql, settings) {
-    this.sql = sql;
-    this.settings = settings;
-    this.phase = 'planning';
-    this.startedAt = performance.now();
-    this.ended = new AbortController();
-    this.offset = 0;
-    this.onChange = () => {};
-  }
+/** Comments in front of the statement, then EXPLAIN, with ANALYZE or options that could make it run. */
+const EXPLAIN = /^(?:\s|--[^\n]*\n|\/\*(?:(?!\*\/)[\s\S])*\*\/)*explain\b(?:\s*\(\s*analy[sz]e[^)]*\)|\s+analy[sz]e\b)?/i;
 
-  change(phase, more = {}) {
-    Object.assign(this, more, {phase});
-    if (phase === 'done' || phase === 'failed') this.tookMs ??= performance.now() - this.startedAt;
-    this.onChange(this);
-  }
+/** @param {string} sql */
+const explained = (sql) => `EXPLAIN ${sql.replace(EXPLAIN, '')}`;
 
-  get runs() {
-    return this.phase === 'planning' || this.phase === 'running';
-  }
+/**
+ * Whether its rows are the lines of a plan, and all of them are here.
+ * @param {Run} run
+ */
+const isPlan = (run) => EXPLAIN.test(run.sql) && run.page?.rows.length === run.page?.total_rows;
 
-  async start() {
-    // Should the answer get lost, the same key finds the same job.
-    const key = session() + '-' + Date.now().toString(36) + Math.random().toString(36).slice(2, 8);
-    try {
-      const body = {sql: this.sql, session: session(), settings: this.settings, idempotency_key: key};
-      const answer = await this.patiently(() => post('api/statements', body, this.ended.signal), 1);
-      if (answer.job === null) {
-        this.change('done', {page: {columns: answer.columns, rows: answer.rows, offset: 0,
-            total_rows: answer.rows.length}});
-        return;
-      }
-      this.change('running', {job: answer.job, columns: answer.columns});
-      await this.read(0);
-    } catch (problem) {
-      this.fail(problem);
-    }
-  }
-
-  /** Tries again while the scheduler is away. */
-  async patiently(ask, least = 0) {
-    for (let tries = 0; ; tries++) {
-      try {
-        return await ask();
-      } catch (problem) {
-        if (!(problem instanceof ApiError) || problem.status !== 0 || tries > 60) throw problem;
-        announce('The scheduler does not answer; trying again');
-        await new Promise((go) => setTimeout(go, Math.min(3000, 300 * (tries + 1 + least))));
-      }
-    }
-  }
-
-  async read(offset) {
-    try {
-      for (;;) {
-        const path = `api/jobs/${encodeURIComponent(this.job)}/result?offset=${offset}&limit=${PAGE}&wait_ms=${WAIT_MS}`;
-        const {status, body} = await this.patiently(() => getWithStatus(path, this.ended.signal));
-        if (status === 200) {
-          this.change('done', {page: body});
-          return;
-        }
-        this.change('running', {state: body});
-      }
-    } catch (problem) {
-      this.fail(problem);
-    }
-  }
-
-  fail(problem) {
-    if (problem instanceof ApiError) this.change('failed', {error: problem.message});
-    else if (!this.ended.signal.aborted) throw problem;
-  }
-
-  async cancel() {
-    if (this.job) await cancel(this.job);
-    else {
-      this.ended.abort();
-      this.change('failed', {error: 'It was given up before it was planned.'});
-    }
-  }
-}
-
+/** @param {Api['Rows']} page */
 function grid(page) {
   const numeric = page.columns.map((column) => NUMERIC.test(column.type));
   const head = h('tr', null,
@@ -140,54 +65,17 @@ function grid(page) {
   return h('table', {class: 'grid'}, h('thead', null, head), h('tbody', null, rows));
 }
 
+/** @param {Api['Rows']} page */
 function csv(page) {
+  /** @param {string | boolean | null} value */
   const quote = (value) => value === null ? '' : value === '' || /[",\n\r]/.test(String(value))
       ? '"' + String(value).replaceAll('"', '""') + '"' : String(value);
   return [page.columns.map((column) => quote(column.name)),
       ...page.rows.map((row) => row.map(quote))].map((row) => row.join(',')).join('\n') + '\n';
 }
 
-function editor(run) {
-  const area = h('textarea', {
-    id: 'sql', class: 'code', spellcheck: 'false', autocomplete: 'off', autocapitalize: 'off', wrap: 'off',
-        rows: '9',
-    'aria-label': 'SQL statement; Control Enter runs it, Escape leaves the editor',
-        placeholder: "SELECT * FROM 'file.parquet'",
-  });
-  const back = h('pre', {class: 'code', 'aria-hidden': 'true'});
-  const paint = () => {
-    show(back, highlighted(area.value), '\n');
-    back.scrollTop = area.scrollTop;
-    back.scrollLeft = area.scrollLeft;
-  };
-  area.addEventListener('input', () => {
-    sessionStorage.setItem('mangonel-draft', area.value);
-    paint();
-  });
-  area.addEventListener('scroll', paint);
-  area.addEventListener('keydown', (event) => {
-    if (event.key === 'Enter' && (event.ctrlKey || event.metaKey)) {
-      event.preventDefault();
-      run();
-    } else if (event.key === 'Escape') {
-      area.blur(); // Tab goes on from here: nobody is caught in the editor.
-    } else if (event.key === 'Tab' && !event.shiftKey && area.selectionStart !== area.value.length) {
-      event.preventDefault();
-      area.setRangeText('  ', area.selectionStart, area.selectionEnd, 'end');
-      area.dispatchEvent(new Event('input'));
-    }
-  });
-  return {
-    element: h('div', {class: 'editor'}, back, area),
-    area,
-    set(value) {
-      area.value = value;
-      area.dispatchEvent(new Event('input'));
-    },
-  };
-}
-
 function settingsPanel() {
+  /** @type {Record<string, string>} */
   let kept = {};
   try {
     kept = JSON.parse(sessionStorage.getItem('mangonel-settings') ?? '{}');
@@ -199,11 +87,12 @@ function settingsPanel() {
   joins.value = kept.mangonel_join_mode ?? 'auto';
   const limit = h('input', {id: 'timeout', type: 'number', min: '0', step: '1', inputmode: 'numeric',
       placeholder: 'none'});
-  limit.value = kept.mangonel_statement_timeout_ms ? Number(kept.mangonel_statement_timeout_ms) / 1000 : '';
+  limit.value = kept.mangonel_statement_timeout_ms ? String(Number(kept.mangonel_statement_timeout_ms) / 1000) : '';
   const zone = h('input', {id: 'zone', type: 'text', placeholder: 'as the server', autocomplete: 'off',
       spellcheck: 'false'});
   zone.value = kept.TimeZone ?? '';
   const read = () => {
+    /** @type {Record<string, string>} */
     const settings = {};
     if (joins.value !== 'auto') settings.mangonel_join_mode = joins.value;
     if (Number(limit.value) > 0) settings.mangonel_statement_timeout_ms = String(Math.round(Number(limit.value) * 1000));
@@ -219,33 +108,39 @@ function settingsPanel() {
   return {element, read};
 }
 
+/** @param {HTMLElement} main */
 export function open(main) {
   const runButton = h('button', {type: 'button', class: 'primary'}, 'Run');
+  const explainButton = h('button',
+      {type: 'button', id: 'explain', title: 'Show the plan without running the statement'}, 'Explain');
   const cancelButton = h('button', {type: 'button', class: 'danger', disabled: true}, 'Cancel');
   const past = h('select', {'aria-label': 'Earlier statements', class: 'past'});
   const line = h('div', {class: 'run-line', role: 'status'});
   const result = h('div', {class: 'result'});
   const settings = settingsPanel();
-  const edit = editor(start);
+  const edit = editor(() => start(false));
+  const tables = tableList(edit.insert);
   edit.set(sessionStorage.getItem('mangonel-draft') ?? '');
   let ticking = 0;
 
   function fillPast() {
     show(past, h('option', {value: ''}, 'Earlier statements'),
-        history().map((sql) => h('option', {value: sql}, sql.replace(/\s+/g, ' ').slice(0, 90))));
+        history().map((sql) => h('option', {value: sql}, oneLine(sql).slice(0, 90))));
     past.hidden = history().length === 0;
   }
 
-  function start() {
+  /** @param {boolean} explain */
+  function start(explain) {
     const sql = edit.area.value.trim().replace(/;\s*$/, '');
     if (!sql || current?.runs) return;
     remember(sql);
     fillPast();
-    current = new Run(sql, settings.read());
+    current = new Run(explain ? explained(sql) : sql, settings.read());
     follow(current);
-    current.start();
+    current.start().then(tables.refresh);
   }
 
+  /** @param {Run} run */
   function follow(run) {
     run.onChange = paint;
     clearInterval(ticking);
@@ -253,25 +148,28 @@ export function open(main) {
     paint(run);
   }
 
+  /** @param {Run} run */
   function paintLine(run) {
     const took = duration(run.tookMs ?? performance.now() - run.startedAt);
     const link = run.job && h('a', {href: `#/jobs/${encodeURIComponent(run.job)}`}, 'Stages and time line');
     if (run.runs) {
-      const tasks = run.state?.tasks > 0 ? ` ${run.state.done_tasks} of ${run.state.tasks} tasks` : '';
+      const tasks = run.state?.tasks ? ` ${run.state.done_tasks} of ${run.state.tasks} tasks` : '';
       show(line, badge(run.phase === 'running' ? run.state?.state ?? 'RUNNING' : 'QUEUED'),
           h('span', null, took + tasks), run.state?.notice && h('span', null, run.state.notice), link);
     } else if (run.phase === 'failed') {
       show(line, badge('FAILED'), h('span', null, took), link);
-    } else {
+    } else if (run.page) {
       const rows = run.page.total_rows;
       show(line, badge('COMPLETED'),
-          h('span', null, run.page.columns.length === 0
+          h('span', null, run.page.columns.length === 0 || isPlan(run)
           ? took : `${count(rows)} ${rows === 1 ? 'row' : 'rows'} in ${took}`), link);
     }
   }
 
+  /** @param {Run} run */
   function paint(run) {
     runButton.disabled = run.runs;
+    explainButton.disabled = run.runs;
     cancelButton.disabled = !run.runs;
     paintLine(run);
     if (run.runs) {
@@ -286,14 +184,29 @@ export function open(main) {
     paintResult(run);
   }
 
+  /** @param {Run} run */
   function paintResult(run) {
     const page = run.page;
+    if (!page) return;
+    if (isPlan(run)) {
+      const plan = page.rows.map((row) => row.at(-1)).join('\n');
+      show(result, h('div', {class: 'card'},
+        h('div', {class: 'block-head'}, h('h2', null, 'Plan'), h('span', {class: 'grow'}),
+            copyButton('Copy', () => plan)),
+        h('pre', {class: 'sql plan', tabindex: '0', 'aria-label': 'Plan'}, plan)));
+      return;
+    }
     if (page.columns.length === 0) {
       show(result, h('div', {class: 'empty'}, h('strong', null, 'Done'),
           h('p', null, 'The statement has no rows.')));
       return;
     }
     const last = page.offset + page.rows.length;
+    /**
+     * @param {string} label
+     * @param {number} offset
+     * @param {boolean} possible
+     */
     const move = (label, offset, possible) => {
       const button = h('button', {type: 'button', class: 'small'}, label);
       button.disabled = !possible;
@@ -312,19 +225,21 @@ export function open(main) {
             page.rows.length === 0 ? 'No rows' : `Rows ${count(page.offset + 1)} to ${count(last)} of ${count(page.total_rows)}`,
           page.values_cut && ' · long values are cut',
               page.total_rows > OFFSET_MAX
-              && ` · the page shows the first ${short(OFFSET_MAX)}; a client reads all`),
-        h('span', {class: 'grow'}), copyButton('Copy as CSV', () => csv(page)),
-        run.job && move('Back', Math.max(0, page.offset - PAGE), page.offset > 0),
-        run.job && move('More', last, last < page.total_rows && last < OFFSET_MAX)));
+              && ` · the page shows the first ${short(OFFSET_MAX)}; a download has all`),
+        h('span', {class: 'grow'}), copyButton('Copy these rows', () => csv(page)),
+        run.job && downloads(run.job),
+        run.job && move('Previous', Math.max(0, page.offset - PAGE), page.offset > 0),
+        run.job && move('Next', last, last < page.total_rows && last < OFFSET_MAX)));
   }
 
-  runButton.addEventListener('click', start);
+  runButton.addEventListener('click', () => start(false));
+  explainButton.addEventListener('click', () => start(true));
   cancelButton.addEventListener('click', async () => {
     cancelButton.disabled = true;
     try {
-      await current.cancel();
+      await current?.cancel();
     } catch (problem) {
-      announce(problem.message);
+      announce(messageOf(problem));
     }
   });
   past.addEventListener('change', () => {
@@ -335,11 +250,15 @@ export function open(main) {
   fillPast();
   show(main,
     h('div', {class: 'page-head'}, h('h1', null, 'SQL'), h('span', {class: 'grow'}), past),
-    h('div', {class: 'card editor-card'}, edit.element,
-      h('div', {class: 'editor-bar'}, runButton, cancelButton,
-          h('span', {class: 'note'}, h('kbd', null, 'Ctrl'), ' ', h('kbd', null, 'Enter')),
-          h('span', {class: 'grow'}), settings.element)),
-    line, result);
+    h('div', {class: 'workspace'},
+      h('div', null,
+        h('div', {class: 'card editor-card'}, edit.elements,
+          h('div', {class: 'editor-bar'}, runButton, explainButton, cancelButton,
+            h('span', {class: 'note'}, h('kbd', null, 'Ctrl'), ' ', h('kbd', null, 'Enter'), ' runs, ',
+                h('kbd', null, 'Tab'), ' completes'),
+            h('span', {class: 'grow'}), settings.element)),
+        line, result),
+      tables.element));
   if (current) follow(current);
   else {
     show(result, h('div', {class: 'empty'}, h('strong', null, 'Run a statement to see its rows here'),

@@ -8,17 +8,32 @@ const LABEL = 190;
 const LABEL_NARROW = 96;
 const TOP = 46;
 const GROUP_GAP = 8;
-const OWNER_LABEL = 150;
+const OWNER_LABEL = 180;
 const DRAWN_MAX = 1500;
 const BAR_MIN = 2;
 const STAGE_COLOURS = 8;
 
 const STEPS = [1, 2, 5, 10, 20, 50, 100, 200, 500, 1e3, 2e3, 5e3, 1e4, 3e4, 6e4, 12e4, 3e5, 6e5, 18e5, 36e5];
 
+/** @typedef {Api['Attempt'] & {started_ms: number}} Timed an attempt whose start is known */
+/** @typedef {(ms: number) => number} Scale the x coordinate of a time */
+
+/**
+ * @param {Api['Attempt']} attempt
+ * @returns {attempt is Timed}
+ */
+const isTimed = (attempt) => attempt.started_ms !== null;
+
+/** @param {number} stage */
 export const stageColour = (stage) => `stage-${stage % STAGE_COLOURS}`;
 
-/** Lanes: an attempt goes to the first that is free again. */
+/**
+ * Lanes: an attempt goes to the first that is free again.
+ * @param {Timed[]} attempts
+ * @param {number} end
+ */
 function lanes(attempts, end) {
+  /** @type {Map<string, {free: number, attempts: Timed[]}[]>} */
   const groups = new Map();
   for (const attempt of attempts) {
     let group = groups.get(attempt.executor);
@@ -31,19 +46,30 @@ function lanes(attempts, end) {
   return [...groups].sort(([a], [b]) => (a < b ? -1 : 1));
 }
 
+/** @type {Record<string, string>} */
 const words = {SUCCEEDED: 'done', RUNNING: 'running', JOB_ENDED: 'stopped with the job'};
 
+/**
+ * @param {Timed} attempt
+ * @param {number} now
+ */
 function describe(attempt, now) {
   const end = attempt.ended_ms ?? now;
   const how = words[attempt.outcome] ?? attempt.outcome.toLowerCase().replaceAll('_', ' ');
   return `Stage ${attempt.stage}, task ${attempt.partition}, attempt ${attempt.attempt + 1}: ${how}, ${duration(end - attempt.started_ms)}` +
-    `, launched in epoch ${attempt.launch_epoch}` + (attempt.message ? `\n${attempt.message}` : '');
+    `, started by scheduler ${shortId(attempt.launcher)}` + (attempt.message ? `\n${attempt.message}` : '');
 }
 
 export class Timeline {
+  /**
+   * @param {HTMLElement} host
+   * @param {(stage: number) => void} onSelect
+   */
   constructor(host, onSelect) {
     this.host = host;
     this.onSelect = onSelect;
+    this.width = 0;
+    this.now = 0;
     this.watch = new ResizeObserver(() => {
       if (this.job && Math.abs(host.clientWidth - this.width) > 1) this.draw();
     });
@@ -54,6 +80,10 @@ export class Timeline {
     this.watch.disconnect();
   }
 
+  /**
+   * @param {Api['JobDetail']} job
+   * @param {number} now
+   */
   update(job, now) {
     this.job = job;
     this.now = now;
@@ -62,7 +92,8 @@ export class Timeline {
 
   draw() {
     const {job, now} = this;
-    const timed = job.attempts.filter((attempt) => attempt.started_ms !== null).slice(-DRAWN_MAX);
+    if (!job) return;
+    const timed = job.attempts.filter(isTimed).slice(-DRAWN_MAX);
     this.width = this.host.clientWidth;
     if (timed.length === 0) {
       show(this.host, h('p', {class: 'note'}, 'No task has run yet.'));
@@ -73,6 +104,7 @@ export class Timeline {
     const groups = lanes(timed, end);
     const label = this.width < 560 ? LABEL_NARROW : LABEL;
     const room = Math.max(120, this.width - label - 14);
+    /** @type {Scale} */
     const x = (ms) => label + ((ms - begin) / (end - begin)) * room;
     const height = TOP + (job.started_ms === null
         ? 0 : LANE + GROUP_GAP) + groups.reduce((sum, [, list]) => sum + list.length * LANE + GROUP_GAP,
@@ -102,8 +134,18 @@ export class Timeline {
     this.host.replaceChildren(svg);
   }
 
+  /**
+   * @param {SVGElement} svg
+   * @param {Scale} x
+   * @param {number} begin
+   * @param {number} end
+   * @param {number} height
+   * @param {number} room
+   */
   drawAxis(svg, x, begin, end, height, room) {
-    const step = STEPS.find((one) => (one / (end - begin)) * room >= 62) ?? STEPS.at(-1) * Math.ceil(((end - begin) * 62) / room / STEPS.at(-1));
+    const longest = Math.max(...STEPS);
+    const step = STEPS.find((one) => (one / (end - begin)) * room >= 62)
+        ?? longest * Math.ceil(((end - begin) * 62) / room / longest);
     for (let at = 0; at <= end - begin; at += step) {
       const where = x(begin + at);
       svg.append(s('line', {x1: where, x2: where, y1: 30, y2: height, class: 'tick'}),
@@ -112,12 +154,19 @@ export class Timeline {
     }
   }
 
+  /**
+   * @param {SVGElement} svg
+   * @param {Scale} x
+   * @param {number} height
+   * @param {number} begin
+   * @param {number} end
+   */
   drawOwners(svg, x, height, begin, end) {
     const free = [-Infinity, -Infinity]; // Where a label may begin, in two rows.
-    for (const owner of this.job.owners) {
+    for (const owner of this.job?.owners ?? []) {
       const where = x(Math.min(end, Math.max(begin, owner.since_ms)));
       const right = where > this.width * 0.7;
-      const name = `epoch ${owner.epoch} · ${shortId(owner.scheduler)}`;
+      const name = `${owner.epoch > 1 ? 'taken over' : 'accepted'} by ${shortId(owner.scheduler)}`;
       svg.append(s('line', {x1: where, x2: where, y1: 0, y2: height, class: 'owner'},
           s('title', null, name)));
       const first = right ? where - OWNER_LABEL : where;
@@ -131,6 +180,13 @@ export class Timeline {
     }
   }
 
+  /**
+   * @param {Timed} attempt
+   * @param {Scale} x
+   * @param {number} y
+   * @param {number} end
+   * @param {number} now
+   */
   bar(attempt, x, y, end, now) {
     const start = x(attempt.started_ms);
     const width = Math.max(BAR_MIN, x(attempt.ended_ms ?? end) - start);

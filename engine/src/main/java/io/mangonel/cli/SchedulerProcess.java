@@ -58,7 +58,12 @@ final class SchedulerProcess implements AutoCloseable {
     SchedulerProcess process = start(config);
     try {
       HttpDoor http =
-          HttpDoor.start(config.bind(), httpPort, process.server.queries(), directory(config));
+          HttpDoor.start(
+              config.bind(),
+              httpPort,
+              process.server.queries(),
+              directory(config),
+              config.dataDirectories());
       return new SchedulerProcess(config.bind(), process.server, process.door, http);
     } catch (BindException e) {
       process.close();

@@ -6,6 +6,7 @@ import io.mangonel.scheduler.query.QueryService;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -26,15 +27,23 @@ public final class HttpDoor implements AutoCloseable {
   private final HttpServer server;
   private final QueryService queries;
   private final StatementApi statements;
+  private final Downloads downloads;
   private final RestApi rest;
   private final RequestGuard guard;
   private final StaticFiles files = new StaticFiles();
 
-  private HttpDoor(HttpServer server, String bind, QueryService queries, Path directory) {
+  private HttpDoor(
+      HttpServer server,
+      String bind,
+      QueryService queries,
+      Path directory,
+      List<Path> dataDirectories) {
     this.server = server;
     this.queries = queries;
     this.statements = new StatementApi(queries, directory);
-    this.rest = new RestApi(queries, statements);
+    this.rest =
+        new RestApi(queries, statements, new EditorApi(queries, directory, dataDirectories));
+    this.downloads = new Downloads(queries);
     this.guard = new RequestGuard(bind);
   }
 
@@ -43,41 +52,52 @@ public final class HttpDoor implements AutoCloseable {
    *
    * @param port 0 for a free one
    * @param directory what relative paths of a statement are relative to
+   * @param dataDirectories where the editor may list files
    * @throws IOException when it cannot; {@link java.net.BindException} when the port is in use
    */
-  public static HttpDoor start(String bind, int port, QueryService queries, Path directory)
+  public static HttpDoor start(
+      String bind, int port, QueryService queries, Path directory, List<Path> dataDirectories)
       throws IOException {
     HttpExchanges.limit();
     HttpServer server = HttpServer.create(new InetSocketAddress(bind, port), WebLimits.BACKLOG);
-    HttpDoor door = new HttpDoor(server, bind, queries, directory);
+    HttpDoor door = new HttpDoor(server, bind, queries, directory, dataDirectories);
     server.setExecutor(door.calls);
     server.createContext("/", door::handle);
     server.start();
     return door;
   }
 
+  /** Listens for a scheduler that has one data directory. */
+  public static HttpDoor start(String bind, int port, QueryService queries, Path directory)
+      throws IOException {
+    return start(bind, port, queries, directory, List.of(directory));
+  }
+
   public int port() {
     return server.getAddress().getPort();
   }
 
+  /** After an exception the server cuts the connection, so the client sees an unfinished body. */
   private void handle(HttpExchange exchange) throws IOException {
-    try (exchange) {
-      if (!room.tryAcquire()) {
-        HttpExchanges.send(
-            exchange, HttpReply.error(HttpReply.UNAVAILABLE, "too many requests; try again"));
-        return;
-      }
-      HttpReply reply;
-      try {
-        reply = reply(exchange);
-      } finally {
-        room.release();
-      }
-      HttpExchanges.send(exchange, reply);
+    switch (admit(exchange)) {
+      case HttpReply reply -> HttpExchanges.send(exchange, reply);
+      case HttpOutcome.Download download -> downloads.send(exchange, download);
+    }
+    HttpExchanges.inTime(exchange::close);
+  }
+
+  private HttpOutcome admit(HttpExchange exchange) {
+    if (!room.tryAcquire()) {
+      return HttpReply.error(HttpReply.UNAVAILABLE, "too many requests; try again");
+    }
+    try {
+      return reply(exchange);
+    } finally {
+      room.release();
     }
   }
 
-  private HttpReply reply(HttpExchange exchange) {
+  private HttpOutcome reply(HttpExchange exchange) {
     HttpQuestion question;
     try {
       question = new HttpQuestion(exchange);
@@ -94,7 +114,7 @@ public final class HttpDoor implements AutoCloseable {
     }
   }
 
-  private HttpReply route(HttpQuestion question) throws IOException {
+  private HttpOutcome route(HttpQuestion question) throws IOException {
     if (question.reads()) {
       // For machines, which may know this scheduler by any name.
       switch (question.path()) {
@@ -132,5 +152,6 @@ public final class HttpDoor implements AutoCloseable {
     server.stop(WebLimits.STOP_WAIT_S);
     calls.close();
     statements.close();
+    downloads.close();
   }
 }

@@ -3,6 +3,8 @@ package io.mangonel.web;
 import com.sun.net.httpserver.HttpExchange;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** Answers on the wire, and the bounds of the JDK's server. */
@@ -14,7 +16,7 @@ final class HttpExchanges {
   /** To be called before the first server of the process is made: it reads these once. */
   static void limit() {
     System.setProperty(SETTING + "maxReqTime", String.valueOf(WebLimits.REQUEST_S));
-    System.setProperty(SETTING + "maxRspTime", String.valueOf(WebLimits.RESPONSE_S));
+    System.setProperty(SETTING + "maxRspTime", String.valueOf(WebLimits.DOWNLOAD_S));
     System.setProperty(
         SETTING + "maxIdleConnections", String.valueOf(WebLimits.IDLE_CONNECTIONS_MAX));
     System.setProperty(SETTING + "drainAmount", String.valueOf(WebLimits.UNREAD_BYTES_MAX));
@@ -22,14 +24,49 @@ final class HttpExchanges {
     System.setProperty(SETTING + "nodelay", "true");
   }
 
-  static void send(HttpExchange exchange, HttpReply reply) throws IOException {
-    byte[] body = reply.body().toByteArray();
+  /** Sets the headers that every answer has. */
+  static void describe(HttpExchange exchange, String contentType) {
     var headers = exchange.getResponseHeaders();
-    headers.set("Content-Type", reply.contentType());
     // Our client reads it to say that it was given the wrong port.
     headers.set("Server", "mangonel");
+    headers.set("Content-Type", contentType);
     headers.set("X-Content-Type-Options", "nosniff");
     headers.set("Referrer-Policy", "no-referrer");
+  }
+
+  /** Something that blocks while the client does not read. */
+  interface Write {
+    void run() throws IOException;
+  }
+
+  /** Ends a write to a client that has stopped reading: the interrupt closes its connection. */
+  static void inTime(Write write) throws IOException {
+    Thread writer = Thread.currentThread();
+    var written = new CompletableFuture<Boolean>();
+    var _ =
+        written
+            .completeOnTimeout(false, WebLimits.RESPONSE_S, TimeUnit.SECONDS)
+            .thenAccept(
+                done -> {
+                  if (!done) {
+                    writer.interrupt();
+                  }
+                });
+    try {
+      write.run();
+    } finally {
+      written.complete(true);
+    }
+  }
+
+  static void send(HttpExchange exchange, HttpReply reply) throws IOException {
+    inTime(() -> write(exchange, reply));
+  }
+
+  private static void write(HttpExchange exchange, HttpReply reply) throws IOException {
+    byte[] body = reply.body().toByteArray();
+    var headers = exchange.getResponseHeaders();
+    describe(exchange, reply.contentType());
     // Kept, but asked for each time: an unchanged answer costs no body.
     headers.set("Cache-Control", "no-cache");
     reply.headers().forEach(headers::set);

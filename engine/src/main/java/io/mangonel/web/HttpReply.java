@@ -8,7 +8,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
 /** An answer to a request. */
-record HttpReply(int status, String contentType, Bytes body, Map<String, String> headers) {
+record HttpReply(int status, String contentType, Bytes body, Map<String, String> headers)
+    implements HttpOutcome {
   static final int OK = 200;
   static final int ACCEPTED = 202;
   static final int NOT_MODIFIED = 304;

@@ -3,6 +3,8 @@ package io.mangonel.web;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.mangonel.planner.text.Token;
+import io.mangonel.planner.text.Tokens;
 import io.mangonel.scheduler.query.Answer;
 import io.mangonel.scheduler.query.ExecutorSummary;
 import io.mangonel.scheduler.query.JobState;
@@ -26,15 +28,17 @@ final class RestApi {
 
   private final QueryService queries;
   private final StatementApi statements;
+  private final EditorApi editor;
   private final Snapshots snapshots = new Snapshots();
 
-  RestApi(QueryService queries, StatementApi statements) {
+  RestApi(QueryService queries, StatementApi statements, EditorApi editor) {
+    this.editor = editor;
     this.queries = queries;
     this.statements = statements;
   }
 
   /** Empty when there is no such path. */
-  Optional<HttpReply> answer(HttpQuestion question) throws IOException {
+  Optional<HttpOutcome> answer(HttpQuestion question) throws IOException {
     if (!question.path().startsWith(ROOT)) {
       return Optional.empty();
     }
@@ -59,12 +63,18 @@ final class RestApi {
                               .get("schedulers", queries::schedulers)
                               .then(found -> ok("schedulers", JobJson.schedulers(found))))));
       case "cluster" -> Optional.of(reading(question, () -> HttpReply.of(cluster())));
+      case "tables" -> Optional.of(reading(question, () -> HttpReply.of(editor.tables(question))));
+      case "columns" ->
+          Optional.of(reading(question, () -> HttpReply.of(editor.columns(question))));
+      case "completions" ->
+          Optional.of(
+              writing(question, () -> HttpReply.of(question.body().then(editor::completions))));
       case "statements" -> Optional.of(writing(question, () -> statements.submit(question)));
       default -> Optional.empty();
     };
   }
 
-  private Optional<HttpReply> job(HttpQuestion question, List<String> path) throws IOException {
+  private Optional<HttpOutcome> job(HttpQuestion question, List<String> path) throws IOException {
     String id = path.getFirst();
     if (path.size() == 1) {
       return Optional.of(
@@ -81,6 +91,7 @@ final class RestApi {
     }
     return switch (path.get(1)) {
       case "cancel" -> Optional.of(writing(question, () -> HttpReply.of(cancel(id))));
+      case "download" -> Optional.of(Downloads.request(id, question));
       case "result" -> Optional.of(reading(question, () -> statements.result(id, question)));
       default -> Optional.empty();
     };
@@ -206,6 +217,20 @@ final class RestApi {
         || (error != null && error.toLowerCase(Locale.ROOT).contains(words));
   }
 
+  /** The start of a statement on one line, without its comments. */
+  private static String sqlLine(String sql) {
+    var line = new StringBuilder();
+    int end = 0;
+    String start = sql.substring(0, Math.min(sql.length(), WebLimits.SQL_SCANNED_MAX));
+    for (Token token : Tokens.of(start)) {
+      line.append(token.start() > end ? " " : "").append(start, token.start(), token.end());
+      end = token.end();
+    }
+    String text = (line.isEmpty() ? start : line.toString()).strip();
+    return text.substring(0, Math.min(text.length(), WebLimits.SQL_LISTED_MAX))
+        .replaceAll("\\s+", " ");
+  }
+
   private static Answer<JsonNode> page(List<JobSummary> jobs, int offset, int limit) {
     ObjectNode node = JobJson.object();
     ArrayNode shown = node.putArray("jobs");
@@ -217,7 +242,7 @@ final class RestApi {
               ObjectNode line = JobJson.summary(job);
               boolean cut = job.sql().length() > WebLimits.SQL_LISTED_MAX;
               line.put("sql", cut ? job.sql().substring(0, WebLimits.SQL_LISTED_MAX) : job.sql());
-              shown.add(line.put("sql_cut", cut));
+              shown.add(line.put("sql_cut", cut).put("sql_line", sqlLine(job.sql())));
             });
     return new Answer.Ok<>(node.put("offset", offset).put("total", jobs.size()));
   }

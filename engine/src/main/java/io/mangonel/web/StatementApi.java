@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Statements over HTTP: start one, read its rows a page at a time. */
 final class StatementApi implements AutoCloseable {
-  private static final String ANONYMOUS = "anonymous";
+  static final String ANONYMOUS = "anonymous";
   private static final String SETTINGS = "settings";
   private static final Set<String> FIELDS = Set.of("sql", "session", "idempotency_key", SETTINGS);
 

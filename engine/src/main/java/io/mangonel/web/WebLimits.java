@@ -11,8 +11,29 @@ final class WebLimits {
   /** Seconds for a client to send its whole request. */
   static final int REQUEST_S = 30;
 
-  /** Seconds for a client to take its whole answer. */
+  /** Seconds for a client to take an answer, or the next piece of a download. */
   static final int RESPONSE_S = 120;
+
+  /** Seconds for a whole download. */
+  static final int DOWNLOAD_S = 24 * 60 * 60;
+
+  /** Downloads at a time. */
+  static final int DOWNLOADS_MAX = 4;
+
+  /** Size of a piece of a download. */
+  static final int SEND_BYTES = 64 << 10;
+
+  /** Memory of the DuckDB that writes one Parquet download. */
+  static final long PARQUET_MEMORY_BYTES = 256L << 20;
+
+  /** Size of a row group of that download before it is compressed. */
+  static final long ROW_GROUP_BYTES = 32L << 20;
+
+  /** Completions in one answer. */
+  static final int COMPLETIONS_MAX = 200;
+
+  /** After this time a completion looks up the columns of no more tables. */
+  static final long COMPLETION_MS = 3_000;
 
   /** Idle connections kept open. */
   static final int IDLE_CONNECTIONS_MAX = 200;
@@ -42,6 +63,9 @@ final class WebLimits {
 
   /** Characters of a statement shown in a list. */
   static final int SQL_LISTED_MAX = 400;
+
+  /** Characters of a statement in which a list looks for the SQL behind the comments. */
+  static final int SQL_SCANNED_MAX = 20_000;
 
   /** Rows of a result in one answer, at most and by default. */
   static final int ROWS_PAGE_MAX = 1_000;

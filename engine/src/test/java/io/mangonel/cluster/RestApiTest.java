@@ -1,6 +1,7 @@
 package io.mangonel.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -10,6 +11,8 @@ import io.mangonel.web.HttpDoor;
 import io.mangonel.web.OpenApi;
 import io.mangonel.web.ProbeDoor;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
@@ -22,18 +25,25 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The REST interface: every real answer is as {@code openapi.json} describes it. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RestApiTest {
   private static final Duration MAX = Duration.ofSeconds(60);
+  private static final String DOWNLOAD = "/api/jobs/{id}/download";
   private static final String SLOW =
       "SELECT count(*) AS n FROM range(300000) a(i), range(400000) b(j) WHERE (i * j) % 7 = 3";
 
@@ -139,6 +149,19 @@ class RestApiTest {
     get("/api/executors");
     get("/api/schedulers");
     get("/api/cluster");
+    submit("CREATE VIEW described AS FROM 'a.csv'", 200);
+    get("/api/tables");
+    get("/api/columns", "/api/columns?table=described", 200);
+    get("/api/columns", "/api/columns?table=nothing", 404);
+    completions("FROM descr|");
+    post(
+        "/api/completions",
+        "/api/completions",
+        json.createObjectNode().put("sql", "a").put("cursor", 2),
+        400);
+    get(DOWNLOAD, "/api/jobs/nobody/download", 404);
+    get(DOWNLOAD, "/api/jobs/" + failing + "/download", 400);
+    get(DOWNLOAD, "/api/jobs/" + whole + "/download?format=xls", 400);
     get("/api/jobs/{id}", "/api/jobs/nobody", 404);
     get("/api/jobs/{id}", "/api/jobs/", 400);
     get("/api/jobs/{id}/result", "/api/jobs/nobody/result", 404);
@@ -151,6 +174,134 @@ class RestApiTest {
             "#/components/schemas/JobDetail/notice",
             "#/components/schemas/JobLine/notice",
             "#/components/schemas/Scheduler/takeover_ms");
+  }
+
+  /** What is offered at the bar in the text. */
+  private List<String> completions(String text) throws Exception {
+    JsonNode body =
+        json.createObjectNode()
+            .put("sql", text.replace("|", ""))
+            .put("cursor", text.indexOf('|'))
+            .put("session", "rest-test");
+    return post("/api/completions", "/api/completions", body, 200).findValuesAsText("text");
+  }
+
+  @Test
+  void completionKnowsTheNamesOfTheSession() throws Exception {
+    submit("CREATE TEMP VIEW mine AS SELECT k AS \"a\"\"b\", v AS \"order\" FROM 'a.csv'", 200);
+    assertThat(completions("FROM min|")).containsExactly("mine ");
+    assertThat(completions("SELECT \"a| FROM mine")).containsExactly("a\"\"b\"");
+    assertThat(completions("SELECT x.| FROM 'b.csv' x, mine")).containsExactly("k", "v");
+    assertThat(completions("sele|")).containsExactly("select ");
+    assertThat(completions("SELECT date_tr|")).containsExactly("date_trunc(");
+    assertThat(completions("SET mangonel_join_mode = 'b|")).containsExactly("broadcast'");
+    assertThat(get("/api/tables").findValuesAsText("name")).doesNotContain("mine");
+    assertThat(
+            get("/api/columns", "/api/columns?table=mine&session=rest-test", 200)
+                .findValuesAsText("sql"))
+        .containsExactly("\"a\"\"b\"", "\"order\"");
+  }
+
+  @Test
+  void completionListsFilesOnlyInTheDataDirectories() throws Exception {
+    Files.createSymbolicLink(directory.resolve("data/out"), directory.resolve("work"));
+    Files.writeString(directory.resolve("data/it's.txt"), "");
+    assertThat(completions("FROM 'it''|")).containsExactly("it''s.txt'");
+    for (String outside : List.of("../", "out/", "out/../", directory + "/", "\0/")) {
+      assertThat(completions("FROM '" + outside + "|")).as(outside).isEmpty();
+    }
+  }
+
+  private HttpRequest download(String job, String format) {
+    return request("/api/jobs/" + job + "/download?format=" + format).build();
+  }
+
+  @Test
+  void aCsvDownloadHasEveryRowOfTheRunThatWasShown() throws Exception {
+    String job =
+        job("SELECT i, uuid() AS \"a,b\", '' AS e, NULL AS n, 'é\"' AS q FROM range(150000) t(i)");
+    String drawn = rows(job, "limit=1").at("/rows/0/1").asText();
+    List<String> lines = send(download(job, "csv")).body().lines().toList();
+    assertThat(lines.size()).isEqualTo(150_001);
+    assertThat(lines.subList(0, 2))
+        .containsExactly("i,\"a,b\",e,n,q", "0," + drawn + ",\"\",,\"é\"\"\"");
+    assertThat(send(download(job("SELECT 1 AS a WHERE false"), "csv")).body()).isEqualTo("a\n");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 260_000})
+  void aParquetDownloadKeepsNamesTypesValuesAndOrder(int count) throws Exception {
+    String sql =
+        """
+    SELECT i, i AS i, md5(i::VARCHAR)::UUID AS "it's ""a"" %s", 0.1::DECIMAL(38,20) AS d,
+      [i, NULL] AS l, {a: 'é', b: true} AS s, to_timestamp(i) AS t, '[1]'::JSON AS j
+    """
+            + "FROM range("
+            + count
+            + ") t(i) ORDER BY 1 DESC";
+    Path file = directory.resolve(count + ".parquet");
+    assertThat(client.send(download(job(sql), "parquet"), BodyHandlers.ofFile(file)).statusCode())
+        .isEqualTo(200);
+    assertThat(digest("FROM '" + file + "'")).isEqualTo(digest(sql));
+  }
+
+  /** The columns and a hash of the rows in their order, as a plain DuckDB reads them. */
+  private static String digest(String sql) throws SQLException {
+    try (var duckdb = DriverManager.getConnection("jdbc:duckdb:");
+        Statement statement = duckdb.createStatement()) {
+      statement.execute("CREATE TABLE r AS " + sql);
+      try (var row =
+          statement.executeQuery(
+              "SELECT concat(sum(hash(rowid, r)), (SELECT sql FROM duckdb_tables())) FROM r")) {
+        row.next();
+        return row.getString(1);
+      }
+    }
+  }
+
+  @Test
+  void aValueThatParquetCannotHoldIsAnError() throws Exception {
+    String job = job("SELECT -INTERVAL 1 DAY AS i");
+    assertThat(
+            get(DOWNLOAD, "/api/jobs/" + job + "/download?format=parquet", 400)
+                .path("error")
+                .asText())
+        .contains("download it as CSV");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"csv", "parquet"})
+  void aDownloadWhoseRowsAreLostDoesNotEndLikeAWholeOne(String format) throws Exception {
+    String job = job("SELECT hash(i) AS a, hash(i, 1) AS b FROM range(6000000) t(i)");
+    // More clients leave than may download at a time, and each makes room again.
+    for (int i = 0; i < 5; i++) {
+      begun(job, format).close();
+    }
+    try (InputStream body = begun(job, format);
+        Stream<Path> files = Files.walk(directory.resolve("work"))) {
+      for (Path file :
+          files
+              .filter(path -> path.toString().contains(job) && path.endsWith("result.arrows"))
+              .toList()) {
+        Files.write(file, new byte[0]);
+      }
+      assertThatThrownBy(() -> body.transferTo(OutputStream.nullOutputStream()))
+          .isInstanceOf(IOException.class);
+    }
+  }
+
+  private InputStream begun(String job, String format) {
+    HttpResponse.BodyHandler<InputStream> ifGranted =
+        head ->
+            head.statusCode() == 200
+                ? HttpResponse.BodySubscribers.ofInputStream()
+                : HttpResponse.BodySubscribers.replacing(InputStream.nullInputStream());
+    return await()
+        .atMost(MAX)
+        .until(
+            () -> client.send(download(job, format), ifGranted),
+            answer -> answer.statusCode() == 200)
+        .body();
   }
 
   @Test

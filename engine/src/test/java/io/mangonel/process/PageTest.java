@@ -243,8 +243,9 @@ class PageTest {
 
     page().awaitTrue("it is back", "document.getElementById('offline').hidden");
     page().awaitVisible(".state .badge.completed");
-    page().awaitText(".timeline", "epoch 1");
-    page().awaitText(".timeline", "epoch 2");
+    page().awaitText(".timeline", "accepted by");
+    page().awaitText(".timeline", "taken over by");
+    page().awaitText(".facts", "after 1 takeover");
     JsonNode detail = ask("api/jobs/" + job, null);
     assertThat(detail.path("epoch").asInt()).isEqualTo(2);
     assertThat(detail.path("history_complete").asBoolean()).isTrue();
@@ -290,6 +291,102 @@ class PageTest {
       page().awaitText(".run-line", "Completed");
     }
     page().awaitText(".grid", "Asia/Tokyo");
+  }
+
+  private void awaitEditor(String sql) {
+    page().awaitTrue(sql, "document.getElementById('sql').value === " + Browser.quoted(sql));
+  }
+
+  @Test
+  void tablesAndColumnsAreListedAndGoIntoTheEditor() {
+    open("#/sql");
+    run("CREATE VIEW \"<i>odd\" AS SELECT k AS \"from\" FROM 'l/*.parquet'");
+    String table = ".tables details[data-key*=odd] ";
+    page().click(table + "summary span");
+    page().awaitText(table + ".columns", "INTEGER");
+    assertThat(page().count(".tables i")).as("markup in a name is text").isZero();
+    write("SELECT ");
+    page().click(table + ".columns button");
+    page().type(" FROM ");
+    page().click(table + "summary button");
+    awaitEditor("SELECT \"from\" FROM \"<i>odd\"");
+    run("DROP VIEW \"<i>odd\"");
+    page().awaitTrue("it is gone", "!document.querySelector('" + table + "')");
+  }
+
+  @Test
+  void theTabKeyCompletesTablesAndColumns() {
+    open("#/sql");
+    run("CREATE TEMP VIEW trips AS SELECT k AS fare, v AS fee, 1 AS day FROM 'l/*.parquet'");
+    page().awaitText(".tables", "trips");
+    write("FROM tri");
+    page().press("Tab", 0);
+    awaitEditor("FROM trips ");
+    page().type("t SELECT t.");
+    page().press(" ", CONTROL);
+    page().awaitText("#completions", "day");
+    page().type("f");
+    page().awaitTrue("two are left", "completions.children.length === 2");
+    page().press("Escape", 0);
+    page()
+        .awaitTrue("only the list is left", "completions.hidden && document.activeElement === sql");
+    page().press("Tab", 0);
+    page().awaitVisible("#completions");
+    page().press("ArrowDown", 0);
+    page().press("Enter", 0);
+    awaitEditor("FROM trips t SELECT t.fee");
+  }
+
+  @Test
+  void explainShowsThePlanAndRunsNothing() {
+    for (String start : List.of("", "-- why?\n", "/* a */ explain analyze ")) {
+      open("#/sql");
+      write(start + "SELECT k, count(*) FROM 'l/*.parquet' GROUP BY k;");
+      page().click("#explain");
+      page().awaitText(".plan", "GROUP BY");
+      assertThat(page().count(".run-line a")).as("links to a job").isZero();
+    }
+  }
+
+  @Test
+  void aWholeResultIsDownloaded() throws Exception {
+    Path saved = Files.createDirectory(directory.resolve("downloads"));
+    page().downloadTo(saved);
+    open("#/sql");
+    run("FROM 'l/*.parquet'");
+    page().awaitVisible(".grid");
+    String job =
+        page().evaluate("document.querySelector('.run-line a').hash.split('/')[2]").asText();
+    for (String format : List.of("csv", "parquet")) {
+      page().click("[data-format=" + format + "]");
+      Path file = saved.resolve(job + "." + format);
+      await(format).atMost(WAIT).until(() -> Files.exists(file) && Files.size(file) > 0);
+      try (var duckdb = DriverManager.getConnection("jdbc:duckdb:");
+          Statement statement = duckdb.createStatement();
+          var row = statement.executeQuery("SELECT count(DISTINCT v) FROM '" + file + "'")) {
+        row.next();
+        assertThat(row.getInt(1)).isEqualTo(FILES * ROWS_PER_FILE);
+      }
+    }
+    open("#/jobs/" + submit("SELECT -INTERVAL 1 DAY"));
+    page().click("[data-format=parquet]");
+    page().awaitText(".problem", "download it as CSV");
+  }
+
+  @Test
+  void theListHasAnOverviewAndShowsTheSqlBehindAComment() throws Exception {
+    String job =
+        submit(
+            "-- a long header\n".repeat(40)
+                + "/* b */ SELECT error('--' || k)\nFROM 'l/*.parquet'");
+    awaitState(job, "FAILED");
+    open("#/jobs");
+    page().awaitVisible("tr[data-key='" + job + "'] .badge.failed");
+    assertThat(page().text("tr[data-key='" + job + "'] a"))
+        .isEqualTo("SELECT error('--' || k) FROM 'l/*.parquet'");
+    page()
+        .awaitText("[data-tile=Failed].bad strong", String.valueOf(page().count(".badge.failed")));
+    page().awaitText("[data-tile='Slots busy']", "0 of 2");
   }
 
   @Test
@@ -347,6 +444,7 @@ class PageTest {
     String light = page().evaluate(background).asText();
     page().prefer("dark");
     page().awaitTrue("dark", background + " !== " + Browser.quoted(light));
+    page().awaitText("#theme", "Theme: system");
     page().click("#theme");
     page().awaitTrue("light by choice", background + " === " + Browser.quoted(light));
     open("#/executors");

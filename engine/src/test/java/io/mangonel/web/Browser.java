@@ -309,6 +309,13 @@ public final class Browser implements AutoCloseable {
     call("Emulation.setEmulatedMedia", media);
   }
 
+  /** Saves downloads in this directory. A file gets its name when it is complete. */
+  public void downloadTo(Path directory) {
+    call(
+        "Browser.setDownloadBehavior",
+        JSON.createObjectNode().put("behavior", "allow").put("downloadPath", directory.toString()));
+  }
+
   /** Writes what is seen, as PNG. */
   public void screenshot(Path file) throws IOException {
     JsonNode image = call("Page.captureScreenshot", JSON.createObjectNode().put("format", "png"));

@@ -32,7 +32,7 @@ public final class Shell {
   private final Interpreter interpreter;
   private final Screen screen;
   private final Map<String, String> environment;
-  private final Vocabulary vocabulary;
+  private final ShellVocabulary vocabulary;
 
   /** Times that Ctrl-C was pressed while a statement runs. */
   private final AtomicInteger interrupts = new AtomicInteger();
@@ -49,7 +49,7 @@ public final class Shell {
     this.interpreter = interpreter;
     this.screen = screen;
     this.environment = Map.copyOf(environment);
-    this.vocabulary = new Vocabulary(runner.session());
+    this.vocabulary = new ShellVocabulary(runner.session());
   }
 
   /**

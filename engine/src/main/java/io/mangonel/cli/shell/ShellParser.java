@@ -1,6 +1,7 @@
 package io.mangonel.cli.shell;
 
 import io.mangonel.cli.script.Fragments;
+import io.mangonel.planner.completion.Place;
 import io.mangonel.planner.text.Token;
 import io.mangonel.planner.text.Tokens;
 import java.util.List;

@@ -89,7 +89,8 @@ public final class DataDirectories {
         : Optional.of(outside("the symbolic link '" + link + "' leads"));
   }
 
-  private boolean isReallyInside(Path path) {
+  /** Whether the path is in a data directory once its symbolic links are followed. */
+  public boolean isReallyInside(Path path) {
     return directories.stream().map(DataDirectories::real).anyMatch(real(path)::startsWith);
   }
 

@@ -2,6 +2,7 @@ package io.mangonel.cli.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mangonel.planner.completion.Place;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;

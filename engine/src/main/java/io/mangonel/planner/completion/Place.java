@@ -1,13 +1,12 @@
-package io.mangonel.cli.shell;
+package io.mangonel.planner.completion;
 
-import io.mangonel.cli.script.Fragments;
 import io.mangonel.planner.text.Token;
 import io.mangonel.planner.text.Tokens;
 import java.util.List;
 import java.util.Set;
 
 /** What is being typed at the end of a text. */
-sealed interface Place {
+public sealed interface Place {
   /** The part of it that is there already. */
   String word();
 
@@ -39,7 +38,7 @@ sealed interface Place {
    * @param text up to the cursor
    */
   static Place of(String text) {
-    if (Fragments.isCommand(text)) {
+    if (text.stripLeading().startsWith("\\")) {
       return ofCommand(text.stripLeading());
     }
     Tokens.Scan scan = Tokens.scan(text);

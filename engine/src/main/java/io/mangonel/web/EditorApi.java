@@ -1,0 +1,260 @@
+package io.mangonel.web;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.mangonel.planner.completion.Completion;
+import io.mangonel.planner.completion.Completions;
+import io.mangonel.planner.completion.Place;
+import io.mangonel.planner.completion.Vocabulary;
+import io.mangonel.planner.ir.Sql;
+import io.mangonel.planner.names.Definition;
+import io.mangonel.planner.source.DataDirectories;
+import io.mangonel.planner.stage.QueryPlan.ResultColumn;
+import io.mangonel.planner.text.DefinitionKind;
+import io.mangonel.scheduler.query.Answer;
+import io.mangonel.scheduler.query.QueryService;
+import io.mangonel.scheduler.query.StatementRequest;
+import io.mangonel.state.StateException;
+import java.nio.file.Path;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import org.duckdb.DuckDBConnection;
+
+/**
+ * What an editor needs to know: tables, their columns, and completions. None of it starts a job.
+ */
+final class EditorApi {
+  private final QueryService queries;
+  private final Path directory;
+  private final DataDirectories data;
+  private List<String> engineWords = List.of();
+
+  /**
+   * @param directory what relative paths are relative to
+   */
+  EditorApi(QueryService queries, Path directory, List<Path> dataDirectories) {
+    this.queries = queries;
+    this.directory = directory;
+    this.data = new DataDirectories(dataDirectories);
+  }
+
+  Answer<JsonNode> tables(HttpQuestion question) {
+    return views(question.parameter("session", ""))
+        .then(
+            views -> {
+              ObjectNode node = JobJson.object();
+              ArrayNode tables = node.putArray("tables");
+              for (Definition view : views) {
+                tables
+                    .addObject()
+                    .put("schema", view.schema())
+                    .put("name", view.name())
+                    .put("temporary", view.temporary())
+                    .put("sql", qualifier(view) + written(view.name()));
+              }
+              return new Answer.Ok<>(node);
+            });
+  }
+
+  private String qualifier(Definition view) {
+    return view.temporary() || view.schema().equals(Definition.MAIN)
+        ? ""
+        : written(view.schema()) + ".";
+  }
+
+  /** The name as a statement has it: in quotes unless it is a plain word and no keyword. */
+  private String written(String name) {
+    boolean plain =
+        name.matches("[A-Za-z_][A-Za-z0-9_]*")
+            && !engineWords().contains(name.toUpperCase(Locale.ROOT));
+    return plain ? name : Sql.identifier(name);
+  }
+
+  Answer<JsonNode> columns(HttpQuestion question) {
+    String session = question.parameter("session", "");
+    String schema = question.parameter("schema", Definition.MAIN);
+    String table = question.parameter("table", "");
+    return views(session)
+        .then(
+            views ->
+                views.stream()
+                    .filter(view -> view.isNamed(DefinitionKind.VIEW, schema, table))
+                    .findFirst()
+                    .map(view -> describe(source(view), session))
+                    .orElseGet(
+                        () ->
+                            new Answer.NotFound<>(
+                                "there is no table '"
+                                    + table
+                                    + "' in the schema '"
+                                    + schema
+                                    + "'")))
+        .then(this::columnsJson);
+  }
+
+  private Answer<JsonNode> columnsJson(List<ResultColumn> columns) {
+    ObjectNode node = JobJson.object();
+    ArrayNode array = node.putArray("columns");
+    for (ResultColumn column : columns) {
+      array
+          .addObject()
+          .put("name", column.name())
+          .put("type", column.type())
+          .put("sql", written(column.name()));
+    }
+    return new Answer.Ok<>(node);
+  }
+
+  Answer<JsonNode> completions(JsonNode body) {
+    String sql = body.path("sql").asText();
+    JsonNode cursor = body.path("cursor");
+    if (!body.path("sql").isTextual()
+        || !cursor.isInt()
+        || cursor.asInt() < 0
+        || cursor.asInt() > sql.length()) {
+      return new Answer.UserFault<>(
+          "sql must be a string, and cursor a whole number from 0 to its length");
+    }
+    String session = body.path("session").asText("");
+    Place place = Place.of(sql.substring(0, cursor.asInt()));
+    return views(session)
+        .then(
+            views -> {
+              List<Completion> found =
+                  new Completions(new SessionVocabulary(session, views), directory).at(place, sql);
+              ObjectNode node =
+                  JobJson.object().put("start", cursor.asInt() - place.word().length());
+              ArrayNode array = node.putArray("completions");
+              for (Completion one :
+                  found.stream().distinct().limit(WebLimits.COMPLETIONS_MAX).toList()) {
+                array
+                    .addObject()
+                    .put("text", one.text() + (one.spaced() ? " " : ""))
+                    .put("label", one.label())
+                    .put("group", one.group());
+              }
+              return new Answer.Ok<>(node);
+            });
+  }
+
+  /** Temporary views come first, because they hide others of the same name. */
+  private Answer<List<Definition>> views(String session) {
+    Comparator<Definition> order =
+        Comparator.comparing((Definition view) -> !view.temporary())
+            .thenComparing(view -> !view.schema().equals(Definition.MAIN))
+            .thenComparing(Definition::schema)
+            .thenComparing(Definition::name, String.CASE_INSENSITIVE_ORDER);
+    try {
+      return queries
+          .definitions(request("", session))
+          .then(
+              all ->
+                  new Answer.Ok<>(
+                      all.stream()
+                          .filter(one -> one.kind() == DefinitionKind.VIEW)
+                          .sorted(order)
+                          .toList()));
+    } catch (StateException e) {
+      return new Answer.Retryable<>("the state store does not answer; try again later");
+    }
+  }
+
+  private static String source(Definition view) {
+    return (view.temporary() ? "" : Sql.identifier(view.schema()) + ".")
+        + Sql.identifier(view.name());
+  }
+
+  private Answer<List<ResultColumn>> describe(String source, String session) {
+    return queries
+        .describe(request("FROM " + source, session))
+        .then(header -> new Answer.Ok<>(header.columns()));
+  }
+
+  private StatementRequest request(String sql, String session) {
+    return new StatementRequest(
+        sql,
+        StatementApi.ANONYMOUS,
+        session.isEmpty() ? null : session,
+        null,
+        directory.toString(),
+        new TreeMap<>());
+  }
+
+  /** Keywords, then functions. They are read once, from the DuckDB library that also plans. */
+  private synchronized List<String> engineWords() {
+    if (engineWords.isEmpty()) {
+      try (DuckDBConnection duckdb = ScratchDatabase.open();
+          Statement statement = duckdb.createStatement();
+          ResultSet rows = statement.executeQuery(Vocabulary.WORDS_SQL + "\nORDER BY word")) {
+        List<String> words = new ArrayList<>();
+        while (rows.next()) {
+          words.add(rows.getString(1));
+        }
+        engineWords = List.copyOf(words);
+      } catch (SQLException e) {
+        throw new IllegalStateException("DuckDB does not list its keywords", e);
+      }
+    }
+    return engineWords;
+  }
+
+  /** The names that one request sees. Once its time is up, it opens no more files. */
+  private final class SessionVocabulary implements Vocabulary {
+    private final String session;
+    private final List<Definition> views;
+    private final Map<String, List<String>> described = new HashMap<>();
+    private final long startNs = System.nanoTime();
+
+    SessionVocabulary(String session, List<Definition> views) {
+      this.session = session;
+      this.views = views;
+    }
+
+    @Override
+    public List<String> words() {
+      return engineWords();
+    }
+
+    @Override
+    public List<String> tables() {
+      return views.stream().map(Definition::name).toList();
+    }
+
+    @Override
+    public List<String> columnsOfTable(String name) {
+      return views.stream()
+          .filter(view -> view.name().equalsIgnoreCase(name))
+          .findFirst()
+          .map(view -> described.computeIfAbsent(source(view), this::columnNames))
+          .orElse(List.of());
+    }
+
+    @Override
+    public List<String> columnsOfFile(String path) {
+      return described.computeIfAbsent(Sql.literal(path), this::columnNames);
+    }
+
+    private List<String> columnNames(String source) {
+      boolean inTime = System.nanoTime() - startNs < WebLimits.COMPLETION_MS * 1_000_000;
+      return inTime
+              && describe(source, session) instanceof Answer.Ok<List<ResultColumn>>(var columns)
+          ? columns.stream().map(ResultColumn::name).toList()
+          : List.of();
+    }
+
+    @Override
+    public boolean mayList(Path listed) {
+      return data.all().stream().anyMatch(listed.normalize()::startsWith)
+          && data.isReallyInside(listed);
+    }
+  }
+}
