@@ -9,6 +9,7 @@ import {failed, Graph, stageState} from './graph.js';
 import {stageColour, Timeline} from './timeline.js';
 import {sqlBlock} from './highlight.js';
 import {downloads} from './download.js';
+import {usagePanel} from './usage.js';
 
 const TASKS_SHOWN = 200;
 const FAILURES_SHOWN = 50;
@@ -59,6 +60,7 @@ export function open(main, id) {
   files.hidden = true;
   const facts = Object.fromEntries(['Submitted', 'Time', 'Planning', 'Tasks', 'Rows', 'User',
       'Scheduler'].map((name) => [name, fact(name)]));
+  const usage = usagePanel();
   const error = h('div', {class: 'error', role: 'alert', hidden: true});
   const note = h('p', {class: 'hint', hidden: true});
   const statement = h('div');
@@ -71,7 +73,7 @@ export function open(main, id) {
   const loading = h('div', {class: 'card loading', 'aria-label': 'Loading'}, h('i'), h('i'), h('i'));
   const content = h('div', {hidden: true},
     h('dl', {class: 'facts card'}, Object.values(facts).map((one) => one.element)),
-    error, note,
+    error, note, usage.element,
     h('section', {class: 'card'},
         h('div', {class: 'block-head'}, h('h2', null, 'Statement'), h('span', {class: 'grow'}),
         copyButton('Copy', () => job?.sql ?? '')), statement),
@@ -117,6 +119,7 @@ export function open(main, id) {
     const takeovers = job.epoch > 1 ? `, after ${counted(job.epoch - 1, 'takeover')}` : '';
     text(facts.Scheduler.value, (owner ? shortId(owner.scheduler) : 'unknown') + takeovers);
     facts.Scheduler.value.title = owner?.scheduler ?? '';
+    usage.update(job);
     error.hidden = job.error === null;
     text(error, job.error ?? '');
     const notes = [job.notice, job.fallback && `this statement is not distributed and runs as one task: ${job.fallback}`]

@@ -1,9 +1,11 @@
 package io.mangonel.web;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.mangonel.core.graph.StageEdge;
+import io.mangonel.core.task.TaskUsage;
 import io.mangonel.scheduler.insight.AttemptLine;
 import io.mangonel.scheduler.insight.JobHistory;
 import io.mangonel.scheduler.query.ExecutorSummary;
@@ -11,6 +13,7 @@ import io.mangonel.scheduler.query.JobDetail;
 import io.mangonel.scheduler.query.JobSummary;
 import io.mangonel.scheduler.query.SchedulerSummary;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * Jobs, executors and schedulers as JSON. Names are those of the records with underscores; times
@@ -66,7 +69,24 @@ final class JobJson {
     int cut = Math.max(0, all.size() - WebLimits.ATTEMPTS_SHOWN_MAX);
     ArrayNode attempts = node.putArray("attempts");
     all.subList(cut, all.size()).forEach(line -> attempts.add(attempt(line)));
+    node.set("usage", usage(all));
     return node.put("history_complete", history.complete() && cut == 0);
+  }
+
+  /** The usage of the attempts that were measured, or null when there are none. */
+  private static JsonNode usage(List<AttemptLine> attempts) {
+    List<TaskUsage> measured =
+        attempts.stream().map(AttemptLine::usage).filter(Objects::nonNull).toList();
+    if (measured.isEmpty()) {
+      return JSON.nullNode();
+    }
+    TaskUsage all = measured.stream().reduce(new TaskUsage(0, 0, 0), TaskUsage::plus);
+    return object()
+        .put("cpu_micros", all.cpuMicros())
+        .put("peak_memory_bytes", all.peakMemoryBytes())
+        .put("read_bytes", all.readBytes())
+        .put("measured_attempts", measured.size())
+        .put("unmeasured_attempts", attempts.size() - measured.size());
   }
 
   private static ObjectNode stage(JobDetail.Stage stage) {

@@ -212,6 +212,21 @@ class RestApiTest {
     }
   }
 
+  @Test
+  void usageFollowsWhatAJobReadsAndHolds() throws Exception {
+    rows(job("COPY (SELECT hash(i) AS h FROM range(1000000) t(i)) TO 'hashes.parquet'"), "");
+    String scan = job("SELECT max(h % 7) FROM 'hashes.parquet'");
+    rows(scan, "");
+    // A million hashes take 8 MB, in a file and in memory.
+    assertThat(detail(scan).at("/usage/read_bytes").asLong()).isBetween(8_000_000L, 8_500_000L);
+    String distinct = job("SELECT count(DISTINCT hash(i)) FROM range(1000000) t(i)");
+    rows(distinct, "");
+    JsonNode usage = detail(distinct).path("usage");
+    assertThat(usage.path("peak_memory_bytes").asLong()).isGreaterThan(8_000_000);
+    assertThat(usage.path("cpu_micros").asLong()).isBetween(2_000L, 60_000_000L);
+    assertThat(usage.path("unmeasured_attempts").asInt()).isZero();
+  }
+
   private HttpRequest download(String job, String format) {
     return request("/api/jobs/" + job + "/download?format=" + format).build();
   }

@@ -215,6 +215,10 @@ class PageTest {
             "every stage is done",
             "[...document.querySelectorAll('.node')].every(n => n.dataset.state === 'completed')");
     assertThat(page().evaluate("seen.size").asInt()).as("pictures of it").isGreaterThan(1);
+    assertThat(page().text("[data-tile='CPU time'] strong")).matches("[1-9].*s");
+    assertThat(page().text("[data-tile='Peak memory'] strong")).matches("[1-9].*B");
+    assertThat(page().text("[data-tile='Bytes read'] strong")).matches("[1-9].*B");
+    assertThat(page().text(".usage .note")).as("what was not measured").isEmpty();
     assertThat(page().count(".node")).isGreaterThan(2);
     assertThat(page().text(".edge-label")).contains("rows");
     assertThat(page().count(".attempt")).isGreaterThanOrEqualTo(page().count(".node"));
@@ -262,6 +266,8 @@ class PageTest {
     JsonNode later = ask("api/jobs/" + job, null);
     assertThat(later.path("attempts")).isEqualTo(detail.path("attempts"));
     assertThat(later.path("owners").findValuesAsText("epoch")).contains("1", "2");
+    open("#/jobs/" + job);
+    page().awaitText("[data-tile='CPU time']", "unknown");
   }
 
   @Test

@@ -4,6 +4,7 @@ import io.mangonel.core.Bytes;
 import io.mangonel.core.RecordReader;
 import io.mangonel.core.RecordWriter;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a successful attempt produced.
@@ -13,14 +14,27 @@ import java.util.List;
  *     D9); empty otherwise
  * @param spilledBytes the most that DuckDB had on disk while the attempt ran, for all tasks on its
  *     executor; 0 when nobody asked for it
+ * @param usage null when it is unknown. It is not stored, so records stay readable by earlier
+ *     releases
  */
 public record TaskOutput(
-    List<OutputFile> files, Bytes inline, long rows, long bytes, long spilledBytes) {
+    List<OutputFile> files,
+    Bytes inline,
+    long rows,
+    long bytes,
+    long spilledBytes,
+    @Nullable TaskUsage usage) {
   /** Records of before this format version do not tell what was spilled. */
   private static final int SPILLED_SINCE = 4;
 
   public TaskOutput {
     files = List.copyOf(files);
+  }
+
+  /** Of an attempt whose usage is unknown. */
+  public TaskOutput(
+      List<OutputFile> files, Bytes inline, long rows, long bytes, long spilledBytes) {
+    this(files, inline, rows, bytes, spilledBytes, null);
   }
 
   /** Of an attempt that nobody asked what it spilled. */
@@ -29,7 +43,7 @@ public record TaskOutput(
   }
 
   public TaskOutput withoutInline() {
-    return new TaskOutput(files, Bytes.EMPTY, rows, bytes, spilledBytes);
+    return new TaskOutput(files, Bytes.EMPTY, rows, bytes, spilledBytes, usage);
   }
 
   public void write(RecordWriter out) {

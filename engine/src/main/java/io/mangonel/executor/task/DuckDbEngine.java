@@ -14,9 +14,12 @@ import java.util.List;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 import org.duckdb.DuckDBConnection;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,6 +33,16 @@ public final class DuckDbEngine implements AutoCloseable {
   private final Config config;
   private final String version;
   private Instance instance;
+
+  /**
+   * The next task's connection. Turning its profiler on takes as long as a small task, so that is
+   * done ahead.
+   */
+  private @Nullable DuckDBConnection spare;
+
+  private final ExecutorService preparing =
+      Executors.newSingleThreadExecutor(
+          Thread.ofPlatform().name("duckdb-connect").daemon().factory());
 
   /**
    * @param given statements that set what every connection has
@@ -189,7 +202,38 @@ public final class DuckDbEngine implements AutoCloseable {
   }
 
   synchronized Session connect() throws SQLException {
-    return new Session(instance.connection.duplicate(), instance.connection, instance.given);
+    DuckDBConnection connection = spare == null ? measuring() : spare;
+    spare = null;
+    preparing.execute(this::prepareSpare);
+    return new Session(connection, instance.connection, instance.given);
+  }
+
+  private DuckDBConnection measuring() throws SQLException {
+    DuckDBConnection connection = instance.connection.duplicate();
+    try (Statement statement = connection.createStatement()) {
+      statement.execute(EngineSettings.MEASURING_USAGE);
+    } catch (SQLException failed) {
+      // If the instance is broken, the task's own statement finds that out and has it replaced.
+      LOG.debug("a task runs without its usage being measured", failed);
+    }
+    return connection;
+  }
+
+  private synchronized void prepareSpare() {
+    try {
+      if (spare == null && !preparing.isShutdown()) {
+        spare = measuring();
+      }
+    } catch (SQLException failed) {
+      LOG.debug("the next task has to connect by itself", failed);
+    }
+  }
+
+  private void closeInstance() throws SQLException {
+    try (var _ = instance.connection;
+        var _ = spare) {
+      spare = null;
+    }
   }
 
   /** Opens a new instance, unless another task that saw the same one fail already did. */
@@ -199,12 +243,13 @@ public final class DuckDbEngine implements AutoCloseable {
     }
     LOG.error("DuckDB failed fatally: its instance is replaced, its running tasks fail");
     Instance fresh = openInstance(config);
-    instance.connection.close();
+    closeInstance();
     instance = fresh;
   }
 
   @Override
   public synchronized void close() throws SQLException {
-    instance.connection.close();
+    preparing.shutdown();
+    closeInstance();
   }
 }

@@ -75,8 +75,8 @@ final class OutputWriter {
                   new OutputFile(
                       0, shuffle.relative(file), count, output.bytes(), output.checksum()))
               : List.of();
-      long spilled = SpillMeasure.bytes(connection);
-      return new TaskOutput(files, output.inline(), count, output.bytes(), spilled);
+      Profile profile = Profile.of(connection);
+      return profile.output(files, output.inline(), count, output.bytes());
     } finally {
       stop.runs(null);
     }
@@ -121,7 +121,7 @@ final class OutputWriter {
     String copy = TaskSql.copyWritten(output, select, target.toString());
     List<Path> written = new ArrayList<>();
     long count = 0;
-    long spilled;
+    Profile profile;
     try (Statement statement = stop.statement(connection);
         ResultSet answer = FailedStatement.query(statement, copy)) {
       if (answer.next()) {
@@ -130,7 +130,7 @@ final class OutputWriter {
           written.add(Path.of(path.toString()));
         }
       }
-      spilled = SpillMeasure.bytes(connection);
+      profile = Profile.of(connection);
     } finally {
       stop.runs(null);
     }
@@ -145,7 +145,7 @@ final class OutputWriter {
               OutputFile.ALL_PARTITIONS, path.toString(), rows, size, OutputFile.NO_CHECKSUM));
       bytes += size;
     }
-    return new TaskOutput(files, Bytes.EMPTY, count, bytes, spilled);
+    return profile.output(files, Bytes.EMPTY, count, bytes);
   }
 
   /** Writes partition files into the attempt's own directory. A result without rows has no file. */
@@ -171,24 +171,24 @@ final class OutputWriter {
     Path file = directory.resolve(SHUFFLE_FILE);
     String copy = TaskSql.copyToFile(rows.output(), rows.select(), file.toString());
     long count = 0;
-    long spilled;
+    Profile profile;
     try (Statement statement = stop.statement(connection);
         ResultSet answer = FailedStatement.query(statement, copy)) {
       if (answer.next()) {
         count = answer.getLong(1);
       }
-      spilled = SpillMeasure.bytes(connection);
+      profile = Profile.of(connection);
     } finally {
       stop.runs(null);
     }
     if (count == 0) {
       ShuffleDirectory.delete(directory);
-      return new TaskOutput(List.of(), Bytes.EMPTY, 0, 0, spilled);
+      return profile.output(List.of(), Bytes.EMPTY, 0, 0);
     }
     long bytes = Files.size(file);
     var output =
         new OutputFile(partition, shuffle.relative(file), count, bytes, Checksums.of(file));
-    return new TaskOutput(List.of(output), Bytes.EMPTY, count, bytes, spilled);
+    return profile.output(List.of(output), Bytes.EMPTY, count, bytes);
   }
 
   private TaskOutput writePartitions(
@@ -201,7 +201,7 @@ final class OutputWriter {
     String copy =
         TaskSql.copyPartitioned(rows.output(), partitioning, rows.select(), directory.toString());
     List<String> written = new ArrayList<>();
-    long spilled;
+    Profile profile;
     try (Statement statement = stop.statement(connection);
         ResultSet answer = FailedStatement.query(statement, copy)) {
       if (answer.next() && answer.getLong(1) > 0) {
@@ -209,18 +209,18 @@ final class OutputWriter {
           written.add(path.toString());
         }
       }
-      spilled = SpillMeasure.bytes(connection);
+      profile = Profile.of(connection);
     } finally {
       stop.runs(null);
     }
     if (written.isEmpty()) {
       ShuffleDirectory.delete(directory);
-      return new TaskOutput(List.of(), Bytes.EMPTY, 0, 0, spilled);
+      return profile.output(List.of(), Bytes.EMPTY, 0, 0);
     }
     List<OutputFile> files = describe(connection, written, stop);
     long count = files.stream().mapToLong(OutputFile::rows).sum();
     long bytes = files.stream().mapToLong(OutputFile::bytes).sum();
-    return new TaskOutput(files, Bytes.EMPTY, count, bytes, spilled);
+    return profile.output(files, Bytes.EMPTY, count, bytes);
   }
 
   private List<OutputFile> describe(

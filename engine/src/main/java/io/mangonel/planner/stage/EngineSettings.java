@@ -26,10 +26,17 @@ public final class EngineSettings {
   public static final List<String> OF_MEASURING =
       List.of("enable_profiling", "profiling_coverage", "tracked_metrics");
 
-  /** Statements that have it measured; measured themselves, half a millisecond a task. */
+  private static final String USAGE =
+      "'query.cpu_time', 'system.peak_buffer_memory', 'io.total_bytes_read'";
+
+  /** Statements that have DuckDB measure the time, memory and reads of every task. */
+  public static final String MEASURING_USAGE =
+      "SET tracked_metrics = [" + USAGE + "]; SET enable_profiling = 'no_output'";
+
+  /** Statements that have spills measured, too; measured themselves, half a millisecond a task. */
   static final List<String> MEASURING =
       List.of(
-          "SET tracked_metrics = ['system.peak_temp_dir_size']",
+          "SET tracked_metrics = ['system.peak_temp_dir_size', " + USAGE + "]",
           "SET profiling_coverage = 'ALL'",
           "SET enable_profiling = 'no_output'");
 

@@ -3,6 +3,7 @@ package io.mangonel.scheduler.insight;
 import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.core.task.TaskOutput;
+import io.mangonel.core.task.TaskUsage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param message why it failed, or null
  * @param rows rows it produced, and {@code bytes}: 0 unless it succeeded
  * @param spilledBytes most on disk at once while it ran; 0 unless it was asked to tell
+ * @param usage null unless its success was reported to this scheduler
  */
 public record AttemptLine(
     TaskAttemptId id,
@@ -28,13 +30,14 @@ public record AttemptLine(
     @Nullable String message,
     long rows,
     long bytes,
-    long spilledBytes) {
+    long spilledBytes,
+    @Nullable TaskUsage usage) {
 
   /** An attempt that runs. */
   public static final String RUNNING = "RUNNING";
 
   static AttemptLine launched(TaskAttemptId id, ExecutorId executor, long atMs) {
-    return new AttemptLine(id, executor, atMs, null, RUNNING, null, 0, 0, 0);
+    return new AttemptLine(id, executor, atMs, null, RUNNING, null, 0, 0, 0, null);
   }
 
   AttemptLine succeeded(long atMs, TaskOutput output) {
@@ -47,10 +50,11 @@ public record AttemptLine(
         null,
         output.rows(),
         output.bytes(),
-        output.spilledBytes());
+        output.spilledBytes(),
+        output.usage());
   }
 
   AttemptLine ended(long atMs, String how, @Nullable String why) {
-    return new AttemptLine(id, executor, startedMs, atMs, how, why, 0, 0, 0);
+    return new AttemptLine(id, executor, startedMs, atMs, how, why, 0, 0, 0, null);
   }
 }

@@ -15,6 +15,7 @@ import io.mangonel.core.task.TaskOutcome;
 import io.mangonel.core.task.TaskOutput;
 import io.mangonel.core.task.TaskStatus;
 import io.mangonel.wire.HostPort;
+import io.mangonel.core.task.TaskUsage;
 import io.mangonel.wire.proto.Failure.Kind;
 import io.mangonel.wire.proto.Reservation;
 import io.mangonel.wire.proto.TaskAttempt;
@@ -185,7 +186,16 @@ public final class GraphConverter {
   }
 
   private static io.mangonel.wire.proto.TaskOutput write(TaskOutput output) {
-    return io.mangonel.wire.proto.TaskOutput.newBuilder()
+    var written = io.mangonel.wire.proto.TaskOutput.newBuilder();
+    TaskUsage usage = output.usage();
+    if (usage != null) {
+      written
+          .getUsageBuilder()
+          .setCpuMicros(usage.cpuMicros())
+          .setPeakMemoryBytes(usage.peakMemoryBytes())
+          .setReadBytes(usage.readBytes());
+    }
+    return written
         .addAllFiles(writeFiles(output.files()))
         .setInline(write(output.inline()))
         .setRows(output.rows())
@@ -195,12 +205,16 @@ public final class GraphConverter {
   }
 
   private static TaskOutput read(io.mangonel.wire.proto.TaskOutput output) {
+    var usage = output.getUsage();
     return new TaskOutput(
         readFiles(output.getFilesList()),
         read(output.getInline()),
         output.getRows(),
         output.getBytes(),
-        output.getSpilledBytes());
+        output.getSpilledBytes(),
+        output.hasUsage()
+            ? new TaskUsage(usage.getCpuMicros(), usage.getPeakMemoryBytes(), usage.getReadBytes())
+            : null);
   }
 
   private static io.mangonel.wire.proto.Failure write(Failure failure) {
