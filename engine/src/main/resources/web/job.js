@@ -13,6 +13,8 @@ import {usagePanel} from './usage.js';
 
 const TASKS_SHOWN = 200;
 const FAILURES_SHOWN = 50;
+/** The last attempts of a job may be recorded a moment after its end. */
+const SETTLED_MS = 5000;
 
 /**
  * The first launch and the last report of each stage.
@@ -240,7 +242,7 @@ export function open(main, id) {
       paint();
     },
     // An ended job stays as it is: look again now and then, its details may go.
-    () => (job && !running(job.state) ? 15000 : 700),
+    () => (job && !running(job.state) && serverNow() - (job.ended_ms ?? 0) > SETTLED_MS ? 15000 : 700),
     (problem) => {
       if (problem.status === 404 || problem.status === 400) {
         show(loading, h('div', {class: 'empty'}, h('strong', null, problem.message),

@@ -227,6 +227,7 @@ export function open(main) {
   document.addEventListener('keydown', keys);
   return () => {
     poll.stop();
+    summary.stop();
     document.removeEventListener('keydown', keys);
   };
 }

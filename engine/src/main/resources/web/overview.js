@@ -1,7 +1,11 @@
 // The state of the cluster at a glance, above the list of jobs.
 
 import {h, text} from './dom.js';
-import {count, counted} from './format.js';
+import {get, repeat} from './api.js';
+import {bytes, count, counted, shortId} from './format.js';
+
+/** A disk with a smaller share free is shown in red. */
+const FREE_SHARE_MIN = 0.1;
 
 /**
  * A figure with its name above it and what it means below it.
@@ -25,8 +29,18 @@ export function tile(name) {
 }
 
 export function overview() {
-  const tiles = ['Running', 'Queued', 'Failed', 'Slots busy'].map(tile);
-  const [running, queued, failed, slots] = tiles;
+  const tiles = ['Running', 'Queued', 'Failed', 'Slots busy', 'Disk free'].map(tile);
+  const [running, queued, failed, slots, disk] = tiles;
+  // Disks have a request of their own, so that a slow executor does not hold up the list of jobs.
+  const poll = repeat(async (signal) => {
+    /** @type {{disks: Api['Disk'][]}} */
+    const {disks} = await get('api/disks', signal);
+    const [least] = disks.sort((a, b) => a.free_bytes - b.free_bytes);
+    if (!least) return disk.set('unknown', 'no executor has reported its disk');
+    const which = disks.length > 1 ? `, the least of ${disks.length} executors` : '';
+    disk.set(bytes(least.free_bytes), `of ${bytes(least.total_bytes)} on ${shortId(least.executor)}${which}`,
+        least.free_bytes < least.total_bytes * FREE_SHARE_MIN);
+  }, () => 10000);
   /** @param {Api['Cluster']} cluster */
   function update(cluster) {
     const {jobs} = cluster;
@@ -37,5 +51,6 @@ export function overview() {
     slots.set(`${count(cluster.running_tasks)} of ${count(cluster.slots)}`,
         `with this scheduler’s tasks, on ${counted(cluster.executors, 'executor')}`, cluster.executors === 0);
   }
-  return {element: h('dl', {class: 'tiles', 'aria-label': 'Overview'}, tiles.map((one) => one.element)), update};
+  const element = h('dl', {class: 'tiles', 'aria-label': 'Overview'}, tiles.map((one) => one.element));
+  return {element, update, stop: poll.stop};
 }

@@ -23,6 +23,7 @@ import io.mangonel.executor.work.WorkDirectory;
 import io.mangonel.planner.stage.StagePlan;
 import io.mangonel.planner.stage.StagePlanCodec;
 import io.mangonel.shuffle.Checksums;
+import io.mangonel.shuffle.DiskGauge;
 import io.mangonel.shuffle.ShuffleDirectory;
 import io.mangonel.wire.HostPort;
 import io.mangonel.wire.Reply;
@@ -218,7 +219,9 @@ final class AgentEndpoint implements ExecutorEndpoint {
 
   @Override
   public ShuffleDescription describeShuffle() {
-    return new ShuffleDescription(shuffle.root().toString(), shuffle.token());
+    DiskGauge.Space space = shuffle.disk().read();
+    return new ShuffleDescription(
+        shuffle.root().toString(), shuffle.token(), space.freeBytes(), space.totalBytes());
   }
 
   @Override

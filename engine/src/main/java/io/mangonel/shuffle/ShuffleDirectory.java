@@ -28,10 +28,12 @@ public final class ShuffleDirectory {
   private static final String TOKEN_FILE = "token";
 
   private final Path root;
+  private final DiskGauge disk;
   private final String token;
 
   private ShuffleDirectory(Path root, String token) {
     this.root = root;
+    this.disk = new DiskGauge(root);
     this.token = token;
   }
 
@@ -48,6 +50,10 @@ public final class ShuffleDirectory {
   /** Absolute, without links. */
   public Path root() {
     return root;
+  }
+
+  public DiskGauge disk() {
+    return disk;
   }
 
   /** A random text that is also in the directory. */

@@ -8,6 +8,7 @@ import io.mangonel.core.graph.StageEdge;
 import io.mangonel.core.task.TaskUsage;
 import io.mangonel.scheduler.insight.AttemptLine;
 import io.mangonel.scheduler.insight.JobHistory;
+import io.mangonel.scheduler.query.ExecutorDisk;
 import io.mangonel.scheduler.query.ExecutorSummary;
 import io.mangonel.scheduler.query.JobDetail;
 import io.mangonel.scheduler.query.JobSummary;
@@ -156,6 +157,18 @@ final class JobJson {
           .put("state", executor.state())
           .put("heartbeat_age_ms", executor.heartbeatAgeMs())
           .put("duckdb_version", executor.duckdbVersion());
+    }
+    return array;
+  }
+
+  static ArrayNode disks(List<ExecutorDisk> disks) {
+    ArrayNode array = array();
+    for (ExecutorDisk disk : disks) {
+      array
+          .addObject()
+          .put("executor", disk.executor().value())
+          .put("free_bytes", disk.freeBytes())
+          .put("total_bytes", disk.totalBytes());
     }
     return array;
   }

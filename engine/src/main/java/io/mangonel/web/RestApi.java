@@ -62,6 +62,7 @@ final class RestApi {
                           snapshots
                               .get("schedulers", queries::schedulers)
                               .then(found -> ok("schedulers", JobJson.schedulers(found))))));
+      case "disks" -> Optional.of(reading(question, () -> HttpReply.of(disks())));
       case "cluster" -> Optional.of(reading(question, () -> HttpReply.of(cluster())));
       case "tables" -> Optional.of(reading(question, () -> HttpReply.of(editor.tables(question))));
       case "columns" ->
@@ -130,6 +131,10 @@ final class RestApi {
 
   private Answer<JsonNode> executors() {
     return executorList().then(found -> ok("executors", JobJson.executors(found)));
+  }
+
+  private Answer<JsonNode> disks() {
+    return snapshots.get("disks", queries::disks).then(found -> ok("disks", JobJson.disks(found)));
   }
 
   /** Whether work can be done: an executor is alive. */

@@ -143,13 +143,18 @@ class RestApiTest {
     get("/api/jobs/{id}/result", "/api/jobs/" + slow + "/result?wait_ms=1", 202);
     post("/api/jobs/{id}/cancel", "/api/jobs/" + slow + "/cancel", json.createObjectNode(), 200);
     await().atMost(MAX).until(() -> detail(slow).path("state").asText().equals("CANCELLED"));
-    detail(grouped);
+    usage(grouped);
     detail(failing);
     get("/api/jobs");
     get("/api/executors");
     get("/api/schedulers");
     get("/api/cluster");
     submit("CREATE VIEW described AS FROM 'a.csv'", 200);
+    long diskBytes = directory.toFile().getTotalSpace();
+    JsonNode disk =
+        await().atMost(MAX).until(() -> get("/api/disks").at("/disks/0"), JsonNode::isObject);
+    assertThat(disk.path("total_bytes").asLong()).isEqualTo(diskBytes);
+    assertThat(disk.path("free_bytes").asLong()).isStrictlyBetween(0L, diskBytes);
     get("/api/tables");
     get("/api/columns", "/api/columns?table=described", 200);
     get("/api/columns", "/api/columns?table=nothing", 404);
@@ -218,13 +223,22 @@ class RestApiTest {
     String scan = job("SELECT max(h % 7) FROM 'hashes.parquet'");
     rows(scan, "");
     // A million hashes take 8 MB, in a file and in memory.
-    assertThat(detail(scan).at("/usage/read_bytes").asLong()).isBetween(8_000_000L, 8_500_000L);
+    assertThat(usage(scan).path("read_bytes").asLong()).isBetween(8_000_000L, 8_500_000L);
     String distinct = job("SELECT count(DISTINCT hash(i)) FROM range(1000000) t(i)");
     rows(distinct, "");
-    JsonNode usage = detail(distinct).path("usage");
+    JsonNode usage = usage(distinct);
     assertThat(usage.path("peak_memory_bytes").asLong()).isGreaterThan(8_000_000);
     assertThat(usage.path("cpu_micros").asLong()).isBetween(2_000L, 60_000_000L);
-    assertThat(usage.path("unmeasured_attempts").asInt()).isZero();
+  }
+
+  /** Rows may be answered ahead of the store, and the usage follows the store. */
+  private JsonNode usage(String job) {
+    return await()
+        .atMost(MAX)
+        .until(
+            () -> detail(job),
+            found -> found.at("/usage/measured_attempts").asInt(-1) == found.path("tasks").asInt())
+        .path("usage");
   }
 
   private HttpRequest download(String job, String format) {

@@ -215,10 +215,10 @@ class PageTest {
             "every stage is done",
             "[...document.querySelectorAll('.node')].every(n => n.dataset.state === 'completed')");
     assertThat(page().evaluate("seen.size").asInt()).as("pictures of it").isGreaterThan(1);
+    page().awaitTrue("all is measured", "!document.querySelector('.usage .note').textContent");
     assertThat(page().text("[data-tile='CPU time'] strong")).matches("[1-9].*s");
     assertThat(page().text("[data-tile='Peak memory'] strong")).matches("[1-9].*B");
     assertThat(page().text("[data-tile='Bytes read'] strong")).matches("[1-9].*B");
-    assertThat(page().text(".usage .note")).as("what was not measured").isEmpty();
     assertThat(page().count(".node")).isGreaterThan(2);
     assertThat(page().text(".edge-label")).contains("rows");
     assertThat(page().count(".attempt")).isGreaterThanOrEqualTo(page().count(".node"));
@@ -393,6 +393,7 @@ class PageTest {
     page()
         .awaitText("[data-tile=Failed].bad strong", String.valueOf(page().count(".badge.failed")));
     page().awaitText("[data-tile='Slots busy']", "0 of 2");
+    page().awaitText("[data-tile='Disk free']", "the least of 2 executors");
   }
 
   @Test

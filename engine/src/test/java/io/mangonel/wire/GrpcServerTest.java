@@ -184,7 +184,7 @@ final class GrpcServerTest {
     var schedulers = List.of(new HostPort("a", 1), new HostPort("b", 2));
     assertThat(executors.announceSchedulers(peer, schedulers)).isInstanceOf(Reply.Answered.class);
     assertThat(executors.describeShuffle(peer))
-        .isEqualTo(new Reply.Answered<>(new ShuffleDescription("/shuffle", "token")));
+        .isEqualTo(new Reply.Answered<>(new ShuffleDescription("/shuffle", "token", 3, 7)));
     assertThat(received)
         .hasSize(8)
         .startsWith(request, List.of("r1", "r2"), batch(), cancel)
@@ -484,7 +484,7 @@ final class GrpcServerTest {
 
     @Override
     public ShuffleDescription describeShuffle() {
-      return new ShuffleDescription("/shuffle", "token");
+      return new ShuffleDescription("/shuffle", "token", 3, 7);
     }
 
     @Override

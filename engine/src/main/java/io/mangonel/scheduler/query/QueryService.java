@@ -322,6 +322,11 @@ public final class QueryService {
         found.incarnation().equals(run.self()));
   }
 
+  /** The disks of the executors that answer. */
+  public Answer<List<ExecutorDisk>> disks() {
+    return executors().then(all -> new Answer.Ok<>(ExecutorDisk.askAll(serving.run, all)));
+  }
+
   /** The figures for monitoring, in Prometheus' text format. */
   public String metrics() {
     return serving.run.metrics().text();

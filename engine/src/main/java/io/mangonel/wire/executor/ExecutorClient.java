@@ -150,7 +150,11 @@ public final class ExecutorClient {
           DescribeShuffleResponse response =
               stub(peer, Limits.CONTROL_DEADLINE_MS)
                   .describeShuffle(DescribeShuffleRequest.getDefaultInstance());
-          return new ShuffleDescription(response.getDirectory(), response.getToken());
+          return new ShuffleDescription(
+              response.getDirectory(),
+              response.getToken(),
+              response.getDiskFreeBytes(),
+              response.getDiskTotalBytes());
         });
   }
 

@@ -39,7 +39,8 @@ public final class ExecutorMessages {
    * @param token the content of the token file in it: a reader that finds the same there sees the
    *     same directory, and not one of that name elsewhere
    */
-  public record ShuffleDescription(String directory, String token) {}
+  public record ShuffleDescription(
+      String directory, String token, long diskFreeBytes, long diskTotalBytes) {}
 
   /**
    * A file of an executor.

@@ -143,6 +143,8 @@ public final class ExecutorPeerService implements ExecutorServiceGrpc.AsyncServi
           return DescribeShuffleResponse.newBuilder()
               .setDirectory(shuffle.directory())
               .setToken(shuffle.token())
+              .setDiskFreeBytes(shuffle.diskFreeBytes())
+              .setDiskTotalBytes(shuffle.diskTotalBytes())
               .build();
         });
   }
