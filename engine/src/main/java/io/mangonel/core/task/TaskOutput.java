@@ -4,6 +4,7 @@ import io.mangonel.core.Bytes;
 import io.mangonel.core.RecordReader;
 import io.mangonel.core.RecordWriter;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +45,22 @@ public record TaskOutput(
 
   public TaskOutput withoutInline() {
     return new TaskOutput(files, Bytes.EMPTY, rows, bytes, spilledBytes, usage);
+  }
+
+  /** The usage does not count: an output that was stored and read back is the same output. */
+  @Override
+  public boolean equals(@Nullable Object object) {
+    return object instanceof TaskOutput other
+        && files.equals(other.files)
+        && inline.equals(other.inline)
+        && rows == other.rows
+        && bytes == other.bytes
+        && spilledBytes == other.spilledBytes;
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(files, inline, rows, bytes, spilledBytes);
   }
 
   public void write(RecordWriter out) {
