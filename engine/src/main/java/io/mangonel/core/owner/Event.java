@@ -104,9 +104,6 @@ public sealed interface Event {
   record SlotsUnanswered(ExecutorId executor, Incarnation incarnation, long request)
       implements Event {}
 
-  /** A {@link ToExecutor.LaunchTasks} got no response. The core repeats it after a while. */
-  record LaunchUnanswered(ExecutorId executor) implements Event {}
-
   // The store.
 
   /** One sending of the commit with this count has an outcome. */

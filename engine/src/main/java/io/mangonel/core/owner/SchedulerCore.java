@@ -135,7 +135,6 @@ public final class SchedulerCore {
           executorEvents.lose(id, incarnation, reason, nowMs);
       case Event.SlotsUnanswered(var id, var run, long request) ->
           ifKnown(id, run, () -> executors.slotsUnanswered(id, request, nowMs));
-      case Event.LaunchUnanswered _ -> {} // A later tick repeats the launch.
       case Event.CommitAnswered(long count, var outcome) -> {
         committer.answered(count, outcome, nowMs);
         jobs.epochsDurable(nowMs);

@@ -105,6 +105,7 @@ public final class ExecutorCalls {
     call(to, peer -> client.announceSchedulers(peer, schedulers.get()));
   }
 
+  /** A launch without an answer needs no event, because the core repeats it after a while. */
   private void launch(ExecutorId to, LaunchTasks message) {
     for (LaunchBatch batch : batches.of(message)) {
       if (polls.answer(to, message.target(), batch)) {
@@ -116,9 +117,7 @@ public final class ExecutorCalls {
         received(new LaunchAnswered(to, message.target(), accepted));
       } else {
         call(to, peer -> client.launchTasks(peer, batch))
-            .ifPresentOrElse(
-                answers -> received(new LaunchAnswered(to, message.target(), answers)),
-                () -> events.put(new Event.LaunchUnanswered(to)));
+            .ifPresent(answers -> received(new LaunchAnswered(to, message.target(), answers)));
       }
     }
   }

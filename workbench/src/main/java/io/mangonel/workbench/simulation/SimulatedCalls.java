@@ -50,7 +50,7 @@ final class SimulatedCalls {
       var accepted = ids.stream().<TaskLaunch.Answer>map(TaskLaunch.Answer.Accepted::new).toList();
       world.after(0, () -> scheduler.receive(new LaunchAnswered(to, message.target(), accepted)));
     } else {
-      call(to, message, new Event.LaunchUnanswered(to));
+      deliver(to, executor -> executor.called(address, message));
     }
   }
 
