@@ -390,17 +390,18 @@ public final class ExecutionGraph {
       case GraphTransition.ExecutorGone(var executor, _, var kept, var reason) ->
           applyGone(executor, new TreeSet<>(kept), reason);
       case GraphTransition.RowsSent(int partition) ->
-          winner(rootId(), partition)
-              .ifPresent(won -> sent = SentRows.upTo(partition, won.output()));
+          {
+for (int next = sent.partition() + 1; next <= partition; next++) {
+winner(rootId(), next).ifPresent(won -> sent = sent.with(won.id().partition(), won.output())); } }
       case GraphTransition.PublishingBegun() -> publishing = true;
     }
   }
 
   /** A client that has some rows of a partition can only be given the rest of the same ones. */
   private void checkRepetition(TaskAttemptId id, TaskOutput output) {
-    if (id.stage() == rootId() && id.partition() == sent.partition() && !sent.goesOnWith(output)) {
-      failSent("they came out differently when they were made again");
-    }
+    if (id.stage() == rootId() && id.partition() <= sent.partition()) {
+if (!sent.goesOnWith(id.partition(), output)) { failSent("they came out differently when they were made again"); }
+sent = sent.with(id.partition(), output); }
   }
 
   private void applyFailure(TaskAttemptId id, Failure reason) {
