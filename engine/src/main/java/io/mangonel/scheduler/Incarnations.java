@@ -192,8 +192,7 @@ final class Incarnations implements AutoCloseable {
     try {
       last.handOver(
           () -> {
-            last.jobs().leave(); // Not before: at another they would find the job to be still ours.
-            last.leaveTimeToOthers();
+            last.leaveToOthers();
             refuse.run();
           });
     } finally {

@@ -180,10 +180,12 @@ public final class SchedulerServer implements AutoCloseable {
             parts.shared,
             clock,
             parts.onFatal);
-    var queries = new QueryService(incarnations.present(), catalog, config.executorWaitMs());
+    Function<SchedulerRun, QueryService.Serving> serving =
+        run -> run.serving(catalog, config.executorWaitMs());
+    var queries = new QueryService(serving.apply(incarnations.present()), catalog);
     List<ServerServiceDefinition> services = new ArrayList<>();
     services.add(SchedulerPeerService.of(() -> incarnations.present().door()));
-    services.add(PeerService.of(() -> incarnations.present().clientJobs().door().endpoint()));
+    services.add(PeerService.of(() -> incarnations.present().peerDoor()));
     doors.apply(queries).forEach(door -> services.add(door.bindService()));
     var bind = new HostPort(config.bind(), config.port());
     return switch (GrpcServer.start(bind, services)) {
@@ -193,7 +195,9 @@ public final class SchedulerServer implements AutoCloseable {
       }
       case GrpcServer.Start.Running(GrpcServer server) -> {
         try {
-          incarnations.start(new HostPort(config.bind(), server.port()), queries::serve);
+          incarnations.start(
+              new HostPort(config.bind(), server.port()),
+              next -> queries.serve(serving.apply(next)));
         } catch (RuntimeException e) {
           server.close();
           incarnations.close();

@@ -3,7 +3,6 @@ package io.mangonel.scheduler.query;
 import io.mangonel.catalog.Meanings.Meaning;
 import io.mangonel.scheduler.job.Planning;
 import io.mangonel.scheduler.job.Planning.ClusterSize;
-import io.mangonel.scheduler.run.SchedulerRun;
 import io.mangonel.state.StateException;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -15,11 +14,13 @@ import java.util.function.Function;
  * which counts if it is what they mean now. The answer takes about as long as the plan.
  */
 final class EarlyPlans {
-  private final SchedulerRun run;
+  private final Planning planning;
+  private final boolean shared;
   private final CatalogStatements catalog;
 
-  EarlyPlans(SchedulerRun run, CatalogStatements catalog) {
-    this.run = run;
+  EarlyPlans(Planning planning, boolean shared, CatalogStatements catalog) {
+    this.planning = planning;
+    this.shared = shared;
     this.catalog = catalog;
   }
 
@@ -39,11 +40,11 @@ final class EarlyPlans {
       StatementRequest statement, Function<Meaning, Answer<Planning.Statement>> asked) {
     // One sent again under its key has a job, mostly, and needs no plan.
     boolean again = statement.idempotencyKey() != null && !statement.firstSend();
-    if (!run.shared() || statement.suspect() || again) {
+    if (!shared || statement.suspect() || again) {
       return Optional.empty();
     }
     Optional<Meaning> before = catalog.meaningBefore(statement);
-    Optional<ClusterSize> size = run.planning().clusterSize().filter(now -> now.executors() > 0);
+    Optional<ClusterSize> size = planning.clusterSize().filter(now -> now.executors() > 0);
     if (before.isEmpty()
         || size.isEmpty()
         || !(asked.apply(before.get()) instanceof Answer.Ok<Planning.Statement>(var guessed))) {
@@ -51,7 +52,7 @@ final class EarlyPlans {
     }
     var now = new FutureTask<>(() -> catalog.meaning(statement));
     Thread.ofVirtual().name("meaning").start(now);
-    Planning.Outcome outcome = run.planning().plan(guessed, size.get());
+    Planning.Outcome outcome = planning.plan(guessed, size.get());
     return answer(now)
         .filter(before.get()::equals)
         .map(_ -> new Early(guessed, size.get(), outcome));

@@ -13,8 +13,9 @@ import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.stage.StagePlan;
 import io.mangonel.scheduler.insight.JobHistories;
 import io.mangonel.scheduler.insight.JobHistory;
+import io.mangonel.scheduler.job.JobDirectory;
 import io.mangonel.scheduler.job.PlannedQuery;
-import io.mangonel.scheduler.run.SchedulerRun;
+import io.mangonel.scheduler.loop.EventQueue;
 import io.mangonel.scheduler.store.JobArchive;
 import io.mangonel.scheduler.store.StoredState;
 import java.util.ArrayList;
@@ -27,18 +28,31 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Jobs as people see them: of the core while it knows them, else of the store. */
-final class JobReports {
-  private final SchedulerRun run;
+public final class JobReports {
+  private final EventQueue events;
+  private final JobDirectory jobs;
+  private final JobHistories histories;
+  private final StoredState stored;
+  private final boolean shared;
   private final JobArchive archive;
 
-  JobReports(SchedulerRun run) {
-    this.run = run;
-    this.archive = run.stored().archive();
+  public JobReports(
+      EventQueue events,
+      JobDirectory jobs,
+      JobHistories histories,
+      StoredState stored,
+      boolean shared) {
+    this.events = events;
+    this.jobs = jobs;
+    this.histories = histories;
+    this.stored = stored;
+    this.shared = shared;
+    this.archive = stored.archive();
   }
 
   /** Newest first; empty when the loop does not answer. */
   Optional<List<JobSummary>> newest(int limit) {
-    return run.events()
+    return events
         .ask(core -> core.jobs())
         .map(
             lines -> {
@@ -49,7 +63,7 @@ final class JobReports {
               for (StoredState.Ended ended : archive.newest(limit)) {
                 found.putIfAbsent(ended.job(), summary(ended));
               }
-              if (run.shared()) {
+              if (shared) {
                 addForeign(found);
               }
               return found.values().stream()
@@ -62,7 +76,7 @@ final class JobReports {
   /** Those of other schedulers that have not ended. */
   private void addForeign(Map<JobId, JobSummary> found) {
     Map<JobId, StoredState.Header> foreign = new LinkedHashMap<>();
-    for (StoredState.Header header : run.stored().headers()) {
+    for (StoredState.Header header : stored.headers()) {
       if (!found.containsKey(header.job())) {
         foreign.put(header.job(), header);
       }
@@ -100,22 +114,22 @@ final class JobReports {
 
   /** Empty when nobody knows the job. */
   Optional<JobDetail> job(JobId id) {
-    Optional<JobView> view = run.events().ask(core -> core.job(id)).flatMap(found -> found);
+    Optional<JobView> view = events.ask(core -> core.job(id)).flatMap(found -> found);
     if (view.isPresent()) {
-      JobHistory.View history = run.histories().find(id).orElse(JobHistory.View.NONE);
+      JobHistory.View history = histories.find(id).orElse(JobHistory.View.NONE);
       return Optional.of(detail(summary(view.get().line()), view.get().stages(), history));
     }
-    Optional<JobDetail> ended = run.stored().ended(id).map(this::detail);
+    Optional<JobDetail> ended = stored.ended(id).map(this::detail);
     return ended.isPresent() ? ended : foreign(id);
   }
 
   /** A job of another scheduler, as far as its commits tell. */
   private Optional<JobDetail> foreign(JobId id) {
-    return switch (run.stored().claimable(id)) {
+    return switch (stored.claimable(id)) {
       case StoredState.Claim.Found(var found) -> Optional.of(foreign(found));
       // Ended meanwhile, or written by a newer version.
       case StoredState.Claim.Gone _, StoredState.Claim.Unreadable _ ->
-          run.stored().ended(id).map(this::detail);
+          stored.ended(id).map(this::detail);
     };
   }
 
@@ -135,32 +149,32 @@ final class JobReports {
                 startedMs(plan == null ? 0 : plan.plannedAtMs()),
                 tasks.size(),
                 (int) tasks.stream().filter(task -> task.state().equals("SUCCESSFUL")).count());
-    var history = JobHistory.of(run.stored().log(job.job()), job.snapshot() == null);
+    var history = JobHistory.of(stored.log(job.job()), job.snapshot() == null);
     return detail(summary, stages, history.view());
   }
 
   private JobDetail detail(StoredState.Ended ended) {
-    Optional<StoredJob> details = run.stored().details(ended);
+    Optional<StoredJob> details = stored.details(ended);
     List<StageView> stages = details.map(JobView::stagesOf).orElse(List.of());
     return detail(
         summary(ended),
         stages,
-        details.map(stored -> history(ended, stored)).orElse(JobHistory.View.NONE));
+        details.map(job -> history(ended, job)).orElse(JobHistory.View.NONE));
   }
 
   private JobHistory.View history(StoredState.Ended ended, StoredJob details) {
-    return run.histories()
+    return histories
         .find(ended.job())
         .orElseGet(
             () ->
                 JobHistories.ofEnded(
-                    run.stored().log(ended.job()),
+                    stored.log(ended.job()),
                     details.snapshot() == null,
                     ended.record().endedAtMs()));
   }
 
   private JobDetail detail(JobSummary summary, List<StageView> stages, JobHistory.View history) {
-    Optional<PlannedQuery> plan = run.jobs().find(summary.id()).flatMap(run.jobs()::plan);
+    Optional<PlannedQuery> plan = jobs.find(summary.id()).flatMap(jobs::plan);
     if (plan.isEmpty()) {
       return new JobDetail(summary, List.of(), null, history);
     }

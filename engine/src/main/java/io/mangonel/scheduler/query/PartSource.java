@@ -7,7 +7,9 @@ import io.mangonel.core.task.OutputFile;
 import io.mangonel.core.task.TaskOutput;
 import io.mangonel.scheduler.job.TrackedJob;
 import io.mangonel.scheduler.limits.ShellLimits;
-import io.mangonel.scheduler.run.SchedulerRun;
+import io.mangonel.scheduler.loop.EventQueue;
+import io.mangonel.scheduler.peer.ExecutorDirectory;
+import io.mangonel.wire.executor.ExecutorClient;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,12 +23,17 @@ import java.util.concurrent.TimeUnit;
  * durable whose rows a client gets (rule D5).
  */
 final class PartSource {
-  private final SchedulerRun run;
+  private final EventQueue events;
+  private final ExecutorDirectory executors;
+  private final ExecutorClient client;
   private final TrackedJob job;
   private final CountDownLatch closed = new CountDownLatch(1);
 
-  PartSource(SchedulerRun run, TrackedJob job) {
-    this.run = run;
+  PartSource(
+      EventQueue events, ExecutorDirectory executors, ExecutorClient client, TrackedJob job) {
+    this.events = events;
+    this.executors = executors;
+    this.client = client;
     this.job = job;
   }
 
@@ -48,7 +55,7 @@ final class PartSource {
   /** As {@link #await(int)}, but empty when it is not there in time. */
   Optional<ResultPart> await(int partition, long timeoutMs) throws UnfinishedException {
     if (!job.end().isDone()) {
-      run.events().put(new Event.RowsWanted(job.id(), partition));
+      events.put(new Event.RowsWanted(job.id(), partition));
       Optional<ResultPart> ready = job.awaitRows(partition, timeoutMs);
       if (ready.isPresent()) {
         return ready;
@@ -57,7 +64,7 @@ final class PartSource {
     if (job.end().isDone()) {
       return Optional.of(ofEnded(partition));
     }
-    if (job.isLeft() || run.events().isClosed() || Thread.currentThread().isInterrupted()) {
+    if (job.isLeft() || events.isClosed() || Thread.currentThread().isInterrupted()) {
       throw new UnfinishedException(new Answer.Leaving<>("the scheduler stops"));
     }
     return Optional.empty();
@@ -119,11 +126,7 @@ final class PartSource {
     }
     OutputFile file = output.files().getFirst();
     return new FetchedStream(
-            run.client(),
-            part.executor(),
-            () -> run.executors().address(part.executor()),
-            file,
-            fromBytes)
+            client, part.executor(), () -> executors.address(part.executor()), file, fromBytes)
         .start();
   }
 

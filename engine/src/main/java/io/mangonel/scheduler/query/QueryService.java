@@ -1,25 +1,17 @@
 package io.mangonel.scheduler.query;
 
-import io.mangonel.core.record.ExecutorInfo;
-import io.mangonel.core.task.Incarnation;
 import io.mangonel.core.task.JobId;
 import io.mangonel.planner.database.SessionSettings;
 import io.mangonel.planner.names.Definition;
 import io.mangonel.scheduler.cluster.ClientCall;
-import io.mangonel.scheduler.job.JobIds;
 import io.mangonel.scheduler.job.TrackedJob;
 import io.mangonel.scheduler.limits.ShellLimits;
-import io.mangonel.scheduler.peer.ExecutorDirectory;
-import io.mangonel.scheduler.run.SchedulerRun;
-import io.mangonel.scheduler.store.StoredState;
-import io.mangonel.scheduler.store.TakeoverRecord;
 import io.mangonel.state.StateException;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
@@ -31,34 +23,34 @@ public final class QueryService {
   private static final String OVERLOADED = "the scheduler is overloaded; try again later";
 
   private final CatalogStatements catalog;
-  private final long executorWaitMs;
   private volatile Serving serving;
 
-  /** The incarnation that answers, and what answers of it. A question is answered by one. */
-  private record Serving(
-      SchedulerRun run, Submissions submissions, Results results, JobReports reports) {
-    static Serving of(SchedulerRun run, CatalogStatements catalog, long executorWaitMs) {
-      var reports = new JobReports(run);
-      return new Serving(
-          run,
-          new Submissions(run, catalog, reports, executorWaitMs),
-          new Results(run, reports),
-          reports);
-    }
-  }
-
   /**
-   * @param executorWaitMs how long a statement waits for the first executor
+   * The parts of one scheduler incarnation that answer clients. Each question is answered by a
+   * single incarnation.
+   *
+   * @param awaitStart waits until the incarnation has started, and returns false if that takes too
+   *     long
+   * @param leaving tells whether the incarnation has stopped taking events
    */
-  public QueryService(SchedulerRun run, CatalogStatements catalog, long executorWaitMs) {
+  public record Serving(
+      Submissions submissions,
+      Results results,
+      JobReports reports,
+      JobAccess jobs,
+      ClusterReports cluster,
+      BooleanSupplier awaitStart,
+      BooleanSupplier leaving) {}
+
+  /** Makes the service, answered by the first incarnation. */
+  public QueryService(Serving first, CatalogStatements catalog) {
     this.catalog = catalog;
-    this.executorWaitMs = executorWaitMs;
-    this.serving = Serving.of(run, catalog, executorWaitMs);
+    this.serving = first;
   }
 
   /** From now on another incarnation answers (rule T2). */
-  public void serve(SchedulerRun run) {
-    serving = Serving.of(run, catalog, executorWaitMs);
+  public void serve(Serving next) {
+    serving = next;
   }
 
   /**
@@ -95,11 +87,12 @@ public final class QueryService {
   public Answer<ResultStream> openResult(JobId job, long timeoutMs) {
     return whenStarted(
             now ->
-                find(now, job)
+                now.jobs
+                    .find(job)
                     .map(
                         tracked -> {
                           try (ClientCall poll = clientCall()) {
-                            waits(now, poll, tracked);
+                            now.jobs.waits(poll, tracked);
                             return now.results.open(tracked, timeoutMs);
                           }
                         })
@@ -119,7 +112,8 @@ public final class QueryService {
   public Answer<Optional<ResultStream>> awaitResult(JobId job, ClientCall client, long timeoutMs) {
     return whenStarted(
         now ->
-            find(now, job)
+            now.jobs
+                .find(job)
                 .map(
                     tracked -> {
                       client.waitsFor(tracked);
@@ -130,7 +124,7 @@ public final class QueryService {
 
   /** A call of a client that is going to wait for a job. */
   public ClientCall clientCall() {
-    return new ClientCall(() -> serving.run.clientJobs().watch());
+    return new ClientCall(() -> serving.jobs.watch());
   }
 
   /**
@@ -139,10 +133,7 @@ public final class QueryService {
    * @param withTicket whether it was given a ticket, with which another may come
    */
   public void staysAway(JobId job, boolean withTicket) {
-    SchedulerRun run = serving.run;
-    run.jobs()
-        .tracked(job)
-        .ifPresent(tracked -> run.clientJobs().watch().staysAway(tracked, withTicket));
+    serving.jobs.staysAway(job, withTicket);
   }
 
   /**
@@ -152,9 +143,9 @@ public final class QueryService {
   public Answer<JobSummary> cancel(JobId job) {
     return whenStarted(
         now -> {
-          Optional<TrackedJob> tracked = find(now, job);
+          Optional<TrackedJob> tracked = now.jobs.find(job);
           if (tracked.isPresent() && !tracked.get().end().isDone()) {
-            boolean marked = now.run.cancel(job, "cancelled on request");
+            boolean marked = now.jobs.cancel(job, "cancelled on request");
             boolean ended = tracked.get().awaitEnd(ShellLimits.CANCEL_DEADLINE_MS);
             if (!marked && !ended) {
               return new Answer.Retryable<>(
@@ -183,7 +174,7 @@ public final class QueryService {
   /** Before its store is read a scheduler knows of no job. */
   private <T> Answer<T> whenStarted(Function<Serving, Answer<T>> question) {
     Serving now = serving;
-    if (!now.run.awaitStart()) {
+    if (!now.awaitStart.getAsBoolean()) {
       return new Answer.Retryable<>("the scheduler is still starting; try again later");
     }
     Answer<T> answer;
@@ -193,7 +184,7 @@ public final class QueryService {
       answer = new Answer.Retryable<>("the state store does not answer; try again later");
     }
     // Whatever it lacked, its jobs are another's by now.
-    return answer instanceof Answer.Retryable<T>(String message) && now.run.events().isClosed()
+    return answer instanceof Answer.Retryable<T>(String message) && now.leaving.getAsBoolean()
         ? new Answer.Leaving<>(message)
         : answer;
   }
@@ -216,13 +207,13 @@ public final class QueryService {
   public Answer<JobDetail> awaitEnd(JobId job, long timeoutMs) {
     return whenStarted(
         now -> {
-          find(now, job)
+          now.jobs
+              .find(job)
               .ifPresent(
                   tracked -> {
-                    now.run.clientJobs().lost().found(job);
-                    now.run.clientJobs().foreign().follow(tracked);
+                    now.jobs.follow(tracked);
                     try (ClientCall poll = clientCall()) {
-                      waits(now, poll, tracked);
+                      now.jobs.waits(poll, tracked);
                       tracked.awaitEnd(timeoutMs);
                     }
                   });
@@ -230,96 +221,28 @@ public final class QueryService {
         });
   }
 
-  /** A client that polls waits, too: its job must not end meanwhile. It never counts as left. */
-  private static void waits(Serving now, ClientCall poll, TrackedJob job) {
-    if (!now.run.jobs().isForeign(job)) {
-      poll.waitsFor(job);
-    }
-  }
-
   public Answer<JobDetail> job(JobId job) {
     return whenStarted(
         now ->
             now.reports
                 .job(job)
-                .or(() -> find(now, job).flatMap(_ -> now.reports.job(job)))
+                .or(() -> now.jobs.find(job).flatMap(_ -> now.reports.job(job)))
                 .<Answer<JobDetail>>map(Answer.Ok::new)
                 .orElseGet(() -> unknown(job)));
   }
 
-  /** Looks for a while, where another scheduler may be about to store it. */
-  private static Optional<TrackedJob> find(Serving now, JobId job) {
-    SchedulerRun run = now.run;
-    long startNs = System.nanoTime();
-    Optional<TrackedJob> found = run.jobs().find(job);
-    while (found.isEmpty()
-        && run.shared()
-        && JobIds.mayComeYet(job, run.clock().nowMs())
-        && System.nanoTime() - startNs < ShellLimits.UNSEEN_JOB_MS * 1_000_000
-        && !Thread.currentThread().isInterrupted()) {
-      LockSupport.parkNanos(ShellLimits.UNSEEN_JOB_EVERY_MS * 1_000_000);
-      found = run.jobs().find(job);
-    }
-    return found;
-  }
-
-  /** By id. */
+  /** Lists the executors by id. */
   public Answer<List<ExecutorSummary>> executors() {
-    SchedulerRun run = serving.run;
-    return run.events()
-        .ask(core -> core.executors())
-        .<Answer<List<ExecutorSummary>>>map(
-            views -> new Answer.Ok<>(views.stream().map(view -> summary(run, view)).toList()))
+    return serving
+        .cluster
+        .executors()
+        .<Answer<List<ExecutorSummary>>>map(Answer.Ok::new)
         .orElseGet(() -> new Answer.Retryable<>(OVERLOADED));
-  }
-
-  private static ExecutorSummary summary(SchedulerRun run, ExecutorInfo.View view) {
-    var info = view.info();
-    Optional<ExecutorDirectory.Capacity> capacity = run.executors().capacity(info.id());
-    return new ExecutorSummary(
-        info.id(),
-        info.incarnation(),
-        info.host() + ":" + info.port(),
-        info.slots(),
-        capacity.map(ExecutorDirectory.Capacity::threads).orElse(null),
-        capacity.map(ExecutorDirectory.Capacity::memoryBytes).orElse(null),
-        view.runningTasks(),
-        view.alive() ? "alive" : "silent",
-        view.silentMs(),
-        info.fingerprint());
   }
 
   /** The schedulers that are registered with the store, this one too; by id. */
   public Answer<List<SchedulerSummary>> schedulers() {
-    return whenStarted(
-        now -> {
-          SchedulerRun run = now.run;
-          Map<Incarnation, Integer> jobs = new HashMap<>();
-          run.stored().headers().forEach(header -> jobs.merge(header.owner(), 1, Integer::sum));
-          Map<Incarnation, TakeoverRecord> takeovers = run.stored().takeovers();
-          return new Answer.Ok<>(
-              run.stored().schedulers().stream()
-                  .map(found -> summary(run, found, jobs, takeovers))
-                  .toList());
-        });
-  }
-
-  private static SchedulerSummary summary(
-      SchedulerRun run,
-      StoredState.Scheduler found,
-      Map<Incarnation, Integer> jobs,
-      Map<Incarnation, TakeoverRecord> takeovers) {
-    return new SchedulerSummary(
-        found.incarnation(),
-        found.record().address(),
-        found.record().startedMs(),
-        found.record().count(),
-        found.record().leaseTtlMs(),
-        jobs.getOrDefault(found.incarnation(), 0),
-        Optional.ofNullable(takeovers.get(found.incarnation()))
-            .map(TakeoverRecord::atMs)
-            .orElse(null),
-        found.incarnation().equals(run.self()));
+    return whenStarted(now -> new Answer.Ok<>(now.cluster.schedulers()));
   }
 
   /** The disks of the executors that answer. */
@@ -329,12 +252,12 @@ public final class QueryService {
 
   /** The figures for monitoring, in Prometheus' text format. */
   public String metrics() {
-    return serving.run.metrics().text();
+    return serving.cluster.metrics();
   }
 
   /** The version of DuckDB that plans and runs. */
   public String engineVersion() {
-    return serving.run.engineVersion();
+    return serving.cluster.engineVersion();
   }
 
   /** What holds in the request's session: what it has set, and defaults of this server. */

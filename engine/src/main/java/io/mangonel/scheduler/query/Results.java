@@ -8,9 +8,13 @@ import io.mangonel.core.task.OutputFile;
 import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.stage.QueryPlan.ResultColumn;
 import io.mangonel.planner.text.StatementHead;
+import io.mangonel.scheduler.cluster.ClientJobs;
+import io.mangonel.scheduler.job.JobDirectory;
 import io.mangonel.scheduler.job.PlannedQuery;
 import io.mangonel.scheduler.job.TrackedJob;
-import io.mangonel.scheduler.run.SchedulerRun;
+import io.mangonel.scheduler.loop.EventQueue;
+import io.mangonel.scheduler.peer.ExecutorDirectory;
+import io.mangonel.wire.executor.ExecutorClient;
 import java.io.ByteArrayInputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -20,19 +24,36 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Rows of ended jobs. */
-final class Results {
-  private final SchedulerRun run;
+public final class Results {
+  private final EventQueue events;
+  private final JobDirectory jobs;
+  private final ExecutorDirectory executors;
+  private final ExecutorClient client;
+  private final ClientJobs clientJobs;
+  private final boolean shared;
   private final JobReports reports;
 
-  Results(SchedulerRun run, JobReports reports) {
-    this.run = run;
+  public Results(
+      EventQueue events,
+      JobDirectory jobs,
+      ExecutorDirectory executors,
+      ExecutorClient client,
+      ClientJobs clientJobs,
+      boolean shared,
+      JobReports reports) {
+    this.events = events;
+    this.jobs = jobs;
+    this.executors = executors;
+    this.client = client;
+    this.clientJobs = clientJobs;
+    this.shared = shared;
     this.reports = reports;
   }
 
   /** Waits for the end of the job, then opens its rows; empty when it has not ended by then. */
   Answer<Optional<ResultStream>> open(TrackedJob job, long timeoutMs) {
-    run.clientJobs().lost().found(job.id());
-    run.clientJobs().foreign().follow(job);
+    clientJobs.lost().found(job.id());
+    clientJobs.foreign().follow(job);
     if (job.awaitEnd(timeoutMs)) {
       return open(job, job.end().join()).then(rows -> new Answer.Ok<>(Optional.of(rows)));
     }
@@ -46,15 +67,15 @@ final class Results {
    * of their job. Clients of another scheduler than the owner wait for the end.
    */
   Answer<Optional<ResultStream>> openEarly(TrackedJob job, long timeoutMs) {
-    Optional<PlannedQuery> plan = job.end().isDone() ? Optional.empty() : run.jobs().plan(job);
+    Optional<PlannedQuery> plan = job.end().isDone() ? Optional.empty() : jobs.plan(job);
     if (plan.isEmpty()
         || plan.get().plan().parts() == 1
         || plan.get().plan().analyze()
-        || run.jobs().isForeign(job)) {
+        || jobs.isForeign(job)) {
       return open(job, timeoutMs);
     }
-    run.clientJobs().lost().found(job.id());
-    var source = new PartSource(run, job);
+    clientJobs.lost().found(job.id());
+    var source = new PartSource(events, executors, client, job);
     try {
       boolean begins = source.await(0, timeoutMs).isPresent();
       return new Answer.Ok<>(
@@ -103,7 +124,7 @@ final class Results {
   }
 
   private Answer<ResultStream> rows(TrackedJob job, List<ResultPart> parts) {
-    Optional<PlannedQuery> plan = run.jobs().plan(job);
+    Optional<PlannedQuery> plan = jobs.plan(job);
     if (plan.isEmpty() && isCountOfWrite(job)) {
       byte[] count = parts.getFirst().output().inline().toByteArray();
       return new Answer.Ok<>(
@@ -118,7 +139,7 @@ final class Results {
     List<ResultColumn> columns = plan.get().plan().columns();
     if (parts.size() > 1) {
       long all = parts.stream().mapToLong(part -> part.output().rows()).sum();
-      var inOrder = new AnswerParts(new PartSource(run, job), parts.size());
+      var inOrder = new AnswerParts(new PartSource(events, executors, client, job), parts.size());
       return new Answer.Ok<>(read(job, columns, all, inOrder));
     }
     ResultPart part = parts.getFirst();
@@ -131,13 +152,13 @@ final class Results {
       return new Answer.Retryable<>("the result was lost; run the statement again");
     }
     OutputFile file = part.output().files().getFirst();
-    if (run.executors().address(part.executor()).isEmpty()) {
+    if (executors.address(part.executor()).isEmpty()) {
       return new Answer.Retryable<>(
           "executor " + part.executor() + ", which holds the result, is not there");
     }
     var arrow =
         new FetchedStream(
-            run.client(), part.executor(), () -> run.executors().address(part.executor()), file, 0);
+            client, part.executor(), () -> executors.address(part.executor()), file, 0);
     return new Answer.Ok<>(read(job, columns, rows, arrow.start()));
   }
 
@@ -187,15 +208,15 @@ final class Results {
 
     synchronized void begin() {
       if (!ended) {
-        run.events().put(new Event.ReadingBegins(job.id()));
-        elsewhere = run.shared() ? run.clientJobs().foreign().reading(job.id()) : () -> {};
+        events.put(new Event.ReadingBegins(job.id()));
+        elsewhere = shared ? clientJobs.foreign().reading(job.id()) : () -> {};
       }
     }
 
     synchronized void end() {
       Runnable last = elsewhere;
       if (!ended && last != null) {
-        run.events().put(new Event.ReadingEnds(job.id()));
+        events.put(new Event.ReadingEnds(job.id()));
         last.run();
       }
       ended = true;

@@ -11,13 +11,18 @@ import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.stage.QueryPlan.ResultColumn;
 import io.mangonel.planner.text.Parameters;
 import io.mangonel.planner.text.StatementHead;
+import io.mangonel.scheduler.cluster.ClientJobs;
+import io.mangonel.scheduler.job.JobDirectory;
 import io.mangonel.scheduler.job.JobIds;
 import io.mangonel.scheduler.job.PlannedQuery;
 import io.mangonel.scheduler.job.Planning;
 import io.mangonel.scheduler.job.Planning.ClusterSize;
 import io.mangonel.scheduler.job.TrackedJob;
 import io.mangonel.scheduler.limits.ShellLimits;
-import io.mangonel.scheduler.run.SchedulerRun;
+import io.mangonel.scheduler.loop.Clock;
+import io.mangonel.scheduler.loop.EventQueue;
+import io.mangonel.scheduler.peer.ExecutorDirectory;
+import io.mangonel.scheduler.store.StoredState;
 import io.mangonel.scheduler.store.SubmitRecord;
 import io.mangonel.wire.Waits;
 import java.util.ArrayList;
@@ -31,7 +36,7 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** Statements on their way to a job, or to an answer without one. */
-final class Submissions {
+public final class Submissions {
   /**
    * Stands for a value of which DuckDB cannot tell the type.
    *
@@ -56,28 +61,55 @@ final class Submissions {
   /** Between an idempotency key and the job whose answer is gone. */
   private static final String AFTER = "\0after ";
 
-  private final SchedulerRun run;
+  private final EventQueue events;
+  private final JobDirectory jobs;
+  private final ExecutorDirectory executors;
+  private final Planning planning;
+  private final ClientJobs clientJobs;
+  private final StoredState stored;
+  private final Clock clock;
+  private final boolean shared;
+  private final String engineVersion;
   private final CatalogStatements catalog;
   private final long executorWaitMs;
   private final JobIds ids = new JobIds();
   private final EarlyPlans earlyPlans;
   private final TransactionStatements transactions;
 
-  Submissions(
-      SchedulerRun run, CatalogStatements catalog, JobReports reports, long executorWaitMs) {
-    this.run = run;
+  public Submissions(
+      EventQueue events,
+      JobDirectory jobs,
+      ExecutorDirectory executors,
+      Planning planning,
+      ClientJobs clientJobs,
+      StoredState stored,
+      Clock clock,
+      boolean shared,
+      String engineVersion,
+      CatalogStatements catalog,
+      JobReports reports,
+      long executorWaitMs) {
+    this.events = events;
+    this.jobs = jobs;
+    this.executors = executors;
+    this.planning = planning;
+    this.clientJobs = clientJobs;
+    this.stored = stored;
+    this.clock = clock;
+    this.shared = shared;
+    this.engineVersion = engineVersion;
     this.catalog = catalog;
     this.executorWaitMs = executorWaitMs;
     this.transactions = new TransactionStatements(catalog, reports);
-    this.earlyPlans = new EarlyPlans(run, catalog);
+    this.earlyPlans = new EarlyPlans(planning, shared, catalog);
   }
 
   Answer<Submission.Header> describe(StatementRequest statement) {
-    ClusterSize size = run.planning().clusterSize().orElse(new ClusterSize(1, 1));
+    ClusterSize size = planning.clusterSize().orElse(new ClusterSize(1, 1));
     return request(statement)
         .then(
             asked ->
-                planned(statement, run.planning().plan(asked, size))
+                planned(statement, planning.plan(asked, size))
                     .then(result -> new Answer.Ok<>(header(asked.request(), columns(result)))));
   }
 
@@ -116,7 +148,7 @@ final class Submissions {
   }
 
   private Answer<List<@Nullable String>> parameterTypes(Planning.Statement asked) {
-    return switch (run.planning().parameterTypes(asked)) {
+    return switch (planning.parameterTypes(asked)) {
       case Planning.Outcome.ParameterTypes(List<@Nullable String> types) -> new Answer.Ok<>(types);
       case Planning.Outcome.Planned _ -> throw new IllegalStateException("asked for types");
       case Planning.Outcome.Overloaded(String message) -> new Answer.Retryable<>(message);
@@ -209,7 +241,7 @@ final class Submissions {
       StatementRequest statement, Planning.Statement asked, EarlyPlans.@Nullable Early early) {
     JobRequest request = asked.request();
     if (request.idempotencyKey().isEmpty()) {
-      return run.clientJobs()
+      return clientJobs
           .reattachment()
           .find(request)
           .map(this::attach)
@@ -230,7 +262,7 @@ final class Submissions {
     JobRequest request = asked.request();
     if (!before.isOf(request)
         || StatementHead.writes(request.sql())
-        || !run.clientJobs().earlier().isAnswerGone(before.job())) {
+        || !clientJobs.earlier().isAnswerGone(before.job())) {
       return attach(before, request);
     }
     String key = request.idempotencyKey().split(AFTER, 2)[0] + AFTER + before.job();
@@ -242,7 +274,7 @@ final class Submissions {
   private Optional<SubmitRecord> before(JobRequest request) {
     return request.idempotencyKey().isEmpty()
         ? Optional.empty()
-        : run.stored().submit(request.principal(), request.idempotencyKey());
+        : stored.submit(request.principal(), request.idempotencyKey());
   }
 
   /** With the values in place of the parameters: the job is the statement as it runs. */
@@ -283,8 +315,8 @@ final class Submissions {
             statement.workingDirectory(),
             Objects.requireNonNullElse(statement.sessionId(), ""),
             statement.principal(),
-            run.engineVersion(),
-            run.clock().nowMs(),
+            engineVersion,
+            clock.nowMs(),
             Objects.requireNonNullElse(statement.idempotencyKey(), ""),
             timeoutMs.get());
     return new Answer.Ok<>(new Planning.Statement(request, meaning.definitions()));
@@ -299,14 +331,14 @@ final class Submissions {
   }
 
   private Answer<Submission> attach(JobId existing) {
-    Optional<TrackedJob> found = run.jobs().find(existing);
+    Optional<TrackedJob> found = jobs.find(existing);
     if (found.isEmpty()) {
-      return run.stored().open(existing)
+      return stored.open(existing)
           ? new Answer.Retryable<>("job " + existing + " is another scheduler's; ask again")
           : gone(existing);
     }
     TrackedJob job = found.get();
-    Optional<PlannedQuery> plan = run.jobs().plan(job);
+    Optional<PlannedQuery> plan = jobs.plan(job);
     if (plan.isEmpty() && Results.isCountOfWrite(job)) {
       var count = header(job.request(), List.of(QueryPlan.COUNT));
       return new Answer.Ok<>(new Submission.Job(existing, count, false));
@@ -314,8 +346,7 @@ final class Submissions {
     if (plan.isEmpty() && !job.awaitPlan(ShellLimits.PLANNING_DEADLINE_MS)) {
       return new Answer.Retryable<>("job " + existing + " is still being planned");
     }
-    return run.jobs()
-        .plan(job)
+    return jobs.plan(job)
         .<Answer<Submission>>map(
             known ->
                 new Answer.Ok<>(
@@ -342,9 +373,9 @@ final class Submissions {
   private Answer<Submission> submitNew(
       StatementRequest statement, Planning.Statement asked, EarlyPlans.@Nullable Early early) {
     JobRequest request = asked.request();
-    long deadlineMs = run.clock().nowMs() + executorWaitMs;
+    long deadlineMs = clock.nowMs() + executorWaitMs;
     while (true) {
-      Optional<ClusterSize> size = run.planning().clusterSize();
+      Optional<ClusterSize> size = planning.clusterSize();
       if (size.isEmpty()) {
         return new Answer.Retryable<>("the scheduler is overloaded; try again later");
       }
@@ -375,31 +406,29 @@ final class Submissions {
 
   private Planning.Outcome plan(
       StatementRequest statement, Planning.Statement asked, ClusterSize size) {
-    return statement.suspect()
-        ? run.planning().planSuspect(asked, size)
-        : run.planning().plan(asked, size);
+    return statement.suspect() ? planning.planSuspect(asked, size) : planning.plan(asked, size);
   }
 
   /** A statement that cannot be planned is a failed job: people look for it in the list. */
   private void recordRejected(JobRequest request, String message) {
     JobId id = ids.next(request.submittedAtMs(), false);
-    run.jobs().track(id, request, null).rejected(message);
-    if (!run.events().offer(new Event.JobQueued(id, request))) {
-      run.jobs().forget(id);
+    jobs.track(id, request, null).rejected(message);
+    if (!events.offer(new Event.JobQueued(id, request))) {
+      jobs.forget(id);
     }
   }
 
   /** A plan depends on the cluster: a query is planned once there is one to run it. */
   private boolean awaitExecutor(long deadlineMs) {
     while (true) {
-      long seen = run.executors().registrationsSeen();
-      if (run.planning().clusterSize().filter(size -> size.executors() > 0).isPresent()) {
+      long seen = executors.registrationsSeen();
+      if (planning.clusterSize().filter(size -> size.executors() > 0).isPresent()) {
         return true;
       }
-      long leftMs = deadlineMs - run.clock().nowMs();
+      long leftMs = deadlineMs - clock.nowMs();
       // One that was silent comes back without a registration.
       long waitMs = Math.min(leftMs, ShellLimits.EXECUTOR_RECHECK_MS);
-      if (leftMs <= 0 || !run.executors().awaitNextRegistration(seen, waitMs)) {
+      if (leftMs <= 0 || !executors.awaitNextRegistration(seen, waitMs)) {
         return false;
       }
     }
@@ -427,7 +456,7 @@ final class Submissions {
   private Answer<Submission> start(
       StatementRequest statement, JobRequest request, PlanResult result) {
     if (changes(result)) {
-      run.clientJobs().reattachment().moveOn(request);
+      clientJobs.reattachment().moveOn(request);
       return transactions.change(request, () -> perform(statement, request, result));
     }
     return perform(statement, request, result);
@@ -464,10 +493,10 @@ final class Submissions {
 
   private Answer<Submission> start(JobRequest request, PlannedQuery plan, boolean firstSend) {
     JobId id = ids.next(request.submittedAtMs(), plan.jobPlan().light());
-    TrackedJob job = run.jobs().track(id, request, plan);
+    TrackedJob job = jobs.track(id, request, plan);
     var queued = new Event.JobQueued(id, request, plan.jobPlan(), firstSend);
-    if (!run.events().offer(queued)) {
-      run.jobs().forget(id);
+    if (!events.offer(queued)) {
+      jobs.forget(id);
       return new Answer.Retryable<>("the scheduler is overloaded; try again later");
     }
     TrackedJob.Acceptance acceptance;
@@ -499,7 +528,7 @@ final class Submissions {
    */
   private Answer<Submission> late(JobId id, JobRequest request) {
     if (request.idempotencyKey().isEmpty()) {
-      run.events().put(new Event.CancelRequested(id, "it was not durable in time"));
+      events.put(new Event.CancelRequested(id, "it was not durable in time"));
     }
     return new Answer.Retryable<>("the state store does not answer; try again later");
   }

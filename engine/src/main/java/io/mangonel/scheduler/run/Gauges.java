@@ -2,7 +2,10 @@ package io.mangonel.scheduler.run;
 
 import io.mangonel.core.owner.JobView;
 import io.mangonel.core.record.ExecutorInfo;
+import io.mangonel.scheduler.cluster.StoreUpkeep;
 import io.mangonel.scheduler.insight.SchedulerMetrics;
+import io.mangonel.scheduler.job.Planning;
+import io.mangonel.scheduler.loop.EventQueue;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -11,10 +14,8 @@ import java.util.Map;
 final class Gauges {
   private Gauges() {}
 
-  /**
-   * @param run started
-   */
-  static void register(SchedulerMetrics metrics, SchedulerRun run) {
+  static void register(
+      SchedulerMetrics metrics, EventQueue events, Planning planning, StoreUpkeep upkeep) {
     metrics.gauge(
         "mangonel_jobs",
         "Jobs that have not ended, or are still kept, by state. FINISHED repeats COMPLETED.",
@@ -24,7 +25,7 @@ final class Gauges {
           for (JobView.Phase phase : JobView.Phase.values()) {
             counts.put(phase, 0);
           }
-          run.events()
+          events
               .ask(core -> core.jobs())
               .orElse(List.of())
               .forEach(line -> counts.merge(line.phase(), 1, Integer::sum));
@@ -37,7 +38,7 @@ final class Gauges {
         "Task slots of registered executors: all, and those that run a task of this scheduler.",
         "kind",
         callback -> {
-          List<ExecutorInfo.View> alive = alive(run);
+          List<ExecutorInfo.View> alive = alive(events);
           callback.call(alive.stream().mapToInt(view -> view.info().slots()).sum(), "all");
           callback.call(alive.stream().mapToInt(ExecutorInfo.View::runningTasks).sum(), "running");
         });
@@ -45,21 +46,22 @@ final class Gauges {
         "mangonel_executors",
         "Executors that get work.",
         "state",
-        callback -> callback.call(alive(run).size(), "alive"));
+        callback -> callback.call(alive(events).size(), "alive"));
     metrics.gauge(
         "mangonel_queue_depth",
         "What waits: events for the loop, statements for a planner.",
         "queue",
         callback -> {
-          callback.call(run.events().size(), "loop");
-          callback.call(run.planning().waiting(), "planning");
+          callback.call(events.size(), "loop");
+          callback.call(planning.waiting(), "planning");
         });
     metrics.gauge(
         "mangonel_store_bytes",
         "The shared store: what it holds, what its files take, and its quota.",
         "kind",
         callback ->
-            run.space()
+            upkeep
+                .space()
                 .ifPresent(
                     space -> {
                       callback.call((double) space.usedBytes(), "used");
@@ -68,8 +70,8 @@ final class Gauges {
                     }));
   }
 
-  private static List<ExecutorInfo.View> alive(SchedulerRun run) {
-    return run.events().ask(core -> core.executors()).orElse(List.of()).stream()
+  private static List<ExecutorInfo.View> alive(EventQueue events) {
+    return events.ask(core -> core.executors()).orElse(List.of()).stream()
         .filter(ExecutorInfo.View::alive)
         .toList();
   }

@@ -22,7 +22,9 @@ import io.mangonel.scheduler.insight.JobHistories;
 import io.mangonel.scheduler.insight.SchedulerMetrics;
 import io.mangonel.scheduler.job.JobDirectory;
 import io.mangonel.scheduler.job.PlanRehearsal;
+import io.mangonel.scheduler.job.PlannedQuery;
 import io.mangonel.scheduler.job.Planning;
+import io.mangonel.scheduler.job.TrackedJob;
 import io.mangonel.scheduler.limits.ShellLimits;
 import io.mangonel.scheduler.loop.Clock;
 import io.mangonel.scheduler.loop.Committer;
@@ -36,6 +38,13 @@ import io.mangonel.scheduler.peer.ExecutorDoor;
 import io.mangonel.scheduler.peer.LaunchBatches;
 import io.mangonel.scheduler.peer.PollWaits;
 import io.mangonel.scheduler.peer.StatusWaits;
+import io.mangonel.scheduler.query.CatalogStatements;
+import io.mangonel.scheduler.query.ClusterReports;
+import io.mangonel.scheduler.query.JobAccess;
+import io.mangonel.scheduler.query.JobReports;
+import io.mangonel.scheduler.query.QueryService;
+import io.mangonel.scheduler.query.Results;
+import io.mangonel.scheduler.query.Submissions;
 import io.mangonel.scheduler.store.FencedStore;
 import io.mangonel.scheduler.store.StoreSweep;
 import io.mangonel.scheduler.store.StoredState;
@@ -45,6 +54,7 @@ import io.mangonel.wire.Channels;
 import io.mangonel.wire.HostPort;
 import io.mangonel.wire.executor.ExecutorClient;
 import io.mangonel.wire.peer.PeerClient;
+import io.mangonel.wire.peer.PeerEndpoint;
 import io.mangonel.wire.scheduler.SchedulerClient;
 import io.mangonel.wire.scheduler.SchedulerEndpoint;
 import java.util.LinkedHashSet;
@@ -203,6 +213,11 @@ public final class SchedulerRun implements AutoCloseable {
     return door;
   }
 
+  /** Returns the service that other schedulers call on behalf of their clients. */
+  public PeerEndpoint peerDoor() {
+    return clientJobs.door().endpoint();
+  }
+
   /** Returns the addresses of all known schedulers, this one first. */
   private List<HostPort> schedulers() {
     HostPort mine = address;
@@ -283,7 +298,7 @@ public final class SchedulerRun implements AutoCloseable {
           clientJobs.foreign()::touchReads);
       upkeep.start();
     }
-    Gauges.register(metrics, this);
+    Gauges.register(metrics, events, planning, upkeep);
     startedSignal.countDown();
     sweepOften(sweep);
   }
@@ -346,7 +361,7 @@ public final class SchedulerRun implements AutoCloseable {
    * Waits until the run has started, and returns false if that takes too long. The wait is shorter
    * for a scheduler that comes back after losing its key, because others can serve the client.
    */
-  public boolean awaitStart() {
+  private boolean awaitStart() {
     long mostMs =
         !setup.formerly.isEmpty() ? ShellLimits.COMEBACK_WAIT_MS : ShellLimits.START_DEADLINE_MS;
     try {
@@ -394,75 +409,55 @@ public final class SchedulerRun implements AutoCloseable {
                 new FencedException("the lease of scheduler " + setup.self + " ended")));
   }
 
-  public EventQueue events() {
-    return events;
-  }
-
-  public JobDirectory jobs() {
-    return jobs;
-  }
-
-  public ExecutorDirectory executors() {
-    return executors;
-  }
-
-  public ExecutorClient client() {
-    return client;
-  }
-
-  public Planning planning() {
-    return planning;
-  }
-
-  public JobHistories histories() {
-    return histories;
-  }
-
-  public SchedulerMetrics metrics() {
-    return metrics;
-  }
-
-  /** What clients have to do with jobs of other schedulers, and of those that are gone. */
-  public ClientJobs clientJobs() {
-    return clientJobs;
-  }
-
-  /** How full a shared store is; empty when it is not known. */
-  Optional<StateBackend.Space> space() {
-    Started run = started;
-    return run == null ? Optional.empty() : run.upkeep.space();
-  }
-
-  /** Whether other schedulers may use the store, too. */
-  public boolean shared() {
-    return setup.shared;
-  }
-
   /** This scheduler's incarnation. */
   public Incarnation self() {
     return setup.self;
   }
 
-  public StoredState stored() {
-    return stored;
+  /**
+   * Wires the parts that answer clients.
+   *
+   * @param executorWaitMs how long a statement waits for the first executor
+   */
+  public QueryService.Serving serving(CatalogStatements catalog, long executorWaitMs) {
+    var reports = new JobReports(events, jobs, histories, stored, setup.shared);
+    return new QueryService.Serving(
+        new Submissions(
+            events,
+            jobs,
+            executors,
+            planning,
+            clientJobs,
+            stored,
+            setup.clock,
+            setup.shared,
+            setup.engineVersion,
+            catalog,
+            reports,
+            executorWaitMs),
+        new Results(events, jobs, executors, client, clientJobs, setup.shared, reports),
+        reports,
+        new JobAccess(events, jobs, clientJobs, setup.clock, setup.shared, this::markCancelled),
+        new ClusterReports(setup.self, events, executors, stored, metrics, setup.engineVersion),
+        this::awaitStart,
+        events::isClosed);
   }
 
-  /**
-   * Tells the loop, and writes the mark that the owner and a claim of the job read (rule D7).
-   * Returns whether the mark is surely there.
-   */
-  public boolean cancel(JobId job, String reason) {
-    events.put(new Event.CancelRequested(job, reason));
+  private boolean markCancelled(JobId job) {
     Started run = started;
     return run != null && run.store.markCancelled(job);
   }
 
-  public String engineVersion() {
-    return setup.engineVersion;
+  /** Queues a job that is already planned. The warm-up and the benchmarks have no client. */
+  public TrackedJob queue(JobId job, JobRequest request, PlannedQuery plan) {
+    TrackedJob tracked = jobs.track(job, request, plan);
+    events.put(new Event.JobQueued(job, request, plan.jobPlan(), true));
+    return tracked;
   }
 
-  public Clock clock() {
-    return setup.clock;
+  /** Finds a job that was given to {@link #queue}, here or at another scheduler. */
+  public Optional<TrackedJob> find(JobId job) {
+    return jobs.find(job);
   }
 
   /**
@@ -493,11 +488,12 @@ public final class SchedulerRun implements AutoCloseable {
   }
 
   /**
-   * Waits a moment if there are other schedulers: they take over now. Once the port closes, all of
-   * them and all executors ask each other about it, and the threads here end, which takes the
-   * processors from what the jobs wait for.
+   * Sends waiting clients elsewhere, then pauses while other schedulers take over. Call it after
+   * the key is gone, or the clients would find their jobs still owned by this scheduler. The pause
+   * delays the closing of the port, whose inquiries would compete with the takeover for processors.
    */
-  public void leaveTimeToOthers() {
+  public void leaveToOthers() {
+    jobs.leave();
     if (!members.others(setup.self).isEmpty()) {
       LockSupport.parkNanos(ShellLimits.HANDOVER_MS * 1_000_000);
     }

@@ -2,7 +2,6 @@ package io.mangonel.scheduler.warmup;
 
 import io.grpc.ServerServiceDefinition;
 import io.mangonel.core.graph.EdgeKind;
-import io.mangonel.core.owner.Event;
 import io.mangonel.core.owner.Limits;
 import io.mangonel.core.record.JobRequest;
 import io.mangonel.core.task.Incarnation;
@@ -107,7 +106,7 @@ public final class WarmUp implements AutoCloseable {
     if (!executor.awaitHeld(leftMs())) {
       return false;
     }
-    Optional<TrackedJob> job = heir.run.jobs().find(id);
+    Optional<TrackedJob> job = heir.run.find(id);
     owner.run.handOver(owner.server::refuse);
     return job.isPresent() && job.get().awaitEnd(leftMs());
   }
@@ -163,8 +162,7 @@ public final class WarmUp implements AutoCloseable {
     var request =
         new JobRequest(
             "SELECT 1", new TreeMap<>(), "/", "warm-up", "", ENGINE_VERSION, clock.nowMs(), "");
-    to.jobs().track(job, request, plan);
-    to.events().put(new Event.JobQueued(job, request, plan.jobPlan(), true));
+    to.queue(job, request, plan);
     return job;
   }
 

@@ -3,7 +3,6 @@ package io.mangonel.workbench.scale;
 import io.mangonel.cli.options.CommandFailure;
 import io.mangonel.core.Bytes;
 import io.mangonel.core.graph.EdgeKind;
-import io.mangonel.core.owner.Event;
 import io.mangonel.core.record.TerminalRecord;
 import io.mangonel.core.task.Incarnation;
 import io.mangonel.core.task.JobId;
@@ -123,8 +122,7 @@ final class ServedWorld implements AutoCloseable {
   CompletableFuture<TerminalRecord> submit(PlannedQuery plan) {
     JobId job = ids.next(clock.nowMs(), plan.jobPlan().light());
     var request = Shapes.request("user", planner.engineVersion(), clock.nowMs());
-    var end = scheduler.jobs().track(job, request, plan).end();
-    scheduler.events().put(new Event.JobQueued(job, request, plan.jobPlan(), true));
+    var end = scheduler.queue(job, request, plan).end();
     return end;
   }
 
