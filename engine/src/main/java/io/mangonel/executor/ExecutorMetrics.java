@@ -28,7 +28,7 @@ final class ExecutorMetrics {
   private final Counter ended =
       Counter.builder()
           .name("mangonel_tasks_ended")
-          .help("Tasks that ended, by how.")
+          .help("Tasks that ended, by outcome.")
           .labelNames("outcome")
           .register(registry);
   private final Counter outputBytes =
@@ -45,7 +45,7 @@ final class ExecutorMetrics {
       Histogram.builder()
           .name("mangonel_task_duration")
           .unit(Unit.SECONDS)
-          .help("From a task's start to its end.")
+          .help("Running time of a task.")
           .classicOnly()
           .classicUpperBounds(TASK_BUCKETS)
           .register(registry);

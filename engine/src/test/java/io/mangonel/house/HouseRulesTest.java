@@ -1,5 +1,6 @@
 package io.mangonel.house;
 
+import java.nio.file.Path;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -54,7 +55,10 @@ class HouseRulesTest {
   }
 
   @Test
-  void noBannedWords() {
+void noTwoClassesShareAName() {
+assertThat(files.stream().filter(file -> file.isMain() && !file.isPackageInfo()).map(file -> Path.of(file.path()).getFileName().toString())).doesNotHaveDuplicates(); }
+
+@Test void noBannedWords() {
     assertThat(Wording.violations(files)).isEmpty();
   }
 

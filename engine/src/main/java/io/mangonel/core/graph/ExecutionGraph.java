@@ -389,10 +389,12 @@ public final class ExecutionGraph {
       case GraphTransition.TaskFailed(var id, var reason) -> applyFailure(id, reason);
       case GraphTransition.ExecutorGone(var executor, _, var kept, var reason) ->
           applyGone(executor, new TreeSet<>(kept), reason);
-      case GraphTransition.RowsSent(int partition) ->
-          {
-for (int next = sent.partition() + 1; next <= partition; next++) {
-winner(rootId(), next).ifPresent(won -> sent = sent.with(won.id().partition(), won.output())); } }
+      case GraphTransition.RowsSent(int partition) -> {
+        for (int next = sent.partition() + 1; next <= partition; next++) {
+          winner(rootId(), next)
+              .ifPresent(won -> sent = sent.with(won.id().partition(), won.output()));
+        }
+      }
       case GraphTransition.PublishingBegun() -> publishing = true;
     }
   }
@@ -400,8 +402,11 @@ winner(rootId(), next).ifPresent(won -> sent = sent.with(won.id().partition(), w
   /** A client that has some rows of a partition can only be given the rest of the same ones. */
   private void checkRepetition(TaskAttemptId id, TaskOutput output) {
     if (id.stage() == rootId() && id.partition() <= sent.partition()) {
-if (!sent.goesOnWith(id.partition(), output)) { failSent("they came out differently when they were made again"); }
-sent = sent.with(id.partition(), output); }
+      if (!sent.goesOnWith(id.partition(), output)) {
+        failSent("they came out differently when they were made again");
+      }
+      sent = sent.with(id.partition(), output);
+    }
   }
 
   private void applyFailure(TaskAttemptId id, Failure reason) {

@@ -49,7 +49,7 @@ final class Gauges {
         callback -> callback.call(alive(events).size(), "alive"));
     metrics.gauge(
         "mangonel_queue_depth",
-        "What waits: events for the loop, statements for a planner.",
+        "Events that wait for the loop, and statements that wait for planning.",
         "queue",
         callback -> {
           callback.call(events.size(), "loop");
@@ -57,7 +57,7 @@ final class Gauges {
         });
     metrics.gauge(
         "mangonel_store_bytes",
-        "The shared store: what it holds, what its files take, and its quota.",
+        "The sizes of etcd: used, file and quota.",
         "kind",
         callback ->
             upkeep

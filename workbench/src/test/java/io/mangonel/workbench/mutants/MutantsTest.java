@@ -1,5 +1,7 @@
 package io.mangonel.workbench.mutants;
 
+import org.junit.jupiter.api.io.TempDir;
+import java.nio.file.Files;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -33,15 +35,16 @@ final class MutantsTest {
 
   /** That each is caught only planting them tells. */
   @Test
-  void everyRuleHasAMutantAndNoRowOfTheirPageNamesOneThatIsGone() throws IOException {
+  void everyRuleHasAMutantAndTheirPageIsUpToDate(@TempDir Path directory) throws IOException {
     var mutants = Mutant.all(sources.mutants());
     var rules = new TreeSet<>(MutantTable.RULES);
     mutants.forEach(mutant -> rules.removeAll(mutant.rules()));
     assertThat(rules).as("rules without a mutant").isEmpty();
-    var page = Path.of("").toAbsolutePath().resolveSibling("docs").resolve("mutants.md");
-    assertThat(MutantTable.read(page).stream().map(MutantTable.Row::mutant))
-        .isNotEmpty()
-        .isSubsetOf(mutants.stream().map(Mutant::name).toList());
+    Path page = Path.of("MUTANTS.md");
+Path fresh = Files.copy(page, directory.resolve("page.md"));
+MutantTable.write(fresh, mutants, Map.of());
+assertThat(page).hasSameTextualContentAs(fresh);
+assertThat(MutantTable.read(page).stream().map(MutantTable.Row::mutant)).hasSameElementsAs(mutants.stream().map(Mutant::name).toList());
   }
 
   @Test
