@@ -1,9 +1,9 @@
 package io.mangonel.house;
 
-import java.nio.file.Path;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -55,10 +55,16 @@ class HouseRulesTest {
   }
 
   @Test
-void noTwoClassesShareAName() {
-assertThat(files.stream().filter(file -> file.isMain() && !file.isPackageInfo()).map(file -> Path.of(file.path()).getFileName().toString())).doesNotHaveDuplicates(); }
+  void noTwoClassesShareAName() {
+    assertThat(
+            files.stream()
+                .filter(file -> file.isMain() && !file.isPackageInfo())
+                .map(file -> Path.of(file.path()).getFileName().toString()))
+        .doesNotHaveDuplicates();
+  }
 
-@Test void noBannedWords() {
+  @Test
+  void noBannedWords() {
     assertThat(Wording.violations(files)).isEmpty();
   }
 

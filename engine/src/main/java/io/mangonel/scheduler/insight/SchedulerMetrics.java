@@ -40,14 +40,12 @@ public final class SchedulerMetrics {
   private final PrometheusRegistry registry = new PrometheusRegistry();
   private final Counter submitted =
       counter("mangonel_jobs_submitted", "Jobs whose creation became durable.");
-  private final Counter ended = counter("mangonel_jobs_ended", "Jobs that ended, by final state.", "state");
+  private final Counter ended =
+      counter("mangonel_jobs_ended", "Jobs that ended, by final state.", "state");
   private final Counter claimed =
       counter("mangonel_jobs_claimed", "Jobs taken over from an earlier scheduler.");
   private final Counter takeovers =
-      counter(
-          "mangonel_takeovers",
-          "Schedulers whose jobs this one took over.",
-          "cause");
+      counter("mangonel_takeovers", "Schedulers whose jobs this one took over.", "cause");
   private final Counter suspicions =
       counter("mangonel_suspicions", "Keys of other schedulers deleted by suspicion.");
   private final Counter launches = counter("mangonel_task_launches", "Attempts launched.");
@@ -66,11 +64,13 @@ public final class SchedulerMetrics {
   private final Counter commits =
       counter("mangonel_commits", "Transactions sent to the state store, by outcome.", "outcome");
   private final Histogram commitSeconds =
-      histogram("mangonel_commit_duration", "Time from sending a commit to its outcome.", COMMIT_BUCKETS);
+      histogram(
+          "mangonel_commit_duration", "Time from sending a commit to its outcome.", COMMIT_BUCKETS);
   private final Histogram loopLag =
       histogram("mangonel_loop_lag", "How long an event waited for the loop.", LAG_BUCKETS);
   private final Histogram planningSeconds =
-      histogram("mangonel_planning_duration", "Planning time, including the wait.", PLANNING_BUCKETS);
+      histogram(
+          "mangonel_planning_duration", "Planning time, including the wait.", PLANNING_BUCKETS);
   private final Counter wholeRuns =
       counter("mangonel_plans_whole", "Plans of queries that run whole, as one task.");
 

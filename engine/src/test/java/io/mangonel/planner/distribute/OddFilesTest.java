@@ -167,7 +167,8 @@ class OddFilesTest {
       Files.createLink(directory.resolve(day + "b.parquet"), directory.resolve("0.parquet"));
       QueryPlan plan =
           plan(
-              "SELECT c1 FROM read_parquet('{dir}/%d[ab].parquet', filename = false) WHERE c2 < 10".formatted(day));
+              "SELECT c1 FROM read_parquet('{dir}/%d[ab].parquet', filename = false) WHERE c2 < 10"
+                  .formatted(day));
       assertThat(plan.stages().getFirst().estimatedRows())
           .as("day %s", day)
           .isBetween(8_000.0, 10_000.0);
