@@ -8,7 +8,12 @@ import java.net.ConnectException;
 import java.net.UnknownHostException;
 import org.apache.arrow.flight.FlightRuntimeException;
 
-/** What the end of a call says. */
+/**
+ * What the end of a call says.
+ *
+ * <p>An error that a scheduler answered has a trailer, and a broken connection has none. gRPC's
+ * status is UNAVAILABLE for both.
+ */
 public final class LinkFailures {
   private LinkFailures() {}
 

@@ -13,7 +13,13 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The connections of a process to its peers: one channel each, made when first asked for. */
+/**
+ * The connections of a process to its peers: one channel each, made when first asked for.
+ *
+ * <p>A channel whose call failed is replaced. gRPC reports a channel's state only after its calls
+ * have failed, so a quick retry would get the old failure although the peer is back. {@code
+ * enterIdle} has the same gap, and {@code waitForReady} hides an absent peer until the deadline.
+ */
 public final class Channels implements AutoCloseable {
   private final Map<HostPort, Connection> byPeer = new LinkedHashMap<>(16, 0.75f, true);
 

@@ -11,6 +11,8 @@ import java.util.List;
  * The last statements that dropped something and had an idempotency key: what they dropped has no
  * record that could keep it. Sent again, such a statement is done, also when somebody has made
  * another one of the name meanwhile.
+ *
+ * <p>They share one record, because nothing would sweep a record of a submit that has no job.
  */
 record RecentDrops(List<Drop> drops) {
   /** Drops that are remembered; the oldest is forgotten first. */

@@ -40,6 +40,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Sends the agent's messages to schedulers, each once and on its own virtual thread. A message is
  * dropped if its call fails or too many are under way; the core repeats it later.
+ *
+ * <p>Beyond a few calls in flight, statuses share a call, because a call costs far more than its
+ * content. A pause to gather them would delay every lone task.
  */
 final class SchedulerLinks {
   private static final Logger LOG = LoggerFactory.getLogger(SchedulerLinks.class);

@@ -29,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.MDC;
 
-/** Each task on a thread of its own; its end is on record before the agent hears of it. */
+/** Runs each task on its own thread. A task's end is recorded before the agent hears of it. */
 final class TaskThreads implements Tasks {
   private static final Logger LOG = LoggerFactory.getLogger(TaskThreads.class);
 
@@ -42,10 +42,10 @@ final class TaskThreads implements Tasks {
   private final String incarnation;
   private final RunningTasks running = new RunningTasks();
 
-  /** As many as there are slots: the agent starts no more tasks. */
+  /** The threads of ordinary tasks. The agent starts no more tasks than there are slots. */
   private final ExecutorService threads = Executors.newCachedThreadPool(new BackgroundThreads());
 
-  /** For the lane: what is small goes before. */
+  /** The threads of lanes, which keep their normal priority. */
   private final ExecutorService laneThreads =
       Executors.newCachedThreadPool(
           Thread.ofPlatform().daemon().stackSize(EngineSettings.STACK_BYTES).factory());
@@ -97,7 +97,7 @@ final class TaskThreads implements Tasks {
         });
   }
 
-  /** For the log, by which people and tests count what ran twice. */
+  /** Words an outcome for the log, in which people and tests count the tasks that ran twice. */
   private static String inWords(TaskOutcome outcome) {
     return switch (outcome) {
       case TaskOutcome.Succeeded(TaskOutput output) -> "succeeded with " + output.rows() + " rows";
@@ -113,7 +113,7 @@ final class TaskThreads implements Tasks {
     return failure instanceof Failure.UserError ? "UserError" : failure.toString();
   }
 
-  /** Before the status is reported: what an owner counts on survives this process (rule T12). */
+  /** Records an outcome before it is reported, so that it survives this process (rule T12). */
   private TaskOutcome remember(
       TaskLaunch launch, TaskOutcome outcome, TaskWork work, long startNs) {
     long ranMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
@@ -137,7 +137,7 @@ final class TaskThreads implements Tasks {
         && launch.inputs().isEmpty();
   }
 
-  /** What a statement writes must survive it: nobody makes it again (rule T16). */
+  /** Fails a write whose record cannot be kept: its files must survive a restart (rule T16). */
   private TaskOutcome withoutRecord(TaskAttemptId id, TaskOutcome outcome, IOException failed) {
     try {
       if (StagedFiles.of(shuffle.attemptDirectory(id)).isEmpty()) {

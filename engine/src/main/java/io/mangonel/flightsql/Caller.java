@@ -23,7 +23,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who calls, from the headers of the call. Values are percent-encoded UTF-8, as in a URL's query.
+ * The caller as the headers of a call describe it. Values are percent-encoded UTF-8, as in a URL's
+ * query.
  *
  * @param sessionId {@code mangonel-session}, else that of a {@link BearerToken}, else the cookie of
  *     a Flight session, else null

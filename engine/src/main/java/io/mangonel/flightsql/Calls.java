@@ -13,7 +13,7 @@ import org.apache.arrow.flight.FlightRuntimeException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** How an outcome of ours becomes one of Flight's. */
+/** Translates the scheduler's answers into Flight's statuses. */
 final class Calls {
   private static final Logger LOG = LoggerFactory.getLogger(Calls.class);
 
@@ -38,7 +38,7 @@ final class Calls {
             ? status.toRuntimeException()
             : answered(status);
       }
-      // To the client as if the connection broke: it goes on at another.
+      // The client sees a broken connection, and goes on at another scheduler.
       case Answer.Leaving<T>(String message) ->
           throw CallStatus.UNAVAILABLE.withDescription(message).toRuntimeException();
       case Answer.NotFound<T>(String message) ->
@@ -47,7 +47,7 @@ final class Calls {
   }
 
   /**
-   * As {@link #value}, of a job.
+   * Works like {@link #value}, for an answer about a job.
    *
    * @param ahead it was told before it was stored, and only reads (rule D12): not found, it may be
    *     sent again
@@ -84,7 +84,7 @@ final class Calls {
     }
   }
 
-  /** As {@link #guarded}, for a stream: the listener gets what went wrong. */
+  /** Works like {@link #guarded}, but passes a failure to the stream's listener. */
   static void stream(org.apache.arrow.flight.OutboundStreamListener listener, Part part) {
     try {
       part.run();
@@ -93,7 +93,7 @@ final class Calls {
     }
   }
 
-  /** As {@link #guarded}, for the answers of an action. */
+  /** Works like {@link #guarded}, for the answers of an action. */
   static <T> void answers(
       org.apache.arrow.flight.FlightProducer.StreamListener<T> listener, Part part) {
     try {
@@ -126,7 +126,7 @@ final class Calls {
     }
   }
 
-  /** As {@link #status}; what is not the statement's own fault names the job. */
+  /** Works like {@link #status}, and names the job unless the statement itself is at fault. */
   static FlightRuntimeException ofJob(JobId job, Exception failure) {
     CallStatus status = status(failure).status();
     String description = String.valueOf(status.description());

@@ -24,8 +24,8 @@ import org.apache.arrow.flight.sql.impl.FlightSql.TicketStatementQuery;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client holds between two calls. It has all that the second call needs, so any scheduler
- * can serve it. Compressed JSON.
+ * The state that a client holds between two calls, as compressed JSON. It has all that the second
+ * call needs, so any scheduler can serve it.
  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "kind")
 @JsonSubTypes({
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
   @JsonSubTypes.Type(value = Handle.Poll.class, name = "poll")
 })
 sealed interface Handle {
-  /** What the types of its messages are called. */
+  /** The prefix of the type names of Flight SQL's messages. */
   String FLIGHT_SQL = "arrow.flight.protocol.sql.";
 
   /**
@@ -114,7 +114,7 @@ sealed interface Handle {
     return ByteString.copyFrom(bytes.toByteArray());
   }
 
-  /** As the bytes of a ticket, or of a command. */
+  /** Encodes the handle as the bytes of a ticket or command. */
   default byte[] pack() {
     return Any.pack(TicketStatementQuery.newBuilder().setStatementHandle(encode()).build())
         .toByteArray();
@@ -143,7 +143,7 @@ sealed interface Handle {
     }
   }
 
-  /** Whether these are a command or a ticket of Flight SQL at all; of whom is not known yet. */
+  /** Returns whether the bytes are a Flight SQL command or ticket, of any server. */
   static boolean isTicket(byte[] bytes) {
     try {
       return Any.parseFrom(bytes).getTypeUrl().contains(FLIGHT_SQL);
@@ -161,7 +161,7 @@ sealed interface Handle {
         .toRuntimeException();
   }
 
-  /** How handles are written. */
+  /** The JSON encoding of handles. */
   final class Json {
     private static final JsonMapper MAPPER =
         JsonMapper.builder(
@@ -173,7 +173,8 @@ sealed interface Handle {
                             .build())
                     .build())
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-            // Also of what is missing; a flag that an earlier version did not know is false.
+            // This includes missing fields, except for flags, which are false in handles of older
+            // versions.
             .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
             .build();
 

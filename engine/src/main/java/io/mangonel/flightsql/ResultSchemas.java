@@ -32,7 +32,7 @@ final class ResultSchemas implements AutoCloseable {
   /** Any will do where none is shown, and where only the layout counts. */
   private static final String NO_MATTER = "UTC";
 
-  /** In the names of the types that have their zone in Arrow's type. */
+  /** A type whose name contains one of these has its time zone in its Arrow type. */
   private static final List<String> ZONED = List.of("TIMESTAMP WITH TIME ZONE", "TIMESTAMPTZ");
 
   private final BufferAllocator allocator;
@@ -84,15 +84,14 @@ final class ResultSchemas implements AutoCloseable {
     return new Field(name, field.getFieldType(), field.getChildren());
   }
 
-  /** Of which only the layout counts. */
+  /** Returns a field for a use in which the time zone does not matter. */
   Field field(String name, String clientType) {
     return field(name, clientType, NO_MATTER);
   }
 
   /**
-   * What a client is told of a parameter. The JDBC driver sends milliseconds whatever the unit, and
-   * an instant as the time that its clock shows: so the unit is that, and the zone is the
-   * session's.
+   * Returns the field that describes a parameter. The JDBC driver always sends milliseconds, and an
+   * instant as its local time, so the field has that unit and the session's zone applies.
    */
   Field parameter(String name, String clientType) {
     Field field = field(name, clientType);

@@ -34,7 +34,7 @@ final class ResultSender {
     try (ArrowStreamReader reader = new ArrowStreamReader(result.arrow(), allocator)) {
       VectorSchemaRoot source = reader.getVectorSchemaRoot();
       List<Field> made = source.getSchema().getFields();
-      // The job's own zone, which its settings gave to whoever made the rows.
+      // The rows were made in the time zone of the job's settings.
       Schema promised = schemas.of(result.columns(), ResultSchemas.timeZone(made));
       if (!ResultSchemas.sameLayout(promised.getFields(), made)) {
         throw new IllegalStateException(

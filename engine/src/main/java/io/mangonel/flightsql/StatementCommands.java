@@ -32,15 +32,15 @@ import org.apache.arrow.vector.ipc.ArrowStreamReader;
 import org.apache.arrow.vector.types.pojo.Schema;
 import org.jspecify.annotations.Nullable;
 
-/** Statements: run, read, count, cancel. */
+/** Serves the Flight SQL calls that run, read and cancel statements. */
 final class StatementCommands {
   /**
-   * What a change of the catalogue or a session answers. The JDBC driver runs a statement a second
-   * time, as a query, when its count is not known.
+   * The update count of a change of the catalogue or a session. It must be known, or the JDBC
+   * driver runs the statement a second time as a query.
    */
   private static final long NO_ROWS = 0;
 
-  /** What an update answers when nobody counts rows. */
+  /** The update count of a statement that counts no rows. */
   private static final long UNKNOWN_ROWS = -1;
 
   private static final String COUNT_COLUMN = "Count";
@@ -77,8 +77,8 @@ final class StatementCommands {
   }
 
   /**
-   * Starts the statement. One endpoint always, so that the rows come in order. The application's
-   * metadata is the job's id; empty when there is no job.
+   * Starts the statement. The answer has one endpoint, so that the rows come in order. Its
+   * application metadata is the job's id, or empty if there is no job.
    */
   FlightInfo start(Text text, FlightDescriptor descriptor) {
     Submission submission = submit(text);
@@ -99,7 +99,7 @@ final class StatementCommands {
   private static FlightInfo info(Handle handle, Schema schema, FlightDescriptor descriptor) {
     byte[] job =
         handle instanceof Handle.Job(String id, boolean _) ? id.getBytes(UTF_8) : new byte[0];
-    // Without a place: the connection that the client has. Any scheduler has the rows.
+    // An endpoint without a location means the client's own connection. Any scheduler has the rows.
     return FlightInfo.builder(
             schema, descriptor, List.of(new FlightEndpoint(new Ticket(handle.pack()))))
         .setOrdered(true)
@@ -107,7 +107,7 @@ final class StatementCommands {
         .build();
   }
 
-  /** Starts the statement, or tells how far the one that was started is. */
+  /** Starts the statement, or reports the progress of a statement that an earlier poll started. */
   PollInfo poll(Text text, FlightDescriptor descriptor) {
     return switch (submit(text)) {
       case Submission.Immediate immediate -> {
@@ -121,7 +121,7 @@ final class StatementCommands {
     };
   }
 
-  /** Waits a while for the end of the job; without it the client asks again. */
+  /** Waits a bounded time for the job's end. If the job runs on, the client polls again. */
   PollInfo poll(Handle.Poll poll, FlightDescriptor descriptor) {
     Schema schema = SchemaBytes.ofText(poll.schema());
     JobDetail detail =
@@ -141,19 +141,19 @@ final class StatementCommands {
     throw new IllegalStateException("a failed job has " + unexpected.rows() + " rows");
   }
 
-  /** The part of the tasks that is done. */
+  /** Returns the share of the tasks that is done. */
   private static double progress(JobDetail detail) {
     int tasks = detail.stages().stream().mapToInt(JobDetail.Stage::tasks).sum();
     int done = detail.stages().stream().mapToInt(JobDetail.Stage::done).sum();
     return tasks == 0 ? 0 : (double) done / tasks;
   }
 
-  /** The columns of the answer; none for a statement that only changes something. */
+  /** Returns the answer's columns. A statement that only changes something has none. */
   Schema describe(Text text) {
     return schemas.of(Calls.value(queries.describe(request(text))));
   }
 
-  /** What the client has to know of it to bind its parameters and to read its answer. */
+  /** Returns the types of the statement's parameters and columns. */
   Preparation prepare(String sql) {
     return Calls.value(queries.prepare(request(Text.of(sql))));
   }
@@ -162,7 +162,7 @@ final class StatementCommands {
     return Caller.current().request(text, defaultDirectory);
   }
 
-  /** Sends the answer, when it is there. */
+  /** Waits for the answer and sends it. */
   void send(TicketStatementQuery ticket, ServerStreamListener listener) throws IOException {
     switch (Handle.decode(ticket.getStatementHandle(), Handle.class)) {
       case Handle.Rows rows -> sender.send(rows, listener);
@@ -174,7 +174,7 @@ final class StatementCommands {
           try {
             served = sender.send(result, listener);
           } finally {
-            if (!served) { // Perhaps gRPC has not said so yet.
+            if (!served) { // gRPC may not have reported that yet.
               call.client().leaves();
             }
           }
@@ -190,7 +190,7 @@ final class StatementCommands {
   }
 
   /**
-   * Runs a statement for what it changes, to its end.
+   * Runs a statement to its end and returns its update count.
    *
    * @return the rows it changed, or -1 when that is not known
    */
@@ -208,14 +208,17 @@ final class StatementCommands {
     };
   }
 
-  /** Asks for the end of the job that {@code info} was made for. */
+  /** Cancels the job that {@code info} was made for. */
   CancelStatus cancel(FlightInfo info) {
     return jobOf(info)
         .map(job -> status(Calls.value(queries.cancel(job)).state()))
-        .orElse(CancelStatus.NOT_CANCELLABLE); // Its answer is in the ticket.
+        .orElse(CancelStatus.NOT_CANCELLABLE); // The ticket itself holds the answer.
   }
 
-  /** One that is polled has no endpoint before its end, only the application's metadata. */
+  /**
+   * Finds the job of a flight info. A polled job has no endpoint until it ends, so its id is taken
+   * from the application metadata.
+   */
   private static Optional<JobId> jobOf(FlightInfo info) {
     for (FlightEndpoint endpoint : info.getEndpoints()) {
       TicketStatementQuery ticket =
@@ -240,8 +243,8 @@ final class StatementCommands {
   }
 
   /**
-   * A job that has ended elsewhere may not be known here to have ended for a moment: who waits goes
-   * on waiting then.
+   * Waits for the job's rows. This scheduler may learn late that a job has ended at another, and
+   * the client then keeps waiting.
    *
    * @param ahead as of {@link Handle.Job}
    */
@@ -260,7 +263,8 @@ final class StatementCommands {
       if (client.hasLeft()) {
         throw CallStatus.CANCELLED.withDescription("the client has left").toRuntimeException();
       }
-      // Asked before the next try: a job that ends in between has its result there.
+      // The state is read first, so that the next try finds the result of a job that ends in
+      // between.
       last = retryable && !isRunning(job);
     }
   }

@@ -20,7 +20,7 @@ final class WaitingCall implements AutoCloseable {
   static Context.CancellationListener ifUnanswered(Runnable work) {
     Context.CancellationListener heard =
         ended -> {
-          if (ended.cancellationCause() != null) { // One that was answered ends without a cause.
+          if (ended.cancellationCause() != null) { // A call that was answered ends without a cause.
             work.run();
           }
         };

@@ -31,9 +31,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * From a statement to stages. Thread-safe; a call blocks, for a bounded time, and calls native code
- * that pins a virtual thread's carrier and recurses: call it on platform threads with a stack of
- * {@link EngineSettings#STACK_BYTES}.
+ * Turns a statement into stages. It is thread-safe. A call blocks for a bounded time in native code
+ * that recurses and pins a virtual thread's carrier, so callers use platform threads with a stack
+ * of {@link EngineSettings#STACK_BYTES}.
  */
 public final class Planner implements AutoCloseable {
   private static final String POSSIBLE =
@@ -66,18 +66,18 @@ public final class Planner implements AutoCloseable {
     return new Planner(StatementBinder.open(dataDirectories), new CatalogDatabase(dataDirectories));
   }
 
-  /** The DuckDB of this process: plans and executors must be of the same version. */
+  /** Returns the DuckDB build of this process. Executors must run the same one. */
   public String engineVersion() {
     return EngineBuild.of(binder.ask("SELECT version()").getFirst());
   }
 
-  /** The zone of this machine, by the name that DuckDB gives it. */
+  /** Returns DuckDB's name for this machine's time zone. */
   public String timeZone() {
     return binder.ask("SELECT current_setting('TimeZone')").getFirst();
   }
 
   /**
-   * A zone by the name that DuckDB gives it.
+   * Returns DuckDB's name for a time zone.
    *
    * @throws IllegalArgumentException when it knows none of this name; the message is for a person
    */
@@ -90,7 +90,7 @@ public final class Planner implements AutoCloseable {
     return known.value();
   }
 
-  /** Never throws for a statement, whatever it is: a wrong one is {@link PlanResult.Rejected}. */
+  /** Plans a statement. A wrong one gives {@link PlanResult.Rejected}, never an exception. */
   public PlanResult plan(PlanRequest request) {
     try {
       PlanResult result = planned(request);
@@ -103,7 +103,7 @@ public final class Planner implements AutoCloseable {
   }
 
   /**
-   * The types that a statement's parameters have.
+   * Returns the types of a statement's parameters.
    *
    * @param request with parameters {@code $1}, {@code $2}, ... in its statement
    * @return one for each, null where DuckDB takes any; empty when it cannot be told, which planning
@@ -285,7 +285,7 @@ public final class Planner implements AutoCloseable {
         request.submittedAtMs());
   }
 
-  /** From {@code start} to the last token, without the semicolon. */
+  /** Returns the text from {@code start} to the last token, without the semicolon. */
   private static String statement(String sql, int start) {
     List<Token> tokens = Tokens.of(sql);
     int last = tokens.size() - 1;

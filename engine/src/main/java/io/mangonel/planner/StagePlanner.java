@@ -32,11 +32,13 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** From a bound statement to stages; to one stage for all of it where no other way is known. */
+/** Cuts a bound statement into stages, or plans it as one task if it cannot be distributed. */
 final class StagePlanner {
   private static final Logger LOG = LoggerFactory.getLogger(StagePlanner.class);
 
-  /** Of a sample of which nothing is kept: the whole table may still keep some. */
+  /**
+   * A filter that keeps no row of the sample counts as keeping this many: the table may have some.
+   */
   private static final double ROWS_KEPT_MIN = 0.5;
 
   /** Constants of fewer characters are written out whatever the statement's length ... */

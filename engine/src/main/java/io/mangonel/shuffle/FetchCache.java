@@ -45,10 +45,10 @@ public final class FetchCache implements AutoCloseable {
   private final CountDownLatch closed = new CountDownLatch(1);
   private final Semaphore fetches = new Semaphore(Limits.FETCHES_MAX);
 
-  /** Guarded by this: what is here, the least recently used first. */
+  /** The cached files, least recently used first. The map is guarded by this. */
   private final Map<String, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
 
-  /** Guarded by this: what is under way; a second reader waits for the first. */
+  /** The fetches in progress, for which a second reader waits. The map is guarded by this. */
   private final Map<String, CompletableFuture<Fetched>> underWay = new HashMap<>();
 
   private long bytes;
@@ -56,14 +56,14 @@ public final class FetchCache implements AutoCloseable {
 
   private record Entry(Path file, long bytes) {}
 
-  /** How a fetch ended. */
+  /** The outcome of a fetch. */
   sealed interface Fetched {
     record Here() implements Fetched {}
 
     /** The producer's file cannot be had. */
     record Lost(String message) implements Fetched {}
 
-    /** Its executor does not answer. */
+    /** The executor that holds the file does not answer. */
     record Unreachable(String message) implements Fetched {}
 
     /** The reader who fetched was interrupted: another one has to fetch it. */
@@ -100,7 +100,7 @@ public final class FetchCache implements AutoCloseable {
    * @param peer where the holder was, as far as is known
    */
   Fetched get(ExecutorId holder, HostPort peer, OutputFile file, Path link) {
-    String key = holder + "/" + file.path(); // Its name in the whole cluster.
+    String key = holder + "/" + file.path(); // This name is unique in the cluster.
     while (true) {
       CompletableFuture<Fetched> mine = new CompletableFuture<>();
       CompletableFuture<Fetched> other;
@@ -201,7 +201,7 @@ public final class FetchCache implements AutoCloseable {
     }
   }
 
-  /** Empty when the whole file is in {@code target}. */
+  /** Downloads the file to {@code target}. Returns the failure, or empty on success. */
   private Optional<Fetched> download(ExecutorId holder, HostPort peer, OutputFile file, Path target)
       throws IOException, InterruptedException {
     long pauseMs = Limits.FETCH_RETRY_MS;

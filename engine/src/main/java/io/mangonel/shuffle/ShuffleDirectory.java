@@ -165,7 +165,7 @@ public final class ShuffleDirectory {
     delete(directory);
   }
 
-  /** Of everything that its attempts write; it may be missing. */
+  /** Returns the directory for all attempts of a job. It may not exist. */
   public Path jobDirectory(JobId job) {
     return root.resolve("job-" + encode(job.value()));
   }
@@ -188,7 +188,7 @@ public final class ShuffleDirectory {
     return encoded.toString();
   }
 
-  /** Deletes a tree; one that is not there is fine. */
+  /** Deletes a directory tree if it exists. */
   public static void delete(Path tree) throws IOException {
     if (!Files.exists(tree, LinkOption.NOFOLLOW_LINKS)) {
       return;

@@ -27,9 +27,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings the files that a task reads to paths that its DuckDB may open: this executor's own are
- * read where they are; those of an executor on the same machine get a hard link; all others are
- * fetched.
+ * Brings a task's input files to paths that its DuckDB may open. This executor's own files are read
+ * in place, those of an executor on the same machine get a hard link, and all others are fetched.
  */
 public final class ShuffleReader {
   private final ExecutorId self;
@@ -40,7 +39,7 @@ public final class ShuffleReader {
   private final boolean inPlace;
   private final Checksums checksums;
 
-  /** Guarded by itself. */
+  /** The map is its own lock. */
   private final Map<HostPort, Neighbour> neighbours = new LinkedHashMap<>(16, 0.75f, true);
 
   /**
@@ -72,7 +71,7 @@ public final class ShuffleReader {
   public record LocalInput(TaskAttemptId producer, OutputFile file, Path path) {}
 
   public sealed interface Located {
-    /** In the order of the locations. */
+    /** All inputs are on this machine. They are listed in the order of their locations. */
     record Here(List<LocalInput> inputs) implements Located {
       public Here {
         inputs = List.copyOf(inputs);
@@ -83,7 +82,7 @@ public final class ShuffleReader {
   }
 
   /**
-   * Brings every file here; blocks until the last one is.
+   * Brings every input file to this machine, and blocks until the last one has arrived.
    *
    * @param peers addresses of the executors named in the locations
    * @param linkDirectory an empty directory of the task, for links; whoever made it deletes it
@@ -157,7 +156,9 @@ public final class ShuffleReader {
     };
   }
 
-  /** A file that was cut or changed gives wrong rows, or an error that blames the statement. */
+  /**
+   * Verifies a file. A damaged one would give wrong rows, or an error that blames the statement.
+   */
   private One checked(TaskAttemptId producer, OutputFile file, Path source, Path readAt) {
     try {
       return checksums.isIntact(source, file)
@@ -188,7 +189,7 @@ public final class ShuffleReader {
     } catch (FileAlreadyExistsException bug) {
       throw new IllegalStateException("the link directory of the task is not empty", bug);
     } catch (IOException otherFileSystem) {
-      // The fetch will do, or name what is wrong.
+      // The file is fetched instead, and that reports any real problem.
       return Optional.empty();
     }
   }
@@ -202,7 +203,7 @@ public final class ShuffleReader {
       }
     }
     if (!(client.describeShuffle(peer) instanceof Reply.Answered<ShuffleDescription> answered)) {
-      return Optional.empty(); // Nothing is known: asked again for the next file.
+      return Optional.empty(); // The answer is not cached, so the next file asks again.
     }
     Optional<Path> directory =
         ShuffleDirectory.isHere(answered.value().directory(), answered.value().token())

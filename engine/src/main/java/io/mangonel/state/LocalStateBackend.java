@@ -26,7 +26,7 @@ final class LocalStateBackend implements StateBackend {
   private final Consumer<String> onFailure;
   private final List<WatchQueue> watches = new CopyOnWriteArrayList<>();
 
-  /** Who changes anything; taken before {@link #openness}. */
+  /** Every writer holds this lock. It is taken before {@link #openness}. */
   private final ReentrantLock commits = new ReentrantLock();
 
   /** Read-locked by who reads the table, so that it is not closed meanwhile. */
@@ -132,7 +132,7 @@ final class LocalStateBackend implements StateBackend {
         .allMatch(put -> leases.isAlive(put.leaseId()));
   }
 
-  /** With {@link #commits} held. */
+  /** The caller holds {@link #commits}. */
   private CommitOutcome apply(PendingCommit commit) {
     if (commit.isEmpty()) {
       return new CommitOutcome.Done(table.revision());

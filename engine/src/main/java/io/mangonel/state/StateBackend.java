@@ -8,25 +8,25 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The durable store: bytes in, bytes out, every value addressed by keyspace and key. Keys are
- * non-empty and ordered by code points. Every change is one {@link #commit}; put, delete, putTxn,
- * mv and lock are forms of it. Thread-safe; calls block, each for a bounded time. A read sees every
- * commit that was done before it began. Reads and {@link #grantLease} throw {@link StateException}
- * when the store cannot answer or is closed; a limit of {@link StateLimits} exceeded is an {@link
+ * The durable store, which maps a keyspace and a key to bytes. Keys are non-empty and ordered by
+ * code points. Every change is one {@link #commit}; put, delete, putTxn, mv and lock are forms of
+ * it. It is thread-safe, and each call blocks for a bounded time. A read sees every commit that was
+ * done before it began. Reads and {@link #grantLease} throw {@link StateException} when the store
+ * cannot answer or is closed. A call beyond {@link StateLimits} throws {@link
  * IllegalArgumentException}.
  */
 public interface StateBackend extends AutoCloseable {
   Optional<Entry> get(Keyspace keyspace, String key);
 
   /**
-   * Entries whose key starts with {@code prefix} and is greater than {@code after} ("" for the
-   * first page), in key order, at most {@code limit}. One call sees one moment.
+   * Returns at most {@code limit} entries whose key starts with {@code prefix} and is greater than
+   * {@code after} ("" for the first page), in key order. One call sees one revision.
    */
   List<Entry> scan(Keyspace keyspace, String prefix, String after, int limit);
 
   /**
-   * The pages of several scans, in their order, at the cost of about one. None sees an earlier
-   * moment than one before it; where the store can, all see the same.
+   * Runs several scans in order, at about the cost of one. No scan sees an earlier revision than
+   * the previous one, and all see the same where the store allows it.
    */
   default List<List<Entry>> scanAll(List<Page> pages) {
     List<List<Entry>> found = new ArrayList<>();
@@ -36,20 +36,17 @@ public interface StateBackend extends AutoCloseable {
     return found;
   }
 
-  /** As {@link #scan}, without values. */
+  /** Works like {@link #scan}, but returns only the keys. */
   List<String> scanKeys(Keyspace keyspace, String prefix, String after, int limit);
 
   /**
-   * All operations, if and only if every guard holds and every lease named is alive. Each change
-   * has the same, new revision; a commit that changes nothing has the store's present one. It names
-   * no key twice.
+   * Applies all operations if and only if every guard holds and every named lease is alive. All
+   * changes get the same new revision; a commit that changes nothing has the current one. A commit
+   * must not name a key twice.
    */
   CommitOutcome commit(List<Guard> guards, List<Operation> operations);
 
-  /**
-   * As {@link #commit}, and when it is done the pages of several scans after it, at the cost of
-   * about one.
-   */
+  /** Commits and, if the commit is done, runs several scans, at about the cost of one call. */
   default Committed commitThenScan(
       List<Guard> guards, List<Operation> operations, List<Page> pages) {
     StateLimits.checkCommit(guards, operations, pages);
@@ -68,24 +65,24 @@ public interface StateBackend extends AutoCloseable {
   Watch watch(Keyspace keyspace, String prefix, Consumer<Change> listener);
 
   /**
-   * Lets the store forget what keys were before the call before this one. Nothing that this
-   * interface reads needs that; where a store keeps it, its space ends.
+   * Lets the store discard the revisions that are older than the previous call. No read of this
+   * interface needs them, and they fill the store.
    */
   default void compact() {}
 
-  /** How full the store is; empty where nothing but the disk bounds it, or it does not say. */
+  /** Returns how full the store is. It is empty if the store has no quota or does not report it. */
   default Optional<Space> space() {
     return Optional.empty();
   }
 
   /**
-   * Gives back all the space it can, at once, and takes writes again where it refused them for want
-   * of space. It may take minutes, in which commits wait. One process at a time; what fails is
-   * logged, and another call tries again.
+   * Frees as much space as possible, and lets a full store accept writes again. This may take
+   * minutes, during which commits wait. Only one process may call it at a time. A failure is
+   * logged, and the next call tries again.
    */
   default void reclaim() {}
 
-  /** Ends watches and lets the store go; leases stay. Later calls are bugs. */
+  /** Ends all watches and releases the store, but not its leases. Any later call is a bug. */
   @Override
   void close();
 
@@ -102,8 +99,8 @@ public interface StateBackend extends AutoCloseable {
   }
 
   /**
-   * Moves a value between two keyspaces in one transaction, without its lease; refused when it is
-   * not there.
+   * Moves a value to another keyspace in one transaction, without its lease. It is refused if the
+   * key is absent.
    */
   default CommitOutcome mv(Keyspace from, Keyspace to, String key) {
     for (int attempt = 0; attempt < StateLimits.MOVE_ATTEMPTS_MAX; attempt++) {
@@ -125,9 +122,9 @@ public interface StateBackend extends AutoCloseable {
   }
 
   /**
-   * A lock that lives on {@code lease}; empty when another lease holds it or the outcome is
-   * unknown. Asking again with the same lease answers the same token. Only the token's guard in a
-   * commit is proof of holding it.
+   * Takes a lock that lives on {@code lease}. The result is empty if another lease holds it or the
+   * outcome is unknown. A second call with the same lease returns the same token. Only the token's
+   * guard in a commit proves that the lock is held.
    */
   default Optional<LockToken> lock(Keyspace keyspace, String key, Lease lease) {
     Bytes holder = Bytes.of(Long.toString(lease.id()).getBytes(StandardCharsets.US_ASCII));
@@ -145,7 +142,7 @@ public interface StateBackend extends AutoCloseable {
     };
   }
 
-  /** Gives the lock back; refused when it is no longer held by this token. */
+  /** Releases the lock. It is refused if this token does not hold the lock. */
   default CommitOutcome unlock(LockToken token) {
     return commit(
         List.of(token.guard()), List.of(new Operation.Delete(token.keyspace(), token.key())));
@@ -160,13 +157,13 @@ public interface StateBackend extends AutoCloseable {
     }
   }
 
-  /** What one {@link #scan} is asked for. */
+  /** The arguments of one {@link #scan}. */
   record Page(Keyspace keyspace, String prefix, String after, int limit) {
     public Page {
       StateLimits.checkPage(limit);
     }
 
-    /** From the first entry on. */
+    /** Returns the page that begins with the first entry. */
     public static Page first(Keyspace keyspace, String prefix, int limit) {
       return new Page(keyspace, prefix, "", limit);
     }
@@ -186,7 +183,7 @@ public interface StateBackend extends AutoCloseable {
    */
   record Entry(String key, Bytes value, long createRevision, long modifyRevision) {}
 
-  /** What must hold for a commit to be done; of an absent key only {@link Absent} holds. */
+  /** A condition of a commit. For an absent key only {@link Absent} holds. */
   sealed interface Guard {
     Keyspace keyspace();
 
@@ -224,15 +221,14 @@ public interface StateBackend extends AutoCloseable {
     record Refused() implements CommitOutcome {}
 
     /**
-     * It may have been done, may be done later, or never: only the identical commit sent again
-     * tells (rule D2).
+     * The commit may be done already, later, or never. Only resending it unchanged tells which
+     * (rule D2).
      */
     record Unknown(String message) implements CommitOutcome {}
 
     /**
-     * The store is full, and takes nothing more until somebody has made space (rule D10). As with
-     * {@code Unknown} only the identical commit sent again tells whether it was done: the one with
-     * which etcd finds that it is full is.
+     * The store is full and accepts no writes until space is freed (rule D10). The commit must be
+     * resent as after {@code Unknown}, because etcd applies the commit that exceeds its quota.
      */
     record NoSpace(String message) implements CommitOutcome {}
   }
@@ -249,12 +245,12 @@ public interface StateBackend extends AutoCloseable {
 
     record Deleted(String key) implements Change {}
 
-    /** Changes were lost here: list to learn the present state. */
+    /** The watch has missed changes. The listener must scan to learn the current state. */
     record Lost() implements Change {}
   }
 
   interface Watch extends AutoCloseable {
-    /** At most the call of the listener that is under way goes on after this returns. */
+    /** Ends the watch. Only a call of the listener that has already begun may outlast this one. */
     @Override
     void close();
   }
@@ -263,13 +259,16 @@ public interface StateBackend extends AutoCloseable {
     long id();
 
     /**
-     * Renews it for its whole time; false when it is already gone.
+     * Renews the lease for its full time. Returns false if it has already ended.
      *
      * @throws StateException when the store does not answer: it may be renewed or not
      */
     boolean keepAlive();
 
-    /** Ends it and deletes its keys; a store that does not answer ends it when its time is over. */
+    /**
+     * Ends the lease and deletes its keys. If the store does not answer, the lease expires by
+     * itself.
+     */
     void revoke();
   }
 }

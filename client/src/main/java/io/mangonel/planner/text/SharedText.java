@@ -10,6 +10,9 @@ import java.util.Set;
  * The text under which an answer about a statement is kept, so that statements which differ only in
  * numbers share the answer where it does not depend on them. Their digits become zeros, so that all
  * places stay the same. Whatever is unusual keeps its own text: it is asked about once more.
+ *
+ * <p>Plans are not shared in this way, because DuckDB folds the numbers and derives types from
+ * them.
  */
 public final class SharedText {
   /** What DuckDB's lexer may understand in another way than {@link Tokens}. */

@@ -13,6 +13,8 @@ import org.slf4j.Marker;
 /**
  * Of a warning or an error that repeats, with whatever arguments, only the first few of each minute
  * are logged, and then how many were not.
+ *
+ * <p>Logback's DuplicateMessageFilter does not fit, because it never lets a message through again.
  */
 final class RepetitionLimit extends TurboFilter {
   static final int REPETITIONS_MAX = 20;

@@ -14,6 +14,9 @@ import java.util.Optional;
 /**
  * The fragments of a script, each as soon as its last line has been read. A statement ends at a
  * semicolon outside of quotes and comments, or with the script.
+ *
+ * <p>DuckDB's own splitting would need the whole text, and refuse all of it for one mistake at its
+ * end.
  */
 public final class Fragments {
   private final BufferedReader in;

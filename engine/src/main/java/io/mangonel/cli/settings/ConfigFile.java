@@ -18,6 +18,9 @@ import java.util.Properties;
  * dashes, for every command that has it ({@code http-port = 8080}), or for one command ({@code
  * scheduler.http-port = 8080}), which counts more.
  *
+ * <p>Settings are flat texts, so TOML or YAML would only add a library. Files are not merged,
+ * because nobody could tell which line wins.
+ *
  * @param entries each key once, in the order of the file
  */
 public record ConfigFile(Path path, List<Entry> entries) {

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What an executor knows of a job: the highest epoch, who its owner is, and every attempt. */
+/** An executor's view of a job: the highest epoch, the owner, and every attempt. */
 final class AgentJob {
   /** An attempt id that was heard of; it is remembered as long as the job, so never runs twice. */
   sealed interface Attempt {
@@ -30,7 +30,7 @@ final class AgentJob {
 
   private final Map<TaskAttemptId, Attempt> attempts = new TreeMap<>();
 
-  /** Those that run, or ended and are not acknowledged: few, where thousands are remembered. */
+  /** The few running or unacknowledged attempts, among thousands that are remembered. */
   private final Map<TaskAttemptId, Attempt> open = new TreeMap<>();
 
   private int running;
@@ -38,12 +38,12 @@ final class AgentJob {
   Incarnation owner;
   long epoch;
 
-  /** Its data is gone; what still runs leaves nothing. */
+  /** Whether the job's data was removed. Attempts that still run must leave no files. */
   boolean removed;
 
   long heardAtMs;
 
-  /** Since when schedulers say that they do not know it, or {@link #KNOWN}. */
+  /** The time from which schedulers have not known the job, or {@link #KNOWN}. */
   long unknownSinceMs = KNOWN;
 
   AgentJob(Incarnation owner) {
@@ -56,7 +56,10 @@ final class AgentJob {
     unknownSinceMs += unknownSinceMs == KNOWN ? 0 : byMs;
   }
 
-  /** For reading; {@link JobTable} changes them, which counts. */
+  /**
+   * Returns a read-only view. Only {@link JobTable} changes attempts, because it keeps counts of
+   * them.
+   */
   Map<TaskAttemptId, Attempt> attempts() {
     return Collections.unmodifiableMap(attempts);
   }
@@ -104,7 +107,7 @@ final class AgentJob {
     return !open.isEmpty();
   }
 
-  /** As they are now: they may change meanwhile. */
+  /** Returns a copy, so that the caller may change attempts while it iterates. */
   List<Attempt> openAttempts() {
     return List.copyOf(open.values());
   }

@@ -19,7 +19,7 @@ final class JobTable {
   private final Limits limits;
   private final NavigableMap<JobId, AgentJob> jobs = new TreeMap<>();
 
-  /** Those with attempts that run or are not acknowledged: few, where thousands are remembered. */
+  /** The few jobs with running or unacknowledged attempts, among thousands that are remembered. */
   private final NavigableMap<JobId, AgentJob> open = new TreeMap<>();
 
   private int outbox;
@@ -38,7 +38,7 @@ final class JobTable {
     return jobs.get(id);
   }
 
-  /** The job, of which somebody speaks now. */
+  /** Returns the job that a scheduler has just named, and notes the time. */
   AgentJob heard(JobId id, Incarnation scheduler, long nowMs) {
     AgentJob job = jobs.computeIfAbsent(id, _ -> new AgentJob(scheduler));
     job.heardAtMs = nowMs;
@@ -46,7 +46,10 @@ final class JobTable {
     return job;
   }
 
-  /** What an earlier run left: its status is due at once, to whoever owns the job now. */
+  /**
+   * Takes an attempt that an earlier incarnation finished. Its status is due at once to the job's
+   * owner.
+   */
   void recover(Recovered attempt, TaskStatus status) {
     TaskAttemptId id = attempt.id();
     AgentJob job = jobs.computeIfAbsent(id.job(), _ -> new AgentJob(id.launcher()));
@@ -62,7 +65,7 @@ final class JobTable {
     index(id.job(), job);
   }
 
-  /** Nothing is to be known of an attempt any more. */
+  /** Forgets an attempt. */
   void remove(AgentJob job, TaskAttemptId id) {
     job.remove(id);
     index(id.job(), job);
@@ -83,7 +86,7 @@ final class JobTable {
     outboxBytes += AgentJob.inlineBytes(status);
   }
 
-  /** An owner came into reach: what it has not acknowledged is due now. */
+  /** Makes all unacknowledged statuses of an owner due, because it has come into reach. */
   void reportAtOnce(Incarnation owner) {
     forEachOpen(
         (job, attempt) -> {
@@ -135,7 +138,7 @@ final class JobTable {
     }
   }
 
-  /** How many jobs run a task here, with this one. */
+  /** Counts the jobs that run a task here, including this job. */
   int activeWith(AgentJob one) {
     return 1 + (int) open.values().stream().filter(job -> job != one && job.running()).count();
   }

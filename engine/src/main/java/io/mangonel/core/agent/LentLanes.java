@@ -14,25 +14,24 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lanes: beside the other slots one for each scheduler, for small jobs. Each is lent ahead, so
- * that a small task is launched without a question, and however many schedulers there are, none
- * waits for another's turn.
+ * The lanes of an executor: one extra slot per scheduler, for small jobs. A lane is reserved ahead,
+ * so a small task is launched without a request, and no scheduler waits for another.
  */
 final class LentLanes {
   private final ExecutorId executor;
   private final Incarnation incarnation;
   private final long ttlMs;
 
-  /** Those that are reserved, or run something. */
+  /** The lanes that are reserved or run a task. */
   private final Map<Incarnation, Lane> lanes = new TreeMap<>();
 
   private boolean closed;
   private long lent; // Reservations ever made: an id is used once.
 
-  /** At most one of both is there. */
+  /** A lane has a reservation or a running task, never both. */
   private record Lane(@Nullable ExecutorReservation held, @Nullable TaskAttemptId running) {}
 
-  /** What a scheduler gets. */
+  /** The reservation that a scheduler is offered. */
   record Loan(Incarnation scheduler, ExecutorReservation reservation) {}
 
   /**
@@ -60,7 +59,10 @@ final class LentLanes {
     return loans;
   }
 
-  /** The lane again for the scheduler that has just used it, unless it is not known any more. */
+  /**
+   * Reserves the lane again for the scheduler that has just used it, if that scheduler is still
+   * known.
+   */
   Optional<ExecutorReservation> keep(
       Incarnation scheduler, NavigableSet<Incarnation> schedulers, long nowMs) {
     if (closed || !schedulers.contains(scheduler) || lanes.containsKey(scheduler)) {

@@ -29,7 +29,7 @@ final class SlotTable {
   /** The latest request of a scheduler and what it was granted. */
   private record Answered(long request, List<String> granted) {}
 
-  /** What a request got. */
+  /** The answer to a request for slots. */
   record Grant(List<ExecutorReservation> granted, int waiting) {}
 
   private final ExecutorId executor;
@@ -59,7 +59,7 @@ final class SlotTable {
     return closed ? 0 : slots - running - reservations.size();
   }
 
-  /** No slot is given to anybody any more. */
+  /** Stops granting slots. */
   void close() {
     closed = true;
     lanes.close();
@@ -75,7 +75,8 @@ final class SlotTable {
   /** Grants what is free and puts the scheduler in line for the rest. */
   Grant request(Incarnation scheduler, long request, int wanted, long ttlMs, long nowMs) {
     if (closed) {
-      // Who waits asks others; who is told "none" asks again at once.
+      // A scheduler that is told to wait asks other executors. After "none" it would ask again at
+      // once.
       return new Grant(List.of(), wanted);
     }
     Answered before = answered.get(scheduler);
@@ -177,7 +178,7 @@ final class SlotTable {
     return false;
   }
 
-  /** How many other schedulers stand in line. */
+  /** Counts the other schedulers that wait for a slot. */
   int othersWaiting(Incarnation scheduler) {
     return (int) line.stream().filter(wait -> !wait.scheduler.equals(scheduler)).count();
   }
@@ -195,7 +196,7 @@ final class SlotTable {
   }
 
   /**
-   * Hands free slots to those who stand in line, one at a time.
+   * Hands free slots to the waiting schedulers, one at a time.
    *
    * @param found schedulers that offers reach: one that has just started may stand in line before
    *     anybody here knows where it listens, and keeps its place
@@ -220,7 +221,7 @@ final class SlotTable {
     return offers;
   }
 
-  /** What a scheduler had is free again, and it stands in line no more. */
+  /** Frees a scheduler's reservations and removes it from the waiting line. */
   void forget(Incarnation scheduler) {
     reservations.values().removeIf(held -> held.scheduler.equals(scheduler));
     line.removeIf(wait -> wait.scheduler.equals(scheduler));

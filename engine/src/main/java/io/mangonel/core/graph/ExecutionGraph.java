@@ -22,8 +22,8 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
- * One job: its stages, the state of every task, and where every output is. Hands the job out as a
- * stream of tasks; callers never see the order of stages.
+ * The stages of one job, the state of every task, and the place of every output. It hands the job
+ * out as a stream of tasks, so callers never see the order of stages.
  *
  * <pre>
  *   UNRESOLVED --inputs complete--> RESOLVED --first launch--> RUNNING --all won--> SUCCESSFUL
@@ -37,7 +37,7 @@ import java.util.function.Supplier;
  * complete.
  */
 public final class ExecutionGraph {
-  /** The state of a stage; only the graph's tasks decide it. */
+  /** The state of a stage, which follows from the states of the tasks. */
   public enum StageState {
     /** A stage it reads is not complete. */
     UNRESOLVED,
@@ -47,7 +47,7 @@ public final class ExecutionGraph {
     FAILED
   }
 
-  /** Why the job failed. */
+  /** The reason for the job's failure. */
   public record Failed(String message, boolean retryable) {}
 
   /** An attempt and where it runs. */
@@ -63,7 +63,8 @@ public final class ExecutionGraph {
   private final JobId job;
   private final GraphLimits limits;
   private final Stages stages;
-  private final List<RunningTask> obsolete = new ArrayList<>(); // A hint, not part of the state.
+  private final List<RunningTask> obsolete =
+      new ArrayList<>(); // This is only a hint, and not stored.
   private Optional<Failed> failure = Optional.empty();
   private SentRows sent = SentRows.NONE;
   private boolean publishing;
@@ -86,7 +87,9 @@ public final class ExecutionGraph {
     return job;
   }
 
-  /** Whether the answer is complete; what is lost afterwards does not matter here. */
+  /**
+   * Returns whether the answer is complete. Outputs that are lost afterwards do not change that.
+   */
   public boolean finished() {
     return failure.isEmpty() && stages.root().complete();
   }
@@ -95,17 +98,17 @@ public final class ExecutionGraph {
     return failure;
   }
 
-  /** Tasks that can be launched now. */
+  /** Counts the tasks that can be launched. */
   public int pendingTasks() {
     return done() ? 0 : stages.launchableTasks(publishing);
   }
 
-  /** Tasks of all stages. */
+  /** Counts the tasks of all stages. */
   public int taskCount() {
     return stages.all().stream().mapToInt(stage -> stage.spec.tasks()).sum();
   }
 
-  /** Tasks that have a winner. */
+  /** Counts the tasks that have a winner. */
   public int successfulTasks() {
     return stages.all().stream().mapToInt(Stage::successfulTasks).sum();
   }
@@ -118,12 +121,12 @@ public final class ExecutionGraph {
     return tasks;
   }
 
-  /** In order of stage and partition. */
+  /** Returns the running attempts, ordered by stage and partition. */
   public List<RunningTask> running() {
     return stages.all().stream().flatMap(s -> s.running().stream()).map(RunningTask::of).toList();
   }
 
-  /** Those that run or ran something that counts. */
+  /** Returns the executors that run an attempt or hold a winner's output. */
   public Set<ExecutorId> executors() {
     var found = new TreeSet<ExecutorId>();
     stages.all().forEach(stage -> stage.addExecutors(found));
@@ -146,7 +149,7 @@ public final class ExecutionGraph {
         : Optional.empty();
   }
 
-  /** The root's winners in order of partition; only of a finished graph. */
+  /** Returns the root's winners in order of partition. The graph must be finished. */
   public List<Winner> result() {
     if (!finished()) {
       throw new IllegalStateException(job + " is not finished");
@@ -179,7 +182,7 @@ public final class ExecutionGraph {
     return launched;
   }
 
-  /** Whether a task that waits has failed somewhere, and may avoid that. */
+  /** Returns whether a waiting task has failed on an executor, and may avoid it. */
   public boolean choosy() {
     for (Stage stage : stages.all()) {
       if (stage.choosy()) {
@@ -189,19 +192,19 @@ public final class ExecutionGraph {
     return false;
   }
 
-  /** How many tasks that could be launched now avoid an executor, for those that are avoided. */
+  /** Returns, for each avoided executor, how many launchable tasks avoid it. */
   public Map<ExecutorId, Integer> avoided(Set<ExecutorId> able) {
     return done() ? Map.of() : stages.avoided(publishing, able);
   }
 
-  /** What a task of this stage reads now; every stage it reads is complete. */
+  /** Returns the inputs of a task. Every stage that it reads must be complete. */
   public List<InputLocation> inputs(int stage, int partition) {
     return stages.inputs(stage, partition);
   }
 
   /**
-   * Takes a report. A stale or repeated one changes nothing: only the attempt that runs counts, and
-   * it only succeeds if what it read is still what counts (rule T7).
+   * Applies a status. A stale or repeated status changes nothing. Only the running attempt counts,
+   * and it succeeds only if its inputs are still the winners (rule T7).
    */
   public List<GraphTransition> update(TaskStatus status) {
     if (done() || !isRunning(status.id())) {
@@ -223,7 +226,7 @@ public final class ExecutionGraph {
     return List.of(transition);
   }
 
-  /** A running attempt ended without a report. */
+  /** Records that a running attempt ended without a status. */
   public List<GraphTransition> failed(TaskAttemptId id, Failure reason) {
     if (done() || !isRunning(id)) {
       return List.of();
@@ -234,9 +237,9 @@ public final class ExecutionGraph {
   }
 
   /**
-   * A new owner finds an attempt running (rule T6), possibly one that this graph never heard of. It
-   * is taken unless its partition has a winner or a later attempt, or what it made was given up. An
-   * earlier attempt had been given up for it, by an owner that did not live to store that.
+   * Adopts a running attempt that a new owner has found (rule T6), even if this graph does not know
+   * it. It is refused if its partition has a winner or a later attempt, or if its stage attempt was
+   * given up. It replaces an earlier attempt, which the old owner gave up without storing that.
    */
   public List<GraphTransition> adoptRunning(
       TaskAttemptId id, ExecutorId executor, Incarnation incarnation) {
@@ -258,7 +261,7 @@ public final class ExecutionGraph {
     return made;
   }
 
-  /** A new owner finds the report of an attempt, possibly one that this graph never heard of. */
+  /** Adopts an ended attempt that a new owner has found, even if this graph does not know it. */
   public List<GraphTransition> adoptEnded(TaskStatus status) {
     var made = new ArrayList<GraphTransition>();
     if (status.outcome() instanceof TaskOutcome.Succeeded && stages.consistent(status)) {
@@ -268,7 +271,7 @@ public final class ExecutionGraph {
     return made;
   }
 
-  /** An executor is gone with what ran there and with its outputs, except {@code kept}. */
+  /** Records the loss of an executor's running attempts and outputs, except for {@code kept}. */
   public List<GraphTransition> executorGone(
       ExecutorId executor, Incarnation incarnation, List<TaskAttemptId> kept, String reason) {
     var keptSet = new TreeSet<>(kept);
@@ -282,8 +285,8 @@ public final class ExecutionGraph {
   }
 
   /**
-   * Rows of this partition of the answer go to a client from now on; those of the partitions before
-   * it have gone.
+   * Records that a client gets rows of this partition of the answer, and has all earlier
+   * partitions.
    */
   public List<GraphTransition> markRowsSent(int partition) {
     if (done() || partition <= sent.partition() || winner(rootId(), partition).isEmpty()) {
@@ -299,7 +302,9 @@ public final class ExecutionGraph {
     return stages.root().spec.id();
   }
 
-  /** When all is written: the files of the present winners are published, no others ever. */
+  /**
+   * Once all files are written, fixes the current winners as the only ones that are ever published.
+   */
   public List<GraphTransition> beginPublishing() {
     if (done() || publishing || !stages.written()) {
       return List.of();
@@ -309,19 +314,22 @@ public final class ExecutionGraph {
     return List.of(transition);
   }
 
-  /** Whether there is no way back any more (rule T16). */
+  /** Returns whether publishing has begun, which cannot be undone (rule T16). */
   public boolean publishing() {
     return publishing;
   }
 
-  /** Attempts given up since the last call that may still run: worth a cancel. */
+  /**
+   * Returns the attempts that were given up since the last call. They may still run, and should be
+   * cancelled.
+   */
   public List<RunningTask> takeObsolete() {
     var taken = List.copyOf(obsolete);
     obsolete.clear();
     return taken;
   }
 
-  /** Who holds this output, if it counts. */
+  /** Returns the executor that holds this attempt's output, if the attempt is a winner. */
   public Optional<ExecutorId> holder(TaskAttemptId producer) {
     return isWinner(producer)
         ? winner(producer.stage(), producer.partition()).map(Winner::executor)
@@ -329,8 +337,8 @@ public final class ExecutionGraph {
   }
 
   /**
-   * Stages that read outputs of these executors are not handed out. Like {@link #takeObsolete} not
-   * part of the state: a new owner finds out for itself.
+   * Holds back the stages that read outputs of these executors. This is not stored: a new owner
+   * finds unreachable executors by itself.
    */
   public void awaitHolders(Set<ExecutorId> holders) {
     stages.awaitHolders(holders);
@@ -373,9 +381,9 @@ public final class ExecutionGraph {
     return stages.get(stage).failures(partition);
   }
 
-  // Transitions. The only code that changes state.
+  // Only the code below changes the graph's state.
 
-  /** Applies what another graph in this state has decided. */
+  /** Applies a transition that a graph in the same state has made. */
   public void apply(GraphTransition transition) {
     switch (transition) {
       case GraphTransition.TaskLaunched(var id, var executor, var incarnation) ->
@@ -442,7 +450,7 @@ public final class ExecutionGraph {
         }
       }
     }
-    for (Stage stage : unsettled()) { // It takes back what runs: that was there all the same.
+    for (Stage stage : unsettled()) { // Deaths count first: this loop takes attempts back.
       BitSet lost = stage.lostWith(executor, kept);
       if (stage == stages.root() && !stage.spec.deterministic()) {
         lost.clear(0, Math.max(0, sent.partition())); // Clients have all of these.
@@ -459,13 +467,14 @@ public final class ExecutionGraph {
     }
   }
 
-  /** Stages of which anything can change: what is being published cannot. */
+  /** Returns the stages that can still change. Once publishing has begun, only the root can. */
   private List<Stage> unsettled() {
     return publishing ? List.of(stages.root()) : stages.all();
   }
 
   /**
-   * Costs no attempt; but what runs at many deaths may be their cause (rule T14). A rename is not.
+   * A death costs the task no attempt, but a task that ran at many deaths may have caused them
+   * (rule T14). The task that publishes only renames files, and is exempt.
    */
   private void countDeath(Stage stage, TaskAttemptId id, String message) {
     int deaths = stage.spec.kind() == StageKind.PUBLISH ? 0 : stage.countDeath(id.partition());
@@ -477,8 +486,9 @@ public final class ExecutionGraph {
   }
 
   /**
-   * Two attempts of a reproducible stage give the same rows, so only what is lost runs again.
-   * Otherwise its readers may have read rows that the next attempt will not make: they all go.
+   * Handles lost outputs. Two attempts of a reproducible stage give the same rows, so only its lost
+   * partitions run again. Any other stage runs again with all its readers, which may have read rows
+   * that the next attempt does not make.
    */
   private void lose(Stage stage, BitSet partitions, String reason) {
     if (stage == stages.root()) {
@@ -491,7 +501,7 @@ public final class ExecutionGraph {
     }
   }
 
-  /** Only clients read the answer: what they have not begun to read can be made anew. */
+  /** Only clients read the answer, so a partition that they have not begun can be made again. */
   private void loseAnswer(Stage root, BitSet partitions, String reason) {
     if (sent.any() && partitions.get(sent.partition()) && !root.spec.deterministic()) {
       failSent(reason);
@@ -500,7 +510,7 @@ public final class ExecutionGraph {
     nextStageAttempt(root, reason);
   }
 
-  /** Takes back a stage and, whether complete or not, all that descends from its rows. */
+  /** Takes back a stage and every stage that depends on its rows, complete or not. */
   private void takeBack(Stage first, String reason) {
     stages.topology.descendants(first.spec.id()).stream()
         .mapToObj(stages::get)
@@ -537,7 +547,7 @@ public final class ExecutionGraph {
     return failure.isPresent() || stages.root().complete();
   }
 
-  /** A snapshot; equal graphs give equal bytes. */
+  /** Returns a snapshot. Equal graphs give equal bytes. */
   public Bytes encode() {
     return new GraphSnapshot(job, stages.all(), sent, publishing, failure).encode();
   }

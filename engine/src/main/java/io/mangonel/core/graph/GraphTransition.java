@@ -38,8 +38,8 @@ public sealed interface GraphTransition {
   }
 
   /**
-   * Rows of this partition of the answer go to a client, and those of the partitions before it have
-   * gone: what a client has is not made again in another way.
+   * A client gets rows of this partition of the answer, and has all earlier partitions. These rows
+   * are never made again in another form.
    */
   record RowsSent(int partition) implements GraphTransition {}
 
@@ -88,7 +88,7 @@ public sealed interface GraphTransition {
               new Incarnation(in.text()),
               in.list(TaskAttemptId::read),
               in.text());
-      case 5 -> new RowsSent(0); // When an answer had one partition.
+      case 5 -> new RowsSent(0); // Logs in which an answer has one partition use this form.
       case 6 -> new PublishingBegun();
       case 7 -> new RowsSent(in.integer());
       default -> throw new UnreadableRecordException("transition of kind " + kind);

@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 
 /** The tasks of one stage. Knows nothing of other stages. */
 final class Stage {
-  /** Where a partition stands. */
+  /** The state of one partition. */
   sealed interface Task {
     record Pending() implements Task {}
 
@@ -30,7 +30,7 @@ final class Stage {
     record Successful(
         TaskAttemptId id, ExecutorId executor, Incarnation incarnation, TaskOutput output)
         implements Task {
-      /** Without files there is nothing to lose. */
+      /** Returns whether the output can be lost, which requires that it has files. */
       boolean losable() {
         return !output.files().isEmpty();
       }
@@ -41,7 +41,7 @@ final class Stage {
 
   final StageSpec spec;
   private final Task[] tasks;
-  private final int[] nextAttempts; // Never reset: an id is used once.
+  private final int[] nextAttempts; // This is never reset, so ids are unique.
   private final int[] failures;
   private final int[] deaths;
   private final BitSet pending = new BitSet();
@@ -52,7 +52,7 @@ final class Stage {
   private int attempt;
   private long outputsVersion;
 
-  /** Where attempts of a task failed, by partition: where something ran out, or was broken. */
+  /** For each partition, the executors on which it ran out of a resource or met an IO error. */
   private final Map<Integer, Set<ExecutorId>> failedOn = new TreeMap<>();
 
   Stage(StageSpec spec) {

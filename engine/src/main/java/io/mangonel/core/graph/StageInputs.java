@@ -11,8 +11,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the tasks of each stage read. Where all read the same they share one list, so that N tasks
- * that read N outputs cost N and not N * N; made anew when an output came or went.
+ * The inputs of each stage's tasks. Tasks that read the same outputs share one list, so N tasks
+ * that read N outputs cost N and not N * N. A list is rebuilt when an output appears or is lost.
  */
 final class StageInputs {
   private final JobId job;
@@ -21,7 +21,7 @@ final class StageInputs {
   private final @Nullable Made[] made;
 
   /**
-   * What was made for a stage.
+   * The cached inputs of one stage.
    *
    * @param version of the outputs it was made of
    * @param shared what all its tasks read, or null when they differ
@@ -44,7 +44,7 @@ final class StageInputs {
     this.made = new Made[stages.size()];
   }
 
-  /** What a task reads; every stage that its stage reads is complete. */
+  /** Returns the inputs of a task. Every stage that it reads must be complete. */
   List<InputLocation> of(int stage, int partition) {
     Made current = current(stage);
     if (current.shared != null) {
@@ -65,7 +65,7 @@ final class StageInputs {
 
   private Made current(int stage) {
     var edges = stages.get(stage).spec.inputs();
-    long version = 0; // Each only grows: the sum tells whether one did.
+    long version = 0; // The counters only grow, so their sum shows any change.
     for (StageEdge edge : edges) {
       version += stages.get(edge.producer()).outputsVersion();
     }
@@ -116,7 +116,7 @@ final class StageInputs {
     return output.files().stream().allMatch(file -> file.partition() == OutputFile.ALL_PARTITIONS);
   }
 
-  /** The files of every partition, and those of this one. */
+  /** Selects the files of this partition, and the files that hold all partitions. */
   private static InputLocation partOf(InputLocation all, int partition) {
     var files = all.files();
     var part = new ArrayList<OutputFile>();

@@ -19,9 +19,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 
-/** The stages of a job together: what one means for another. Asks only, changes nothing of them. */
+/** Answers questions that concern several stages of a job. It never changes a stage. */
 final class Stages {
-  /** One task. */
+  /** The stage and partition of one task. */
   record Place(Stage stage, int partition) {
     /** The name of its next attempt. */
     TaskAttemptId attempt(JobId job, long epoch, Incarnation launcher) {
@@ -107,7 +107,9 @@ final class Stages {
     return pending;
   }
 
-  /** Asked after each transition: of most stages it is all that has to be known. */
+  /**
+   * Returns the stages with pending tasks. This runs after each transition, so it must be cheap.
+   */
   private List<Stage> pending(boolean publishing) {
     var pending = new ArrayList<Stage>();
     for (Stage stage : stages) {
@@ -142,7 +144,7 @@ final class Stages {
     return Optional.empty();
   }
 
-  /** How many tasks of {@link #launchable} avoid an executor, for those that are avoided. */
+  /** Returns, for each avoided executor, how many tasks of {@link #launchable} avoid it. */
   Map<ExecutorId, Integer> avoided(boolean publishing, Set<ExecutorId> able) {
     var counts = new TreeMap<ExecutorId, Integer>();
     launchable(publishing).forEach(stage -> stage.countAvoided(able, counts));
@@ -169,7 +171,8 @@ final class Stages {
   }
 
   /**
-   * Those that count here, as many as a transition takes: it has to fit into a commit (rule D9).
+   * Returns the kept attempts that count in this job, cut to the number that fits into a commit
+   * (rule D9).
    */
   List<TaskAttemptId> keptHere(List<TaskAttemptId> kept) {
     var here = new ArrayList<TaskAttemptId>();
@@ -186,7 +189,7 @@ final class Stages {
     return here;
   }
 
-  /** What a task of this stage reads now; every stage it reads is complete. */
+  /** Returns the inputs of a task. Every stage that it reads must be complete. */
   List<InputLocation> inputs(int stage, int partition) {
     return inputs.of(stage, partition);
   }

@@ -3,7 +3,7 @@ package io.mangonel.core.graph;
 import java.util.BitSet;
 import java.util.List;
 
-/** Which stage reads which. Sets of stages are sets of their ids. */
+/** The edges between a job's stages. A set of stages is a set of their ids. */
 final class Topology {
   private final List<StageSpec> specs;
   private final BitSet reproducible = new BitSet();

@@ -11,9 +11,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Which planned jobs may run. At most so many do; the others wait, and when one ends, whoever asked
- * (a principal, in a session) and has the fewest running is next, with the oldest of what they
- * asked for. Small jobs never wait and do not count.
+ * Bounds the number of running jobs. When a job ends, the session with the fewest running jobs
+ * starts its oldest waiting one. Small jobs never wait and do not count.
  */
 final class Admission {
   /** A job in line. */
@@ -29,7 +28,7 @@ final class Admission {
 
   private final Limits limits;
   private final StoreSpace space = new StoreSpace();
-  private final Map<JobId, String> running = new TreeMap<>(); // Who asked for each.
+  private final Map<JobId, String> running = new TreeMap<>(); // It holds the session of each job.
   private final Map<String, Integer> runningOf = new TreeMap<>();
   private final Map<String, TreeSet<Place>> waitingOf = new TreeMap<>();
   private final Map<JobId, Place> waiting = new TreeMap<>();
@@ -38,7 +37,7 @@ final class Admission {
     this.limits = limits;
   }
 
-  /** Of the store: what is short of it takes no new jobs. */
+  /** Returns how full the store is. A store that is short of space takes no new jobs. */
   StoreSpace space() {
     return space;
   }
@@ -47,7 +46,7 @@ final class Admission {
     return request.principal() + '\0' + request.session();
   }
 
-  /** A job has its plan: it runs, or it waits. One that has begun to run goes on. */
+  /** Lets a planned job run or wait. A job that has already begun goes on. */
   void enter(Job job, boolean begun) {
     if (job.small || running.containsKey(job.id) || waiting.containsKey(job.id)) {
       return;
@@ -75,7 +74,7 @@ final class Admission {
     return running.size() >= limits.runningJobsMax() && waiting.size() >= limits.queuedJobsMax();
   }
 
-  /** The job has ended, or never was. Returns the one that may run instead. */
+  /** Removes an ended or discarded job. Returns the job that may run in its place. */
   Optional<JobId> leave(Job job) {
     Place place = waiting.remove(job.id);
     if (place != null) {

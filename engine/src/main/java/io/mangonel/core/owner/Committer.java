@@ -37,7 +37,7 @@ final class Committer {
     PAUSED,
     /** Refused: the key is being read. */
     READING,
-    /** As {@code PAUSED}, for the read. */
+    /** The read of the fence waits for its next try. */
     READING_PAUSED,
     FENCED
   }
@@ -76,7 +76,7 @@ final class Committer {
   private int gatheringChanges;
   private int gatheringBytes;
   private long count;
-  private long highestNext; // Of all commits ever sent.
+  private long highestNext; // This covers all commits ever sent.
   private long numbered;
   private long durable;
   private long dueMs = NOTHING_DUE;
@@ -92,7 +92,7 @@ final class Committer {
   private static final class Pending {
     final long number;
     final long addedAtMs;
-    final Change change; // Of an entry: without its transitions.
+    final Change change; // This is an entry without its transitions.
     final List<GraphTransition> transitions = new ArrayList<>();
     final List<Long> atMs = new ArrayList<>();
     int bytes;
@@ -137,7 +137,7 @@ final class Committer {
     return gather(change, nowMs).number;
   }
 
-  /** Somebody waits for what was gathered. */
+  /** Sends the gathered changes without delay, because somebody waits for them. */
   void hurry(long nowMs) {
     if (!gathering.isEmpty()) {
       dueMs = Math.min(dueMs, nowMs);
@@ -289,7 +289,7 @@ final class Committer {
     currentChanges = weight;
     currentBytes = bytes;
     if (gathering.isEmpty()) {
-      dueMs = NOTHING_DUE; // Else the rest is as urgent as before.
+      dueMs = NOTHING_DUE; // Changes that remain keep their urgency.
     }
     if (changes.isEmpty()) {
       settle();
@@ -364,7 +364,7 @@ final class Committer {
     held.clear();
   }
 
-  /** Nothing is sent any more, and nothing that waits is released: others are to have the jobs. */
+  /** Stops committing and drops all held effects, so that other schedulers take the jobs. */
   void giveUp() {
     fence();
   }
@@ -399,7 +399,9 @@ final class Committer {
     }
   }
 
-  /** Who was told to wait for a job that is not made waits for the one that is. */
+  /**
+   * Redirects an effect that waited for a discarded job to the job that holds its idempotency key.
+   */
   private static Held moved(Held waiting, Map<JobId, SubmitHolder> lost) {
     if (waiting.effect instanceof Effect.JobExists(var job, var existing)) {
       SubmitHolder holder = lost.get(existing);
@@ -408,7 +410,7 @@ final class Committer {
     return waiting;
   }
 
-  /** What the submit of a job is told whose key another holds. */
+  /** Returns the answer to a submit whose idempotency key another job holds. */
   static Effect taken(JobId job, SubmitHolder holder) {
     return holder.sameRequest()
         ? new Effect.JobExists(job, holder.holder())

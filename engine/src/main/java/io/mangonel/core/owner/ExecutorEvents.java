@@ -24,6 +24,10 @@ import java.util.TreeMap;
 /**
  * Applies the messages of executors, and their silence, to their slots, tasks and jobs. Where a
  * method takes only an executor's id, the caller has checked the incarnation.
+ *
+ * <p>A scheduler announces itself to the executors that the store lists (rule T11), because all
+ * schedulers that they know may be gone. On a shared store it does not acknowledge the status of a
+ * job that it does not own; the executor then reports to the others in turn.
  */
 final class ExecutorEvents {
   private final Committer committer;

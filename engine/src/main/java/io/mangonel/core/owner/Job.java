@@ -28,7 +28,10 @@ final class Job {
   /** Executors that may hold something of it, at the incarnation that was last used. */
   final Map<ExecutorId, Incarnation> holders = new TreeMap<>();
 
-  /** What inventories said that ended; it counts once what it read is known to count. */
+  /**
+   * The ended attempts that inventories have reported. Each counts once its inputs are known to
+   * count.
+   */
   final Map<TaskAttemptId, TaskStatus> found = new TreeMap<>();
 
   /** Statuses that came while inventories were awaited; they are taken after those. */
@@ -46,8 +49,9 @@ final class Job {
   long planEpoch;
 
   /**
-   * The change that made the epoch: launches and adoptions wait for it (rule D4); 0 when a claim
-   * made it. Later the one that began publishing (rule T16).
+   * The change for whose commit launches and adoptions wait. At first it is the change that made
+   * the epoch (rule D4), or 0 if a claim did; later it is the change that began publishing (rule
+   * T16).
    */
   long epochChange;
 
@@ -57,28 +61,31 @@ final class Job {
   /** Accepted and answered ahead of the store, too. */
   boolean answersAhead;
 
-  /** So little work that it may use the lane. */
+  /** Whether the job is small enough to use a lane. */
   boolean small;
 
   /** Whether its client was told its end before that was durable. */
   boolean answered;
 
-  /** When its plan was made; 0 before. */
+  /** The time at which the plan was made, or 0 without a plan. */
   long plannedAtMs;
 
-  /** Since when no executor has its engine version; 0 while one has. */
+  /** The time from which no executor has had the job's DuckDB version, or 0 while one has it. */
   long noExecutorSinceMs;
 
-  /** Whose it was when this scheduler claimed it, if it is known: one that has no key any more. */
+  /** The dead scheduler from which this one claimed the job, if it is known. */
   @Nullable Incarnation ownerBefore;
 
   /** Whether a new owner has not heard yet what runs of it (rule T5). */
   boolean awaitsInventories;
 
-  /** Its tasks that could be launched now, and its place among the jobs that have some. */
+  /**
+   * The number of tasks that can be launched. It also places the job among the jobs that want
+   * slots.
+   */
   int demand;
 
-  /** Its tasks that could, were it not for the inventories. */
+  /** The number of tasks that could be launched if no inventory were awaited. */
   int awaited;
 
   TaskManager.@Nullable Place place;
@@ -151,7 +158,7 @@ final class Job {
    * @param executorWaitMs how long it may be without an executor
    */
   JobView.Line line(long durable, boolean waits, int stopping, long executorWaitMs) {
-    // As its client was told it (rules D5, D12).
+    // Its client was told this end (rules D5, D12).
     TerminalRecord shown = answered || durable >= endChange ? end : null;
     boolean stops = stopping > 0 && shown != null && !(shown instanceof TerminalRecord.Finished);
     var phase =

@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Jobs from their submit or claim to the end of their retention: what begins and ends them. */
+/** Begins and ends jobs, from their submit or claim to the end of their retention. */
 final class JobLifecycle {
   private final Limits limits;
   private final Committer committer;
@@ -33,13 +33,13 @@ final class JobLifecycle {
   private final List<Effect> effects;
   private final Retention retention;
 
-  /** The last epoch of ended jobs of schedulers before this one. */
+  /** The last epoch of each job that an earlier scheduler has ended. */
   private final Map<JobId, Long> endedBefore = new TreeMap<>();
 
   /** Jobs whose epoch is not durable yet, by the change that makes it. */
   private final TreeSet<EpochMade> awaitingEpoch = new TreeSet<>();
 
-  /** When open jobs run out of time, the next one first. */
+  /** The deadlines of open jobs, earliest first. */
   private final TreeSet<Deadline> deadlines = new TreeSet<>();
 
   /** Whether a job lacked an executor at the last tick. */
@@ -173,7 +173,10 @@ final class JobLifecycle {
     }
   }
 
-  /** Its client knows of it; whoever waits for it asks again. */
+  /**
+   * Discards an accepted job whose idempotency key another job holds. Its waiting clients ask
+   * again.
+   */
   private void takenAccepted(Job job, SubmitHolder holder, long nowMs) {
     if (!job.answered) {
       String message =
@@ -187,8 +190,8 @@ final class JobLifecycle {
   }
 
   /**
-   * Under its new epoch: the store came back from a backup (rule D11). That the job is ours, the
-   * commit proves.
+   * Claims a job under a higher epoch, after the store was restored from a backup (rule D11). The
+   * commit proves that the job is still ours.
    */
   void claimAgain(Job job, long nowMs) {
     job.light = false;
@@ -207,7 +210,8 @@ final class JobLifecycle {
     while (!awaitingEpoch.isEmpty() && awaitingEpoch.first().change <= committer.durable()) {
       EpochMade made = awaitingEpoch.pollFirst();
       var job = tasks.find(made.job);
-      if (job.isPresent() && job.get().epochChange == made.change) { // Else it rose again.
+      if (job.isPresent()
+          && job.get().epochChange == made.change) { // The epoch may have risen again.
         tasks.refresh(job.get());
         takeover.claimed(job.get(), nowMs);
       }
@@ -276,7 +280,7 @@ final class JobLifecycle {
     if (cancelled) {
       end(job, new TerminalRecord.Cancelled("cancelled on request", nowMs), nowMs);
     } else if (stored.plan() == null && epochBefore >= limits.unplannedClaimsMax()) {
-      // The claim itself counts: who dies of planning it cannot say so (rule T14).
+      // Claims are counted, because a scheduler that dies while planning stores nothing (rule T14).
       var message =
           epochBefore + " schedulers ended before they had planned it, perhaps because of it";
       end(job, new TerminalRecord.Failed(message, false, nowMs), nowMs);
@@ -286,7 +290,9 @@ final class JobLifecycle {
     }
   }
 
-  /** After a change of its graph: gives up what is obsolete, and ends it when it is over. */
+  /**
+   * Cancels a job's obsolete attempts after a change of its graph, and ends the job if it is over.
+   */
   void settle(Job job, long nowMs) {
     ExecutionGraph graph = job.graph;
     if (graph == null || job.ended()) {
@@ -294,7 +300,8 @@ final class JobLifecycle {
     }
     cancel(job, graph.takeObsolete());
     if (tasks.changed(job, ExecutionGraph::beginPublishing, nowMs)) {
-      madeEpoch(job, committer.gathered()); // What is renamed must be known to every next owner.
+      madeEpoch(
+          job, committer.gathered()); // Every later owner must know which files are being renamed.
     }
     var failure = graph.failure();
     if (failure.isPresent()) {
@@ -396,7 +403,7 @@ final class JobLifecycle {
     return finished.result().stream().allMatch(part -> part.output().files().isEmpty());
   }
 
-  /** Attempts that nobody waits for any more; stopped after the commit that says so. */
+  /** Stops attempts that are not needed, once the commit that gives them up is done. */
   void cancel(Job job, List<ExecutionGraph.RunningTask> attempts) {
     executors.giveUp(job, attempts).forEach(committer::afterCommit);
   }
@@ -406,8 +413,8 @@ final class JobLifecycle {
   }
 
   /**
-   * Once the end is durable nothing runs again, so only the files of the result are needed. Who
-   * holds one of those keeps all it has of the job until its retention is over.
+   * Removes shuffle files once the job's end is durable, because nothing runs again. An executor
+   * that holds a file of the result keeps all its files of the job until the retention ends.
    */
   private void removeIntermediateData(Job job, TerminalRecord.Finished finished) {
     var holders = new TreeSet<ExecutorId>();

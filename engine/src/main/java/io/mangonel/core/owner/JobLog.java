@@ -8,7 +8,12 @@ import io.mangonel.core.task.JobId;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Where the stored log of a job begins and ends, and which snapshot is before it. */
+/**
+ * The first and last entry of a job's stored log, and the snapshot that precedes them.
+ *
+ * <p>A large graph gets a snapshot when its log has half of the snapshot's size. Without one, its
+ * log would grow without a bound.
+ */
 final class JobLog {
   private long sequence;
   private long oldestSequence = 1;
@@ -36,8 +41,8 @@ final class JobLog {
   }
 
   /**
-   * The changes of a snapshot of now: it covers every entry so far. Pieces first, so that until all
-   * are there the one before counts; then what it replaces goes.
+   * Returns the changes that write a snapshot of all entries so far. Its pieces come first, so the
+   * old snapshot counts until they are complete. The replaced entries are deleted last.
    */
   List<Change> snapshot(JobId job, long epoch, Bytes graph, Limits limits) {
     var changes = new ArrayList<Change>();

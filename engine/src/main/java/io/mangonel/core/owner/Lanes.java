@@ -12,13 +12,13 @@ import java.util.TreeMap;
  * slot without asking for it. Executors lend them, prolong them and take them back by themselves.
  */
 final class Lanes {
-  /** So long before its end a reservation is not used any more: the launch takes time. */
+  /** A reservation is not used within this time of its end, because a launch takes time. */
   private static final long MARGIN_MS = 200;
 
   private final Map<ExecutorId, ExecutorReservation> held = new TreeMap<>();
   private final Map<ExecutorId, String> used = new TreeMap<>();
 
-  /** Keeps a reservation, unless it is one that was used and is only now told to be prolonged. */
+  /** Keeps a reservation, unless this is a late extension of a reservation that has been used. */
   void hold(ExecutorReservation reservation) {
     if (!reservation.id().equals(used.get(reservation.executor()))) {
       held.put(reservation.executor(), reservation);
@@ -33,7 +33,7 @@ final class Lanes {
     return held.isEmpty();
   }
 
-  /** All that can still be used; they are held no more. */
+  /** Removes and returns all reservations that are still usable. */
   List<ExecutorReservation> take(long nowMs) {
     var live = held.values().stream().filter(r -> r.expiresAtMs() - nowMs > MARGIN_MS).toList();
     held.clear();

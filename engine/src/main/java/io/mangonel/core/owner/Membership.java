@@ -14,8 +14,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which schedulers there are, and which jobs of those that are gone this one claims (rules D3, T4).
- * Lists may be stale: what it decides is a wish, and the claim's transaction the proof.
+ * Tracks the living schedulers, and decides which jobs of dead ones this one claims (rules D3, T4).
+ * Its lists may be stale, so only the claim's transaction proves ownership.
  */
 final class Membership {
   /** A claim under way: whose job it was, and since when the shell tries. */
@@ -40,12 +40,15 @@ final class Membership {
     return listed;
   }
 
-  /** Whether this is the one that does what one does for all. */
+  /** Returns whether this scheduler does the cluster-wide chores, such as compaction. */
   boolean isFirst() {
     return present.isEmpty() || present.first().equals(self);
   }
 
-  /** The schedulers that have a key now. When one is gone, or at first, somebody claims. */
+  /**
+   * Takes the list of schedulers that have a key. The first list, and each death, start a search
+   * for orphans.
+   */
   void listed(List<Incarnation> now) {
     var before = new TreeSet<>(present);
     present.clear();
@@ -75,7 +78,10 @@ final class Membership {
     return true;
   }
 
-  /** While there are orphans that another should have claimed, they are looked at more often. */
+  /**
+   * Returns the pause between searches. It is shorter while another scheduler is late with its
+   * claims.
+   */
   private long pauseMs() {
     return orphanSinceMs.isEmpty() ? Limits.ORPHANS_EVERY_MS : Limits.CLAIM_GRACE_MS;
   }
@@ -96,7 +102,8 @@ final class Membership {
     for (Event.Orphan orphan : orphans) {
       boolean claimable =
           orphan.owner().equals(self)
-              ? !known.test(orphan.job()) // A claim of ours, of which we were not told.
+              ? !known.test(
+                  orphan.job()) // An earlier claim of ours was done, but its answer was lost.
               : !present.contains(orphan.owner());
       if (!claimable || claiming.containsKey(orphan.job())) {
         continue;
@@ -141,13 +148,19 @@ final class Membership {
     return one.owner().equals(next.owner()) && one.planned() == next.planned();
   }
 
-  /** What came of it the next list shows; a job that was claimed is loaded before this. */
+  /**
+   * Records the end of a claim. The claimed jobs have been loaded, and the next list shows any that
+   * remain.
+   */
   void claimed(List<JobId> jobs) {
     jobs.forEach(claiming::remove);
     jobs.forEach(orphanSinceMs::remove);
   }
 
-  /** Whose a job was that is being claimed; null when that is not known, or was this one. */
+  /**
+   * Returns the previous owner of a job that is being claimed, or null if it is unknown or this
+   * scheduler.
+   */
   @Nullable Incarnation ownerBefore(JobId job) {
     Claiming claim = claiming.get(job);
     return claim == null || claim.owner.equals(self) ? null : claim.owner;
@@ -166,8 +179,8 @@ final class Membership {
   }
 
   /**
-   * Who of those present should have a job, so that the jobs of one that is gone are spread over
-   * all, and all think the same: the highest of one number for each pair.
+   * Returns the living scheduler that should claim a job: the one with the highest hash of job and
+   * scheduler. All schedulers compute the same, and a dead scheduler's jobs are spread over them.
    */
   private Incarnation heir(JobId job) {
     return present.stream()

@@ -5,7 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a core decided since it was asked last. Commit and effects do not wait for one another.
+ * The decisions of a core since it was last asked. Commit and effects do not wait for each other.
  *
  * @param commit to be sent to the store now, or null; possibly one that was sent before
  * @param effects to be performed now, in the order in which they were decided

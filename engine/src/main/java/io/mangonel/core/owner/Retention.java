@@ -14,6 +14,9 @@ import java.util.TreeSet;
 /**
  * Ended jobs whose plan, log and result are still kept. The retention of a result counts from when
  * it was last read, and not while it is read (rule T15).
+ *
+ * <p>The core decides this, because a sweep of the store knows nothing of readers, and storing each
+ * read would cost a commit. Jobs are indexed by age, so that a tick does not visit thousands.
  */
 final class Retention {
   private record Kept(JobId job, long endChange, long sinceMs, long order, int readers) {}
@@ -66,7 +69,7 @@ final class Retention {
     read(job, -1, nowMs);
   }
 
-  /** Its tasks are still being stopped: until they have, it is shown as it is. */
+  /** Records that the job's tasks are still stopping. The job is kept until they have stopped. */
   void stops(JobId job, long nowMs) {
     read(job, 0, nowMs);
   }

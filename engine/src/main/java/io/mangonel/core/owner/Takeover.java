@@ -27,6 +27,10 @@ import java.util.TreeSet;
  * durable, every executor is asked once for what it has of all these jobs, also one that registers
  * meanwhile. Until all have answered, are lost, or time is up, none of the jobs launches anything.
  * Methods return the jobs that changed.
+ *
+ * <p>Slots are requested while the inventories are awaited, which saves a round trip. Questions are
+ * batched while claims are in flight: one question for all jobs would wait for the last claim, and
+ * one per claim would mean tens of thousands of calls.
  */
 final class Takeover {
   /**

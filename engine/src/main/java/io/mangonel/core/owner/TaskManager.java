@@ -43,7 +43,7 @@ final class TaskManager {
     @Override
     public int compareTo(Place other) {
       int byTasks = Integer.compare(runningTasks, other.runningTasks);
-      return byTasks != 0 ? byTasks : Long.compare(order, other.order); // Of one job only.
+      return byTasks != 0 ? byTasks : Long.compare(order, other.order); // It is kept for one job.
     }
   }
 
@@ -61,10 +61,11 @@ final class TaskManager {
   private final Admission admission;
   private final Map<JobId, Job> jobs = new TreeMap<>();
   private final TreeSet<Place> fairOrder = new TreeSet<>(); // Jobs with a task to launch.
-  private final TreeSet<Place> smallOrder = new TreeSet<>(); // Those that may use a lane.
-  private final Map<JobId, Long> choosy = new TreeMap<>(); // With a task for another executor.
+  private final TreeSet<Place> smallOrder = new TreeSet<>(); // These jobs may use a lane.
+  private final Map<JobId, Long> choosy =
+      new TreeMap<>(); // These have tasks that avoid an executor.
   private final TreeSet<JobId> open = new TreeSet<>(); // Jobs that have not ended.
-  private final Map<String, Integer> openOf = new TreeMap<>(); // How many, by fingerprint.
+  private final Map<String, Integer> openOf = new TreeMap<>(); // It counts jobs by fingerprint.
   private int demand;
   private int awaited;
   private final Map<String, JobId> submits = new TreeMap<>(); // By principal and idempotency key.
@@ -119,7 +120,7 @@ final class TaskManager {
     return openOf.keySet();
   }
 
-  /** Its retention is over. */
+  /** Forgets a job whose retention has ended. */
   void forget(Job job) {
     jobs.remove(job.id);
     submitKey(job.request).ifPresent(key -> submits.remove(key, job.id));
@@ -142,7 +143,7 @@ final class TaskManager {
     return awaited;
   }
 
-  /** How many of those avoid an executor, for those that are avoided. */
+  /** Returns, for each avoided executor, how many launchable tasks avoid it. */
   Map<ExecutorId, Integer> avoided(ExecutorManager executors, long nowMs) {
     var counts = new TreeMap<ExecutorId, Integer>();
     choosy.replaceAll((_, sinceMs) -> sinceMs == 0 ? nowMs : sinceMs);
@@ -174,7 +175,9 @@ final class TaskManager {
     return !smallOrder.isEmpty();
   }
 
-  /** To be called after anything that decides what a job can launch. */
+  /**
+   * Updates the job's demand for slots. Call it after any change to the tasks that it can launch.
+   */
   void refresh(Job job) {
     place(job);
     if (job.ended() && open.remove(job.id)) {
@@ -216,7 +219,7 @@ final class TaskManager {
     return mayRun(job) && !job.adopting();
   }
 
-  /** Not before its turn. */
+  /** Returns whether admission lets the job run. */
   private boolean mayRun(Job job) {
     return !job.ended() && !admission.waits(job.id) && epochHolds(job);
   }
@@ -227,9 +230,9 @@ final class TaskManager {
   }
 
   /**
-   * A reservation tied to a job tries that job first; then it is free. A free one tries the jobs
-   * touched in this call, then all in fair order: fewest running tasks first. One of a lane is for
-   * small jobs only.
+   * Assigns tasks to reservations. A reservation that is tied to a job tries that job first. Any
+   * other tries the jobs touched in this call, and then all jobs, fewest running tasks first. A
+   * lane is only for small jobs.
    */
   Assignments fillReservations(
       List<ExecutorReservation> reservations, ExecutorManager executors, long nowMs) {
@@ -297,7 +300,7 @@ final class TaskManager {
   }
 
   /**
-   * Applies each status on its own; what is stale or unknown changes nothing.
+   * Applies each status separately. A stale or unknown status changes nothing.
    *
    * @param bytesMax a success whose record is larger counts as a failure
    * @return the jobs that changed

@@ -17,6 +17,11 @@ import org.jspecify.annotations.Nullable;
  * stream to it broke, reconnecting is refused twice or another incarnation answers, and a third
  * party saw the same; then its key is deleted, and takeover goes as after the end of a lease. One
  * that lives after all proves an error, which ends suspicion between the two for a while.
+ *
+ * <p>Evidence is forgotten after half a second, or the signs of two past faults could add up
+ * against a living scheduler. A sign of life voids the evidence but leaves the case open, because a
+ * stopping process is often seen alive once. A suspect's lease is not revoked: no transaction could
+ * guard that call.
  */
 public final class Suspicions {
   /** One peer whose stream broke. */

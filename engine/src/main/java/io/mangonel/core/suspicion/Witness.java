@@ -5,6 +5,9 @@ import java.util.Optional;
 /**
  * What a third party does that is asked about a scheduler: it tries for itself, and says no more
  * than it saw. Of one question.
+ *
+ * <p>A witness connects only to addresses that it already knows. Executors are asked first, because
+ * one that reaches the owner shows that the owner is useful.
  */
 public final class Witness {
   private int tries;

@@ -4,9 +4,8 @@ import io.mangonel.planner.stage.EngineSettings;
 import java.util.concurrent.ThreadFactory;
 
 /**
- * Threads that leave the processors to others: what takes long does not hold up what is quick, such
- * as scheduling, heartbeats and small queries. Alone they get all there is. Threads that they
- * start, DuckDB's too, are like them.
+ * Makes threads of low priority, so that long tasks do not delay scheduling, heartbeats and small
+ * queries. Threads that they start, such as DuckDB's, inherit the priority.
  */
 public final class BackgroundThreads implements ThreadFactory {
   @Override

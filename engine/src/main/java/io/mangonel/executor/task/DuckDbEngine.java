@@ -87,8 +87,8 @@ public final class DuckDbEngine implements AutoCloseable {
     properties.setProperty("threads", "1");
     properties.setProperty("memory_limit", bytes(config.memoryBytes()));
     properties.setProperty("temp_directory", config.spill().toString());
-    // A COPY to Parquet that is interrupted while threads of these write its file may never end:
-    // the two wait for one another (DuckDB 2.0.0.1). Without them the query's own threads write.
+    // An interrupted COPY to Parquet can deadlock with these threads (DuckDB 2.0.0.1). Without them
+    // the query's own threads write the file.
     properties.setProperty("async_threads", "0");
     properties.setProperty("max_expression_depth", Integer.toString(EngineSettings.TASK_DEPTH_MAX));
     properties.setProperty("autoinstall_known_extensions", "false");
@@ -98,13 +98,13 @@ public final class DuckDbEngine implements AutoCloseable {
     properties.setProperty("secret_directory", config.spill().resolve("secrets").toString());
     var instance = (DuckDBConnection) DriverManager.getConnection("jdbc:duckdb:", properties);
     try (Statement statement = instance.createStatement()) {
-      // Without the threads above, a pipeline that may not be suspended, as in a recursive CTE,
-      // waits for ever for a read ahead in Parquet that nobody does; so nothing is read ahead.
+      // Without async threads, a pipeline that cannot be suspended, as in a recursive CTE, would
+      // wait for ever for a read-ahead.
       statement.execute("SET disable_parquet_prefetching = true");
       if (config.threads() > 1) {
         startThreads(instance, config.threads());
       }
-      // As a property it is shown, and not obeyed.
+      // DuckDB ignores this limit when it is given as a property.
       statement.execute(
           "SET max_temp_directory_size = " + Sql.literal(bytes(config.spillBytesMax())));
       statement.execute("SET allowed_directories = " + paths(config.allowedDirectories()));
@@ -123,8 +123,8 @@ public final class DuckDbEngine implements AutoCloseable {
   }
 
   /**
-   * A session's time zone is mostly the machine's: to set it to what it is takes a good part of the
-   * time of a small task.
+   * Returns the SET statements that would change nothing. Most sessions have the machine's time
+   * zone, and setting it takes a large share of a small task's time.
    */
   private static Set<String> given(Statement statement) throws SQLException {
     String values =
@@ -143,9 +143,8 @@ public final class DuckDbEngine implements AutoCloseable {
   }
 
   /**
-   * DuckDB's threads are like the one that starts them: long tasks are theirs, too. It is opened
-   * without them, because on a busy machine a thread that lets others go first takes ten times as
-   * long for that.
+   * Starts DuckDB's threads from a low-priority thread, whose priority they inherit. The instance
+   * is opened without them on a normal thread, which is ten times as quick on a busy machine.
    */
   private static void startThreads(DuckDBConnection instance, int threads) throws SQLException {
     var started =

@@ -25,12 +25,11 @@ public record Limits(
   private static final int BATCH_ROWS = 16_384;
 
   /**
-   * How much nicer than the rest of the process the threads of long tasks are: where both want a
-   * core, these get a tenth of it.
+   * The nice value that is added for threads of long tasks. They get a tenth of a contended core.
    */
   static final int TASK_NICENESS = 10;
 
-  /** What all parts of an answer may have in the statuses of their tasks. */
+  /** The most bytes that all parts of an answer together may carry in their statuses. */
   private static final int INLINE_PARTS_BYTES_MAX = 256 << 10;
 
   /** Work on files that is under way, or hangs. */
@@ -39,7 +38,7 @@ public record Limits(
   public static final Limits DEFAULTS =
       new Limits(TIMEOUT_MS, PUBLISH_MS, PARTITIONS_IN_ONE_FILE_MAX, INLINE_BYTES_MAX, BATCH_ROWS);
 
-  /** What may travel in the status of one task of an answer with so many parts. */
+  /** Returns the most bytes that one status may carry when the answer has this many parts. */
   int inlineBytesMax(int parts) {
     return Math.min(inlineBytesMax, INLINE_PARTS_BYTES_MAX / parts);
   }

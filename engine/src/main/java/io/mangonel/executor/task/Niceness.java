@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How far a thread leaves the processors to others: a thread that is 10 nicer than another gets a
- * tenth of a core that both want, and alone all of it. Only Linux has it for single threads;
+ * Lowers the priority of threads. A thread whose nice value is 10 higher than another's gets a
+ * tenth of a core that both want, and all of an idle one. Only Linux has this for single threads;
  * elsewhere nothing changes.
  */
 public final class Niceness {
@@ -25,7 +25,7 @@ public final class Niceness {
 
   private Niceness() {}
 
-  /** When it is loaded, by the first change. */
+  /** The system calls. They are linked when the first priority is changed. */
   private static final class Native {
     /** {@code int getpriority(int which, id_t who)}. */
     private static final MethodHandle GET = function("getpriority", 2);
@@ -44,14 +44,14 @@ public final class Niceness {
     }
   }
 
-  /** Makes the thread that calls nicer, and all that it starts from now on. */
+  /** Lowers the priority of the calling thread, and of the threads that it starts later. */
   static void addHere(int more) {
     add(CALLING_THREAD, more);
   }
 
   /**
-   * Makes a thread of this process nicer, and all that it starts from now on. Where that fails, it
-   * says so in the log: all runs as well without.
+   * Lowers the priority of a thread of this process, and of the threads that it starts later. A
+   * failure is only logged, because everything works without it.
    *
    * @param thread the system's number of it
    */

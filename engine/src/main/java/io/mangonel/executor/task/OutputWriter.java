@@ -31,7 +31,7 @@ import org.apache.arrow.vector.ipc.ArrowStreamWriter;
 import org.duckdb.DuckDBConnection;
 import org.duckdb.DuckDBResultSet;
 
-/** Turns a task's rows into what it publishes: partition files, or the statement's result. */
+/** Writes a task's rows as partition files or as the statement's result. */
 final class OutputWriter {
   private static final String RESULT_FILE = "result.arrows";
   private static final String SHUFFLE_FILE = "data.parquet";

@@ -19,7 +19,7 @@ final class TaskCatalog implements AutoCloseable {
 
   private final Connection connection;
 
-  /** Empty when the task needs none. */
+  /** The database's name, or empty if the task needs none. */
   private final String database;
 
   private TaskCatalog(Connection connection, String database) {

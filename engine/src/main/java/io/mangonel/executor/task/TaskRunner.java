@@ -39,7 +39,7 @@ import org.apache.arrow.memory.BufferAllocator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs one attempt of a task after another, on the thread of the caller; many at once. */
+/** Runs attempts of tasks on the caller's thread. Many threads may call it at once. */
 public final class TaskRunner {
   private static final Logger LOG = LoggerFactory.getLogger(TaskRunner.class);
 
@@ -72,7 +72,9 @@ public final class TaskRunner {
     this.publishMs = limits.publishMs();
   }
 
-  /** Runs it to its end, whatever that is. Call it on a platform thread: DuckDB pins it. */
+  /**
+   * Runs an attempt and returns its outcome. Callers use a platform thread, because DuckDB pins it.
+   */
   public TaskOutcome run(TaskLaunch launch, TaskWork task, TaskStop stop) {
     Path links = work.inputs().resolve(Long.toString(runs.incrementAndGet()));
     TaskOutcome outcome;
@@ -113,7 +115,7 @@ public final class TaskRunner {
     };
   }
 
-  /** What it reads stays where it is: only names change. */
+  /** Renames the files that the previous stage wrote, and answers with their row count. */
   private TaskOutcome publish(
       TaskLaunch launch, StagePlan plan, WriteTarget target, TaskStop stop) {
     long rows;
@@ -172,7 +174,7 @@ public final class TaskRunner {
     if (stop.reason().isPresent()) {
       return failed(stop.reason().get());
     }
-    // A file that changed explains an error as well as it spoils a success.
+    // A changed input file invalidates a success, and is the likely cause of an error.
     return pinned.changed().<TaskOutcome>map(TaskOutcome.Failed::new).orElse(outcome);
   }
 

@@ -22,12 +22,12 @@ public final class TaskStop {
   private final CountDownLatch ended = new CountDownLatch(1);
   private volatile @Nullable Statement statement;
 
-  /** When that statement began, on the clock of {@link System#nanoTime}. */
+  /** The {@link System#nanoTime} at which the current statement began. */
   private volatile long beganNs;
 
   private volatile @Nullable Failure reason;
 
-  /** Guarded by this: who waits for inputs. */
+  /** The thread that waits for the task's inputs. It is guarded by this. */
   private @Nullable Thread waiting;
 
   /**
@@ -60,7 +60,7 @@ public final class TaskStop {
     statement = now;
   }
 
-  /** For how long the statement has run by now; 0 between two. */
+  /** Returns how long the current statement has run, or 0 if none runs. */
   long runsMs() {
     return statement == null ? 0 : TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNs);
   }
@@ -84,7 +84,7 @@ public final class TaskStop {
     boolean _ = Thread.interrupted();
   }
 
-  /** Why the task has to stop, once somebody said so. */
+  /** Returns the reason for the stop, if one was requested. */
   Optional<Failure> reason() {
     return Optional.ofNullable(reason);
   }
@@ -123,7 +123,7 @@ public final class TaskStop {
     }
   }
 
-  /** The task has ended: nothing is cancelled any more. */
+  /** Records that the task has ended, which ends the repeated cancels. */
   void end() {
     statement = null;
     ended.countDown();

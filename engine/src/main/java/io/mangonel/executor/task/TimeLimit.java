@@ -8,9 +8,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stops tasks of which a statement runs too long. One thread looks at all of them every second, for
- * as long as there are some: DuckDB's own timeout wakes a thread for each statement, which takes a
- * good part of the time of a small one. Thread-safe.
+ * Stops tasks whose statement runs too long. One thread checks all running tasks every second.
+ * DuckDB's own timeout would wake a thread for each statement, which slows small ones. It is
+ * thread-safe.
  */
 final class TimeLimit {
   private static final Logger LOG = LoggerFactory.getLogger(TimeLimit.class);

@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * A DuckDB that holds a catalogue as users see it and answers questions about it: so the answer has
  * the columns and the meaning that DuckDB gives it. It is brought up to date before each question,
  * and opened at the first. Thread-safe; one question at a time.
+ *
+ * <p>The planning database cannot serve for this, because it holds the names of other sessions.
  */
 public final class CatalogDatabase implements AutoCloseable {
   private final List<Path> dataDirectories;

@@ -51,7 +51,7 @@ record Prepared(
   /** Definitions have absolute paths: there is nothing for them to be relative to. */
   private static final String NO_DIRECTORY = "/";
 
-  /** What a statement is prepared with. */
+  /** The definitions and session values with which a statement is prepared. */
   record Names(
       DefinitionSet definitions,
       String currentSchema,
@@ -115,7 +115,7 @@ record Prepared(
     }
   }
 
-  /** Schemas, and what tells a statement where it is; nothing for one that names nothing. */
+  /** Returns the steps that create the statement's schemas and its macros for time and session. */
   private static List<Scope.Step> beginning(ParsedStatement parsed, Names names) {
     var steps = new ArrayList<Scope.Step>();
     schemas(parsed, names)
@@ -135,7 +135,9 @@ record Prepared(
     return steps;
   }
 
-  /** Those that something needed is in, those that are named, and the current one. */
+  /**
+   * Returns the schemas of the needed definitions, the schemas that are named, and the current one.
+   */
   private static SortedSet<String> schemas(ParsedStatement parsed, Names names) {
     var schemas = new TreeSet<String>();
     names.needed().forEach(needed -> schemas.add(needed.schema()));
@@ -165,7 +167,7 @@ record Prepared(
     return String.join(",", path.stream().distinct().map(Sql::identifier).toList());
   }
 
-  /** Why one task has to run all of it, as far as its text and files tell; null for no reason. */
+  /** Returns the reason why its text or files make the statement run whole, or null. */
   @Nullable String whole() {
     if (!parsed.serializable()) {
       return "DuckDB finds the columns of this PIVOT in the data";
@@ -195,7 +197,7 @@ record Prepared(
         .orElse(0);
   }
 
-  /** Brings a connection to what the statement means by its settings, and by {@code now()}. */
+  /** Gives a connection the statement's settings and its value of {@code now()}. */
   void apply(PlanningConnection connection, SortedMap<String, String> settings)
       throws SQLException {
     connection.apply(settings);
@@ -204,7 +206,7 @@ record Prepared(
     }
   }
 
-  /** What makes the database in which a task runs the statement itself. */
+  /** Returns the statements that build the database in which a task runs the statement whole. */
   List<String> catalog() {
     var statements = new ArrayList<String>();
     if (time != null) {

@@ -62,7 +62,7 @@ public final class StatementBinder implements AutoCloseable {
     return directories;
   }
 
-  /** What is done with a connection while tables and scopes stay as they are. */
+  /** Work on a connection, during which no table or scope is dropped. */
   interface Step<T> {
     T run(Workspace here, PlanningConnection connection) throws RejectedException, SQLException;
   }
@@ -184,7 +184,7 @@ public final class StatementBinder implements AutoCloseable {
     }
   }
 
-  /** What DuckDB says against a statement that reads no table; empty when it accepts it. */
+  /** Returns DuckDB's error for a statement that reads no table, or empty if DuckDB accepts it. */
   public Optional<String> complaint(String sql) {
     try {
       return with(
@@ -287,7 +287,7 @@ public final class StatementBinder implements AutoCloseable {
     }
   }
 
-  /** After a fatal error a DuckDB instance answers nothing any more: a new one takes over. */
+  /** Opens a new database, because DuckDB refuses all statements after a fatal error. */
   private synchronized void replace(Workspace broken) {
     if (workspace == broken) {
       workspace = openWorkspace(directories);
@@ -389,7 +389,9 @@ public final class StatementBinder implements AutoCloseable {
     return bound(prepared, columns, whole == null ? json : null, whole, scope);
   }
 
-  /** From the cache when nothing that could differ by now is folded into it. */
+  /**
+   * Returns the plan as JSON. It is cached unless DuckDB may have folded a changing value into it.
+   */
   private static String plan(
       Workspace here,
       PlanningConnection connection,
@@ -421,8 +423,8 @@ public final class StatementBinder implements AutoCloseable {
   }
 
   /**
-   * Binds the statement over the files themselves. It is for errors, so that a message is about
-   * what the user wrote, and for what only files have, like their {@code filename} column.
+   * Binds the statement over the files instead of their shadow tables. Errors then name what the
+   * user wrote, and columns that only files have, such as {@code filename}, are found.
    */
   private Binding bindFiles(
       Workspace here,
@@ -433,7 +435,7 @@ public final class StatementBinder implements AutoCloseable {
       throws RejectedException, SQLException {
     TextEdits executable = prepared.executable();
     String scope = enter(here, prepared.executableScope());
-    // Not among the tables that stand for files: they have the files' names.
+    // The shadow tables must not be searched, because they have the files' names.
     connection.searchIn(scope);
     if (prepared.parsed().serializable()) {
       String json = connection.serializePlan(executable.edited());

@@ -13,6 +13,9 @@ import java.util.TreeMap;
  * {@code now()} and its kind are the time of the submit, whoever plans a statement or runs it, and
  * whenever: macros stand in front of DuckDB's functions and read a variable. Macros of users stand
  * in front of these.
+ *
+ * <p>Replacing the calls in the text would change the names of columns, and miss the calls in
+ * views.
  */
 final class SubmitTime {
   private static final String VARIABLE = "mangonel submit time";

@@ -9,7 +9,12 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The settings a session may change: {@link EngineSettings#OF_SESSIONS} and our own. */
+/**
+ * The settings a session may change: {@link EngineSettings#OF_SESSIONS} and our own.
+ *
+ * <p>They are set with SET SESSION. Without a scope, {@code default_order} and others would change
+ * the statements of all sessions.
+ */
 public final class SessionSettings {
   /** Ours: how joins get their rows. */
   public static final String JOIN_MODE = "mangonel_join_mode";

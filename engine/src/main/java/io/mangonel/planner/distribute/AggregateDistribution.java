@@ -78,8 +78,8 @@ final class AggregateDistribution {
   }
 
   /**
-   * For aggregates that are all DISTINCT over the same arguments: the rows without duplicates, each
-   * task for itself.
+   * Lets each task remove its duplicate rows. All aggregates must be DISTINCT over the same
+   * arguments.
    */
   private Located withoutDuplicates(Aggregate aggregate, Located input) {
     return distinctArguments(aggregate)
@@ -179,7 +179,10 @@ final class AggregateDistribution {
         && new HashSet<>(aggregate.groupingSets().getFirst()).size() == aggregate.groups().size();
   }
 
-  /** Empty when an aggregate needs all rows at once, or a repeated grouping set would be lost. */
+  /**
+   * Splits the aggregates into partial and final steps. The result is empty if one needs all rows
+   * at once, or if a repeated grouping set would be lost.
+   */
   private static Optional<List<AggregateSplit>> splits(Aggregate aggregate) {
     List<Set<Integer>> sets =
         aggregate.groupingSets().stream().map(set -> (Set<Integer>) new TreeSet<>(set)).toList();

@@ -6,7 +6,7 @@ import java.util.TreeSet;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
-/** Which rows of a relation each task of its stage has. */
+/** Describes which rows of a relation each task of its stage has. */
 sealed interface Distribution {
   /** One task has all rows. */
   record Single() implements Distribution {}

@@ -22,7 +22,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Bottom-up: for each operator where its rows are, and which exchanges it needs below. */
+/**
+ * Decides for each operator, from the scans upwards, which tasks have its rows and which exchanges
+ * it needs.
+ */
 final class Distributor {
   private final Exchanges exchanges;
   private final Colocation colocation;
@@ -55,7 +58,7 @@ final class Distributor {
     this.tasks = cost.tasks();
   }
 
-  /** A common sub-plan: becomes a stage when it is first read. */
+  /** A common sub-plan. It becomes a stage when it is first read. */
   private static final class Common {
     final Relation definition;
     @Nullable Located shared;
@@ -117,7 +120,7 @@ final class Distributor {
     return List.copyOf(sidesInEachTask);
   }
 
-  /** By ranges of its key, when the table is divided so and the scan gives the key. */
+  /** A scan is distributed by key ranges if its table is divided by them and it reads the key. */
   private Distribution distribution(Relation.Scan scan) {
     Optional<RangeSplit> split = colocation.of(scan.table());
     if (split.isEmpty()) {
@@ -136,7 +139,7 @@ final class Distributor {
         : new Distribution.Hash(ranges, List.of(keys));
   }
 
-  /** The same rows, or some of them, in the same place. */
+  /** Adds an operator that leaves every row in its task. */
   private static Located above(Located input, Relation relation) {
     return new Located(relation, input.distribution(), input.estimate());
   }
@@ -169,7 +172,7 @@ final class Distributor {
         cardinality.project(expressions, input.estimate()));
   }
 
-  /** Each task's best rows first, then the best of them. */
+  /** Each task selects its own top rows, and one task selects the top of those. */
   private Located topN(Relation.TopN top, Located input) {
     double rows = Math.min(input.estimate().rows(), (double) top.limit());
     boolean huge = top.limit() > Long.MAX_VALUE - top.offset();
@@ -227,7 +230,7 @@ final class Distributor {
         together, new Relation.Distinct(together.relation(), distinct.on(), distinct.order()));
   }
 
-  /** Without duplicates in each task, then by the hash of the row without duplicates at all. */
+  /** Each task removes its own duplicates. The rest meet in one task by the hash of the row. */
   private Located distinctRows(Located input) {
     Located once = above(input, withoutDuplicates(input.relation()));
     if (!input.isPartitioned() || input.distribution() instanceof Distribution.Hash) {

@@ -30,7 +30,7 @@ final class Exchanges {
     return List.copyOf(drafts);
   }
 
-  /** All rows in one task. */
+  /** Brings all rows to one task. */
   Located gather(Located rows) {
     return switch (rows.distribution()) {
       case Distribution.Single _ -> rows;
@@ -40,7 +40,7 @@ final class Exchanges {
     };
   }
 
-  /** All rows in every task. */
+  /** Brings all rows to every task. */
   Located broadcast(Located rows) {
     if (rows.distribution() instanceof Distribution.Broadcast) {
       return rows;
@@ -61,8 +61,8 @@ final class Exchanges {
   }
 
   /**
-   * Each row in the task that the function names. Keys that are no columns leave no trace in the
-   * distribution.
+   * Brings each row to the task that the function names. The resulting distribution is known only
+   * if all keys are columns.
    */
   Located partition(Located rows, PartitionFunction function, List<? extends Expression> keys) {
     Located source = rows.distribution() instanceof Distribution.Broadcast ? single(rows) : rows;
@@ -79,7 +79,7 @@ final class Exchanges {
     return hash(rows, Columns.all(rows.types()));
   }
 
-  /** What is computed once and read several times: the readers' task p reads the task p. */
+  /** Computes rows once for several readers. Task p of each reader reads the output of task p. */
   Located share(Located rows) {
     Located source = rows.distribution() instanceof Distribution.Broadcast ? single(rows) : rows;
     EdgeKind kind = source.isPartitioned() ? EdgeKind.SAME : EdgeKind.ALL;
@@ -94,7 +94,7 @@ final class Exchanges {
     return Math.min(replicationCost(rows), cost.broadcast(rows.estimate()));
   }
 
-  /** What each further task pays to join with rows that {@link #broadcast} gave. */
+  /** Returns the cost for one more task to join with rows that {@link #broadcast} gave. */
   double rebuildCost(Located rows) {
     TableSource source =
         source(rows.relation()) instanceof Relation.Scan scan
@@ -140,7 +140,8 @@ final class Exchanges {
   }
 
   /**
-   * What it costs that every task computes the rows from the input files; infinite if it cannot.
+   * Returns the cost for every task to compute the rows from the input files, or infinity if it
+   * cannot.
    */
   private double replicationCost(Located rows) {
     Relation relation = source(rows.relation());

@@ -186,12 +186,12 @@ final class JoinDistribution {
   }
 
   /**
-   * How a side is distributed already.
+   * The distribution that one side of a join already has.
    *
    * @param order which of the join's keys are the function's arguments
    */
   private record Alignment(PartitionFunction function, List<Integer> order) {
-    /** The other side, distributed in the same way. Its keys have the same types. */
+    /** Distributes the other side in the same way. Its keys must have the same types. */
     Located align(Exchanges exchanges, Located side, List<Expression> keys) {
       return exchanges.partition(side, function, order.stream().map(keys::get).toList());
     }
@@ -263,7 +263,7 @@ final class JoinDistribution {
     };
   }
 
-  /** After {@code a = b} what is distributed by a is distributed by b. */
+  /** After {@code a = b}, rows that are distributed by a are also distributed by b. */
   private static Distribution withEqualColumns(Join join, Sides sides) {
     int leftWidth = sides.left().width();
     return sides

@@ -38,7 +38,7 @@ public final class QueryDistributor {
     }
   }
 
-  /** As many tasks as slots, but no more than the biggest table has parts. */
+  /** A stage has one task per slot, but no more tasks than the largest table has parts. */
   private static int tasks(DistributeRequest request) {
     int parts = 1;
     for (Relation.Scan scan : request.relation().scans()) {
@@ -64,9 +64,8 @@ public final class QueryDistributor {
   }
 
   /**
-   * Of the largest table. A statement in one stage is not estimated step by step, nor is its filter
-   * tried on a sample: that would take as long as all other planning of a look-up, for a figure
-   * that only EXPLAIN shows.
+   * Returns the rows of the largest table. A proper estimate for a plan of one stage would double
+   * the planning time of a look-up, for a figure that only EXPLAIN shows.
    */
   private static double scannedRows(DistributeRequest request) {
     return request.relation().scans().stream()

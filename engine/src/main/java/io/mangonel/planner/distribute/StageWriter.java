@@ -151,7 +151,7 @@ final class StageWriter {
             || output instanceof StageOutput.Shuffle(var _, Partitioning.None _));
   }
 
-  /** Which columns of which tables, and which stages, a stage reads. */
+  /** Collects the columns of tables, and the stages, that a relation reads. */
   private void collect(
       Relation relation, SortedMap<String, SortedSet<String>> scanned, SortedSet<Integer> read) {
     if (relation instanceof Relation.Scan scan) {

@@ -75,7 +75,7 @@ public final class WholeStatement {
                 + ")"
             : text.sql;
     List<StageInput> inputs = List.of(new StageInput.Files(distinct(files)));
-    // The white list of what is deterministic is over relations, and this is a text (rule T7).
+    // Determinism is judged on relations, and this statement is only a text (rule T7).
     boolean deterministic = false;
     StagePlan stage =
         new StagePlan(

@@ -11,6 +11,9 @@ import java.util.Map;
 /**
  * Which scalar functions give the same value for the same arguments: read from the planning
  * database ({@link #QUERY}), because a plan does not say it.
+ *
+ * <p>DuckDB wrongly calls a few functions consistent that read the clock, such as {@code age(x)}.
+ * Two tasks on either side of midnight would disagree, so these are named here.
  */
 public final class FunctionStability {
   /** How often a function may give another value. */

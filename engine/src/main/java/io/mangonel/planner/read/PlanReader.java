@@ -51,8 +51,8 @@ public final class PlanReader {
   }
 
   /**
-   * About how many characters the plan's constants take as SQL: what DuckDB folded may be far
-   * longer than the statement, such as {@code range(1000000)}.
+   * Estimates the length of the plan's constants as SQL. A folded constant such as {@code
+   * range(1000000)} can be far longer than the statement.
    */
   public static long constantCharacters(String json) {
     long characters = 0;

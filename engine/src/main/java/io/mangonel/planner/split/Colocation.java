@@ -21,6 +21,9 @@ import java.util.TreeMap;
  * The tables of a statement that are divided by ranges of a key, because their files are sorted by
  * it: joins and groupings by the key need no exchange. Tables that are joined by it share the
  * boundaries, which are taken from the biggest.
+ *
+ * <p>Ranges that do not balance are not used. Row groups that the filters exclude count as empty,
+ * because a filter on the key could leave all work to one task.
  */
 public final class Colocation {
   /** A task may read this many times the mean, or the tables are divided by bytes. */

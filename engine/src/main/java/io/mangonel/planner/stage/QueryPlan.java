@@ -40,7 +40,7 @@ public record QueryPlan(
     this(stages, columns, fallback, false, small);
   }
 
-  /** What a statement that writes answers, as in DuckDB. */
+  /** The only column of the answer of a statement that writes, as in DuckDB. */
   public static final ResultColumn COUNT = new ResultColumn("Count", "BIGINT", "BIGINT");
 
   /**
@@ -75,7 +75,7 @@ public record QueryPlan(
     return new QueryPlan(all, List.of(COUNT), fallback, false);
   }
 
-  /** Whether it is there for what it writes: its answer is a number of rows. */
+  /** Returns whether the statement writes files. Its answer is then a row count. */
   public boolean writes() {
     return stages.getLast().output() instanceof StageOutput.Publish;
   }
@@ -95,7 +95,7 @@ public record QueryPlan(
     return withSources(stage -> stage.source().from(edits));
   }
 
-  /** How many parts the answer has. */
+  /** Returns the number of parts of the answer. */
   public int parts() {
     return stages.getLast().tasks();
   }

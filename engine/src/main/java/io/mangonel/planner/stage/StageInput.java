@@ -4,7 +4,7 @@ import io.mangonel.core.graph.EdgeKind;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a stage reads. */
+/** An input of a stage. */
 public sealed interface StageInput {
   /** A relation that the stage's SQL reads by its name; the executor makes it for each task. */
   sealed interface Named extends StageInput {

@@ -2,7 +2,7 @@ package io.mangonel.planner.stage;
 
 import java.util.List;
 
-/** What becomes of a stage's rows. */
+/** The destination of a stage's rows. */
 public sealed interface StageOutput {
   /**
    * Files for other stages.
@@ -41,7 +41,7 @@ public sealed interface StageOutput {
   record Carrier(String name, String expression) {}
 
   sealed interface Partitioning {
-    /** All rows in one file per task. */
+    /** Each task writes all its rows to one file. */
     record None() implements Partitioning {}
 
     /**

@@ -118,7 +118,7 @@ public final class StagePlanCodec {
     return bytes.length > head.length && Arrays.equals(bytes, 0, head.length, head, 0, head.length);
   }
 
-  /** Without a tree in between: a small statement waits for it. */
+  /** Reads the plan without building a JSON tree, because small queries wait for this. */
   private static <T> T readFields(
       byte[] bytes, Class<T> type, BiFunction<T, SourceMap[], T> withSources) {
     try (var parser = MAPPER.createParser(bytes)) {

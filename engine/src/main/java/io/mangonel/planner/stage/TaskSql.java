@@ -33,7 +33,7 @@ public final class TaskSql {
   /** The only reader that can begin in the middle of a file. */
   public static final String READ_PARQUET = "read_parquet";
 
-  /** What follows the name of a table that is read. */
+  /** This text follows the name of every table in a stage's SQL. */
   private static final String TABLE_ALIAS = " AS t";
 
   /**
@@ -106,7 +106,7 @@ public final class TaskSql {
     return scan.files().size() == 1 && scan.function().equals(READ_PARQUET);
   }
 
-  /** Where it stands once it stands for the table, and in no text, column or alias. */
+  /** Returns whether the name occurs exactly once, as a table. It can then be replaced safely. */
   private static boolean isReadOnce(String sql, String name) {
     int at = sql.indexOf(name);
     return at >= 0
@@ -231,7 +231,7 @@ public final class TaskSql {
     return String.join("\n  UNION ALL ", parts);
   }
 
-  /** Which rows of a slice's file belong to it. */
+  /** Returns the clause that selects a slice's rows of its file. */
   private static String condition(Scan scan, FileSlice slice, int task) {
     if (slice.cut()) {
       KeyCut by = Objects.requireNonNull(scan.cut(), "key of a slice that is cut");

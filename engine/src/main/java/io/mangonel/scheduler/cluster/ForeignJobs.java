@@ -25,6 +25,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Jobs of other schedulers that clients of this one wait for and read: their owners are asked, one
  * hop. The store alone would do; this is faster, and keeps what is read. Thread-safe.
+ *
+ * <p>A reader touches the result at its owner several times per retention. With messages for the
+ * begin and the end of a read, a reader that dies would keep the result for ever.
  */
 public final class ForeignJobs implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ForeignJobs.class);

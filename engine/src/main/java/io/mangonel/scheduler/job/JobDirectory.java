@@ -15,8 +15,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The jobs this scheduler has to do with, their plans, and who waits for them. Ended ones leave it,
- * oldest first, and are read from the store again when asked for. Thread-safe.
+ * The jobs that this scheduler knows, with their plans and waiting clients. Ended jobs are evicted
+ * oldest first, and read from the store on demand. It is thread-safe.
  */
 public final class JobDirectory {
   private final Map<JobId, TrackedJob> jobs = new ConcurrentHashMap<>();
@@ -29,7 +29,7 @@ public final class JobDirectory {
     this.store = store;
   }
 
-  /** A new job, or one that was loaded. */
+  /** Begins to track a new or loaded job. */
   public TrackedJob track(JobId id, JobRequest request, @Nullable PlannedQuery plan) {
     var job = new TrackedJob(id, request, plan);
     jobs.put(id, job);
@@ -37,10 +37,7 @@ public final class JobDirectory {
     return job;
   }
 
-  /**
-   * This process ends, its jobs are another's: who waits for one is to ask there, now and not when
-   * the port closes.
-   */
+  /** Sends all waiting clients to other schedulers at once, because this process is stopping. */
   public void leave() {
     leaving = true;
     jobs.values().forEach(TrackedJob::leave);
@@ -53,7 +50,7 @@ public final class JobDirectory {
     }
   }
 
-  /** A job that another scheduler had: who waits for it here goes on waiting. */
+  /** Takes over another scheduler's job. Clients that wait for it here keep waiting. */
   public void adopt(JobId id, JobRequest request) {
     TrackedJob waited = foreign.remove(id);
     jobs.putIfAbsent(id, waited == null ? new TrackedJob(id, request, null) : waited);
@@ -79,8 +76,8 @@ public final class JobDirectory {
   }
 
   /**
-   * Who waited for a job at an incarnation that lost its key goes on waiting here, and hears what
-   * the store says of it. A submit that was not accepted is to be sent again.
+   * Takes over the waiting clients of an incarnation that lost its key. They are answered from the
+   * store. A client whose submit was not accepted is told to send it again.
    */
   public void inherit(JobDirectory lost) {
     var again =
@@ -106,7 +103,7 @@ public final class JobDirectory {
     return inMemory(id).or(() -> Optional.ofNullable(foreign.get(id)));
   }
 
-  /** Any job known, also one that ended long ago. Reads the store when it must. */
+  /** Finds a job in memory or in the store, even if it ended long ago. */
   public Optional<TrackedJob> find(JobId id) {
     TrackedJob job = jobs.get(id);
     if (job != null) {
@@ -186,7 +183,7 @@ public final class JobDirectory {
    */
   public Optional<PlannedQuery> plan(TrackedJob job) {
     if (job.plan().isEmpty()) {
-      job.reading().lock(); // One reads it, the others wait for that.
+      job.reading().lock(); // One thread reads the plan while the others wait.
       try {
         if (job.plan().isEmpty()) {
           store.planBody(job.id()).map(PlannedQuery::decode).ifPresent(job::plan);

@@ -11,10 +11,10 @@ import java.util.HexFormat;
 import java.util.OptionalLong;
 
 /**
- * Fresh job ids, {@code 20260131-235959-123-9f3c2a41}: ids of one scheduler sort by time, so that
- * the newest jobs are the last keys of the store. The random end keeps those of several apart. One
- * of a job that is told of ahead of the store (rule D12) ends with an {@code r}: only such a job
- * may be nowhere, and its statement only reads.
+ * Makes job ids such as {@code 20260131-235959-123-9f3c2a41}. They sort by time, so the newest jobs
+ * are the last keys of the store, and the random end keeps schedulers apart. The id of a job that
+ * is answered ahead of the store (rule D12) ends with {@code r}. Only such a job can be missing
+ * from the store, and it only reads.
  */
 public final class JobIds {
   private static final DateTimeFormatter TIME =
@@ -43,7 +43,7 @@ public final class JobIds {
     return job.value().endsWith(LIGHT) && madeAtMs(job).isPresent();
   }
 
-  /** When it was made, by the clock of its scheduler; empty when it is no id of ours. */
+  /** Returns the time at which a scheduler made the id, or empty if it has another form. */
   static OptionalLong madeAtMs(JobId job) {
     if (job.value().length() < TIME_LENGTH) {
       return OptionalLong.empty();

@@ -22,19 +22,19 @@ import org.slf4j.LoggerFactory;
 public final class PlanRehearsal {
   private static final Logger LOG = LoggerFactory.getLogger(PlanRehearsal.class);
 
-  /** As shells count: this and the number of the signal. */
+  /** The exit code after a signal is this number plus the signal's. */
   private static final int BY_SIGNAL = 128;
 
   private final List<String> command;
   private final Semaphore places = new Semaphore(ShellLimits.REHEARSALS_MAX);
 
-  /** What is known of a statement afterwards. */
+  /** The outcome of a rehearsal. */
   public sealed interface Verdict {
     /** It may be planned here. */
     record Harmless() implements Verdict {}
 
     /**
-     * Its planning ended the process.
+     * Planning the statement ended the process.
      *
      * @param end how, for a person
      */
@@ -51,7 +51,7 @@ public final class PlanRehearsal {
     this.command = List.copyOf(command);
   }
 
-  /** In a JVM like this one, which is smaller and writes no dump. */
+  /** Rehearses in a JVM like this one, but with less memory and without crash dumps. */
   public static PlanRehearsal inOwnJvm(List<Path> dataDirectories) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());

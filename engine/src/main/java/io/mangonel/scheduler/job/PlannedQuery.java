@@ -45,7 +45,7 @@ public record PlannedQuery(QueryPlan plan, Bytes body, List<Bytes> stageBytes) {
     return of(StagePlanCodec.decodeQuery(body.toByteArray()), body);
   }
 
-  /** What the core needs of it. */
+  /** Returns the part of the plan that the core needs. */
   public JobPlan jobPlan() {
     return new JobPlan(
         plan.stages().stream().map(PlannedQuery::spec).toList(),

@@ -47,7 +47,7 @@ public final class Planning implements AutoCloseable {
   private final ThreadPoolExecutor threads;
   private volatile @Nullable Seen seen;
 
-  /** How planning ended. */
+  /** The outcome of planning. */
   public sealed interface Outcome {
     record Planned(PlanResult result) implements Outcome {}
 
@@ -107,7 +107,10 @@ public final class Planning implements AutoCloseable {
 
   private record Seen(ClusterSize size, long atNs) {}
 
-  /** Empty when the loop does not answer; perhaps a moment old, unless there was no executor. */
+  /**
+   * Returns the cluster's size, or empty if the loop does not answer. A size above zero is cached
+   * briefly.
+   */
   public Optional<ClusterSize> clusterSize() {
     Seen before = seen;
     long nowNs = System.nanoTime();
@@ -141,8 +144,7 @@ public final class Planning implements AutoCloseable {
   }
 
   /**
-   * As {@link #plan}, of a statement during whose planning schedulers have ended: if that is what
-   * ends the process, it is another one's (rule T14).
+   * Plans a statement that may have crashed schedulers. Another process tries it first (rule T14).
    */
   public Outcome planSuspect(Statement statement, ClusterSize size) {
     return switch (rehearsal.of(planRequest(statement, size))) {

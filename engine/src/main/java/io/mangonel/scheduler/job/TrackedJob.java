@@ -12,7 +12,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/** A job as those who wait for it see it: accepted, planned, ended. Thread-safe. */
+/** A job as its waiting clients see it: accepted, planned or ended. It is thread-safe. */
 public final class TrackedJob {
   private final JobId id;
   private final JobRequest request;
@@ -118,7 +118,7 @@ public final class TrackedJob {
     return request;
   }
 
-  /** Those that wait for it, or read it. */
+  /** Returns the clients that wait for the job or read its rows. */
   public WaitingClients clients() {
     return clients;
   }

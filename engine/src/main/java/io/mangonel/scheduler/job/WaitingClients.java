@@ -8,20 +8,20 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * The clients that wait for one job or read its rows, here and at other schedulers. What is to be
- * told is told in the order in which it happened. Thread-safe.
+ * The clients that wait for one job or read its rows, here and at other schedulers. Changes are
+ * reported in the order in which they happen. It is thread-safe.
  */
 public final class WaitingClients {
   private int here;
   private final Set<Incarnation> elsewhere = new HashSet<>();
   private boolean deserted;
 
-  /** What the owner of the job has to hear. */
+  /** A change that the job's owner must learn. */
   public enum News {
     LAST_LEFT,
-    /** The same, of one that had a ticket: it, or whoever it gave that to, may come. */
+    /** The last client has left with an unused ticket, which somebody may still present. */
     TICKET_UNUSED,
-    /** After that. */
+    /** A client has come after all had left. */
     ONE_IS_BACK
   }
 

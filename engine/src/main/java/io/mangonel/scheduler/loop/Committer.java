@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends commits to the store, one at a time, and reports each outcome to the loop. On a platform
- * thread: the embedded store is native code.
+ * Sends commits to the store one at a time, and reports each outcome to the loop. It runs on a
+ * platform thread, because the embedded store is native code.
  */
 public final class Committer implements AutoCloseable {
   /** The core has one commit in flight and reads the fence only without one. */
@@ -74,17 +74,17 @@ public final class Committer implements AutoCloseable {
     thread.start();
   }
 
-  /** Never waits; called by the loop. */
+  /** Queues a commit. The loop calls this, so it never blocks. */
   public void commit(Commit commit) {
     work.add(new Work.Send(commit));
   }
 
-  /** Never waits; called by the loop. */
+  /** Queues a read of the fence. The loop calls this, so it never blocks. */
   public void readFence() {
     work.add(new Work.ReadFence());
   }
 
-  /** How long the commit under way has been so; 0 without one. */
+  /** Returns how long the current commit has been in flight, or 0 if there is none. */
   public long busyMs() {
     return Math.max(0, clock.nowMs() - busySinceMs);
   }
@@ -118,7 +118,7 @@ public final class Committer implements AutoCloseable {
   }
 
   private Commit.Outcome send(Commit commit) {
-    if (commit.count() != sentCount) { // Else it is sent again, and was seen.
+    if (commit.count() != sentCount) { // A repeated commit has been observed already.
       sentCount = commit.count();
       histories.add(commit, clock.nowMs());
     }

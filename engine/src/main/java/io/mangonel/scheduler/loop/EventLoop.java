@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 import java.util.function.DoubleConsumer;
 
 /**
- * One thread that owns all state: it takes events, steps the core with each, hands the commit to
- * the committer and the effects on. It never waits for anything but events.
+ * The one thread that owns the scheduler's state. It takes events, steps the core with each, and
+ * passes on the commit and the effects. It never waits for anything but events.
  */
 public final class EventLoop implements AutoCloseable {
   private final SchedulerCore core;
@@ -70,7 +70,7 @@ public final class EventLoop implements AutoCloseable {
     thread.start();
   }
 
-  /** When the last round ended. */
+  /** Returns the time at which the last round ended. */
   public long roundAtMs() {
     return roundAtMs;
   }
@@ -107,8 +107,8 @@ public final class EventLoop implements AutoCloseable {
   }
 
   /**
-   * What clients were told ahead of the store (rule D12), and what the commit under way does not
-   * have, would be lost: so it is committed, in bounded time, while nothing new is taken.
+   * Commits all pending changes within a bounded time, and takes no new work. Jobs that were
+   * answered ahead of the store (rule D12) would otherwise be lost.
    */
   private void settle() {
     var _ = Thread.interrupted(); // It only ended the wait.
@@ -135,7 +135,7 @@ public final class EventLoop implements AutoCloseable {
     }
   }
 
-  /** Of the oldest event taken: the others waited less. */
+  /** Records the wait of the oldest event taken, which is the longest. */
   private void observeLag(List<EventQueue.Item> batch) {
     for (EventQueue.Item item : batch) {
       if (item instanceof EventQueue.Item.Step(Event _, long sinceNs)) {
@@ -153,12 +153,12 @@ public final class EventLoop implements AutoCloseable {
     ready.effects().forEach(effects);
   }
 
-  /** All jobs, once {@link #close} has ended the thread; none when it could not: it hangs. */
+  /** Returns all jobs after {@link #close} has ended the thread, or none if the thread hangs. */
   public List<JobView.Line> jobsLeft() {
     return thread.isAlive() ? List.of() : core.jobs();
   }
 
-  /** Ends the thread once all is durable; what is in the queue is not done. */
+  /** Ends the thread once all changes are durable. Queued events are dropped. */
   @Override
   public void close() {
     closed = true;

@@ -15,8 +15,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
 /**
- * The only way to the event loop. Any thread but the loop's may add; bounded. Closed when the loop
- * has ended: what is added then is dropped, and questions have no answer.
+ * The bounded queue that is the only way to the event loop. Any thread but the loop's may add to
+ * it. After the loop has ended, added events are dropped and questions get no answer.
  */
 public final class EventQueue implements AutoCloseable {
   private volatile boolean closed;
@@ -43,7 +43,9 @@ public final class EventQueue implements AutoCloseable {
         && items.offer(new Item.Step(event, System.nanoTime()));
   }
 
-  /** What the core waits for: an outcome, a timer. Waits while the queue is full. */
+  /**
+   * Adds an event that the core waits for, such as an outcome. It blocks while the queue is full.
+   */
   public void put(Event event) {
     putItem(new Item.Step(event, System.nanoTime()));
   }
@@ -86,7 +88,7 @@ public final class EventQueue implements AutoCloseable {
         // Full: the loop is behind, or has just ended.
       }
     } catch (InterruptedException e) {
-      // Its thread is being ended with the whole scheduler: nobody takes events any more.
+      // The scheduler is stopping, so nobody would take the event.
       Thread.currentThread().interrupt();
     }
   }
@@ -103,7 +105,7 @@ public final class EventQueue implements AutoCloseable {
     return batch;
   }
 
-  /** Nobody takes items any more. */
+  /** Records that the loop has ended. */
   @Override
   public void close() {
     closed = true;

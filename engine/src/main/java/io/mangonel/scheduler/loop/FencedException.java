@@ -1,6 +1,8 @@
 package io.mangonel.scheduler.loop;
 
-/** This scheduler lost its key in the store: it owns nothing any more and has to start again. */
+/**
+ * This scheduler has lost its key in the store. It owns nothing, and must start a new incarnation.
+ */
 public final class FencedException extends RuntimeException {
   public FencedException(String message) {
     super(message);

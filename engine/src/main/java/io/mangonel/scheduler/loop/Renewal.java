@@ -6,8 +6,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Renews a scheduler's lease, but only while its loop and its committer make rounds: one that hangs
- * must not look alive (rule T3).
+ * Renews a scheduler's lease, but only while its loop and its commits make progress. A scheduler
+ * that hangs must not look alive (rule T3).
  */
 public final class Renewal {
   private static final Logger LOG = LoggerFactory.getLogger(Renewal.class);
@@ -20,7 +20,7 @@ public final class Renewal {
   private long wokeAtMs;
 
   /**
-   * What tells whether a scheduler is of use.
+   * The signs that a scheduler makes progress.
    *
    * @param nowMs time that does not jump
    * @param roundAtMs when the loop ended its last round
@@ -42,12 +42,12 @@ public final class Renewal {
     this.wokeAtMs = calledAtMs;
   }
 
-  /** Whether one that shows these signs is renewed. */
+  /** Returns whether these signs justify a renewal. */
   public static boolean isOfUse(long sinceRoundMs, long commitBusyMs, long roundMaxMs) {
     return sinceRoundMs <= roundMaxMs && commitBusyMs <= roundMaxMs;
   }
 
-  /** To be called often within the life of the lease. */
+  /** Renews the lease. It must be called several times within the lease's time. */
   public void renew() {
     long nowMs = signs.nowMs.getAsLong();
     long stoodStillMs = nowMs - calledAtMs;
@@ -64,7 +64,8 @@ public final class Renewal {
       LOG.warn(
           "the process stood still for {} ms: its lease was not renewed and may have ended",
           stoodStillMs);
-    } else if (nowMs - wokeAtMs > roundMaxMs) { // Before, they had not had the time for a round.
+    } else if (nowMs - wokeAtMs
+        > roundMaxMs) { // Until then the threads have had no time for a round.
       LOG.error(
           "the lease is not renewed: last round {} ms ago, commit under way for {} ms",
           sinceRoundMs,

@@ -18,7 +18,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** Where executors are, and which of them wait for an answer to their registration. Thread-safe. */
+/**
+ * The addresses of executors, and the registrations that wait for their answer. It is thread-safe.
+ */
 public final class ExecutorDirectory {
   private record Run(ExecutorId executor, Incarnation incarnation) {}
 
@@ -31,7 +33,8 @@ public final class ExecutorDirectory {
   private long registrationsSeen;
 
   /**
-   * What an executor brings, as its registration said. Not kept in the store: it says so again.
+   * The resources that an executor registered with. They are not stored, because it registers with
+   * every scheduler.
    *
    * @param memoryBytes DuckDB's limit
    * @param keepsOrder whether a scan gives its rows in the order of its files, each time
@@ -42,7 +45,7 @@ public final class ExecutorDirectory {
     capacities.put(executor, capacity);
   }
 
-  /** Empty when it has not registered since this scheduler started. */
+  /** Returns the executor's resources, or empty if it has not registered with this scheduler. */
   public Optional<Capacity> capacity(ExecutorId executor) {
     return Optional.ofNullable(capacities.get(executor));
   }
@@ -75,13 +78,16 @@ public final class ExecutorDirectory {
     capacities.keySet().retainAll(kept);
   }
 
-  /** Where an executor's latest run listens. */
+  /** Returns the address of the executor's latest incarnation. */
   public Optional<HostPort> address(ExecutorId executor) {
     return Optional.ofNullable(infos.get(executor))
         .map(info -> new HostPort(info.host(), info.port()));
   }
 
-  /** To be called before the registration reaches the loop; then {@link #awaitRegistration}. */
+  /**
+   * Announces a registration. Call it before the loop gets the registration, then call {@link
+   * #awaitRegistration}.
+   */
   void expectRegistration(ExecutorId executor, Incarnation incarnation) {
     registrations.computeIfAbsent(new Run(executor, incarnation), _ -> new CompletableFuture<>());
   }
@@ -121,7 +127,7 @@ public final class ExecutorDirectory {
     }
   }
 
-  /** How many registrations became durable so far. */
+  /** Counts the registrations that have become durable. */
   public long registrationsSeen() {
     lock.lock();
     try {

@@ -19,7 +19,7 @@ public final class PollWaits {
 
   private final Map<Run, CompletableFuture<LaunchBatch>> polls = new ConcurrentHashMap<>();
 
-  /** To be called before the offer reaches the loop; then {@link #await}. */
+  /** Opens the wait of a poll. Call it before the loop gets the offer, then call {@link #await}. */
   CompletableFuture<LaunchBatch> open(ExecutorId executor, Incarnation incarnation) {
     var poll = new CompletableFuture<LaunchBatch>();
     var before = polls.put(new Run(executor, incarnation), poll);

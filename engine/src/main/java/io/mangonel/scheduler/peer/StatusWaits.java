@@ -41,7 +41,7 @@ public final class StatusWaits {
     }
   }
 
-  /** To be opened before the statuses reach the loop. */
+  /** Opens the wait of a call. Call it before the loop gets the statuses. */
   long open(Collection<TaskAttemptId> attempts) {
     long call = calls.incrementAndGet();
     var wait = new Wait(attempts);
@@ -55,7 +55,10 @@ public final class StatusWaits {
     return call;
   }
 
-  /** Waits for all of the call's statuses, or its deadline: what is durable until then. */
+  /**
+   * Waits until all statuses of the call are durable, or until its deadline. Returns the durable
+   * ones.
+   */
   List<TaskAttemptId> await(long call) {
     Wait wait = waits.get(call);
     if (wait == null) {
@@ -85,7 +88,7 @@ public final class StatusWaits {
     return wait.acknowledged.stream().sorted().toList();
   }
 
-  /** Null when nobody is left, as the map wants it. */
+  /** Returns null when no call is left, which removes the map's entry. */
   @SuppressWarnings("NullAway")
   private static List<Wait> without(List<Wait> waiting, Wait one) {
     List<Wait> rest = waiting.stream().filter(other -> other != one).toList();

@@ -8,7 +8,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 
-/** A plan as EXPLAIN ANALYZE shows it: as EXPLAIN does, with what became of each task. */
+/**
+ * A plan as EXPLAIN ANALYZE shows it: as EXPLAIN does, with what became of each task.
+ *
+ * <p>The text is made from the job's log, so it survives a takeover and shows reruns. DuckDB's
+ * profiles describe operators instead of tasks, and are lost with their executor.
+ */
 final class AnalyzeText {
   private static final String SUCCEEDED = "SUCCEEDED";
   private static final long[] BYTES = {1L << 30, 1L << 20, 1L << 10};

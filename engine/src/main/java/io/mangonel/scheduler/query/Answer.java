@@ -3,7 +3,8 @@ package io.mangonel.scheduler.query;
 import java.util.function.Function;
 
 /**
- * What a scheduler answers: a value, or why there is none. Each message is one line for a person.
+ * A scheduler's answer: a value, or the reason why there is none. Each message is written for a
+ * person.
  */
 public sealed interface Answer<T> {
   record Ok<T>(T value) implements Answer<T> {}
@@ -12,11 +13,12 @@ public sealed interface Answer<T> {
   record UserFault<T>(String message) implements Answer<T> {}
 
   /**
-   * Not now: overload, no executor, still running, an output lost. The same request may succeed.
+   * The request failed for a passing reason, such as overload or a lost output. It may succeed
+   * later.
    */
   record Retryable<T>(String message) implements Answer<T> {}
 
-  /** Not here any more: this scheduler ends, and another one has the answer. */
+  /** This scheduler is stopping, and another one has the answer. */
   record Leaving<T>(String message) implements Answer<T> {}
 
   /** There is no such job, or its result is gone. */

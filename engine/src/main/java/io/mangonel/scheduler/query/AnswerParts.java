@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * their order. Each part is an Arrow stream of its own. One thread reads it.
  */
 final class AnswerParts extends InputStream {
-  /** What an Arrow stream ends with: the mark of a message, and its length of 0. */
+  /** An Arrow stream ends with the mark of a message and a length of 0. */
   private static final byte[] END = {-1, -1, -1, -1, 0, 0, 0, 0};
 
   /** The mark of a message and its length. */
@@ -26,8 +26,8 @@ final class AnswerParts extends InputStream {
   private int partition = -1;
   private @Nullable ResultPart part;
   private InputStream bytes = InputStream.nullInputStream();
-  private long readBytes; // Of this part.
-  private long endBytes; // Where the end of its stream begins.
+  private long readBytes; // It counts within the current part.
+  private long endBytes; // The part's end mark begins here.
   private boolean complete = true;
 
   AnswerParts(PartSource source, int parts) {

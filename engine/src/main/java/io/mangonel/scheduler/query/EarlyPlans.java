@@ -32,13 +32,14 @@ final class EarlyPlans {
   record Early(Planning.Statement asked, ClusterSize size, Planning.Outcome outcome) {}
 
   /**
-   * Empty where nothing is gained, or when something has changed since: then it is planned as ever.
+   * Plans a statement while the store is asked for its definitions. The result is empty if that
+   * gains nothing or the definitions have changed; the caller then plans as usual.
    *
    * @param asked the statement as it runs, by what its names mean
    */
   Optional<Early> of(
       StatementRequest statement, Function<Meaning, Answer<Planning.Statement>> asked) {
-    // One sent again under its key has a job, mostly, and needs no plan.
+    // A repeated statement mostly has a job already, and needs no plan.
     boolean again = statement.idempotencyKey() != null && !statement.firstSend();
     if (!shared || statement.suspect() || again) {
       return Optional.empty();
@@ -58,7 +59,7 @@ final class EarlyPlans {
         .map(_ -> new Early(guessed, size.get(), outcome));
   }
 
-  /** Empty when this call is ended. */
+  /** Waits for the store's answer. The result is empty if this call is interrupted. */
   private static Optional<Meaning> answer(FutureTask<Meaning> now) {
     try {
       return Optional.of(now.get());

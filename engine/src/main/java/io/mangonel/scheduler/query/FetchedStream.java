@@ -34,7 +34,7 @@ final class FetchedStream extends InputStream {
   /** Chunks fetched ahead; each is at most {@code wire.Limits.CHUNK_BYTES}. */
   private static final int CHUNKS_AHEAD = 16;
 
-  /** Without a byte for so long after a broken connection, the rest will not come. */
+  /** After a broken connection, the fetch is given up when no byte has come for this long. */
   private static final long RESUME_MAX_MS = 20_000;
 
   private static final long RESUME_PAUSE_MS = 200;
@@ -63,7 +63,7 @@ final class FetchedStream extends InputStream {
   }
 
   /**
-   * Not a byte comes of a file that is no longer what was written.
+   * The executor sends no byte of a file whose checksum has changed.
    *
    * @param address where the holder is now; empty when it was given up
    * @param fromBytes where to begin

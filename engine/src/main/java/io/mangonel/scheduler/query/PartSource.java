@@ -19,8 +19,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Where the parts of one answer are, also while its job runs: then a part is given out when it is
- * durable whose rows a client gets (rule D5).
+ * Finds the parts of one answer. While the job runs, a part is given out once it is durable which
+ * attempt's rows the client gets (rule D5).
  */
 final class PartSource {
   private final EventQueue events;
@@ -52,7 +52,7 @@ final class PartSource {
     throw new IOException("nobody reads it any more");
   }
 
-  /** As {@link #await(int)}, but empty when it is not there in time. */
+  /** Works like {@link #await(int)}, but returns empty if the part does not come in time. */
   Optional<ResultPart> await(int partition, long timeoutMs) throws UnfinishedException {
     if (!job.end().isDone()) {
       events.put(new Event.RowsWanted(job.id(), partition));
@@ -130,7 +130,7 @@ final class PartSource {
         .start();
   }
 
-  /** Nobody waits any more. */
+  /** Ends all waits, because the reader has left. */
   void close() {
     closed.countDown();
   }

@@ -15,8 +15,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
- * All that a client can ask of a scheduler, without a protocol. Thread-safe; calls block, each for
- * a bounded time, so they belong on virtual threads. A user's error is an {@link Answer}, never an
+ * A scheduler's interface for clients of any protocol. It is thread-safe. Each call blocks for a
+ * bounded time, so callers use virtual threads. A user's error is an {@link Answer}, never an
  * exception.
  */
 public final class QueryService {
@@ -48,22 +48,22 @@ public final class QueryService {
     this.serving = first;
   }
 
-  /** From now on another incarnation answers (rule T2). */
+  /** Lets a new incarnation answer all further calls (rule T2). */
   public void serve(Serving next) {
     serving = next;
   }
 
   /**
-   * What the statement's answer looks like, without running it: for prepared statements. Empty for
-   * a statement that only changes something.
+   * Returns the columns of a statement without running it. A statement that only changes something
+   * has none.
    */
   public Answer<Submission.Header> describe(StatementRequest request) {
     return whenStarted(now -> now.submissions.describe(request));
   }
 
   /**
-   * What a client has to know of a statement before it runs it. What the answer's columns are may
-   * depend on values that are not known yet: then their types are what they are for NULL.
+   * Returns the types of a statement's parameters and columns. The types of columns that depend on
+   * the values are provisional.
    */
   public Answer<Preparation> prepare(StatementRequest request) {
     return whenStarted(now -> now.submissions.prepare(request));
@@ -104,8 +104,8 @@ public final class QueryService {
   }
 
   /**
-   * Waits for the first rows of the job's answer, which may be there before its end. Empty when
-   * they are not there in time, or not known to be.
+   * Waits for the first rows of the job's answer, which may come before its end. The result is
+   * empty if they do not come in time.
    *
    * @param client whose job may end when it leaves
    */
@@ -156,7 +156,7 @@ public final class QueryService {
         });
   }
 
-  /** Its tasks stop a moment later than the job, or much later. */
+  /** Waits briefly for the tasks of a cancelled job to stop. */
   private Answer<JobSummary> awaitStopped(JobId job) {
     long endNs = System.nanoTime() + ShellLimits.STOP_WAIT_MS * 1_000_000;
     while (true) {
@@ -171,7 +171,7 @@ public final class QueryService {
     }
   }
 
-  /** Before its store is read a scheduler knows of no job. */
+  /** Waits for the scheduler's start, because it knows no job until it has read its store. */
   private <T> Answer<T> whenStarted(Function<Serving, Answer<T>> question) {
     Serving now = serving;
     if (!now.awaitStart.getAsBoolean()) {
@@ -240,7 +240,7 @@ public final class QueryService {
         .orElseGet(() -> new Answer.Retryable<>(OVERLOADED));
   }
 
-  /** The schedulers that are registered with the store, this one too; by id. */
+  /** Lists the schedulers in the store, including this one, ordered by id. */
   public Answer<List<SchedulerSummary>> schedulers() {
     return whenStarted(now -> new Answer.Ok<>(now.cluster.schedulers()));
   }
@@ -260,7 +260,7 @@ public final class QueryService {
     return serving.cluster.engineVersion();
   }
 
-  /** What holds in the request's session: what it has set, and defaults of this server. */
+  /** Returns the settings of the request's session, over this server's defaults. */
   public Answer<SortedMap<String, String>> sessionSettings(StatementRequest request) {
     return whenStarted(
         _ -> {

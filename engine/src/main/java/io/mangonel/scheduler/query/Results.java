@@ -63,8 +63,8 @@ public final class Results {
   }
 
   /**
-   * As {@link #open(TrackedJob, long)}, but rows that can be sent are not kept waiting for the end
-   * of their job. Clients of another scheduler than the owner wait for the end.
+   * Works like {@link #open(TrackedJob, long)}, but gives the parts of an answer while the job
+   * runs. Clients of a scheduler that is not the owner wait for the end.
    */
   Answer<Optional<ResultStream>> openEarly(TrackedJob job, long timeoutMs) {
     Optional<PlannedQuery> plan = job.end().isDone() ? Optional.empty() : jobs.plan(job);
@@ -162,7 +162,7 @@ public final class Results {
     return new Answer.Ok<>(read(job, columns, rows, arrow.start()));
   }
 
-  /** What the job's stages did, instead of the rows they gave. */
+  /** Answers EXPLAIN ANALYZE with a report on the job's stages, instead of their rows. */
   private Answer<ResultStream> analyzed(TrackedJob job, PlannedQuery plan) {
     Optional<JobDetail> detail = reports.job(job.id());
     if (detail.isEmpty()) {

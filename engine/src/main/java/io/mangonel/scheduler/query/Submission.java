@@ -4,10 +4,10 @@ import io.mangonel.core.task.JobId;
 import io.mangonel.planner.stage.QueryPlan.ResultColumn;
 import java.util.List;
 
-/** What became of a statement. */
+/** The outcome of submitting a statement. */
 public sealed interface Submission {
   /**
-   * What an answer looks like.
+   * The columns of an answer, and its time zone.
    *
    * @param timeZone in which its instants are shown: that of the statement's own settings, whoever
    *     reads the answer

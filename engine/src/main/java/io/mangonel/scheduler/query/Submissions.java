@@ -35,16 +35,19 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** Statements on their way to a job, or to an answer without one. */
+/** Turns a statement into a job, or answers it at once if it needs none. */
 public final class Submissions {
   /**
-   * Stands for a value of which DuckDB cannot tell the type.
+   * A stand-in for a parameter whose type DuckDB cannot tell.
    *
    * @param type that clients are told when the statement works with it; null for any
    */
   private record Sample(String sql, @Nullable String type) {}
 
-  /** In this order; a fraction of a quantile cannot be 2. */
+  /**
+   * The stand-ins are tried in this order. There are several because a quantile, for example,
+   * cannot be 2.
+   */
   private static final List<Sample> SAMPLES =
       List.of(
           new Sample("CAST(NULL AS VARCHAR)", null),
@@ -54,11 +57,17 @@ public final class Submissions {
           new Sample("NULL", null),
           new Sample("''", null));
 
-  /** Of a statement that has columns only once it has values, like {@code FROM read_csv(?)}. */
+  /**
+   * The columns of a statement that gets its real ones from its values, like {@code FROM
+   * read_csv(?)}.
+   */
   private static final List<ResultColumn> UNKNOWN_COLUMNS =
       List.of(new ResultColumn("unknown", "VARCHAR", "VARCHAR"));
 
-  /** Between an idempotency key and the job whose answer is gone. */
+  /**
+   * A derived idempotency key has this text between the client's key and the job whose answer is
+   * gone.
+   */
   private static final String AFTER = "\0after ";
 
   private final EventQueue events;
@@ -115,7 +124,7 @@ public final class Submissions {
 
   private static List<ResultColumn> columns(PlanResult result) {
     return switch (result) {
-      // A client that asks first then runs it for what it changes.
+      // A client that prepares it will run it as an update.
       case PlanResult.Query(QueryPlan plan) -> plan.writes() ? List.of() : plan.columns();
       case PlanResult.Explain _ -> CatalogStatements.EXPLAIN_COLUMNS;
       case PlanResult.Create _,
@@ -247,15 +256,15 @@ public final class Submissions {
           .map(this::attach)
           .orElseGet(() -> submitNew(statement, asked, early));
     }
-    // Only spares a plan: who is first, the commit decides.
+    // This look only saves planning. The commit decides which submit is first.
     return (statement.firstSend() ? Optional.<SubmitRecord>empty() : before(request))
         .map(before -> submitAgain(before, statement, asked))
         .orElseGet(() -> submitNew(statement, asked, early));
   }
 
   /**
-   * It is the job that it was, for as long as there is an answer to read. After that what only
-   * reads runs anew, under a key that all who send it again arrive at; what writes never does.
+   * Answers a repeated submit with its first job, as long as that job's answer is kept. After that,
+   * a read runs anew under a derived key that all repetitions share. A write never runs again.
    */
   private Answer<Submission> submitAgain(
       SubmitRecord before, StatementRequest statement, Planning.Statement asked) {
@@ -270,14 +279,14 @@ public final class Submissions {
         statement, new Planning.Statement(request.underKey(key), asked.definitions()), null);
   }
 
-  /** What was submitted under its key before, if it has one. */
+  /** Returns the earlier submit under the request's idempotency key, if there is one. */
   private Optional<SubmitRecord> before(JobRequest request) {
     return request.idempotencyKey().isEmpty()
         ? Optional.empty()
         : stored.submit(request.principal(), request.idempotencyKey());
   }
 
-  /** With the values in place of the parameters: the job is the statement as it runs. */
+  /** Builds the job's request, in which the values stand in place of the parameters. */
   private Answer<Planning.Statement> request(StatementRequest statement) {
     return request(statement, catalog.meaning(statement));
   }
@@ -322,7 +331,7 @@ public final class Submissions {
     return new Answer.Ok<>(new Planning.Statement(request, meaning.definitions()));
   }
 
-  /** The job that the statement started when it was sent before. */
+  /** Returns the job that an earlier sending of the statement started. */
   private Answer<Submission> attach(SubmitRecord before, JobRequest request) {
     return before.isOf(request)
         ? attach(before.job())
@@ -355,7 +364,7 @@ public final class Submissions {
         .orElseGet(() -> withoutPlan(job));
   }
 
-  /** It ended before it was planned, or long ago. */
+  /** Answers for a job without a plan: it ended before it was planned, or its retention is over. */
   private static Answer<Submission> withoutPlan(TrackedJob job) {
     return switch (job.end().join()) {
       case TerminalRecord.Finished _ -> gone(job.id());
@@ -386,7 +395,7 @@ public final class Submissions {
                   ? early.outcome()
                   : plan(statement, asked, size.get()));
       if (result instanceof Answer.UserFault<PlanResult>(String message)) {
-        // What it wrote under the same key may be what is in its way.
+        // The obstacle may be the files that an earlier sending under this key has written.
         Optional<SubmitRecord> before = before(request);
         if (before.isPresent()) {
           return attach(before.get(), request);
@@ -409,7 +418,10 @@ public final class Submissions {
     return statement.suspect() ? planning.planSuspect(asked, size) : planning.plan(asked, size);
   }
 
-  /** A statement that cannot be planned is a failed job: people look for it in the list. */
+  /**
+   * Records a statement that cannot be planned as a failed job, because people look for it in the
+   * list.
+   */
   private void recordRejected(JobRequest request, String message) {
     JobId id = ids.next(request.submittedAtMs(), false);
     jobs.track(id, request, null).rejected(message);
@@ -418,7 +430,7 @@ public final class Submissions {
     }
   }
 
-  /** A plan depends on the cluster: a query is planned once there is one to run it. */
+  /** Waits for an executor, because a plan depends on the size of the cluster. */
   private boolean awaitExecutor(long deadlineMs) {
     while (true) {
       long seen = executors.registrationsSeen();
@@ -426,7 +438,7 @@ public final class Submissions {
         return true;
       }
       long leftMs = deadlineMs - clock.nowMs();
-      // One that was silent comes back without a registration.
+      // A silent executor comes back without registering, so the size is polled, too.
       long waitMs = Math.min(leftMs, ShellLimits.EXECUTOR_RECHECK_MS);
       if (leftMs <= 0 || !executors.awaitNextRegistration(seen, waitMs)) {
         return false;
@@ -477,7 +489,10 @@ public final class Submissions {
     };
   }
 
-  /** Whether statements after it may mean something else. Settings are compared themselves. */
+  /**
+   * Returns whether the statement may change the meaning of later ones. Settings are compared
+   * separately.
+   */
   private static boolean changes(PlanResult result) {
     return switch (result) {
       case PlanResult.Create _, PlanResult.Drop _ -> true;
@@ -523,8 +538,8 @@ public final class Submissions {
   }
 
   /**
-   * Its creation is on the way to the store. Under a key it goes on, and the statement sent again
-   * finds it; without one nobody could, so it ends when it is there.
+   * Answers a submit whose commit is late. A job with an idempotency key goes on, because a
+   * repetition finds it. Nobody could find any other job, so it is cancelled.
    */
   private Answer<Submission> late(JobId id, JobRequest request) {
     if (request.idempotencyKey().isEmpty()) {

@@ -37,7 +37,7 @@ final class ChangeEncoder {
     planned.remove(job);
   }
 
-  /** One operation per key: of several changes of a key the last one counts. */
+  /** Returns one operation per key. If a key changes several times, the last change counts. */
   List<Operation> encode(List<Change> changes) {
     var operations = new OperationList();
     for (Change change : changes) {

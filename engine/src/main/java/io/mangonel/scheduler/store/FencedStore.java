@@ -25,8 +25,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store as one scheduler incarnation may write it: every transaction requires the incarnation's
- * key as it was created (rule D1). One thread at a time commits.
+ * A scheduler incarnation's write access to the store. Every transaction requires the creation
+ * revision of the incarnation's key (rule D1). Only one thread commits at a time.
  */
 public final class FencedStore {
   private static final int SCAN_LIMIT = 1_000;
@@ -42,7 +42,7 @@ public final class FencedStore {
 
   private @Nullable Mapped last;
 
-  /** A commit as it was first sent: it is sent again the same (rule D2). */
+  /** A commit as it was first sent. It is resent unchanged (rule D2). */
   private record Mapped(Commit commit, List<Guard> guards, List<Operation> operations) {}
 
   private FencedStore(
@@ -60,8 +60,8 @@ public final class FencedStore {
   }
 
   /**
-   * Registers a scheduler that is alone on its store: keys of its predecessors are deleted, by
-   * creation revision, so nothing they sent can still be done.
+   * Registers the only scheduler of a store. Its predecessors' keys are deleted by creation
+   * revision, so that their late commits are refused.
    *
    * @param address host:port of its gRPC server
    * @throws IllegalStateException when the store refuses: another process uses it
@@ -84,7 +84,7 @@ public final class FencedStore {
     try {
       return SchedulerRecord.decode(scheduler.value()).address();
     } catch (UnreadableRecordException e) {
-      return ""; // Of a newer version: its lease tells.
+      return ""; // A newer version wrote this record. The key ends with its lease.
     }
   }
 
@@ -107,8 +107,9 @@ public final class FencedStore {
   }
 
   /**
-   * Registers one of several schedulers. A predecessor at the same address is gone, for its port is
-   * ours: its key is deleted, by creation revision, so that nobody waits for its lease (rule T2).
+   * Registers one of several schedulers. A predecessor at the same address must be dead, because
+   * this process has its port. Its key is deleted by creation revision, so that nobody waits for
+   * its lease (rule T2).
    *
    * @param address where executors, clients and other schedulers find it
    * @throws StateException when the store does not answer
@@ -120,7 +121,7 @@ public final class FencedStore {
   }
 
   /**
-   * As the other.
+   * Registers one of several schedulers, whose process may have had earlier incarnations.
    *
    * @param formerly who this process was when it lost its key: then no other key is deleted than
    *     that one, so that two at one address do not fence each other for ever
@@ -179,22 +180,22 @@ public final class FencedStore {
     return self;
   }
 
-  /** Creation revision of this incarnation's key. */
+  /** Returns the creation revision of this incarnation's key. */
   public long createRevision() {
     return createRevision;
   }
 
-  /** What this process was before, as its key says. */
+  /** Returns the earlier incarnations of this process, as its key lists them. */
   public Lineage lineage() {
     return record.before();
   }
 
-  /** Tells the encoder where the headers of loaded jobs are; before the first commit. */
+  /** Tells the encoder which loaded jobs have a plan. Call it before the first commit. */
   public void loadPlanned(JobId job) {
     encoder.loadPlanned(job);
   }
 
-  /** Sends a commit; a commit equal to the last one is sent exactly as then. */
+  /** Sends a commit. A repetition of the last commit is sent with exactly the same operations. */
   public Commit.Outcome commit(Commit commit) {
     Mapped mapped = last;
     if (mapped == null || mapped.commit.next() != commit.next()) {
@@ -226,7 +227,7 @@ public final class FencedStore {
     return new Mapped(commit, List.copyOf(guards), List.copyOf(operations));
   }
 
-  /** Jobs that another submit may have been faster with (rule D6). */
+  /** Returns the new jobs whose idempotency key another submit may have taken first (rule D6). */
   private static List<Change.JobCreated> contestable(Commit commit) {
     return commit.changes().stream()
         .flatMap(change -> change instanceof Change.JobCreated made ? Stream.of(made) : Stream.of())
@@ -239,8 +240,8 @@ public final class FencedStore {
   }
 
   /**
-   * A transaction beside the count: for what no other scheduler writes and no order binds, such as
-   * the deletion of what is behind an ended job.
+   * Commits without raising the commit count. This is for changes that need no order and that no
+   * other scheduler makes, such as deleting the details of an ended job.
    */
   CommitOutcome commitUncounted(List<Operation> operations) {
     return backend.commit(List.of(created()), operations);
@@ -271,7 +272,7 @@ public final class FencedStore {
   }
 
   /**
-   * Jobs that are ours now.
+   * The jobs that a claim has won.
    *
    * @param pages what the store has of them, if it was read with the claim; for {@link StoredState}
    */
@@ -282,7 +283,7 @@ public final class FencedStore {
     }
   }
 
-  /** As the other, when nothing is known of them. */
+  /** Claims jobs whose headers have not been read yet. */
   public List<JobId> claim(Incarnation owner, List<JobId> jobs, long nowMs) {
     List<StoredState.Header> found = new ArrayList<>();
     StoreReads reads = JobRanges.headers(backend, jobs);
@@ -297,7 +298,7 @@ public final class FencedStore {
     if (claimed(new Orphans(owner, suspected, found), List.of(), nowMs).isPresent()) {
       return ids;
     }
-    // Another was faster with one of them.
+    // Another scheduler has claimed one of these jobs first.
     return found.size() == 1
         ? List.of()
         : found.stream()
@@ -306,7 +307,7 @@ public final class FencedStore {
             .toList();
   }
 
-  /** Jobs of one owner that is gone, as they were read. */
+  /** The jobs of one dead scheduler, as they were read. */
   private record Orphans(Incarnation owner, boolean suspected, List<StoredState.Header> headers) {}
 
   private static Optional<StoredState.Header> header(JobId job, StoreReads reads) {
@@ -316,8 +317,8 @@ public final class FencedStore {
   }
 
   /**
-   * Deletes the key of a scheduler that is gone by suspicion (rule T1), if it is still the same
-   * key, and leaves a note of who did. Sent again as it is until its outcome is known (rule D2).
+   * Deletes the key of a suspected scheduler (rule T1) if it is still the same key, and records who
+   * deleted it. The transaction is resent unchanged until its outcome is known (rule D2).
    *
    * @return false when the key was not there any more, this scheduler has none, or nobody knows
    */
@@ -382,20 +383,22 @@ public final class FencedStore {
           return Optional.of(committed.pages());
         }
         case CommitOutcome.Refused _ -> {
-          // Perhaps by an earlier sending of the same.
+          // An earlier sending of this transaction may have been done.
           boolean ours = attempt > 0 && headers.stream().allMatch(this::isOurs);
           return ours ? Optional.of(List.of()) : Optional.empty();
         }
-        case CommitOutcome.Unknown _ -> {} // Sent again as it is (rule D2).
+        case CommitOutcome.Unknown _ -> {} // The transaction is resent unchanged (rule D2).
         case CommitOutcome.NoSpace _ -> {
-          return Optional.empty(); // Done or not, as below.
+          return Optional.empty(); // The outcome stays unknown, which is handled below.
         }
       }
     }
-    return Optional.empty(); // Done after all, it is found as ours that we do not know.
+    return Optional
+        .empty(); // If the claim was done, a later scan finds a job of ours that the core does not
+                  // have.
   }
 
-  /** Whether the key of a scheduler was deleted by suspicion, and not long ago. */
+  /** Returns whether a scheduler's key was recently deleted on suspicion. */
   public boolean suspected(Incarnation scheduler) {
     return suspectedBy(backend, scheduler).isPresent();
   }
@@ -406,7 +409,7 @@ public final class FencedStore {
         .isPresent();
   }
 
-  /** Asks for the end of a job: a claim reads it (rule D7). Returns whether the wish is stored. */
+  /** Stores a cancel request, which every claim reads (rule D7). Returns whether it is stored. */
   public boolean markCancelled(JobId job) {
     var mark = new RecordWriter().number(CANCEL_VERSION).text("cancelled on request").toBytes();
     return commitUncounted(List.of(new Operation.Put(Keyspace.CANCELS, job.value(), mark)))
@@ -417,10 +420,7 @@ public final class FencedStore {
     return new Guard.CreateRevision(Keyspace.SCHEDULERS, self.value(), createRevision);
   }
 
-  /**
-   * This incarnation's key as it is now, and then who holds the idempotency keys of the last
-   * commit.
-   */
+  /** Reads this incarnation's key, and then the holders of the last commit's idempotency keys. */
   public Event.FenceRead readFence() {
     Optional<Entry> key = backend.get(Keyspace.SCHEDULERS, self.value());
     List<SubmitHolder> holders = holders();
@@ -450,14 +450,16 @@ public final class FencedStore {
     return holders;
   }
 
-  /** Renews the lease; false when it is gone, and with it everything this incarnation owned. */
+  /**
+   * Renews the lease. Returns false if it has ended, in which case this incarnation owns nothing.
+   */
   public boolean keepAlive() {
     return lease.keepAlive();
   }
 
   /**
-   * Begins an orderly end: deletes the key, which is the moment that others wait for. That goes the
-   * way of every commit, and is done sooner than the end of a lease.
+   * Begins an orderly stop by deleting the key, which starts the takeover. A commit is quicker than
+   * revoking the lease, because its code is warm.
    */
   public void letGo() {
     var _ = commitUncounted(List.of(new Operation.Delete(Keyspace.SCHEDULERS, self.value())));

@@ -23,6 +23,8 @@ import java.util.TreeMap;
 /**
  * What lists show of jobs that only the store knows. A job's request and its end never change, so
  * each is read once, and a list costs the store its keys alone. Thread-safe.
+ *
+ * <p>A watch instead would send every result to every scheduler.
  */
 public final class JobArchive {
   /** Keys of one answer; there are few more ended jobs than that, if any. */

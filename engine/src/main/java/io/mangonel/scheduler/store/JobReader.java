@@ -30,7 +30,7 @@ final class JobReader {
   }
 
   Optional<Header> header(JobId job) {
-    // In this order: a header moves from the first to the second.
+    // The order matters, because a header moves from the first keyspace to the second.
     for (Keyspace keyspace : List.of(Keyspace.QUEUED_JOBS, Keyspace.ACTIVE_JOBS)) {
       Optional<Entry> entry = reads.get(keyspace, Keys.header(job));
       if (entry.isPresent()) {
@@ -65,7 +65,7 @@ final class JobReader {
     return planned(job, epoch, request);
   }
 
-  /** As {@link #job}, when the header is known, or gone. */
+  /** Works like {@link #job}, for a job whose header is already known or deleted. */
   Whole planned(JobId job, long epoch, JobRequest request) {
     StoredJob.Plan plan =
         RecordCodec.decodePlan(

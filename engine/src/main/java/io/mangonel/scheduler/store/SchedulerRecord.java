@@ -18,7 +18,9 @@ import java.util.List;
  */
 public record SchedulerRecord(
     String address, long startedMs, long count, long leaseTtlMs, Lineage before) {
-  /** Since 2 it has the lease's time, since 3 who it was before, since 4 all of these names. */
+  /**
+   * Version 2 added the lease's time, 3 the previous incarnation, and 4 all earlier incarnations.
+   */
   private static final int VERSION = 4;
 
   Bytes encode() {

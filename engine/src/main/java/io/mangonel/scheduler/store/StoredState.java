@@ -79,7 +79,7 @@ public final class StoredState {
       int tasks,
       int doneTasks) {}
 
-  /** For lists of jobs; it remembers what it read. */
+  /** Returns the reader for lists of jobs, which caches ended jobs. */
   public JobArchive archive() {
     return new JobArchive(backend);
   }
@@ -99,10 +99,10 @@ public final class StoredState {
    */
   public record Header(JobId job, Incarnation owner, long epoch, boolean planned) {}
 
-  /** Of every job that has not ended; those this version cannot read are left out. */
+  /** Returns the headers of all open jobs that this version can read. */
   public List<Header> headers() {
     List<Header> headers = new ArrayList<>();
-    // In this order: a header moves from the first to the second.
+    // The order matters, because a header moves from the first keyspace to the second.
     for (Keyspace keyspace : List.of(Keyspace.QUEUED_JOBS, Keyspace.ACTIVE_JOBS)) {
       String after = "";
       List<Entry> page;
@@ -118,7 +118,7 @@ public final class StoredState {
     return headers;
   }
 
-  /** Empty when this version cannot read it: whoever wrote it does. */
+  /** Decodes a header. One of a newer version is left to the schedulers that can read it. */
   static Optional<Header> readable(Keyspace keyspace, Entry entry) {
     try {
       return Optional.of(header(keyspace, entry));
@@ -134,27 +134,27 @@ public final class StoredState {
     return new Header(job, header.owner(), header.epoch(), planned);
   }
 
-  /** Who has which job, and who is there: in one question, unless there is much. */
+  /** Reads all headers and all schedulers, in one call unless there are many. */
   public Survey survey() {
     return Survey.of(backend, this);
   }
 
-  /** What a scheduler looks at again and again, in one question. */
+  /** Reads, in one call, the keys that a scheduler polls. */
   public Look look() {
     return Look.of(backend, this);
   }
 
-  /** What is to be known of a job before it is taken over. */
+  /** The stored state of a job that is about to be taken over. */
   public sealed interface Claim {
     record Found(Claimable job) implements Claim {}
 
-    /** By this version. */
+    /** This version cannot read the job. */
     record Unreadable(String why) implements Claim {}
 
     record Gone() implements Claim {}
   }
 
-  /** One job that has not ended. */
+  /** Reads one open job. */
   public Claim claimable(JobId job) {
     return claimable(job, jobs);
   }
@@ -192,7 +192,7 @@ public final class StoredState {
     return marked;
   }
 
-  /** Every job that has not ended. One that this version cannot read is left alone. */
+  /** Reads all open jobs. A job that this version cannot read is left alone. */
   public Jobs jobs() {
     List<Claimable> claimable = new ArrayList<>();
     List<String> unreadable = new ArrayList<>();
@@ -226,7 +226,7 @@ public final class StoredState {
   }
 
   /**
-   * A job's log, in order: who did what and when. What a snapshot has replaced is not in it.
+   * Reads a job's log in order, without the entries that a snapshot has replaced.
    *
    * @return empty when it is gone, or when this version cannot read it
    */
@@ -234,7 +234,7 @@ public final class StoredState {
     return jobs.log(job);
   }
 
-  /** What each scheduler took over last. */
+  /** Reads each scheduler's last takeover. */
   public Map<Incarnation, TakeoverRecord> takeovers() {
     Map<Incarnation, TakeoverRecord> found = new HashMap<>();
     forEach(
@@ -251,12 +251,12 @@ public final class StoredState {
    * @param createRevision of its key
    */
   public record Scheduler(Incarnation incarnation, SchedulerRecord record, long createRevision) {
-    /** Where it listens; empty when this version cannot tell. */
+    /** Returns the scheduler's address, or empty if this version cannot read it. */
     public Optional<HostPort> address() {
       return HostPort.parse(record.address());
     }
 
-    /** Whose process it was when it lost its key. */
+    /** Returns the earlier incarnations of this scheduler's process, if it has any. */
     public Optional<Succession> succession() {
       return record.before().last().map(_ -> new Succession(incarnation, record.before()));
     }
@@ -276,7 +276,9 @@ public final class StoredState {
     return schedulers().stream().map(Scheduler::incarnation).toList();
   }
 
-  /** One of a newer version is there, and nobody here knows where. */
+  /**
+   * Decodes a scheduler's record. One of a newer version counts as present, at an unknown address.
+   */
   private static SchedulerRecord record(Entry entry) {
     try {
       return SchedulerRecord.decode(entry.value());
@@ -295,11 +297,11 @@ public final class StoredState {
     return found;
   }
 
-  /** Who had a job when it ended. */
+  /** The scheduler that owned a job when it ended. */
   public record LastOwner(JobId job, Incarnation owner, long epoch) {}
 
   /**
-   * Of an ended job; empty when this version cannot read it.
+   * Reads the last owner of an ended job, or empty if this version cannot read the record.
    *
    * @param keyspace where its record is
    */
@@ -315,14 +317,14 @@ public final class StoredState {
   }
 
   /**
-   * Under what a job was sent.
+   * The idempotency key under which a job was sent.
    *
    * @param key of {@code SUBMITS}
    * @param writes whether running it again would write again
    */
   record SentUnder(String key, boolean writes) {}
 
-  /** Those of these jobs that were sent under an idempotency key, in one look at all requests. */
+  /** Finds which of these jobs were sent under an idempotency key, in one scan of the requests. */
   Map<JobId, SentUnder> sentUnder(Set<JobId> jobs) {
     Map<JobId, SentUnder> keys = new HashMap<>();
     forEach(
@@ -380,9 +382,9 @@ public final class StoredState {
   }
 
   /**
-   * Those of {@code jobs} that have an owner, or whose details are still kept (rule T13). A job's
-   * header moves to the active jobs in the commit that writes its stages, and these go last: read
-   * in this order, no job slips through between the reads.
+   * Returns the {@code jobs} that have an owner or whose details are still kept (rule T13). A job's
+   * header moves in the commit that writes its stages, and the stages are deleted last. Reading in
+   * this order therefore misses no job.
    */
   public List<JobId> known(List<JobId> jobs) {
     Set<JobId> known = new HashSet<>();
@@ -401,14 +403,14 @@ public final class StoredState {
     }
   }
 
-  /** Who has the job; empty when it has ended, or never was. */
+  /** Reads a job's header. It is empty if the job has ended or never existed. */
   public Optional<Header> header(JobId job) {
     return jobs.header(job).map(found -> header(found.keyspace(), found.entry()));
   }
 
   /** Whether the job has a header, so has not ended. */
   public boolean open(JobId job) {
-    // In this order: a header moves from the first to the second.
+    // The order matters, because a header moves from the first keyspace to the second.
     return backend.get(Keyspace.QUEUED_JOBS, Keys.header(job)).isPresent()
         || backend.get(Keyspace.ACTIVE_JOBS, Keys.header(job)).isPresent();
   }

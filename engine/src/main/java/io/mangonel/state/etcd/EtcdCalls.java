@@ -30,7 +30,13 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/** Connections to etcd, and what a call that failed means. */
+/**
+ * Connections to etcd, and what a call that failed means.
+ *
+ * <p>Calls go to the members in turn, so a hung member would hold up every third. A call that is
+ * safe to repeat therefore goes to the next member after a second. Short deadlines for all calls
+ * would overload a slow etcd.
+ */
 final class EtcdCalls {
   static {
     // jetcd brings Vert.x, which else makes a folder for files in the temporary directory.

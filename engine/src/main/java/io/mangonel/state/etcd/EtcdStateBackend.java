@@ -34,6 +34,9 @@ import org.slf4j.LoggerFactory;
 /**
  * The store of any number of schedulers. Reads are linearizable; a commit is one transaction, sent
  * once. Leases have a channel of their own, so that a renewal waits behind no large value.
+ *
+ * <p>Scans ask for no sort order. etcd answers in key order anyway, and 3.4 and 3.5 read the whole
+ * range for each page when they are asked to sort.
  */
 public final class EtcdStateBackend implements StateBackend {
   private static final Logger LOG = LoggerFactory.getLogger(EtcdStateBackend.class);
