@@ -56,7 +56,7 @@ public final class Channels implements AutoCloseable {
     leave(known);
     Connection made = open(peer);
     byPeer.put(peer, made);
-    if (byPeer.size() > Limits.CHANNELS_MAX) {
+    if (byPeer.size() > WireLimits.CHANNELS_MAX) {
       leave(byPeer.remove(byPeer.keySet().iterator().next()));
     }
     return made.channel();
@@ -77,15 +77,15 @@ public final class Channels implements AutoCloseable {
             .usePlaintext()
             // Peers are never behind the proxy that the environment names for the internet.
             .proxyDetector(_ -> null)
-            .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) Limits.CONNECT_TIMEOUT_MS)
-            .keepAliveTime(Limits.KEEPALIVE_TIME_MS, TimeUnit.MILLISECONDS)
-            .keepAliveTimeout(Limits.KEEPALIVE_TIMEOUT_MS, TimeUnit.MILLISECONDS)
+            .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) WireLimits.CONNECT_TIMEOUT_MS)
+            .keepAliveTime(WireLimits.KEEPALIVE_TIME_MS, TimeUnit.MILLISECONDS)
+            .keepAliveTimeout(WireLimits.KEEPALIVE_TIMEOUT_MS, TimeUnit.MILLISECONDS)
             .keepAliveWithoutCalls(true)
-            .maxInboundMessageSize(Limits.MESSAGE_BYTES_MAX)
-            .maxInboundMetadataSize(Limits.METADATA_BYTES_MAX)
+            .maxInboundMessageSize(WireLimits.MESSAGE_BYTES_MAX)
+            .maxInboundMetadataSize(WireLimits.METADATA_BYTES_MAX)
             .disableRetry()
             .executor(executor)
-            .intercept(new ProtocolVersion(Limits.PROTOCOL_VERSION), unreached)
+            .intercept(new ProtocolVersion(WireLimits.PROTOCOL_VERSION), unreached)
             .build();
     return new Connection(channel, unreached);
   }
@@ -102,7 +102,7 @@ public final class Channels implements AutoCloseable {
       byPeer.clear();
     }
     open.forEach(ManagedChannel::shutdownNow);
-    long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Limits.CLOSE_GRACE_MS);
+    long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(WireLimits.CLOSE_GRACE_MS);
     try {
       for (ManagedChannel channel : open) {
         channel.awaitTermination(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS);

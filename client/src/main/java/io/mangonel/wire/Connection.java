@@ -34,7 +34,7 @@ public final class Connection {
     synchronized (this) {
       if (!ended) {
         atEnd.put(name, work);
-        if (atEnd.size() > Limits.AT_CONNECTION_END_MAX) {
+        if (atEnd.size() > WireLimits.AT_CONNECTION_END_MAX) {
           atEnd.remove(atEnd.keySet().iterator().next());
         }
         return;

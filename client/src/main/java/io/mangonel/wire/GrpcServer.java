@@ -47,15 +47,15 @@ public final class GrpcServer implements AutoCloseable {
         NettyServerBuilder.forAddress(address)
             .directExecutor()
             .callExecutor(threads)
-            .maxInboundMessageSize(Limits.MESSAGE_BYTES_MAX)
-            .maxInboundMetadataSize(Limits.METADATA_BYTES_MAX)
-            .maxConcurrentCallsPerConnection(Limits.CALLS_PER_CONNECTION_MAX)
-            .keepAliveTime(Limits.KEEPALIVE_TIME_MS, TimeUnit.MILLISECONDS)
-            .keepAliveTimeout(Limits.KEEPALIVE_TIMEOUT_MS, TimeUnit.MILLISECONDS)
-            .permitKeepAliveTime(Limits.KEEPALIVE_PERMITTED_MS, TimeUnit.MILLISECONDS)
+            .maxInboundMessageSize(WireLimits.MESSAGE_BYTES_MAX)
+            .maxInboundMetadataSize(WireLimits.METADATA_BYTES_MAX)
+            .maxConcurrentCallsPerConnection(WireLimits.CALLS_PER_CONNECTION_MAX)
+            .keepAliveTime(WireLimits.KEEPALIVE_TIME_MS, TimeUnit.MILLISECONDS)
+            .keepAliveTimeout(WireLimits.KEEPALIVE_TIMEOUT_MS, TimeUnit.MILLISECONDS)
+            .permitKeepAliveTime(WireLimits.KEEPALIVE_PERMITTED_MS, TimeUnit.MILLISECONDS)
             .permitKeepAliveWithoutCalls(true)
             .addTransportFilter(new Connection.Filter())
-            .intercept(new ProtocolVersion(Limits.PROTOCOL_VERSION))
+            .intercept(new ProtocolVersion(WireLimits.PROTOCOL_VERSION))
             .intercept(threads); // The last one added sees a call first.
     services.forEach(builder::addService);
     try {
@@ -88,14 +88,14 @@ public final class GrpcServer implements AutoCloseable {
     server.shutdown();
   }
 
-  /** Lets calls under way end for {@link Limits#CLOSE_GRACE_MS}, then cuts them off. */
+  /** Lets calls under way end for {@link WireLimits#CLOSE_GRACE_MS}, then cuts them off. */
   @Override
   public void close() {
     server.shutdown();
     try {
-      if (!server.awaitTermination(Limits.CLOSE_GRACE_MS, TimeUnit.MILLISECONDS)) {
+      if (!server.awaitTermination(WireLimits.CLOSE_GRACE_MS, TimeUnit.MILLISECONDS)) {
         server.shutdownNow();
-        server.awaitTermination(Limits.CLOSE_GRACE_MS, TimeUnit.MILLISECONDS);
+        server.awaitTermination(WireLimits.CLOSE_GRACE_MS, TimeUnit.MILLISECONDS);
       }
     } catch (InterruptedException interrupted) {
       server.shutdownNow();

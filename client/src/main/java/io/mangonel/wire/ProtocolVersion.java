@@ -25,7 +25,7 @@ final class ProtocolVersion implements ClientInterceptor, ServerInterceptor {
   private final ClientInterceptor sender;
 
   /**
-   * @param version {@link Limits#PROTOCOL_VERSION}; tests send others
+   * @param version {@link WireLimits#PROTOCOL_VERSION}; tests send others
    */
   ProtocolVersion(int version) {
     this.version = version;

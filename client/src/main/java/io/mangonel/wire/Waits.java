@@ -26,7 +26,10 @@ public final class Waits {
   static {
     var _ =
         TIMER.scheduleWithFixedDelay(
-            Waits::endLate, Limits.WAIT_LOOK_MS, Limits.WAIT_LOOK_MS, TimeUnit.MILLISECONDS);
+            Waits::endLate,
+            WireLimits.WAIT_LOOK_MS,
+            WireLimits.WAIT_LOOK_MS,
+            TimeUnit.MILLISECONDS);
   }
 
   private Waits() {}
@@ -52,8 +55,8 @@ public final class Waits {
   }
 
   /**
-   * As {@link CompletableFuture#get(long, TimeUnit)}, and up to {@link Limits#WAIT_LOOK_MS} later
-   * when nothing comes.
+   * As {@link CompletableFuture#get(long, TimeUnit)}, and up to {@link WireLimits#WAIT_LOOK_MS}
+   * later when nothing comes.
    */
   public static <T> T get(CompletableFuture<T> answer, long timeoutMs)
       throws InterruptedException, ExecutionException, TimeoutException {

@@ -13,7 +13,7 @@ import io.mangonel.cli.process.EndSignals;
 import io.mangonel.cli.process.Lifetime;
 import io.mangonel.executor.ExecutorConfig;
 import io.mangonel.executor.ExecutorServer;
-import io.mangonel.web.ProbeDoor;
+import io.mangonel.web.ProbeServer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -120,7 +120,7 @@ final class ExecutorCommand implements Callable<Integer> {
         config.threads(),
         config.memoryBytes() >> 20);
     ExecutorServer server = start(config);
-    ProbeDoor probes = probes(server, config);
+    ProbeServer probes = probes(server, config);
     String http = probes == null ? "" : " http=" + "http://" + config.bind() + ":" + probes.port();
     Thread.ofVirtual().start(() -> announce(server, config, http));
     EndSignals.onFirst(server::drain);
@@ -145,13 +145,13 @@ final class ExecutorCommand implements Callable<Integer> {
     }
   }
 
-  private @Nullable ProbeDoor probes(ExecutorServer server, ExecutorConfig config) {
+  private @Nullable ProbeServer probes(ExecutorServer server, ExecutorConfig config) {
     if (httpPort == null) {
       return null;
     }
     int checked = PortOptions.checked("--http-port", httpPort);
     try {
-      return ProbeDoor.start(config.bind(), checked, server::ready, server::metrics);
+      return ProbeServer.start(config.bind(), checked, server::ready, server::metrics);
     } catch (IOException e) {
       server.close();
       throw CommandFailure.failed("cannot serve HTTP on port " + checked + ": " + e.getMessage());

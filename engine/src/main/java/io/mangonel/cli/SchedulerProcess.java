@@ -1,10 +1,10 @@
 package io.mangonel.cli;
 
 import io.mangonel.cli.options.CommandFailure;
-import io.mangonel.flightsql.FlightSqlDoor;
+import io.mangonel.flightsql.FlightSqlService;
 import io.mangonel.scheduler.SchedulerConfig;
 import io.mangonel.scheduler.SchedulerServer;
-import io.mangonel.web.HttpDoor;
+import io.mangonel.web.WebServer;
 import java.io.IOException;
 import java.net.BindException;
 import java.nio.file.Path;
@@ -12,37 +12,37 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A scheduler with its doors, put together. */
+/** A scheduler with its services, put together. */
 final class SchedulerProcess implements AutoCloseable {
   private final String bind;
   private final SchedulerServer server;
-  private final FlightSqlDoor door;
-  private final @Nullable HttpDoor http;
+  private final FlightSqlService service;
+  private final @Nullable WebServer http;
 
   private SchedulerProcess(
-      String bind, SchedulerServer server, FlightSqlDoor door, @Nullable HttpDoor http) {
+      String bind, SchedulerServer server, FlightSqlService service, @Nullable WebServer http) {
     this.bind = bind;
     this.server = server;
-    this.door = door;
+    this.service = service;
     this.http = http;
   }
 
   /** Without HTTP. */
   static SchedulerProcess start(SchedulerConfig config) {
-    List<FlightSqlDoor> doors = new ArrayList<>();
+    List<FlightSqlService> services = new ArrayList<>();
     Path directory = directory(config);
     try {
       SchedulerServer server =
           SchedulerServer.start(
               config,
               queries -> {
-                FlightSqlDoor door = new FlightSqlDoor(queries, directory);
-                doors.add(door);
-                return List.of(door.service());
+                FlightSqlService service = new FlightSqlService(queries, directory);
+                services.add(service);
+                return List.of(service.service());
               });
-      return new SchedulerProcess(config.bind(), server, doors.getFirst(), null);
+      return new SchedulerProcess(config.bind(), server, services.getFirst(), null);
     } catch (IOException e) {
-      doors.forEach(FlightSqlDoor::close);
+      services.forEach(FlightSqlService::close);
       throw CommandFailure.failed(String.valueOf(e.getMessage()));
     }
   }
@@ -57,14 +57,14 @@ final class SchedulerProcess implements AutoCloseable {
   static SchedulerProcess start(SchedulerConfig config, int httpPort) {
     SchedulerProcess process = start(config);
     try {
-      HttpDoor http =
-          HttpDoor.start(
+      WebServer http =
+          WebServer.start(
               config.bind(),
               httpPort,
               process.server.queries(),
               directory(config),
               config.dataDirectories());
-      return new SchedulerProcess(config.bind(), process.server, process.door, http);
+      return new SchedulerProcess(config.bind(), process.server, process.service, http);
     } catch (BindException e) {
       process.close();
       throw CommandFailure.failed(
@@ -94,6 +94,6 @@ final class SchedulerProcess implements AutoCloseable {
     if (http != null) {
       http.close();
     }
-    door.close();
+    service.close();
   }
 }

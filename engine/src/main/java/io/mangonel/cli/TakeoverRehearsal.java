@@ -57,12 +57,12 @@ final class TakeoverRehearsal {
         var _ = value(owner.queries().submit(request(view)));
       }
       for (int i = 0; i < TAKEOVERS && System.nanoTime() < untilNs; i++) {
-        SchedulerServer heir = scheduler(store);
+        SchedulerServer newOwner = scheduler(store);
         JobId job = submit(owner);
         TimeUnit.MILLISECONDS.sleep(i * PAUSE_MS);
         owner.close();
-        owner = heir;
-        try (ResultStream rows = value(heir.queries().openResult(job, ANSWER_MAX_MS))) {
+        owner = newOwner;
+        try (ResultStream rows = value(newOwner.queries().openResult(job, ANSWER_MAX_MS))) {
           rows.arrow().transferTo(OutputStream.nullOutputStream());
         }
       }

@@ -113,7 +113,7 @@ final class AgentEndpoint implements ExecutorEndpoint {
 
   private List<TaskLaunch.Answer> launch(LaunchBatch batch, boolean polled) {
     Map<TaskAttemptId, TaskWork> works = works(batch);
-    if (undecided.size() + works.size() > Limits.EVENTS_MAX) {
+    if (undecided.size() + works.size() > ExecutorLimits.EVENTS_MAX) {
       throw new Reply.Rejection("too many launches wait for their answer");
     }
     undecided.putAll(works);
@@ -262,7 +262,7 @@ final class AgentEndpoint implements ExecutorEndpoint {
     waiting.put(call, answer);
     try {
       tell(event.apply(call));
-      AgentEffect effect = Waits.get(answer, Limits.CALL_WAIT_MS);
+      AgentEffect effect = Waits.get(answer, ExecutorLimits.CALL_WAIT_MS);
       if (effect instanceof AgentEffect.Respond(_, var response)) {
         return answerType.cast(response);
       }

@@ -27,7 +27,7 @@ final class AgentLoop {
   AgentLoop(LongSupplier clockMs, long tickMs) {
     this.clockMs = clockMs;
     this.tickMs = tickMs;
-    this.events = new ArrayBlockingQueue<>(Limits.EVENTS_MAX);
+    this.events = new ArrayBlockingQueue<>(ExecutorLimits.EVENTS_MAX);
   }
 
   /**
@@ -60,7 +60,7 @@ final class AgentLoop {
         AgentEvent first = events.poll(tickMs, TimeUnit.MILLISECONDS);
         if (first != null) {
           round.add(first);
-          events.drainTo(round, Limits.EVENTS_PER_ROUND - 1);
+          events.drainTo(round, ExecutorLimits.EVENTS_PER_ROUND - 1);
         }
         long nowMs = clockMs.getAsLong();
         if (nowMs - tickedAtMs >= tickMs) {

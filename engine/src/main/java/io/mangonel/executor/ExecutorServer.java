@@ -2,6 +2,7 @@ package io.mangonel.executor;
 
 import io.mangonel.core.agent.AgentCore;
 import io.mangonel.core.agent.AgentEvent;
+import io.mangonel.core.agent.AgentLimits;
 import io.mangonel.core.agent.Recovered;
 import io.mangonel.core.record.ExecutorInfo;
 import io.mangonel.core.task.ExecutorId;
@@ -47,7 +48,7 @@ public final class ExecutorServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ExecutorServer.class);
 
   private final WorkDirectory work;
-  private final Limits limits;
+  private final ExecutorLimits limits;
   private final DuckDbEngine engine;
   private final BufferAllocator allocator = new RootAllocator();
   private final Channels channels = new Channels();
@@ -70,7 +71,7 @@ public final class ExecutorServer implements AutoCloseable {
       ExecutorConfig config,
       WorkDirectory work,
       DuckDbEngine engine,
-      Limits limits,
+      ExecutorLimits limits,
       @Nullable Function<TaskLaunch, TaskOutcome> idle)
       throws IOException {
     this.work = work;
@@ -82,7 +83,7 @@ public final class ExecutorServer implements AutoCloseable {
     LongSupplier clockMs = monotonicClock();
     List<Recovered> recovered = work.records().recover();
     Checksums checksums = new Checksums();
-    loop = new AgentLoop(clockMs, io.mangonel.core.agent.Limits.TICK_MS);
+    loop = new AgentLoop(clockMs, AgentLimits.TICK_MS);
     Consumer<AgentEvent> agent = loop::submit;
     SchedulerClient client = new SchedulerClient(channels);
     directory = new SchedulerDirectory(addresses(config.schedulers()), client, clockMs, agent);
@@ -127,11 +128,12 @@ public final class ExecutorServer implements AutoCloseable {
    *     to a running executor; the message is for a person
    */
   public static ExecutorServer start(ExecutorConfig config) throws IOException {
-    return start(config, Limits.of(config.workDirectory()));
+    return start(config, ExecutorLimits.of(config.workDirectory()));
   }
 
   /** As {@link #start(ExecutorConfig)}, with other limits. */
-  public static ExecutorServer start(ExecutorConfig config, Limits limits) throws IOException {
+  public static ExecutorServer start(ExecutorConfig config, ExecutorLimits limits)
+      throws IOException {
     return start(config, limits, null);
   }
 
@@ -142,11 +144,13 @@ public final class ExecutorServer implements AutoCloseable {
    */
   public static ExecutorServer startIdle(
       ExecutorConfig config, Function<TaskLaunch, TaskOutcome> outcome) throws IOException {
-    return start(config, Limits.of(config.workDirectory()), outcome);
+    return start(config, ExecutorLimits.of(config.workDirectory()), outcome);
   }
 
   private static ExecutorServer start(
-      ExecutorConfig config, Limits limits, @Nullable Function<TaskLaunch, TaskOutcome> idle)
+      ExecutorConfig config,
+      ExecutorLimits limits,
+      @Nullable Function<TaskLaunch, TaskOutcome> idle)
       throws IOException {
     addresses(config.schedulers());
     NativeLibrary.sweep();
@@ -191,7 +195,7 @@ public final class ExecutorServer implements AutoCloseable {
   }
 
   private static DuckDbEngine.Config engineConfig(
-      ExecutorConfig config, WorkDirectory work, Limits limits) throws IOException {
+      ExecutorConfig config, WorkDirectory work, ExecutorLimits limits) throws IOException {
     List<Path> allowed = new ArrayList<>();
     allowed.add(work.shuffle().root());
     allowed.add(work.inputs());
@@ -321,8 +325,9 @@ public final class ExecutorServer implements AutoCloseable {
     if (!loop.submit(new AgentEvent.DrainRequested())) {
       return;
     }
-    long waitMs = limits.agent().drainMs() + limits.agent().drainReportMs() + Limits.STOP_MS;
-    if (!effects.awaitDrained(waitMs, Limits.STOP_MS)) {
+    long waitMs =
+        limits.agent().drainMs() + limits.agent().drainReportMs() + ExecutorLimits.STOP_MS;
+    if (!effects.awaitDrained(waitMs, ExecutorLimits.STOP_MS)) {
       LOG.warn("not drained within {} ms", waitMs);
     }
   }
@@ -337,10 +342,10 @@ public final class ExecutorServer implements AutoCloseable {
     directory.stop();
     server.close();
     cache.close();
-    if (!tasks.stopAll(Limits.STOP_MS)) {
-      LOG.warn("some tasks did not stop within {} ms", Limits.STOP_MS);
+    if (!tasks.stopAll(ExecutorLimits.STOP_MS)) {
+      LOG.warn("some tasks did not stop within {} ms", ExecutorLimits.STOP_MS);
     }
-    loop.stop(Limits.STOP_MS);
+    loop.stop(ExecutorLimits.STOP_MS);
     channels.close();
     closeQuietly("DuckDB", engine);
     closeQuietly("memory of results", allocator);

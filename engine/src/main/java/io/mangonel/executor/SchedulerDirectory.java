@@ -95,13 +95,13 @@ final class SchedulerDirectory {
   }
 
   private void learn(HostPort address) {
-    if (byAddress.size() < Limits.SCHEDULERS_MAX) {
+    if (byAddress.size() < ExecutorLimits.SCHEDULERS_MAX) {
       byAddress.putIfAbsent(address, new Seen(null, clockMs.getAsLong(), false));
     }
   }
 
   private void run() {
-    long nobodyMs = Limits.DISCOVERY_FIRST_MS;
+    long nobodyMs = ExecutorLimits.DISCOVERY_FIRST_MS;
     try {
       do {
         for (HostPort address : byAddress.keySet()) {
@@ -111,11 +111,11 @@ final class SchedulerDirectory {
         }
         // Often both have just been started: the first scheduler is found soon.
         boolean nobody = byIncarnation.isEmpty();
-        long pauseMs = nobody ? nobodyMs : Limits.DISCOVERY_MS;
+        long pauseMs = nobody ? nobodyMs : ExecutorLimits.DISCOVERY_MS;
         nobodyMs =
             nobody
-                ? Math.min(Limits.DISCOVERY_MS, nobodyMs + nobodyMs / 2)
-                : Limits.DISCOVERY_FIRST_MS;
+                ? Math.min(ExecutorLimits.DISCOVERY_MS, nobodyMs + nobodyMs / 2)
+                : ExecutorLimits.DISCOVERY_FIRST_MS;
         if (wake.tryAcquire(pauseMs, TimeUnit.MILLISECONDS)) {
           wake.drainPermits();
         }
@@ -167,7 +167,7 @@ final class SchedulerDirectory {
       LOG.warn("no scheduler answers at {}, trying on: {}", address, reply);
       byAddress.put(address, new Seen(before.scheduler(), before.answeredAtMs(), true));
     }
-    if (silentMs > Limits.SCHEDULER_GONE_MS) {
+    if (silentMs > ExecutorLimits.SCHEDULER_GONE_MS) {
       if (before.scheduler() != null) {
         gone(address, before.scheduler());
         byAddress.put(address, new Seen(null, before.answeredAtMs(), true));

@@ -19,6 +19,7 @@ import io.mangonel.core.task.TaskOutput;
 import io.mangonel.wire.HostPort;
 import io.mangonel.wire.Reply;
 import io.mangonel.wire.Turns;
+import io.mangonel.wire.WireLimits;
 import io.mangonel.wire.executor.ExecutorMessages.LaunchBatch;
 import io.mangonel.wire.scheduler.SchedulerClient;
 import io.mangonel.wire.scheduler.SchedulerMessages.HeartbeatAnswer;
@@ -56,7 +57,7 @@ final class SchedulerLinks {
   private final Consumer<String> refused;
   private final LongSupplier clockMs;
   private final CountDownLatch registered = new CountDownLatch(1);
-  private final Map<Lane, Semaphore> lanes = new ConcurrentHashMap<>();
+  private final Map<Route, Semaphore> routes = new ConcurrentHashMap<>();
   private final Turns<Incarnation, TaskUpdate> turns;
   private final List<Thread> goodbyes = new CopyOnWriteArrayList<>();
 
@@ -70,7 +71,7 @@ final class SchedulerLinks {
     GONE
   }
 
-  private record Lane(Incarnation scheduler, Kind kind) {}
+  private record Route(Incarnation scheduler, Kind kind) {}
 
   /**
    * @param agent takes the events that answers cause
@@ -93,8 +94,8 @@ final class SchedulerLinks {
     this.agent = agent;
     this.refused = refused;
     this.clockMs = clockMs;
-    int waitingMax = io.mangonel.wire.Limits.STATUSES_PER_MESSAGE_MAX;
-    this.turns = new Turns<>(Limits.STATUS_TURNS_MAX, waitingMax);
+    int waitingMax = WireLimits.STATUSES_PER_MESSAGE_MAX;
+    this.turns = new Turns<>(ExecutorLimits.STATUS_TURNS_MAX, waitingMax);
   }
 
   /**
@@ -201,7 +202,7 @@ final class SchedulerLinks {
   }
 
   private void statuses(Incarnation scheduler, Consumer<HostPort> message) {
-    var _ = start(scheduler, Kind.STATUSES, Limits.STATUS_CALLS_MAX, message);
+    var _ = start(scheduler, Kind.STATUSES, ExecutorLimits.STATUS_CALLS_MAX, message);
   }
 
   private static boolean canWait(TaskUpdate report) {
@@ -227,12 +228,12 @@ final class SchedulerLinks {
     if (peer == null) {
       return Optional.empty();
     }
-    if (lanes.size() > Limits.SCHEDULERS_MAX * Kind.values().length) {
+    if (routes.size() > ExecutorLimits.SCHEDULERS_MAX * Kind.values().length) {
       // Most belong to schedulers that are gone.
-      lanes.clear();
+      routes.clear();
     }
-    Lane lane = new Lane(scheduler, kind);
-    Semaphore free = lanes.computeIfAbsent(lane, _ -> new Semaphore(atOnceMax));
+    Route route = new Route(scheduler, kind);
+    Semaphore free = routes.computeIfAbsent(route, _ -> new Semaphore(atOnceMax));
     if (!free.tryAcquire()) {
       LOG.debug("{} to {} is dropped: the ones before it are still under way", kind, peer);
       return Optional.empty();

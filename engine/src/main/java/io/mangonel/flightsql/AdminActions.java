@@ -43,7 +43,7 @@ public final class AdminActions {
   void run(Action action, StreamListener<Result> listener) {
     String body = new String(action.getBody(), StandardCharsets.UTF_8);
     String json =
-        Calls.value(
+        FlightCalls.value(
             switch (action.getType()) {
               case JOBS_LIST -> api.jobs();
               case JOBS_SHOW -> api.job(body);

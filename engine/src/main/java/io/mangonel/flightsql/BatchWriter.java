@@ -13,7 +13,7 @@ import org.apache.arrow.vector.types.pojo.Schema;
 
 /**
  * Writes one stream of rows to a client, no faster than it reads. A batch has at most {@link
- * Limits#BATCH_BYTES_MAX} bytes, unless it is a single row.
+ * FlightSqlLimits#BATCH_BYTES_MAX} bytes, unless it is a single row.
  */
 final class BatchWriter implements AutoCloseable {
   private final CallbackBackpressureStrategy client = new CallbackBackpressureStrategy();
@@ -32,7 +32,7 @@ final class BatchWriter implements AutoCloseable {
    * @return false when the client has left
    */
   boolean write(VectorSchemaRoot rows) {
-    return ArrowBatches.cut(rows, Limits.BATCH_BYTES_MAX, this::put);
+    return ArrowBatches.cut(rows, FlightSqlLimits.BATCH_BYTES_MAX, this::put);
   }
 
   private boolean put(ArrowRecordBatch batch) {
@@ -45,8 +45,10 @@ final class BatchWriter implements AutoCloseable {
   }
 
   private boolean awaitClient() {
-    for (long waited = 0; waited < Limits.CLIENT_STALL_MAX_MS; waited += Limits.CLIENT_WAIT_MS) {
-      WaitResult result = client.waitForListener(Limits.CLIENT_WAIT_MS);
+    for (long waited = 0;
+        waited < FlightSqlLimits.CLIENT_STALL_MAX_MS;
+        waited += FlightSqlLimits.CLIENT_WAIT_MS) {
+      WaitResult result = client.waitForListener(FlightSqlLimits.CLIENT_WAIT_MS);
       if (result == WaitResult.READY) {
         return true;
       }
@@ -55,7 +57,8 @@ final class BatchWriter implements AutoCloseable {
       }
     }
     throw CallStatus.TIMED_OUT
-        .withDescription("the client read nothing for " + Limits.CLIENT_STALL_MAX_MS + " ms")
+        .withDescription(
+            "the client read nothing for " + FlightSqlLimits.CLIENT_STALL_MAX_MS + " ms")
         .toRuntimeException();
   }
 

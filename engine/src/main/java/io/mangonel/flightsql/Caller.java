@@ -185,8 +185,9 @@ record Caller(
       }
       settings.put(decode(parts[0]), decode(parts[1]));
     }
-    if (settings.size() > Limits.SETTINGS_MAX) {
-      throw new IllegalArgumentException("at most " + Limits.SETTINGS_MAX + " settings in a call");
+    if (settings.size() > FlightSqlLimits.SETTINGS_MAX) {
+      throw new IllegalArgumentException(
+          "at most " + FlightSqlLimits.SETTINGS_MAX + " settings in a call");
     }
     return settings;
   }

@@ -103,11 +103,11 @@ sealed interface Handle {
     } catch (IOException e) {
       throw new IllegalStateException("cannot write a handle", e);
     }
-    if (bytes.size() > Limits.TICKET_BYTES_MAX) {
+    if (bytes.size() > FlightSqlLimits.TICKET_BYTES_MAX) {
       throw CallStatus.RESOURCE_EXHAUSTED
           .withDescription(
               "the statement or its answer takes more than "
-                  + Limits.TICKET_BYTES_MAX
+                  + FlightSqlLimits.TICKET_BYTES_MAX
                   + " bytes in a ticket")
           .toRuntimeException();
     }
@@ -168,8 +168,8 @@ sealed interface Handle {
                 JsonFactory.builder()
                     .streamReadConstraints(
                         StreamReadConstraints.builder()
-                            .maxDocumentLength(Limits.HANDLE_BYTES_MAX)
-                            .maxTokenCount(Limits.HANDLE_TOKENS_MAX)
+                            .maxDocumentLength(FlightSqlLimits.HANDLE_BYTES_MAX)
+                            .maxTokenCount(FlightSqlLimits.HANDLE_TOKENS_MAX)
                             .build())
                     .build())
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)

@@ -137,7 +137,7 @@ final class MetadataCommands {
   }
 
   private List<Definition> definitions() {
-    return Calls.value(queries.definitions(request("")));
+    return FlightCalls.value(queries.definitions(request("")));
   }
 
   private StatementRequest request(String sql) {
@@ -176,7 +176,7 @@ final class MetadataCommands {
     if (described instanceof Answer.UserFault) {
       return new Schema(List.of());
     }
-    Submission.Header header = Calls.value(described);
+    Submission.Header header = FlightCalls.value(described);
     List<Field> fields = new ArrayList<>();
     for (ResultColumn column : header.columns()) {
       Field field = schemas.field(column.name(), column.clientType(), header.timeZone());

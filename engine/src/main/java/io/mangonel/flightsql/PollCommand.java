@@ -49,7 +49,7 @@ final class PollCommand {
     try {
       FlightDescriptor descriptor =
           FlightDescriptor.deserialize(request.toByteString().asReadOnlyByteBuffer());
-      info = Flight.PollInfo.parseFrom(Calls.guarded(() -> poll(descriptor)).serialize());
+      info = Flight.PollInfo.parseFrom(FlightCalls.guarded(() -> poll(descriptor)).serialize());
     } catch (IOException | RuntimeException e) {
       observer.onError(StatusUtils.toGrpcException(e));
       return;

@@ -119,9 +119,10 @@ final class PreparedStatementCommands {
       if (vectors.isEmpty()) {
         continue;
       }
-      if (rows.size() + stream.getRoot().getRowCount() > Limits.PARAMETER_ROWS_MAX) {
+      if (rows.size() + stream.getRoot().getRowCount() > FlightSqlLimits.PARAMETER_ROWS_MAX) {
         throw CallStatus.INVALID_ARGUMENT
-            .withDescription("more than " + Limits.PARAMETER_ROWS_MAX + " rows of parameters")
+            .withDescription(
+                "more than " + FlightSqlLimits.PARAMETER_ROWS_MAX + " rows of parameters")
             .toRuntimeException();
       }
       List<List<String>> columns = new ArrayList<>();

@@ -88,8 +88,8 @@ final class Producer implements FlightSqlProducer {
    * Sends on a thread of its own. A call hears that its client has read, or left, only after the
    * method that began it has returned.
    */
-  private void stream(ServerStreamListener listener, Calls.Part part) {
-    calls.execute(() -> Calls.stream(listener, part));
+  private void stream(ServerStreamListener listener, FlightCalls.Part part) {
+    calls.execute(() -> FlightCalls.stream(listener, part));
   }
 
   // Statements
@@ -107,14 +107,14 @@ final class Producer implements FlightSqlProducer {
   @Override
   public FlightInfo getFlightInfoStatement(
       CommandStatementQuery command, CallContext context, FlightDescriptor descriptor) {
-    return Calls.guarded(
+    return FlightCalls.guarded(
         () -> statements.start(StatementCommands.Text.of(command.getQuery()), descriptor));
   }
 
   @Override
   public SchemaResult getSchemaStatement(
       CommandStatementQuery command, CallContext context, FlightDescriptor descriptor) {
-    return Calls.guarded(
+    return FlightCalls.guarded(
         () -> new SchemaResult(statements.describe(StatementCommands.Text.of(command.getQuery()))));
   }
 
@@ -131,7 +131,7 @@ final class Producer implements FlightSqlProducer {
       FlightStream stream,
       StreamListener<PutResult> listener) {
     return () ->
-        Calls.answers(
+        FlightCalls.answers(
             listener,
             () -> {
               var text = StatementCommands.Text.of(command.getQuery());
@@ -142,14 +142,14 @@ final class Producer implements FlightSqlProducer {
   @Override
   public void cancelFlightInfo(
       CancelFlightInfoRequest request, CallContext context, StreamListener<CancelStatus> listener) {
-    Calls.answers(listener, () -> listener.onNext(statements.cancel(request.getInfo())));
+    FlightCalls.answers(listener, () -> listener.onNext(statements.cancel(request.getInfo())));
   }
 
   @Override
   @SuppressWarnings("deprecation") // Older clients know no other way.
   public void cancelQuery(
       FlightInfo info, CallContext context, StreamListener<CancelResult> listener) {
-    Calls.answers(
+    FlightCalls.answers(
         listener,
         () ->
             listener.onNext(
@@ -168,7 +168,7 @@ final class Producer implements FlightSqlProducer {
       ActionCreatePreparedStatementRequest request,
       CallContext context,
       StreamListener<Result> listener) {
-    Calls.answers(listener, () -> listener.onNext(prepared.create(request.getQuery())));
+    FlightCalls.answers(listener, () -> listener.onNext(prepared.create(request.getQuery())));
   }
 
   @Override
@@ -182,13 +182,14 @@ final class Producer implements FlightSqlProducer {
   @Override
   public FlightInfo getFlightInfoPreparedStatement(
       CommandPreparedStatementQuery command, CallContext context, FlightDescriptor descriptor) {
-    return Calls.guarded(() -> prepared.start(command.getPreparedStatementHandle(), descriptor));
+    return FlightCalls.guarded(
+        () -> prepared.start(command.getPreparedStatementHandle(), descriptor));
   }
 
   @Override
   public SchemaResult getSchemaPreparedStatement(
       CommandPreparedStatementQuery command, CallContext context, FlightDescriptor descriptor) {
-    return Calls.guarded(
+    return FlightCalls.guarded(
         () -> new SchemaResult(prepared.describe(command.getPreparedStatementHandle())));
   }
 
@@ -208,7 +209,7 @@ final class Producer implements FlightSqlProducer {
       FlightStream stream,
       StreamListener<PutResult> listener) {
     return () ->
-        Calls.answers(
+        FlightCalls.answers(
             listener,
             () -> answer(prepared.update(command.getPreparedStatementHandle(), stream), listener));
   }
@@ -220,7 +221,7 @@ final class Producer implements FlightSqlProducer {
       FlightStream stream,
       StreamListener<PutResult> listener) {
     return () ->
-        Calls.answers(
+        FlightCalls.answers(
             listener,
             () -> answer(prepared.bind(command.getPreparedStatementHandle(), stream), listener));
   }
@@ -244,7 +245,7 @@ final class Producer implements FlightSqlProducer {
       SetSessionOptionsRequest request,
       CallContext context,
       StreamListener<SetSessionOptionsResult> listener) {
-    Calls.answers(listener, () -> listener.onNext(sessions.set(request)));
+    FlightCalls.answers(listener, () -> listener.onNext(sessions.set(request)));
   }
 
   @Override
@@ -252,7 +253,7 @@ final class Producer implements FlightSqlProducer {
       GetSessionOptionsRequest request,
       CallContext context,
       StreamListener<GetSessionOptionsResult> listener) {
-    Calls.answers(listener, () -> listener.onNext(sessions.get()));
+    FlightCalls.answers(listener, () -> listener.onNext(sessions.get()));
   }
 
   @Override
@@ -260,7 +261,7 @@ final class Producer implements FlightSqlProducer {
       CloseSessionRequest request,
       CallContext context,
       StreamListener<CloseSessionResult> listener) {
-    Calls.answers(listener, () -> listener.onNext(sessions.close()));
+    FlightCalls.answers(listener, () -> listener.onNext(sessions.close()));
   }
 
   // What the server is and has
@@ -401,7 +402,7 @@ final class Producer implements FlightSqlProducer {
   @Override
   public void doAction(CallContext context, Action action, StreamListener<Result> listener) {
     if (AdminActions.knows(action.getType())) {
-      Calls.answers(listener, () -> admin.run(action, listener));
+      FlightCalls.answers(listener, () -> admin.run(action, listener));
     } else {
       FlightSqlProducer.super.doAction(context, action, listener);
     }

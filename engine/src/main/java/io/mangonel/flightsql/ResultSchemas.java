@@ -44,7 +44,7 @@ final class ResultSchemas implements AutoCloseable {
 
         @Override
         protected boolean removeEldestEntry(Map.Entry<Zoned, Field> eldest) {
-          return size() > Limits.CACHED_TYPES_MAX;
+          return size() > FlightSqlLimits.CACHED_TYPES_MAX;
         }
       };
 

@@ -42,9 +42,9 @@ final class SessionCommands {
 
   /** Each option on its own: one that is wrong does not keep the others from being set. */
   SetSessionOptionsResult set(SetSessionOptionsRequest request) {
-    if (request.getSessionOptions().size() > Limits.SETTINGS_MAX) {
+    if (request.getSessionOptions().size() > FlightSqlLimits.SETTINGS_MAX) {
       throw CallStatus.INVALID_ARGUMENT
-          .withDescription("at most " + Limits.SETTINGS_MAX + " options in a call")
+          .withDescription("at most " + FlightSqlLimits.SETTINGS_MAX + " options in a call")
           .toRuntimeException();
     }
     Map<String, SetSessionOptionsResult.Error> errors = new HashMap<>();
@@ -83,7 +83,7 @@ final class SessionCommands {
     if (answer instanceof Answer.UserFault) {
       return Optional.of(ErrorValue.INVALID_VALUE);
     }
-    Calls.value(answer);
+    FlightCalls.value(answer);
     return Optional.empty();
   }
 
@@ -91,7 +91,7 @@ final class SessionCommands {
     Map<String, SessionOptionValue> options = new HashMap<>();
     options.put(CATALOG, SessionOptionValueFactory.makeSessionOptionValue(Definition.DATABASE));
     options.put(SCHEMA, SessionOptionValueFactory.makeSessionOptionValue(Definition.MAIN));
-    Calls.value(queries.sessionSettings(request("")))
+    FlightCalls.value(queries.sessionSettings(request("")))
         .forEach(
             (name, value) ->
                 options.put(name, SessionOptionValueFactory.makeSessionOptionValue(value)));
@@ -99,7 +99,7 @@ final class SessionCommands {
   }
 
   CloseSessionResult close() {
-    Calls.value(queries.closeSession(request("")));
+    FlightCalls.value(queries.closeSession(request("")));
     return new CloseSessionResult(CloseSessionResult.Status.CLOSED);
   }
 

@@ -125,7 +125,8 @@ final class StatementCommands {
   PollInfo poll(Handle.Poll poll, FlightDescriptor descriptor) {
     Schema schema = SchemaBytes.ofText(poll.schema());
     JobDetail detail =
-        Calls.known(queries.awaitEnd(poll.jobId(), Limits.POLL_WAIT_MS), poll.ahead());
+        FlightCalls.known(
+            queries.awaitEnd(poll.jobId(), FlightSqlLimits.POLL_WAIT_MS), poll.ahead());
     if (detail.summary().isOpen()) {
       FlightInfo none =
           FlightInfo.builder(schema, descriptor, List.of())
@@ -137,7 +138,7 @@ final class StatementCommands {
       FlightInfo rows = info(new Handle.Job(poll.id(), poll.ahead()), schema, descriptor);
       return new PollInfo(rows, null, 1.0, null);
     }
-    ResultStream unexpected = Calls.value(queries.openResult(poll.jobId(), 0));
+    ResultStream unexpected = FlightCalls.value(queries.openResult(poll.jobId(), 0));
     throw new IllegalStateException("a failed job has " + unexpected.rows() + " rows");
   }
 
@@ -150,12 +151,12 @@ final class StatementCommands {
 
   /** Returns the answer's columns. A statement that only changes something has none. */
   Schema describe(Text text) {
-    return schemas.of(Calls.value(queries.describe(request(text))));
+    return schemas.of(FlightCalls.value(queries.describe(request(text))));
   }
 
   /** Returns the types of the statement's parameters and columns. */
   Preparation prepare(String sql) {
-    return Calls.value(queries.prepare(request(Text.of(sql))));
+    return FlightCalls.value(queries.prepare(request(Text.of(sql))));
   }
 
   private StatementRequest request(Text text) {
@@ -179,7 +180,7 @@ final class StatementCommands {
             }
           }
         } catch (IOException | RuntimeException e) {
-          throw Calls.ofJob(job.jobId(), e);
+          throw FlightCalls.ofJob(job.jobId(), e);
         }
       }
       case Handle.Prepared _, Handle.Poll _ ->
@@ -202,7 +203,7 @@ final class StatementCommands {
             ResultStream result = awaitResult(job.id(), job.ahead(), call.client())) {
           yield count(result);
         } catch (IOException | RuntimeException e) {
-          throw Calls.ofJob(job.id(), e);
+          throw FlightCalls.ofJob(job.id(), e);
         }
       }
     };
@@ -211,7 +212,7 @@ final class StatementCommands {
   /** Cancels the job that {@code info} was made for. */
   CancelStatus cancel(FlightInfo info) {
     return jobOf(info)
-        .map(job -> status(Calls.value(queries.cancel(job)).state()))
+        .map(job -> status(FlightCalls.value(queries.cancel(job)).state()))
         .orElse(CancelStatus.NOT_CANCELLABLE); // The ticket itself holds the answer.
   }
 
@@ -235,7 +236,7 @@ final class StatementCommands {
   }
 
   private Submission submit(Text text) {
-    Submission submission = Calls.value(queries.submit(request(text)));
+    Submission submission = FlightCalls.value(queries.submit(request(text)));
     if (submission instanceof Submission.Job job) {
       WaitingCall.ifUnanswered(() -> queries.staysAway(job.id(), false));
     }
@@ -252,10 +253,10 @@ final class StatementCommands {
     boolean last = false;
     while (true) {
       Answer<Optional<ResultStream>> answer =
-          queries.awaitResult(job, client, Limits.RESULT_WAIT_MS);
+          queries.awaitResult(job, client, FlightSqlLimits.RESULT_WAIT_MS);
       boolean retryable = answer instanceof Answer.Retryable;
       if (!retryable || last) {
-        Optional<ResultStream> opened = Calls.known(answer, ahead);
+        Optional<ResultStream> opened = FlightCalls.known(answer, ahead);
         if (opened.isPresent()) {
           return opened.get();
         }

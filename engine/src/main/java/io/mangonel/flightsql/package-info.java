@@ -1,4 +1,4 @@
-/** The client door: Arrow Flight SQL. */
+/** The client service: Arrow Flight SQL. */
 @NullMarked
 package io.mangonel.flightsql;
 

@@ -136,9 +136,9 @@ public final class Planner implements AutoCloseable {
       case StatementHead.Transaction(var step) -> new PlanResult.Transaction(step);
       case StatementHead.Use use -> definitions(request).use(use.schema());
       case StatementHead.Setting setting ->
-          Settings.isSchema(setting)
+          SettingStatements.isSchema(setting)
               ? useSetting(request, setting)
-              : Settings.plan(binder, setting, request.settings());
+              : SettingStatements.plan(binder, setting, request.settings());
       case StatementHead.Other other -> other(request, other);
     };
   }
@@ -147,7 +147,7 @@ public final class Planner implements AutoCloseable {
     String statement = statement(request.sql(), start);
     StatementContext context = context(request, request.definitions());
     Optional<StatementBinder.Rows> known =
-        Settings.shown(statement, request.settings())
+        SettingStatements.shown(statement, request.settings())
             .or(() -> questions.answer(statement, context));
     if (known.isPresent()) {
       Invalid invalid = known.get().invalid();

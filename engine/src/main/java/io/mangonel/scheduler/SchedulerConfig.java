@@ -1,6 +1,6 @@
 package io.mangonel.scheduler;
 
-import io.mangonel.core.owner.Limits;
+import io.mangonel.core.owner.OwnerLimits;
 import io.mangonel.state.etcd.EtcdAccess;
 import java.nio.file.Path;
 import java.util.List;
@@ -36,7 +36,7 @@ public record SchedulerConfig(
    */
   public record Jobs(int running, int queued, long timeoutMs) {
     public static final Jobs DEFAULTS =
-        new Jobs(Limits.DEFAULTS.runningJobsMax(), Limits.DEFAULTS.queuedJobsMax());
+        new Jobs(OwnerLimits.DEFAULTS.runningJobsMax(), OwnerLimits.DEFAULTS.queuedJobsMax());
 
     /** Without a timeout. */
     public Jobs(int running, int queued) {

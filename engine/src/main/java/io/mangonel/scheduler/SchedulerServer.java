@@ -6,7 +6,7 @@ import io.mangonel.catalog.Catalog;
 import io.mangonel.catalog.ClusterTimeZone;
 import io.mangonel.catalog.Meanings;
 import io.mangonel.catalog.Sessions;
-import io.mangonel.core.owner.Limits;
+import io.mangonel.core.owner.OwnerLimits;
 import io.mangonel.planner.Planner;
 import io.mangonel.planner.database.NativeLibrary;
 import io.mangonel.scheduler.job.PlanRehearsal;
@@ -53,9 +53,9 @@ public final class SchedulerServer implements AutoCloseable {
 
   /** As {@link #start(SchedulerConfig, Function, Consumer)}; a fatal error ends the process. */
   public static SchedulerServer start(
-      SchedulerConfig config, Function<QueryService, List<BindableService>> doors)
+      SchedulerConfig config, Function<QueryService, List<BindableService>> clientServices)
       throws IOException {
-    return start(config, doors, SchedulerServer::end);
+    return start(config, clientServices, SchedulerServer::end);
   }
 
   private static void end(Throwable fatal) {
@@ -70,7 +70,7 @@ public final class SchedulerServer implements AutoCloseable {
   /**
    * Opens the store, takes over the jobs in it and serves.
    *
-   * @param doors more services for the same port, given what they may ask
+   * @param clientServices more services for the same port, given what they may ask
    * @param onFatal gets an error that no code of ours expected: the process has to end, because
    *     what the server holds in memory cannot be trusted any more
    * @throws IOException when the port is in use, or the store cannot be opened; the message is for
@@ -78,7 +78,7 @@ public final class SchedulerServer implements AutoCloseable {
    */
   public static SchedulerServer start(
       SchedulerConfig config,
-      Function<QueryService, List<BindableService>> doors,
+      Function<QueryService, List<BindableService>> clientServices,
       Consumer<Throwable> onFatal)
       throws IOException {
     NativeLibrary.sweep();
@@ -93,7 +93,7 @@ public final class SchedulerServer implements AutoCloseable {
     return start(
         config,
         new Parts(state.store(), state.shared(), true, engine, new Channels(), onFatal),
-        doors);
+        clientServices);
   }
 
   /**
@@ -104,11 +104,13 @@ public final class SchedulerServer implements AutoCloseable {
   public static SchedulerServer startAmong(
       SchedulerConfig config,
       StateBackend store,
-      Function<QueryService, List<BindableService>> doors,
+      Function<QueryService, List<BindableService>> clientServices,
       Consumer<Throwable> onFatal)
       throws IOException {
     return start(
-        config, new Parts(store, true, false, Engine.open(config), new Channels(), onFatal), doors);
+        config,
+        new Parts(store, true, false, Engine.open(config), new Channels(), onFatal),
+        clientServices);
   }
 
   /** The DuckDB that plans, and its version. */
@@ -147,10 +149,12 @@ public final class SchedulerServer implements AutoCloseable {
   }
 
   private static SchedulerServer start(
-      SchedulerConfig config, Parts parts, Function<QueryService, List<BindableService>> doors)
+      SchedulerConfig config,
+      Parts parts,
+      Function<QueryService, List<BindableService>> clientServices)
       throws IOException {
     try {
-      return assemble(config, parts, doors);
+      return assemble(config, parts, clientServices);
     } catch (IOException | RuntimeException e) {
       parts.close();
       throw e;
@@ -158,7 +162,9 @@ public final class SchedulerServer implements AutoCloseable {
   }
 
   private static SchedulerServer assemble(
-      SchedulerConfig config, Parts parts, Function<QueryService, List<BindableService>> doors)
+      SchedulerConfig config,
+      Parts parts,
+      Function<QueryService, List<BindableService>> clientServices)
       throws IOException {
     var clock = new Clock();
     var sessions = new Sessions(parts.state, parts.engine.version);
@@ -184,9 +190,9 @@ public final class SchedulerServer implements AutoCloseable {
         run -> run.serving(catalog, config.executorWaitMs());
     var queries = new QueryService(serving.apply(incarnations.present()), catalog);
     List<ServerServiceDefinition> services = new ArrayList<>();
-    services.add(SchedulerPeerService.of(() -> incarnations.present().door()));
-    services.add(PeerService.of(() -> incarnations.present().peerDoor()));
-    doors.apply(queries).forEach(door -> services.add(door.bindService()));
+    services.add(SchedulerPeerService.of(() -> incarnations.present().service()));
+    services.add(PeerService.of(() -> incarnations.present().peerService()));
+    clientServices.apply(queries).forEach(service -> services.add(service.bindService()));
     var bind = new HostPort(config.bind(), config.port());
     return switch (GrpcServer.start(bind, services)) {
       case GrpcServer.Start.Failed(String message) -> {
@@ -221,7 +227,7 @@ public final class SchedulerServer implements AutoCloseable {
         identity.formerly(),
         parts.channels,
         clock,
-        Limits.DEFAULTS
+        OwnerLimits.DEFAULTS
             .withRetentionMs(config.retentionMs())
             .withJobs(config.jobs().running(), config.jobs().queued()),
         parts.engine.version,

@@ -24,7 +24,7 @@ public final class Checksums {
   /** CRC-32C of a whole file. */
   public static long of(Path file) throws IOException {
     CRC32C checksum = new CRC32C();
-    ByteBuffer buffer = ByteBuffer.allocateDirect(Limits.CHECKSUM_BUFFER_BYTES);
+    ByteBuffer buffer = ByteBuffer.allocateDirect(ShuffleLimits.CHECKSUM_BUFFER_BYTES);
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
       while (channel.read(buffer) >= 0) {
         checksum.update(buffer.flip());
@@ -55,7 +55,7 @@ public final class Checksums {
     long found = of(path);
     synchronized (seen) {
       seen.put(path, new Seen(bytes, modified, found));
-      if (seen.size() > Limits.CHECKSUMS_MAX) {
+      if (seen.size() > ShuffleLimits.CHECKSUMS_MAX) {
         seen.remove(seen.keySet().iterator().next());
       }
     }

@@ -43,7 +43,7 @@ public final class FetchCache implements AutoCloseable {
   private final long bytesMax;
   private final ExecutorClient client;
   private final CountDownLatch closed = new CountDownLatch(1);
-  private final Semaphore fetches = new Semaphore(Limits.FETCHES_MAX);
+  private final Semaphore fetches = new Semaphore(ShuffleLimits.FETCHES_MAX);
 
   /** The cached files, least recently used first. The map is guarded by this. */
   private final Map<String, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
@@ -204,7 +204,7 @@ public final class FetchCache implements AutoCloseable {
   /** Downloads the file to {@code target}. Returns the failure, or empty on success. */
   private Optional<Fetched> download(ExecutorId holder, HostPort peer, OutputFile file, Path target)
       throws IOException, InterruptedException {
-    long pauseMs = Limits.FETCH_RETRY_MS;
+    long pauseMs = ShuffleLimits.FETCH_RETRY_MS;
     for (int tries = 1; ; tries++) {
       Reply<Long> reply;
       CRC32C checksum = new CRC32C();
@@ -238,7 +238,7 @@ public final class FetchCache implements AutoCloseable {
       if (!(reply instanceof Reply.Unreachable || reply instanceof Reply.TimedOut)) {
         return Optional.of(new Fetched.Lost(message));
       }
-      if (tries == Limits.FETCH_TRIES || closed.await(pauseMs, TimeUnit.MILLISECONDS)) {
+      if (tries == ShuffleLimits.FETCH_TRIES || closed.await(pauseMs, TimeUnit.MILLISECONDS)) {
         return Optional.of(new Fetched.Unreachable(message));
       }
       pauseMs *= 2;

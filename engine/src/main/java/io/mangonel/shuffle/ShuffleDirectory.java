@@ -66,7 +66,7 @@ public final class ShuffleDirectory {
     try {
       Path file = Path.of(directory).resolve(TOKEN_FILE);
       return Files.isRegularFile(file)
-          && Files.size(file) <= Limits.TOKEN_BYTES_MAX
+          && Files.size(file) <= ShuffleLimits.TOKEN_BYTES_MAX
           && Files.readString(file, StandardCharsets.UTF_8).equals(token);
     } catch (IOException | InvalidPathException elsewhere) {
       return false;

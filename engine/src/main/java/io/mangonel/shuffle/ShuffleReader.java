@@ -198,7 +198,7 @@ public final class ShuffleReader {
     long nowMs = clockMs.getAsLong();
     synchronized (neighbours) {
       Neighbour known = neighbours.get(peer);
-      if (known != null && nowMs - known.askedAtMs() < Limits.NEIGHBOUR_MS) {
+      if (known != null && nowMs - known.askedAtMs() < ShuffleLimits.NEIGHBOUR_MS) {
         return known.directory();
       }
     }
@@ -211,7 +211,7 @@ public final class ShuffleReader {
             : Optional.empty();
     synchronized (neighbours) {
       neighbours.put(peer, new Neighbour(directory, nowMs));
-      if (neighbours.size() > Limits.NEIGHBOURS_MAX) {
+      if (neighbours.size() > ShuffleLimits.NEIGHBOURS_MAX) {
         neighbours.remove(neighbours.keySet().iterator().next());
       }
     }

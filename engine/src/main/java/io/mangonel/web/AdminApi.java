@@ -8,7 +8,7 @@ import io.mangonel.scheduler.query.Answer;
 import io.mangonel.scheduler.query.QueryService;
 
 /**
- * What those who run a cluster ask, as JSON texts, for the client door and the command line. The
+ * What those who run a cluster ask, as JSON texts, for the client server and the command line. The
  * REST interface shows jobs and executors in the same form.
  */
 public final class AdminApi {

@@ -14,7 +14,7 @@ final class RequestGuard {
   private final Set<String> names;
 
   /**
-   * @param bind the address the door listens on
+   * @param bind the address the server listens on
    */
   RequestGuard(String bind) {
     this.names = Set.of("localhost", bind.toLowerCase(Locale.ROOT), hostName());

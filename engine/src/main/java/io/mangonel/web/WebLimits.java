@@ -1,6 +1,6 @@
 package io.mangonel.web;
 
-/** Every limit of the HTTP door. */
+/** Every limit of the HTTP server. */
 final class WebLimits {
   /** Requests answered at once; beyond, a request is told to come again. */
   static final int REQUESTS_MAX = 256;
@@ -93,7 +93,7 @@ final class WebLimits {
   /** Attempts shown of a job: the newest. */
   static final int ATTEMPTS_SHOWN_MAX = 2_000;
 
-  /** Seconds for answers under way when the door closes. */
+  /** Seconds for answers under way when the server closes. */
   static final int STOP_WAIT_S = 1;
 
   private WebLimits() {}

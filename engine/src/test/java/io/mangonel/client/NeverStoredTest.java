@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mangonel.executor.ExecutorConfig;
 import io.mangonel.executor.ExecutorServer;
-import io.mangonel.flightsql.FlightSqlDoor;
+import io.mangonel.flightsql.FlightSqlService;
 import io.mangonel.scheduler.SchedulerConfig;
 import io.mangonel.scheduler.SchedulerServer;
-import io.mangonel.web.HttpDoor;
+import io.mangonel.web.WebServer;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -33,8 +33,8 @@ class NeverStoredTest {
 
   /** A scheduler with its executor and its store. */
   private static final class Alone implements AutoCloseable {
-    private final HttpDoor page;
-    private final List<FlightSqlDoor> doors = new ArrayList<>();
+    private final WebServer page;
+    private final List<FlightSqlService> services = new ArrayList<>();
     private final SchedulerServer scheduler;
     private final ExecutorServer executor;
 
@@ -43,8 +43,8 @@ class NeverStoredTest {
           SchedulerServer.start(
               SchedulerConfig.local("memory", List.of(directory)),
               queries -> {
-                doors.add(new FlightSqlDoor(queries, directory));
-                return List.of(doors.getFirst().service());
+                services.add(new FlightSqlService(queries, directory));
+                return List.of(services.getFirst().service());
               });
       executor =
           ExecutorServer.start(
@@ -59,7 +59,7 @@ class NeverStoredTest {
                   false,
                   List.of(directory)));
       assertThat(executor.awaitRegistered(REGISTRATION_MAX_MS)).isTrue();
-      page = HttpDoor.start("127.0.0.1", 0, scheduler.queries(), directory);
+      page = WebServer.start("127.0.0.1", 0, scheduler.queries(), directory);
     }
 
     HttpRequest.Builder request(String path) {
@@ -75,7 +75,7 @@ class NeverStoredTest {
       page.close();
       scheduler.close();
       executor.close();
-      doors.forEach(FlightSqlDoor::close);
+      services.forEach(FlightSqlService::close);
     }
   }
 

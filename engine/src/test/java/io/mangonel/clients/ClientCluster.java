@@ -2,7 +2,7 @@ package io.mangonel.clients;
 
 import io.mangonel.executor.ExecutorConfig;
 import io.mangonel.executor.ExecutorServer;
-import io.mangonel.flightsql.FlightSqlDoor;
+import io.mangonel.flightsql.FlightSqlService;
 import io.mangonel.scheduler.SchedulerConfig;
 import io.mangonel.scheduler.SchedulerServer;
 import io.mangonel.scheduler.query.Answer;
@@ -17,14 +17,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Two schedulers over one store, each with its Flight SQL door, and two executors, in this JVM.
+ * Two schedulers over one store, each with its Flight SQL service, and two executors, in this JVM.
  * Clients get the address of the first, if they do not ask for the other.
  */
 final class ClientCluster implements AutoCloseable {
   private static final long REGISTRATION_MAX_MS = 60_000;
   private static final long MEMORY_BYTES = 1L << 30;
 
-  private final List<FlightSqlDoor> doors = new ArrayList<>();
+  private final List<FlightSqlService> services = new ArrayList<>();
   private final StateBackend store = MemoryStateBackend.open();
   private final List<SchedulerServer> schedulers = new ArrayList<>();
   private final List<ExecutorServer> executors = new ArrayList<>();
@@ -61,8 +61,8 @@ final class ClientCluster implements AutoCloseable {
             config,
             store,
             queries -> {
-              doors.add(new FlightSqlDoor(queries, directory));
-              return List.of(doors.getLast().service());
+              services.add(new FlightSqlService(queries, directory));
+              return List.of(services.getLast().service());
             },
             fatal -> {
               throw new IllegalStateException(fatal);
@@ -150,7 +150,7 @@ final class ClientCluster implements AutoCloseable {
   public void close() {
     executors.forEach(ExecutorServer::close);
     schedulers.forEach(SchedulerServer::close);
-    doors.forEach(FlightSqlDoor::close);
+    services.forEach(FlightSqlService::close);
     store.close();
   }
 }

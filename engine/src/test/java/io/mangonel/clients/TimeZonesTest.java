@@ -9,7 +9,7 @@ import io.mangonel.rows.ArrowValues;
 import io.mangonel.rows.ValueText;
 import io.mangonel.scheduler.SchedulerConfig;
 import io.mangonel.scheduler.SchedulerServer;
-import io.mangonel.web.HttpDoor;
+import io.mangonel.web.WebServer;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -59,7 +59,7 @@ class TimeZonesTest {
 
   @TempDir static Path directory;
   private ClientCluster cluster;
-  private HttpDoor http;
+  private WebServer http;
   private BufferAllocator allocator;
   private FlightClient flight;
   private FlightSqlClient client;
@@ -67,7 +67,7 @@ class TimeZonesTest {
   @BeforeAll
   void start() throws Exception {
     cluster = new ClientCluster(directory, OF_CLUSTER);
-    http = HttpDoor.start("127.0.0.1", 0, cluster.queries(), directory);
+    http = WebServer.start("127.0.0.1", 0, cluster.queries(), directory);
     allocator = new RootAllocator(256L << 20);
     flight = connect(cluster.port());
     client = new FlightSqlClient(flight);

@@ -7,9 +7,9 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.mangonel.executor.ExecutorServer;
-import io.mangonel.web.HttpDoor;
 import io.mangonel.web.OpenApi;
-import io.mangonel.web.ProbeDoor;
+import io.mangonel.web.ProbeServer;
+import io.mangonel.web.WebServer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -51,7 +51,7 @@ class RestApiTest {
   private final HttpClient client = HttpClient.newHttpClient();
   private final JsonMapper json = new JsonMapper();
   private TestCluster cluster;
-  private HttpDoor door;
+  private WebServer server;
   private OpenApi api;
 
   @BeforeAll
@@ -62,7 +62,7 @@ class RestApiTest {
     }
     String state = "rocksdb:" + directory.resolve("state");
     cluster = new TestCluster(directory.resolve("work"), data, state, 1);
-    door = HttpDoor.start("127.0.0.1", 0, cluster.queries(), data);
+    server = WebServer.start("127.0.0.1", 0, cluster.queries(), data);
     HttpResponse<String> file = send(request("/openapi.json").build());
     api = new OpenApi(json.readTree(file.body()));
   }
@@ -70,12 +70,12 @@ class RestApiTest {
   @AfterAll
   void stop() {
     client.close();
-    door.close();
+    server.close();
     cluster.close();
   }
 
   private HttpRequest.Builder request(String path) {
-    return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + door.port() + path))
+    return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + path))
         .timeout(MAX);
   }
 
@@ -392,9 +392,9 @@ class RestApiTest {
       assertThat(startedMs).isBetween(before.path("submitted_ms").asLong(), endedMs);
       assertThat(endedMs).isLessThanOrEqualTo(before.path("ended_ms").asLong());
     }
-    door.close();
+    server.close();
     cluster.restartScheduler();
-    door = HttpDoor.start("127.0.0.1", 0, cluster.queries(), directory.resolve("data"));
+    server = WebServer.start("127.0.0.1", 0, cluster.queries(), directory.resolve("data"));
     JsonNode after = detail(job);
     assertThat(after.path("attempts")).isEqualTo(before.path("attempts"));
     assertThat(after.path("owners").path(0).path("scheduler"))
@@ -419,15 +419,15 @@ class RestApiTest {
     var own =
         request("/api/statements")
             .header("Content-Type", "application/json")
-            .header("Origin", "http://127.0.0.1:" + door.port())
+            .header("Origin", "http://127.0.0.1:" + server.port())
             .POST(statement);
     assertThat(send(own.build()).statusCode()).isEqualTo(200);
     // A name that somebody lets point here.
     assertThat(statusAs("evil.example", "/api/jobs")).isEqualTo(421);
-    assertThat(statusAs("evil.example:" + door.port(), "/")).isEqualTo(421);
+    assertThat(statusAs("evil.example:" + server.port(), "/")).isEqualTo(421);
     assertThat(statusAs("127.0.0.1.evil.example", "/api/jobs")).isEqualTo(421);
-    assertThat(statusAs("localhost:" + door.port(), "/api/jobs")).isEqualTo(200);
-    assertThat(statusAs("[::1]:" + door.port(), "/api/jobs")).isEqualTo(200);
+    assertThat(statusAs("localhost:" + server.port(), "/api/jobs")).isEqualTo(200);
+    assertThat(statusAs("[::1]:" + server.port(), "/api/jobs")).isEqualTo(200);
     // Machines may know it by any name.
     assertThat(statusAs("scheduler.internal", "/healthz")).isEqualTo(200);
     assertThat(statusAs("scheduler.internal", "/metrics")).isEqualTo(200);
@@ -435,7 +435,7 @@ class RestApiTest {
 
   /** The JDK's client does not let us pretend that the scheduler has another name. */
   private int statusAs(String host, String path) throws IOException {
-    try (var socket = new Socket(InetAddress.getLoopbackAddress(), door.port())) {
+    try (var socket = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
       String request =
           "GET " + path + " HTTP/1.1\r\nHost: " + host + "\r\nConnection: close\r\n\r\n";
       socket.setSoTimeout((int) MAX.toMillis());
@@ -543,7 +543,8 @@ class RestApiTest {
   @Test
   void anExecutorHasProbesAndMetricsOfItsOwn() throws Exception {
     ExecutorServer executor = cluster.addExecutor("probed");
-    try (ProbeDoor probes = ProbeDoor.start("127.0.0.1", 0, executor::ready, executor::metrics)) {
+    try (ProbeServer probes =
+        ProbeServer.start("127.0.0.1", 0, executor::ready, executor::metrics)) {
       String address = "http://127.0.0.1:" + probes.port();
       for (String path : List.of("/healthz", "/readyz", "/metrics")) {
         HttpRequest request = HttpRequest.newBuilder(URI.create(address + path)).build();

@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.mangonel.core.task.JobId;
 import io.mangonel.executor.ExecutorConfig;
+import io.mangonel.executor.ExecutorLimits;
 import io.mangonel.executor.ExecutorServer;
-import io.mangonel.executor.Limits;
 import io.mangonel.planner.stage.QueryPlan.ResultColumn;
 import io.mangonel.scheduler.SchedulerConfig;
 import io.mangonel.scheduler.SchedulerServer;
@@ -125,7 +125,7 @@ class SeveralSchedulersTest {
             1L << 30,
             false,
             List.of(directory));
-    ExecutorServer executor = ExecutorServer.start(config, Limits.of(directory));
+    ExecutorServer executor = ExecutorServer.start(config, ExecutorLimits.of(directory));
     executors.add(executor);
     assertThat(executor.awaitRegistered(ANSWER_MS)).isTrue();
   }
@@ -263,11 +263,11 @@ class SeveralSchedulersTest {
     JobId waited = submit(owner, LONG, null);
     JobId outdated = submit(owner, LONG + " AND true", null);
     owner.close();
-    SchedulerServer heir = schedulers.getFirst();
+    SchedulerServer newOwner = schedulers.getFirst();
     SchedulerServer third = schedulers.getLast();
-    await().atMost(BOUND).until(() -> owned(heir) == 2);
+    await().atMost(BOUND).until(() -> owned(newOwner) == 2);
     // Its client has the ticket, and goes on with it.
-    assertThat(heir.queries().openResult(waited, 1)).isInstanceOf(Answer.Retryable.class);
+    assertThat(newOwner.queries().openResult(waited, 1)).isInstanceOf(Answer.Retryable.class);
     assertThat(third.queries().openResult(waited, 1)).isInstanceOf(Answer.Retryable.class);
     JobId again = submit(third, LONG, null);
     assertThat(again).isNotEqualTo(waited);
@@ -323,17 +323,17 @@ class SeveralSchedulersTest {
         .isEmpty();
     var before = runningAttempts(owner, job);
     owner.close();
-    SchedulerServer heir = schedulers.getFirst();
+    SchedulerServer newOwner = schedulers.getFirst();
     await()
         .atMost(BOUND)
         .untilAsserted(
             () ->
                 assertThat(
-                        value(heir.queries().schedulers()).stream()
+                        value(newOwner.queries().schedulers()).stream()
                             .mapToInt(SchedulerSummary::jobs)
                             .sum())
                     .isEqualTo(1));
-    assertThat(rows(heir, job).toString()).isNotEmpty();
+    assertThat(rows(newOwner, job).toString()).isNotEmpty();
     JobDetail end = value(schedulers.getLast().queries().job(job));
     assertThat(end.summary().state()).isEqualTo(JobState.COMPLETED);
     assertThat(end.history().owners()).hasSize(2);
@@ -341,7 +341,7 @@ class SeveralSchedulersTest {
         .extracting(line -> line.id().toString())
         .containsAll(before);
     assertThat(end.history().attempts()).hasSize(end.summary().tasks());
-    assertThat(value(heir.queries().schedulers()))
+    assertThat(value(newOwner.queries().schedulers()))
         .hasSize(2)
         .anyMatch(one -> one.takeoverMs() != null);
   }

@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.mangonel.core.task.JobId;
 import io.mangonel.executor.ExecutorConfig;
+import io.mangonel.executor.ExecutorLimits;
 import io.mangonel.executor.ExecutorServer;
-import io.mangonel.executor.Limits;
 import io.mangonel.scheduler.SchedulerConfig;
 import io.mangonel.scheduler.SchedulerServer;
 import io.mangonel.scheduler.query.Answer;
@@ -45,7 +45,8 @@ class SlowStoreTest {
     var store = new KillableStore(memory);
     try (var scheduler =
             SchedulerServer.startAmong(schedulerConfig(), store, _ -> List.of(), fatal::set);
-        var executor = ExecutorServer.start(executorConfig(scheduler), Limits.of(directory))) {
+        var executor =
+            ExecutorServer.start(executorConfig(scheduler), ExecutorLimits.of(directory))) {
       assertThat(executor.awaitRegistered(BOUND.toMillis())).isTrue();
       List<JobId> jobs = new ArrayList<>();
       jobs.add(answered(scheduler, 0));

@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 import io.mangonel.core.task.Incarnation;
 import io.mangonel.core.task.JobId;
 import io.mangonel.executor.ExecutorConfig;
+import io.mangonel.executor.ExecutorLimits;
 import io.mangonel.executor.ExecutorServer;
-import io.mangonel.executor.Limits;
 import io.mangonel.planner.stage.QueryPlan.ResultColumn;
 import io.mangonel.scheduler.SchedulerConfig;
 import io.mangonel.scheduler.SchedulerServer;
@@ -107,7 +107,7 @@ class SuspicionTest {
             1L << 30,
             false,
             List.of(directory));
-    ExecutorServer executor = ExecutorServer.start(config, Limits.of(directory));
+    ExecutorServer executor = ExecutorServer.start(config, ExecutorLimits.of(directory));
     executors.add(executor);
     assertThat(executor.awaitRegistered(ANSWER_MS)).isTrue();
   }
@@ -138,7 +138,7 @@ class SuspicionTest {
   @Test
   void theJobsOfAKilledSchedulerAreTakenOverWithoutWaitingForItsLease() throws IOException {
     SchedulerServer owner = schedulers.removeFirst();
-    SchedulerServer heir = schedulers.getFirst();
+    SchedulerServer newOwner = schedulers.getFirst();
     JobId job = submit(owner, LONG);
     await()
         .atMost(BOUND)
@@ -146,15 +146,15 @@ class SuspicionTest {
     views.getFirst().kill();
     owner.close();
     try {
-      assertThat(rows(heir, job).toString()).isNotEmpty();
+      assertThat(rows(newOwner, job).toString()).isNotEmpty();
     } catch (AssertionError missing) {
-      throw new AssertionError(whatIsKnown(heir, job), missing);
+      throw new AssertionError(whatIsKnown(newOwner, job), missing);
     }
-    JobDetail end = value(heir.queries().job(job));
+    JobDetail end = value(newOwner.queries().job(job));
     assertThat(end.summary().state()).isEqualTo(JobState.COMPLETED);
     assertThat(end.history().owners()).hasSize(2);
     assertThat(end.history().attempts()).hasSize(end.summary().tasks());
-    assertThat(heir.queries().metrics())
+    assertThat(newOwner.queries().metrics())
         .contains("mangonel_takeovers_total{cause=\"suspicion\"} 1.0");
   }
 
@@ -162,7 +162,7 @@ class SuspicionTest {
   @Test
   void aSchedulerThatLosesItsKeyComesBackUnderAnotherName() throws Exception {
     SchedulerServer victim = schedulers.getFirst();
-    SchedulerServer heir = schedulers.getLast();
+    SchedulerServer newOwner = schedulers.getLast();
     JobId job = submit(victim, LONG);
     await()
         .atMost(BOUND)
@@ -176,7 +176,7 @@ class SuspicionTest {
         .atMost(BOUND)
         .untilAsserted(
             () ->
-                assertThat(value(heir.queries().schedulers()))
+                assertThat(value(newOwner.queries().schedulers()))
                     .hasSize(2)
                     .noneMatch(one -> one.incarnation().equals(before.incarnation())));
     assertThat(waiting.get(ANSWER_MS, TimeUnit.MILLISECONDS).toString()).isNotEmpty();
@@ -192,12 +192,13 @@ class SuspicionTest {
   }
 
   /** For a report of a failure on another machine. */
-  private static String whatIsKnown(SchedulerServer heir, JobId job) {
+  private static String whatIsKnown(SchedulerServer newOwner, JobId job) {
     return Stream.of(
-            value(heir.queries().job(job)).toString(),
-            value(heir.queries().schedulers()).toString(),
-            value(heir.queries().executors()).toString(),
-            heir.queries()
+            value(newOwner.queries().job(job)).toString(),
+            value(newOwner.queries().schedulers()).toString(),
+            value(newOwner.queries().executors()).toString(),
+            newOwner
+                .queries()
                 .metrics()
                 .lines()
                 .filter(line -> line.matches("mangonel_(takeovers|suspicions|tasks|jobs).*"))

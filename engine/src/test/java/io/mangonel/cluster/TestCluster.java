@@ -2,8 +2,8 @@ package io.mangonel.cluster;
 
 import io.mangonel.core.task.JobId;
 import io.mangonel.executor.ExecutorConfig;
+import io.mangonel.executor.ExecutorLimits;
 import io.mangonel.executor.ExecutorServer;
-import io.mangonel.executor.Limits;
 import io.mangonel.planner.stage.QueryPlan.ResultColumn;
 import io.mangonel.scheduler.SchedulerConfig;
 import io.mangonel.scheduler.SchedulerServer;
@@ -141,7 +141,7 @@ final class TestCluster implements AutoCloseable {
             MEMORY_BYTES,
             kind == Kind.PULL,
             List.of(data));
-    Limits limits = Limits.of(directory);
+    ExecutorLimits limits = ExecutorLimits.of(directory);
     ExecutorServer executor =
         ExecutorServer.start(
             config, kind == Kind.NO_SHARED_DISK ? limits.withoutReadInPlace() : limits);

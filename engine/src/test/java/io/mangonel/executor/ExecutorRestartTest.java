@@ -3,6 +3,7 @@ package io.mangonel.executor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.mangonel.core.agent.AgentLimits;
 import io.mangonel.core.graph.EdgeKind;
 import io.mangonel.core.message.JobEpoch;
 import io.mangonel.core.message.ToExecutor.RemoveJobData;
@@ -46,11 +47,10 @@ final class ExecutorRestartTest {
   }
 
   private ExecutorServer start(String name) throws IOException {
-    return start(name, io.mangonel.core.agent.Limits.DEFAULTS);
+    return start(name, AgentLimits.DEFAULTS);
   }
 
-  private ExecutorServer start(String name, io.mangonel.core.agent.Limits agent)
-      throws IOException {
+  private ExecutorServer start(String name, AgentLimits agent) throws IOException {
     var config =
         new ExecutorConfig(
             "127.0.0.1",
@@ -62,7 +62,8 @@ final class ExecutorRestartTest {
             128L << 20,
             false,
             List.of());
-    ExecutorServer executor = ExecutorServer.start(config, Limits.of(directory).withAgent(agent));
+    ExecutorServer executor =
+        ExecutorServer.start(config, ExecutorLimits.of(directory).withAgent(agent));
     running.add(executor);
     return executor;
   }
@@ -231,8 +232,7 @@ final class ExecutorRestartTest {
 
   @Test
   void whatNobodyKnowsAnyMoreIsDroppedAfterAGrace() throws Exception {
-    ExecutorServer executor =
-        start("e1", io.mangonel.core.agent.Limits.DEFAULTS.withSweep(50, 400));
+    ExecutorServer executor = start("e1", AgentLimits.DEFAULTS.withSweep(50, 400));
     scheduler.acknowledges = false;
     scheduler.knownJobs.add(new JobId("j"));
     Path files = attemptDirectory("e1", produce(executor, Plans.id("j", 0, 0)));
@@ -277,7 +277,7 @@ final class ExecutorRestartTest {
 
   @Test
   void aTaskThatDoesNotEndInTimeIsInterrupted() throws Exception {
-    ExecutorServer executor = start("e1", io.mangonel.core.agent.Limits.DEFAULTS.withDrainMs(300));
+    ExecutorServer executor = start("e1", AgentLimits.DEFAULTS.withDrainMs(300));
     TaskAttemptId id = Plans.id("j", 0, 0);
     scheduler.launch(executor.id(), id, Plans.result(ENDLESS));
     executor.drain();

@@ -72,7 +72,7 @@ final class ExecutorServerTest {
   }
 
   private ExecutorServer start(String name, boolean readInPlace) throws IOException {
-    Limits limits = Limits.of(directory);
+    ExecutorLimits limits = ExecutorLimits.of(directory);
     return started(
         ExecutorServer.start(
             config(name, false), readInPlace ? limits : limits.withoutReadInPlace()));

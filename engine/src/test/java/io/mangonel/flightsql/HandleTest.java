@@ -45,9 +45,9 @@ class HandleTest {
   void aSmallOneThatStandsForVeryMuchIsRefused() throws IOException {
     ByteString allowed = ByteString.copyFrom(ForgedTickets.deflated(JOB, 1));
     assertThat(Handle.decode(allowed, Handle.class)).isEqualTo(new Handle.Job("j1", false));
-    int moreMib = 1 + (int) (Limits.HANDLE_BYTES_MAX >> 20);
+    int moreMib = 1 + (int) (FlightSqlLimits.HANDLE_BYTES_MAX >> 20);
     ByteString bomb = ByteString.copyFrom(ForgedTickets.deflated(JOB, moreMib));
-    assertThat(bomb.size()).isLessThan(Limits.TICKET_BYTES_MAX);
+    assertThat(bomb.size()).isLessThan(FlightSqlLimits.TICKET_BYTES_MAX);
     assertRefused(bomb, Handle.class);
   }
 

@@ -203,7 +203,7 @@ final class GrpcServerTest {
 
   @Test
   void filesOfAnySizeArriveWhole() throws IOException {
-    for (int bytes : new int[] {0, 1, Limits.CHUNK_BYTES, 5 * Limits.CHUNK_BYTES + 3}) {
+    for (int bytes : new int[] {0, 1, WireLimits.CHUNK_BYTES, 5 * WireLimits.CHUNK_BYTES + 3}) {
       byte[] content = new byte[bytes];
       new Random(bytes).nextBytes(content);
       Files.write(directory.resolve("file"), content);
@@ -274,7 +274,7 @@ final class GrpcServerTest {
 
   @Test
   void newerMessagesAreRefusedByVersion() {
-    var newer = new ProtocolVersion(Limits.PROTOCOL_VERSION + 1);
+    var newer = new ProtocolVersion(WireLimits.PROTOCOL_VERSION + 1);
     var channel =
         NettyChannelBuilder.forAddress(peer.host(), peer.port())
             .usePlaintext()

@@ -25,7 +25,7 @@ class SightingNewsTest {
   @Test
   void theOldestWordsAreForgotten() {
     SightingNews news = new SightingNews();
-    for (int i = 0; i <= Limits.SIGHTINGS_REMEMBERED_MAX; i++) {
+    for (int i = 0; i <= WireLimits.SIGHTINGS_REMEMBERED_MAX; i++) {
       assertThat(news.level("e" + i, SCHEDULER, Sighting.REFUSED)).isEqualTo(Level.INFO);
     }
     assertThat(news.level("e1", SCHEDULER, Sighting.REFUSED)).isEqualTo(Level.DEBUG);

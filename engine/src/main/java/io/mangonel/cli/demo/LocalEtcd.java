@@ -17,9 +17,9 @@ public final class LocalEtcd implements AutoCloseable {
   private static final long READY_PAUSE_MS = 50;
   private static final Duration CONNECT_MAX = Duration.ofSeconds(1);
 
-  private final List<EtcdMember> members;
+  private final List<EtcdProcess> members;
 
-  private LocalEtcd(List<EtcdMember> members) {
+  private LocalEtcd(List<EtcdProcess> members) {
     this.members = List.copyOf(members);
   }
 
@@ -52,23 +52,23 @@ public final class LocalEtcd implements AutoCloseable {
    */
   public static LocalEtcd of(
       Path executable, Path directory, List<Host> hosts, List<String> options) {
-    List<EtcdMember> members = new ArrayList<>();
+    List<EtcdProcess> members = new ArrayList<>();
     for (int i = 0; i < hosts.size(); i++) {
       String name = "etcd-" + (i + 1);
       Path own = hosts.size() == 1 ? directory : directory.resolve(name);
-      members.add(new EtcdMember(executable, hosts.get(i), name, own));
+      members.add(new EtcdProcess(executable, hosts.get(i), name, own));
     }
     members.forEach(member -> member.join(members, options));
     return new LocalEtcd(members);
   }
 
-  public List<EtcdMember> members() {
+  public List<EtcdProcess> members() {
     return members;
   }
 
   /** As {@code --state etcd:} takes it. */
   public String endpoint() {
-    return String.join(",", members.stream().map(EtcdMember::endpoint).toList());
+    return String.join(",", members.stream().map(EtcdProcess::endpoint).toList());
   }
 
   private void awaitReady() {
@@ -76,7 +76,7 @@ public final class LocalEtcd implements AutoCloseable {
     try (HttpClient client = client()) {
       while (!members.stream().allMatch(member -> member.isHealthy(client))) {
         TimeUnit.MILLISECONDS.sleep(READY_PAUSE_MS);
-        for (EtcdMember member : members) {
+        for (EtcdProcess member : members) {
           if (!member.process().isAlive()) {
             throw CommandFailure.failed("etcd ended; its log is " + member.log());
           }
@@ -100,7 +100,7 @@ public final class LocalEtcd implements AutoCloseable {
   }
 
   /** The member that leads now, if one says so. */
-  public Optional<EtcdMember> leader() {
+  public Optional<EtcdProcess> leader() {
     try (HttpClient client = client()) {
       return members.stream()
           .filter(member -> member.process().isAlive() && !member.process().isPaused())
@@ -116,12 +116,12 @@ public final class LocalEtcd implements AutoCloseable {
 
   /** Once more on their data and ports, after {@link #kill}. */
   public void startAgain() {
-    members.forEach(EtcdMember::start);
+    members.forEach(EtcdProcess::start);
     awaitReady();
   }
 
   @Override
   public void close() {
-    members.forEach(EtcdMember::close);
+    members.forEach(EtcdProcess::close);
   }
 }

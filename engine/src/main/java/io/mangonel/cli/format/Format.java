@@ -21,7 +21,7 @@ public enum Format {
     return switch (this) {
       case table ->
           layout.expanded()
-              ? new RecordWriter(schema, out, layout)
+              ? new ExpandedWriter(schema, out, layout)
               : new TableWriter(schema, out, layout);
       case csv -> new CsvWriter(schema, out);
       case json -> new JsonWriter(schema, out, JsonWriter.Shape.ARRAY);

@@ -5,7 +5,7 @@ import org.apache.arrow.vector.VectorSchemaRoot;
 
 /** Writes an answer, batch by batch. */
 public sealed interface RowWriter
-    permits TableWriter, RecordWriter, CsvWriter, JsonWriter, MarkdownWriter {
+    permits TableWriter, ExpandedWriter, CsvWriter, JsonWriter, MarkdownWriter {
   /** Writes all rows of a batch; none of those beyond the most that are shown. */
   void write(VectorSchemaRoot batch) throws IOException;
 

@@ -1,6 +1,6 @@
 package io.mangonel.cli.options;
 
-import io.mangonel.core.owner.Limits;
+import io.mangonel.core.owner.OwnerLimits;
 import io.mangonel.scheduler.SchedulerConfig;
 import picocli.CommandLine.Option;
 
@@ -50,7 +50,7 @@ public final class JobOptions {
   }
 
   public SchedulerConfig.Jobs jobs() {
-    int most = Limits.JOBS_MAX;
+    int most = OwnerLimits.JOBS_MAX;
     if (running < 1 || running > most) {
       throw CommandFailure.usage("--running-jobs must be from 1 to " + most);
     }

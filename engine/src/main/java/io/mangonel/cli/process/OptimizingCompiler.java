@@ -1,6 +1,6 @@
 package io.mangonel.cli.process;
 
-import io.mangonel.executor.task.Niceness;
+import io.mangonel.executor.task.ThreadPriority;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -35,7 +35,7 @@ public final class OptimizingCompiler {
     try (DirectoryStream<Path> threads = Files.newDirectoryStream(THREADS)) {
       for (Path thread : threads) {
         if (nameOf(thread).startsWith(NAME)) {
-          Niceness.add(Integer.parseInt(thread.getFileName().toString()), MORE_NICENESS);
+          ThreadPriority.add(Integer.parseInt(thread.getFileName().toString()), MORE_NICENESS);
         }
       }
     } catch (IOException | DirectoryIteratorException e) {

@@ -1,7 +1,12 @@
 package io.mangonel.cli.settings;
 
+import io.mangonel.core.owner.OwnerLimits;
+import io.mangonel.executor.ExecutorLimits;
+import io.mangonel.planner.database.PlannerLimits;
 import io.mangonel.scheduler.limits.ShellLimits;
+import io.mangonel.shuffle.ShuffleLimits;
 import io.mangonel.state.StateLimits;
+import io.mangonel.wire.WireLimits;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Modifier;
@@ -26,16 +31,16 @@ final class FixedLimits {
     boolean scheduler = !role.equals("executor");
     boolean executor = !role.equals("scheduler");
     if (scheduler) {
-      ofRecord("scheduler.core", io.mangonel.core.owner.Limits.DEFAULTS, limits);
+      ofRecord("scheduler.core", OwnerLimits.DEFAULTS, limits);
       ofConstants("scheduler", ShellLimits.class, limits);
-      ofConstants("scheduler.planner", io.mangonel.planner.database.Limits.class, limits);
+      ofConstants("scheduler.planner", PlannerLimits.class, limits);
       ofConstants("scheduler.state", StateLimits.class, limits);
     }
     if (executor) {
-      ofRecord("executor", io.mangonel.executor.Limits.of(workDirectory), limits);
-      ofConstants("executor.shuffle", io.mangonel.shuffle.Limits.class, limits);
+      ofRecord("executor", ExecutorLimits.of(workDirectory), limits);
+      ofConstants("executor.shuffle", ShuffleLimits.class, limits);
     }
-    ofConstants("wire", io.mangonel.wire.Limits.class, limits);
+    ofConstants("wire", WireLimits.class, limits);
     return limits;
   }
 

@@ -52,7 +52,7 @@ public final class AgentCore {
   private final ExecutorId executor;
   private final Incarnation incarnation;
   private final boolean pull;
-  private final Limits limits;
+  private final AgentLimits limits;
   private final SlotTable slots;
   private final JobTable jobs;
   private final TreeSet<Incarnation> schedulers = new TreeSet<>();
@@ -77,7 +77,7 @@ public final class AgentCore {
    * @param recovered the outputs that earlier runs left. They are offered with each registration
    *     and reported again, because this run does not know what was acknowledged
    */
-  public AgentCore(ExecutorInfo info, Limits limits, List<Recovered> recovered) {
+  public AgentCore(ExecutorInfo info, AgentLimits limits, List<Recovered> recovered) {
     this.info = info;
     this.executor = info.id();
     this.incarnation = info.incarnation();
@@ -204,7 +204,7 @@ public final class AgentCore {
   /** Looks for an unknown caller: a restarted scheduler may call before it has been found. */
   private void heardFrom(Incarnation scheduler, long nowMs) {
     if (!schedulers.contains(scheduler) && nowMs >= lookAtMs) {
-      lookAtMs = nowMs + Limits.LOOK_MS;
+      lookAtMs = nowMs + AgentLimits.LOOK_MS;
       effects.add(new AgentEffect.LookForSchedulers());
     }
   }
@@ -356,7 +356,7 @@ public final class AgentCore {
       return;
     }
     var status = new TaskStatus(id, executor, incarnation, launch.decisiveInputs(), outcome);
-    jobs.ended(job, status, nowMs + Limits.STATUS_RETRY_MS);
+    jobs.ended(job, status, nowMs + AgentLimits.STATUS_RETRY_MS);
     Incarnation to = recipient(job, nowMs);
     if (to != null) {
       var report = new TaskUpdate(status, followUp(job, id, inLane, nowMs));
@@ -381,7 +381,7 @@ public final class AgentCore {
     int others = pull ? schedulers.size() - 1 : slots.othersWaiting(job.owner);
     int share = slots.all() / (jobs.activeWith(job) + others);
     return others == 0 || job.runningTasks() + slots.reservedFor(id) < share
-        ? slots.reserve(job.owner, Optional.of(id), Limits.RESERVATION_TTL_MS, nowMs)
+        ? slots.reserve(job.owner, Optional.of(id), AgentLimits.RESERVATION_TTL_MS, nowMs)
         : null;
   }
 
@@ -394,7 +394,7 @@ public final class AgentCore {
     if (schedulers.contains(job.owner) || schedulers.isEmpty()) {
       return schedulers.isEmpty() ? null : job.owner;
     }
-    long turn = nowMs / Limits.STATUS_RETRY_MS % schedulers.size();
+    long turn = nowMs / AgentLimits.STATUS_RETRY_MS % schedulers.size();
     return schedulers.stream().skip(turn).findFirst().orElse(null);
   }
 
@@ -403,13 +403,13 @@ public final class AgentCore {
   private void tick(long nowMs) {
     long gapMs = tickedAtMs == 0 ? 0 : nowMs - tickedAtMs;
     tickedAtMs = nowMs;
-    if (gapMs > Limits.TICK_GAP_MS) {
+    if (gapMs > AgentLimits.TICK_GAP_MS) {
       jobs.shift(gapMs);
       drain.shift(gapMs);
     }
     repeatStatuses(nowMs);
     if (nowMs >= heartbeatAtMs) {
-      heartbeatAtMs = nowMs + Limits.HEARTBEAT_MS;
+      heartbeatAtMs = nowMs + AgentLimits.HEARTBEAT_MS;
       schedulers.forEach(to -> heartbeat(to, nowMs));
     }
     if (pull) {
@@ -455,7 +455,9 @@ public final class AgentCore {
           if (window.size() < limits.outboxWindow()) {
             window.add(new TaskUpdate(status, null));
             jobs.put(
-                job, status.id(), new Attempt.Ended(status, false, nowMs + Limits.STATUS_RETRY_MS));
+                job,
+                status.id(),
+                new Attempt.Ended(status, false, nowMs + AgentLimits.STATUS_RETRY_MS));
           }
         });
     due.forEach((to, reports) -> send(to, new TaskUpdates(executor, incarnation, reports)));
@@ -487,7 +489,7 @@ public final class AgentCore {
     polled = next == null ? schedulers.first() : next;
     var offer = new ArrayList<ExecutorReservation>();
     while (slots.free() > 0) {
-      offer.add(slots.reserve(polled, Optional.empty(), Limits.RESERVATION_TTL_MS, nowMs));
+      offer.add(slots.reserve(polled, Optional.empty(), AgentLimits.RESERVATION_TTL_MS, nowMs));
     }
     send(polled, new Offer(executor, incarnation, offer));
   }

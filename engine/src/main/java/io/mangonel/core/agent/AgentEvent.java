@@ -60,6 +60,6 @@ public sealed interface AgentEvent {
   /** The process was asked to stop. {@link AgentEffect.Drained} follows when it may. */
   record DrainRequested() implements AgentEvent {}
 
-  /** Time has passed. A tick comes at least every {@link Limits#TICK_MS}. */
+  /** Time has passed. A tick comes at least every {@link AgentLimits#TICK_MS}. */
   record Tick() implements AgentEvent {}
 }

@@ -16,13 +16,13 @@ final class Drain {
     LEAVE
   }
 
-  private final Limits limits;
+  private final AgentLimits limits;
   private long interruptAtMs = NEVER;
   private long leaveAtMs = NEVER;
   private boolean begun;
   private boolean left;
 
-  Drain(Limits limits) {
+  Drain(AgentLimits limits) {
     this.limits = limits;
   }
 

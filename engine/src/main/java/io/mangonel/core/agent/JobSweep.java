@@ -16,12 +16,12 @@ import org.jspecify.annotations.Nullable;
  * jobs at a time, and believes it only when it is said again after a grace.
  */
 final class JobSweep {
-  private final Limits limits;
+  private final AgentLimits limits;
   private @Nullable Incarnation askedLast;
   private @Nullable JobId askedUpTo;
   private long nextAtMs;
 
-  JobSweep(Limits limits) {
+  JobSweep(AgentLimits limits) {
     this.limits = limits;
     this.nextAtMs = limits.sweepMs();
   }
@@ -36,11 +36,11 @@ final class JobSweep {
     var window = new ArrayList<JobId>();
     var rest = askedUpTo == null ? jobs : jobs.tailMap(askedUpTo, false);
     for (var entry : (rest.isEmpty() ? jobs : rest).entrySet()) {
-      if (!entry.getValue().removed && window.size() < Limits.SWEEP_JOBS_MAX) {
+      if (!entry.getValue().removed && window.size() < AgentLimits.SWEEP_JOBS_MAX) {
         window.add(entry.getKey());
       }
     }
-    askedUpTo = window.size() < Limits.SWEEP_JOBS_MAX ? null : window.getLast();
+    askedUpTo = window.size() < AgentLimits.SWEEP_JOBS_MAX ? null : window.getLast();
     if (window.isEmpty()) {
       return Optional.empty();
     }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The jobs an executor has heard of, their attempts, and which statuses are unacknowledged. */
 final class JobTable {
-  private final Limits limits;
+  private final AgentLimits limits;
   private final NavigableMap<JobId, AgentJob> jobs = new TreeMap<>();
 
   /** The few jobs with running or unacknowledged attempts, among thousands that are remembered. */
@@ -26,7 +26,7 @@ final class JobTable {
   private long outboxBytes;
   private long forgetAtMs;
 
-  JobTable(Limits limits) {
+  JobTable(AgentLimits limits) {
     this.limits = limits;
   }
 
@@ -112,7 +112,7 @@ final class JobTable {
   }
 
   boolean outboxFull() {
-    return outbox >= limits.outboxMax() || outboxBytes >= Limits.OUTBOX_BYTES_MAX;
+    return outbox >= limits.outboxMax() || outboxBytes >= AgentLimits.OUTBOX_BYTES_MAX;
   }
 
   /** Attempts whose output is here. */
@@ -157,8 +157,8 @@ final class JobTable {
     if (nowMs < forgetAtMs) {
       return;
     }
-    forgetAtMs = nowMs + Limits.FORGET_MS;
-    jobs.values().removeIf(job -> job.idle() && nowMs - job.heardAtMs > Limits.JOB_MEMORY_MS);
+    forgetAtMs = nowMs + AgentLimits.FORGET_MS;
+    jobs.values().removeIf(job -> job.idle() && nowMs - job.heardAtMs > AgentLimits.JOB_MEMORY_MS);
   }
 
   void encode(RecordWriter out) {

@@ -28,6 +28,6 @@ public record Recovered(
    * @param ranMs how long it took
    */
   public static boolean isLeftBy(TaskOutput output, boolean alone, long ranMs) {
-    return !alone || !output.files().isEmpty() || ranMs >= Limits.WORTH_A_RECORD_MS;
+    return !alone || !output.files().isEmpty() || ranMs >= AgentLimits.WORTH_A_RECORD_MS;
   }
 }

@@ -47,7 +47,7 @@ final class SlotTable {
     this.executor = executor;
     this.incarnation = incarnation;
     this.slots = slots;
-    this.lanes = new LentLanes(executor, incarnation, Limits.RESERVATION_TTL_MS);
+    this.lanes = new LentLanes(executor, incarnation, AgentLimits.RESERVATION_TTL_MS);
   }
 
   /** The slots beside these. */
@@ -89,7 +89,7 @@ final class SlotTable {
     }
     var ids = granted.stream().map(ExecutorReservation::id).toList();
     answered.put(scheduler, new Answered(request, ids));
-    if (answered.size() > Limits.REQUESTS_MAX) {
+    if (answered.size() > AgentLimits.REQUESTS_MAX) {
       answered.remove(answered.keySet().iterator().next());
     }
     int waiting = wanted - granted.size();
@@ -128,7 +128,7 @@ final class SlotTable {
         placed = true;
       }
     }
-    if (!placed && line.size() < Limits.WAITS_MAX) {
+    if (!placed && line.size() < AgentLimits.WAITS_MAX) {
       line.add(wait);
     }
   }

@@ -26,14 +26,14 @@ final class Admission {
     }
   }
 
-  private final Limits limits;
+  private final OwnerLimits limits;
   private final StoreSpace space = new StoreSpace();
   private final Map<JobId, String> running = new TreeMap<>(); // It holds the session of each job.
   private final Map<String, Integer> runningOf = new TreeMap<>();
   private final Map<String, TreeSet<Place>> waitingOf = new TreeMap<>();
   private final Map<JobId, Place> waiting = new TreeMap<>();
 
-  Admission(Limits limits) {
+  Admission(OwnerLimits limits) {
     this.limits = limits;
   }
 

@@ -182,7 +182,7 @@ final class Committer {
     gathering.add(pending);
     gatheringChanges++;
     gatheringBytes += pending.bytes;
-    dueMs = Math.min(dueMs, nowMs + Limits.PATIENT_COMMIT_MS);
+    dueMs = Math.min(dueMs, nowMs + OwnerLimits.PATIENT_COMMIT_MS);
     return pending;
   }
 
@@ -219,9 +219,9 @@ final class Committer {
   /** Whether launches may run ahead of the store any further (rule D9). */
   boolean mayLaunch(long nowMs) {
     return state != State.FENCED
-        && gatheringChanges + currentChanges <= Limits.UNCOMMITTED_CHANGES_MAX
-        && gatheringBytes + currentBytes <= Limits.UNCOMMITTED_BYTES_MAX
-        && nowMs - oldestMs(nowMs) <= Limits.UNCOMMITTED_AGE_MAX_MS;
+        && gatheringChanges + currentChanges <= OwnerLimits.UNCOMMITTED_CHANGES_MAX
+        && gatheringBytes + currentBytes <= OwnerLimits.UNCOMMITTED_BYTES_MAX
+        && nowMs - oldestMs(nowMs) <= OwnerLimits.UNCOMMITTED_AGE_MAX_MS;
   }
 
   private long oldestMs(long nowMs) {
@@ -270,8 +270,8 @@ final class Committer {
         continue;
       }
       if (!changes.isEmpty()
-          && (operations + next.change.operations() > Limits.COMMIT_OPERATIONS_MAX
-              || bytes + next.bytes > Limits.COMMIT_BYTES_MAX)) {
+          && (operations + next.change.operations() > OwnerLimits.COMMIT_OPERATIONS_MAX
+              || bytes + next.bytes > OwnerLimits.COMMIT_BYTES_MAX)) {
         break;
       }
       gathering.remove();
@@ -322,7 +322,7 @@ final class Committer {
       case DONE -> done();
       case UNKNOWN, NO_SPACE -> {
         state = State.PAUSED;
-        retryAtMs = nowMs + Limits.COMMIT_RETRY_MS;
+        retryAtMs = nowMs + OwnerLimits.COMMIT_RETRY_MS;
       }
       case REFUSED -> read();
     }
@@ -352,7 +352,7 @@ final class Committer {
       return holders;
     } else if (mine && readCount == count && contestable(refused)) {
       state = State.PAUSED; // Whoever held a key has let it go.
-      retryAtMs = nowMs + Limits.COMMIT_RETRY_MS;
+      retryAtMs = nowMs + OwnerLimits.COMMIT_RETRY_MS;
     } else {
       fence();
     }
@@ -423,7 +423,7 @@ final class Committer {
   void fenceUnreadable(long nowMs) {
     if (state == State.READING) {
       state = State.READING_PAUSED;
-      retryAtMs = nowMs + Limits.COMMIT_RETRY_MS;
+      retryAtMs = nowMs + OwnerLimits.COMMIT_RETRY_MS;
     }
   }
 

@@ -214,7 +214,7 @@ public sealed interface Event {
   record ExecutorLoaded(ExecutorInfo info) implements Event {}
 
   /**
-   * Time has passed. A tick comes at least every {@link Limits#TICK_MS}, and makes up for lost
+   * Time has passed. A tick comes at least every {@link OwnerLimits#TICK_MS}, and makes up for lost
    * events.
    */
   record Tick() implements Event {}

@@ -58,7 +58,7 @@ final class ExecutorEvents {
     this.takeover = takeover;
     this.jobs = jobs;
     this.effects = effects;
-    this.holders = new UnreachableHolders(tasks, executors, Limits.EXECUTOR_SILENT_MS);
+    this.holders = new UnreachableHolders(tasks, executors, OwnerLimits.EXECUTOR_SILENT_MS);
   }
 
   /** Adds an executor from the store. This scheduler announces itself there until it answers. */
@@ -257,7 +257,7 @@ final class ExecutorEvents {
   void update(TaskUpdates updates, boolean shared, long nowMs) {
     var statuses = accepted(updates, shared, nowMs);
     statuses.forEach(status -> executors.forget(updates.executor(), status.id()));
-    var changed = tasks.updateTaskStatuses(statuses, Limits.TRANSITION_BYTES_MAX, nowMs);
+    var changed = tasks.updateTaskStatuses(statuses, OwnerLimits.TRANSITION_BYTES_MAX, nowMs);
     changed.forEach(job -> jobs.settle(job, nowMs));
     committer.afterCommit(
         new Effect.Send(
@@ -323,7 +323,7 @@ final class ExecutorEvents {
         .forEach(found -> attemptFailed(found.id(), found.executor(), unanswered, nowMs));
     takeover.tick(nowMs).forEach(job -> jobs.settle(job, nowMs));
     List.copyOf(announcedAtMs.entrySet()).stream()
-        .filter(entry -> nowMs - entry.getValue() >= Limits.ASK_MS)
+        .filter(entry -> nowMs - entry.getValue() >= OwnerLimits.ASK_MS)
         .flatMap(entry -> executors.info(entry.getKey()).stream())
         .forEach(info -> announce(info.id(), info.incarnation(), nowMs));
   }

@@ -131,7 +131,7 @@ final class ExecutorManager {
     Executor executor = executors.get(id);
     return executor != null
         && !executor.leaving
-        && nowMs - executor.heardAtMs <= Limits.EXECUTOR_SILENT_MS;
+        && nowMs - executor.heardAtMs <= OwnerLimits.EXECUTOR_SILENT_MS;
   }
 
   /** Returns when a known executor was last heard from. */
@@ -188,7 +188,7 @@ final class ExecutorManager {
       } else if (ask == null
           && !executor.info.pull()
           && !executor.leaving
-          && nowMs - executor.heardAtMs <= Limits.EXECUTOR_SILENT_MS) {
+          && nowMs - executor.heardAtMs <= OwnerLimits.EXECUTOR_SILENT_MS) {
         idle.add(executor);
       }
     }
@@ -221,7 +221,7 @@ final class ExecutorManager {
     Ask ask = executor.ask;
     boolean live =
         ask != null
-            && nowMs - ask.firstSentMs < Limits.RESERVATION_TTL_MS
+            && nowMs - ask.firstSentMs < OwnerLimits.RESERVATION_TTL_MS
             && (!ask.answered || ask.waiting > 0);
     return live ? ask : null;
   }
@@ -240,7 +240,7 @@ final class ExecutorManager {
                 self,
                 ask.request,
                 ask.wanted,
-                Limits.RESERVATION_TTL_MS)));
+                OwnerLimits.RESERVATION_TTL_MS)));
   }
 
   /** Ends all waits for slots, because nothing is left to launch. */
@@ -428,12 +428,12 @@ final class ExecutorManager {
   Findings tick(long nowMs) {
     var findings = new Findings(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
     for (Executor executor : executors.values()) {
-      if (nowMs - executor.heardAtMs > Limits.EXECUTOR_LOST_MS) {
+      if (nowMs - executor.heardAtMs > OwnerLimits.EXECUTOR_LOST_MS) {
         findings.lost.add(executor.info);
         continue;
       }
       Ask ask = executor.ask;
-      if (ask != null && !ask.answered && nowMs - ask.sentAtMs >= Limits.ASK_MS) {
+      if (ask != null && !ask.answered && nowMs - ask.sentAtMs >= OwnerLimits.ASK_MS) {
         repeatAsk(executor, ask, nowMs);
       }
       tickLaunches(executor, nowMs, findings);
@@ -446,12 +446,12 @@ final class ExecutorManager {
     for (var entry : executor.attempts.entrySet()) {
       Launched launched = entry.getValue();
       if (launched.accepted) {
-        if (nowMs - launched.seenAtMs > Limits.MISSING_ATTEMPT_MS
+        if (nowMs - launched.seenAtMs > OwnerLimits.MISSING_ATTEMPT_MS
             && executor.beatAtMs > launched.seenAtMs) {
           findings.missing.add(new Found(entry.getKey(), executor.info.id()));
         }
-      } else if (nowMs - launched.sentAtMs >= Limits.LAUNCH_RETRY_MS) {
-        if (launched.sends >= Limits.LAUNCH_SENDS_MAX) {
+      } else if (nowMs - launched.sentAtMs >= OwnerLimits.LAUNCH_RETRY_MS) {
+        if (launched.sends >= OwnerLimits.LAUNCH_SENDS_MAX) {
           findings.unlaunchable.add(new Found(entry.getKey(), executor.info.id()));
         } else {
           repeated.add(launched.launch);

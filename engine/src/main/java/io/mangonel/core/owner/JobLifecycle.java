@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Begins and ends jobs, from their submit or claim to the end of their retention. */
 final class JobLifecycle {
-  private final Limits limits;
+  private final OwnerLimits limits;
   private final Committer committer;
   private final TaskManager tasks;
   private final Admission admission;
@@ -70,7 +70,7 @@ final class JobLifecycle {
    * @param effects takes what need not wait for a commit
    */
   JobLifecycle(
-      Limits limits,
+      OwnerLimits limits,
       Committer committer,
       TaskManager tasks,
       Admission admission,
@@ -102,8 +102,8 @@ final class JobLifecycle {
     } else if (before.isPresent()) {
       // Perhaps it is not made.
       committer.answerAfterCommit(new Effect.JobExists(id, before.get().id), nowMs);
-    } else if (tasks.openCount() >= Limits.JOBS_MAX) {
-      effects.add(new Effect.JobRefused(id, "too many jobs: " + Limits.JOBS_MAX, true));
+    } else if (tasks.openCount() >= OwnerLimits.JOBS_MAX) {
+      effects.add(new Effect.JobRefused(id, "too many jobs: " + OwnerLimits.JOBS_MAX, true));
     } else if (plan != null && !plan.small() && admission.full()) {
       String message =
           "the scheduler is full: %d jobs run and %d wait (--running-jobs, --queued-jobs); try again later"
@@ -113,10 +113,12 @@ final class JobLifecycle {
       effects.add(new Effect.JobRefused(id, "the state store is full; try again later", true));
     } else if (admission.space().refusal().isPresent()) {
       effects.add(new Effect.JobRefused(id, admission.space().refusal().get(), true));
-    } else if (RecordCodec.encodeRequest(request).length() > Limits.REQUEST_BYTES_MAX) {
+    } else if (RecordCodec.encodeRequest(request).length() > OwnerLimits.REQUEST_BYTES_MAX) {
       effects.add(
           new Effect.JobRefused(
-              id, "the statement is larger than " + Limits.REQUEST_BYTES_MAX + " bytes", false));
+              id,
+              "the statement is larger than " + OwnerLimits.REQUEST_BYTES_MAX + " bytes",
+              false));
     } else {
       create(queued, nowMs);
     }
@@ -285,7 +287,7 @@ final class JobLifecycle {
           epochBefore + " schedulers ended before they had planned it, perhaps because of it";
       end(job, new TerminalRecord.Failed(message, false, nowMs), nowMs);
     } else if (stored.plan() == null) {
-      boolean suspect = epochBefore >= Limits.UNSUSPECTED_CLAIMS_MAX;
+      boolean suspect = epochBefore >= OwnerLimits.UNSUSPECTED_CLAIMS_MAX;
       effects.add(new Effect.PlanJob(job.id, job.request, suspect));
     }
   }
@@ -350,12 +352,12 @@ final class JobLifecycle {
   /** A record that no commit has room for would stop all that come after it (rule D9). */
   private TerminalRecord bounded(TerminalRecord.Finished finished) {
     int bytes = RecordCodec.encodeTerminalRecord(finished).length();
-    if (bytes <= Limits.COMMIT_BYTES_MAX) {
+    if (bytes <= OwnerLimits.COMMIT_BYTES_MAX) {
       return finished;
     }
     String message =
         "the answer has %d parts, and the list of them %d bytes, more than the %d that are kept of a job"
-            .formatted(finished.result().size(), bytes, Limits.COMMIT_BYTES_MAX);
+            .formatted(finished.result().size(), bytes, OwnerLimits.COMMIT_BYTES_MAX);
     return new TerminalRecord.Failed(message, false, finished.endedAtMs());
   }
 
@@ -491,7 +493,7 @@ final class JobLifecycle {
       job.noExecutorSinceMs = 0;
     } else if (job.noExecutorSinceMs == 0) {
       job.noExecutorSinceMs = nowMs;
-    } else if (!job.publishing() && nowMs - job.noExecutorSinceMs >= Limits.EXECUTOR_WAIT_MS) {
+    } else if (!job.publishing() && nowMs - job.noExecutorSinceMs >= OwnerLimits.EXECUTOR_WAIT_MS) {
       String others =
           fingerprints.isEmpty()
               ? "there is no executor"
@@ -500,7 +502,7 @@ final class JobLifecycle {
           "no executor with DuckDB "
               + job.request.fingerprint()
               + ", for which the statement was planned, registered within "
-              + Limits.EXECUTOR_WAIT_MS
+              + OwnerLimits.EXECUTOR_WAIT_MS
               + " ms: "
               + others;
       end(job, new TerminalRecord.Failed(message, true, nowMs), nowMs);

@@ -36,7 +36,7 @@ final class JobLog {
    * Whether a snapshot is worth it: there are many entries, and they are not much smaller than what
    * would replace them.
    */
-  boolean wantsSnapshot(Limits limits) {
+  boolean wantsSnapshot(OwnerLimits limits) {
     return sequence - oldestSequence + 1 >= limits.snapshotEvery() && bytes >= snapshotBytes / 2;
   }
 
@@ -44,14 +44,14 @@ final class JobLog {
    * Returns the changes that write a snapshot of all entries so far. Its pieces come first, so the
    * old snapshot counts until they are complete. The replaced entries are deleted last.
    */
-  List<Change> snapshot(JobId job, long epoch, Bytes graph, Limits limits) {
+  List<Change> snapshot(JobId job, long epoch, Bytes graph, OwnerLimits limits) {
     var changes = new ArrayList<Change>();
     var chunks = graph.chunks(limits.planChunkBytes());
     for (int index = 0; index < chunks.size(); index++) {
       changes.add(new Change.SnapshotChunkWritten(job, sequence, index, chunks.get(index)));
     }
     changes.add(new Change.SnapshotWritten(job, epoch, sequence, chunks.size()));
-    int step = Limits.COMMIT_OPERATIONS_MAX / 2;
+    int step = OwnerLimits.COMMIT_OPERATIONS_MAX / 2;
     for (long first = oldestSequence; first <= sequence; first += step) {
       changes.add(new Change.LogTrimmed(job, first, Math.min(sequence, first + step - 1)));
     }

@@ -85,13 +85,13 @@ public record JobView(Line line, List<StageView> stages) {
   /** The stages of a job as the store has it; none when it was never planned. */
   public static List<StageView> stagesOf(StoredJob stored) {
     var plan = stored.plan();
-    return plan == null ? List.of() : stagesOf(Takeover.graph(stored, plan, Limits.DEFAULTS));
+    return plan == null ? List.of() : stagesOf(Takeover.graph(stored, plan, OwnerLimits.DEFAULTS));
   }
 
   /** Whether a job, as the store has it, cannot be stopped any more (rule T16). */
   public static boolean isPublishing(StoredJob stored) {
     var plan = stored.plan();
-    return plan != null && Takeover.graph(stored, plan, Limits.DEFAULTS).publishing();
+    return plan != null && Takeover.graph(stored, plan, OwnerLimits.DEFAULTS).publishing();
   }
 
   private static StageView stageView(ExecutionGraph graph, int stage) {

@@ -64,10 +64,10 @@ final class Membership {
     if (!listed) {
       return false;
     }
-    boolean lost = orphansUnderWay && nowMs - orphansAskedMs >= Limits.ORPHANS_LOST_MS;
+    boolean lost = orphansUnderWay && nowMs - orphansAskedMs >= OwnerLimits.ORPHANS_LOST_MS;
     long sinceMs = nowMs - orphansAskedMs;
     boolean due =
-        sinceMs >= pauseMs() || (wantsOrphans && (!unreadable || sinceMs >= Limits.ASK_MS));
+        sinceMs >= pauseMs() || (wantsOrphans && (!unreadable || sinceMs >= OwnerLimits.ASK_MS));
     if ((orphansUnderWay && !lost) || !due) {
       return false;
     }
@@ -83,7 +83,7 @@ final class Membership {
    * claims.
    */
   private long pauseMs() {
-    return orphanSinceMs.isEmpty() ? Limits.ORPHANS_EVERY_MS : Limits.CLAIM_GRACE_MS;
+    return orphanSinceMs.isEmpty() ? OwnerLimits.ORPHANS_EVERY_MS : OwnerLimits.CLAIM_GRACE_MS;
   }
 
   /**
@@ -96,7 +96,7 @@ final class Membership {
    */
   List<Effect.ClaimJobs> orphans(
       List<Event.Orphan> orphans, boolean all, Predicate<JobId> known, boolean blind, long nowMs) {
-    claiming.values().removeIf(claim -> nowMs - claim.sinceMs >= Limits.ORPHANS_LOST_MS);
+    claiming.values().removeIf(claim -> nowMs - claim.sinceMs >= OwnerLimits.ORPHANS_LOST_MS);
     var mine = new ArrayList<Event.Orphan>();
     var still = new TreeMap<JobId, Long>();
     for (Event.Orphan orphan : orphans) {
@@ -111,7 +111,9 @@ final class Membership {
       long sinceMs = Optional.ofNullable(orphanSinceMs.get(orphan.job())).orElse(nowMs);
       still.put(orphan.job(), sinceMs);
       boolean wanted =
-          !blind && (nowMs - sinceMs >= Limits.CLAIM_GRACE_MS || heir(orphan.job()).equals(self));
+          !blind
+              && (nowMs - sinceMs >= OwnerLimits.CLAIM_GRACE_MS
+                  || newOwner(orphan.job()).equals(self));
       if (wanted || orphan.owner().equals(self)) {
         mine.add(orphan);
       }
@@ -136,7 +138,7 @@ final class Membership {
       batch.add(orphan.job());
       claiming.put(orphan.job(), new Claiming(orphan.owner(), nowMs));
       boolean last = i + 1 == mine.size() || !sameBatch(orphan, mine.get(i + 1));
-      if (last || batch.size() == Limits.CLAIM_JOBS_MAX) {
+      if (last || batch.size() == OwnerLimits.CLAIM_JOBS_MAX) {
         claims.add(new Effect.ClaimJobs(orphan.owner(), batch));
         batch.clear();
       }
@@ -182,7 +184,7 @@ final class Membership {
    * Returns the living scheduler that should claim a job: the one with the highest hash of job and
    * scheduler. All schedulers compute the same, and a dead scheduler's jobs are spread over them.
    */
-  private Incarnation heir(JobId job) {
+  private Incarnation newOwner(JobId job) {
     return present.stream()
         .max(
             Comparator.comparingLong((Incarnation one) -> weight(job, one))

@@ -21,7 +21,7 @@ import java.util.TreeSet;
 final class Retention {
   private record Kept(JobId job, long endChange, long sinceMs, long order, int readers) {}
 
-  private final Limits limits;
+  private final OwnerLimits limits;
   private final Map<JobId, Kept> jobs = new TreeMap<>();
 
   // Asked at each tick, with thousands of jobs: only those that may be due are looked at.
@@ -30,7 +30,7 @@ final class Retention {
       new TreeSet<>(Comparator.comparingLong(Kept::sinceMs).thenComparingLong(Kept::order));
   private long orders;
 
-  Retention(Limits limits) {
+  Retention(OwnerLimits limits) {
     this.limits = limits;
   }
 
@@ -89,7 +89,7 @@ final class Retention {
   List<JobId> due(long durable, boolean pressed, long nowMs) {
     int divisor = pressed ? SpaceLimits.RETENTION_DIVISOR : 1;
     long keptMs = limits.retentionMs() / divisor;
-    int over = jobs.size() - Limits.ENDED_JOBS_MAX / divisor;
+    int over = jobs.size() - OwnerLimits.ENDED_JOBS_MAX / divisor;
     var due = new TreeSet<JobId>();
     for (Kept kept : byOrder) {
       if (over-- <= 0) {

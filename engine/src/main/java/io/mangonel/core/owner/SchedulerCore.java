@@ -69,7 +69,7 @@ public final class SchedulerCore {
    * @param self this scheduler's incarnation
    * @param fenceRevision creation revision of its key, whose count is 0
    */
-  public SchedulerCore(Incarnation self, long fenceRevision, Limits limits) {
+  public SchedulerCore(Incarnation self, long fenceRevision, OwnerLimits limits) {
     this.self = self;
     this.committer = new Committer(fenceRevision);
     this.admission = new Admission(limits);
@@ -341,7 +341,7 @@ public final class SchedulerCore {
   private void tick() {
     long gap = tickedAtMs == 0 ? 0 : steppedAtMs - tickedAtMs;
     tickedAtMs = steppedAtMs;
-    if (gap > Limits.TICK_GAP_MS) {
+    if (gap > OwnerLimits.TICK_GAP_MS) {
       executors.shiftDeadlines(gap, steppedAtMs);
       takeover.shiftDeadlines(gap, steppedAtMs);
       jobs.shiftDeadlines(gap, steppedAtMs);
@@ -390,7 +390,8 @@ public final class SchedulerCore {
 
   private JobView.Line line(Job job, Map<JobId, Integer> stoppingByJob) {
     int stops = stoppingByJob.getOrDefault(job.id, 0);
-    return job.line(committer.durable(), admission.waits(job.id), stops, Limits.EXECUTOR_WAIT_MS);
+    return job.line(
+        committer.durable(), admission.waits(job.id), stops, OwnerLimits.EXECUTOR_WAIT_MS);
   }
 
   public List<ExecutorInfo.View> executors() {

@@ -48,7 +48,7 @@ final class Takeover {
 
   private final TaskManager tasks;
   private final ExecutorManager executors;
-  private final Limits limits;
+  private final OwnerLimits limits;
   private final Map<JobId, Job> adopting = new TreeMap<>();
 
   /** Their claims are durable, nobody was asked about them yet. */
@@ -116,7 +116,7 @@ final class Takeover {
     }
   }
 
-  Takeover(TaskManager tasks, ExecutorManager executors, Limits limits) {
+  Takeover(TaskManager tasks, ExecutorManager executors, OwnerLimits limits) {
     this.tasks = tasks;
     this.executors = executors;
     this.limits = limits;
@@ -141,7 +141,7 @@ final class Takeover {
   }
 
   /** The graph of a stored job: its snapshot and the log after it. */
-  static ExecutionGraph graph(StoredJob stored, StoredJob.Plan plan, Limits limits) {
+  static ExecutionGraph graph(StoredJob stored, StoredJob.Plan plan, OwnerLimits limits) {
     var snapshot = stored.snapshot();
     ExecutionGraph graph =
         snapshot == null
@@ -180,7 +180,7 @@ final class Takeover {
     if (gathered.isEmpty() || (moreToCome && gathering)) {
       return;
     }
-    var round = new Round(gathered, nowMs + Limits.ADOPT_MS, nowMs);
+    var round = new Round(gathered, nowMs + OwnerLimits.ADOPT_MS, nowMs);
     gathered.clear();
     rounds.add(round);
     executors.ids().forEach(id -> ask(round, id));
@@ -391,7 +391,7 @@ final class Takeover {
   /** This process stood still, not the executors: their time to answer moves (rule T11). */
   void shiftDeadlines(long byMs, long nowMs) {
     for (Round round : rounds) {
-      round.untilMs = Math.min(nowMs + Limits.ADOPT_MS, round.untilMs + byMs);
+      round.untilMs = Math.min(nowMs + OwnerLimits.ADOPT_MS, round.untilMs + byMs);
     }
   }
 
@@ -406,7 +406,7 @@ final class Takeover {
         round.unheard.clear();
         finish(round, nowMs);
         changed.addAll(round.jobs.values());
-      } else if (nowMs - round.sentAtMs >= Limits.ASK_MS) {
+      } else if (nowMs - round.sentAtMs >= OwnerLimits.ASK_MS) {
         round.sentAtMs = nowMs;
         round.unheard.forEach(id -> executors.adopt(id, round.question));
       }

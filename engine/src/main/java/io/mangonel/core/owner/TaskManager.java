@@ -161,7 +161,7 @@ final class TaskManager {
   /** Whether its tasks may still wait for executors that have not tried them. */
   private boolean mayWait(Job job, long nowMs) {
     long sinceMs = choosy.getOrDefault(job.id, 0L);
-    return sinceMs == 0 || nowMs - sinceMs < Limits.ELSEWHERE_MS;
+    return sinceMs == 0 || nowMs - sinceMs < OwnerLimits.ELSEWHERE_MS;
   }
 
   private static Set<ExecutorId> able(ExecutorManager executors, String fingerprint, long nowMs) {

@@ -15,7 +15,7 @@ public final class BackgroundThreads implements ThreadFactory {
         .stackSize(EngineSettings.STACK_BYTES)
         .unstarted(
             () -> {
-              Niceness.addHere(Limits.TASK_NICENESS);
+              ThreadPriority.addHere(TaskLimits.TASK_NICENESS);
               work.run();
             });
   }

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeoutException;
  * interrupts such a call: it keeps its thread, and only who waits for it gives up.
  */
 final class FileThreads {
-  private final Semaphore free = new Semaphore(Limits.FILE_THREADS_MAX);
+  private final Semaphore free = new Semaphore(TaskLimits.FILE_THREADS_MAX);
 
   /**
    * Does the work and waits for its end; for {@code waitMs} at most, and not after the task has to
@@ -24,7 +24,8 @@ final class FileThreads {
    */
   <T> T call(Callable<T> work, long waitMs, TaskStop stop) throws IOException, RefusedException {
     if (!free.tryAcquire()) {
-      throw new IOException("the file system hangs in " + Limits.FILE_THREADS_MAX + " other tasks");
+      throw new IOException(
+          "the file system hangs in " + TaskLimits.FILE_THREADS_MAX + " other tasks");
     }
     var done =
         new FutureTask<>(

@@ -41,9 +41,9 @@ final class OutputWriter {
 
   private final ShuffleDirectory shuffle;
   private final BufferAllocator allocator;
-  private final Limits limits;
+  private final TaskLimits limits;
 
-  OutputWriter(ShuffleDirectory shuffle, BufferAllocator allocator, Limits limits) {
+  OutputWriter(ShuffleDirectory shuffle, BufferAllocator allocator, TaskLimits limits) {
     this.shuffle = shuffle;
     this.allocator = allocator;
     this.limits = limits;

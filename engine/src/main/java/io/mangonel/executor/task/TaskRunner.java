@@ -62,7 +62,7 @@ public final class TaskRunner {
       ShuffleReader reader,
       BufferAllocator allocator,
       List<Path> dataDirectories,
-      Limits limits) {
+      TaskLimits limits) {
     this.dataDirectories = List.copyOf(dataDirectories);
     this.engine = engine;
     this.work = work;

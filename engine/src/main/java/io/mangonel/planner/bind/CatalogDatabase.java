@@ -3,7 +3,7 @@ package io.mangonel.planner.bind;
 import io.mangonel.planner.bind.Binding.Invalid;
 import io.mangonel.planner.bind.StatementBinder.Rows;
 import io.mangonel.planner.database.Errors;
-import io.mangonel.planner.database.Limits;
+import io.mangonel.planner.database.PlannerLimits;
 import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.names.Definition;
@@ -73,21 +73,22 @@ public final class CatalogDatabase implements AutoCloseable {
             "SELECT COLUMNS(*)::VARCHAR FROM ("
                 + sql
                 + "\n) LIMIT "
-                + (Limits.CATALOG_ROWS_MAX + 1));
+                + (PlannerLimits.CATALOG_ROWS_MAX + 1));
     long characters =
         rows.stream()
             .flatMap(List::stream)
             .mapToLong(value -> value == null ? 0 : value.length())
             .sum();
-    if (rows.size() > Limits.CATALOG_ROWS_MAX || characters > Limits.CATALOG_CHARACTERS_MAX) {
+    if (rows.size() > PlannerLimits.CATALOG_ROWS_MAX
+        || characters > PlannerLimits.CATALOG_CHARACTERS_MAX) {
       return new Rows(
           List.of(),
           List.of(),
           new Invalid(
               "an answer about the catalogue has at most "
-                  + Limits.CATALOG_ROWS_MAX
+                  + PlannerLimits.CATALOG_ROWS_MAX
                   + " rows and "
-                  + Limits.CATALOG_CHARACTERS_MAX
+                  + PlannerLimits.CATALOG_CHARACTERS_MAX
                   + " characters: ask for less of it",
               null));
     }
@@ -101,7 +102,7 @@ public final class CatalogDatabase implements AutoCloseable {
       made.execute("SET threads = 1");
       made.execute("SET autoinstall_known_extensions = false");
       made.execute("SET autoload_known_extensions = false");
-      made.execute("SET memory_limit = '" + Limits.MEMORY_MAX + "'");
+      made.execute("SET memory_limit = '" + PlannerLimits.MEMORY_MAX + "'");
       made.execute("SET temp_directory = ''");
       made.execute(
           "SET allowed_directories = "

@@ -1,8 +1,8 @@
 package io.mangonel.planner.bind;
 
 import io.mangonel.planner.database.Errors;
-import io.mangonel.planner.database.Limits;
 import io.mangonel.planner.database.LruCache;
+import io.mangonel.planner.database.PlannerLimits;
 import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.database.PlanningDatabase;
 import io.mangonel.planner.database.RejectedException;
@@ -71,7 +71,8 @@ final class Scopes {
   static final String NOTHING = "memory.main";
 
   private final PlanningDatabase database;
-  private final LruCache<List<Scope.Step>, String> databases = new LruCache<>(Limits.SCOPES_MAX);
+  private final LruCache<List<Scope.Step>, String> databases =
+      new LruCache<>(PlannerLimits.SCOPES_MAX);
   private final ReentrantLock building = new ReentrantLock();
   private int made;
 
@@ -116,7 +117,7 @@ final class Scopes {
 
   private void lock() throws RejectedException {
     try {
-      if (building.tryLock(Limits.CONNECTION_WAIT_MS, TimeUnit.MILLISECONDS)) {
+      if (building.tryLock(PlannerLimits.CONNECTION_WAIT_MS, TimeUnit.MILLISECONDS)) {
         return;
       }
     } catch (InterruptedException e) {

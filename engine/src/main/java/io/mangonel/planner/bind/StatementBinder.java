@@ -6,7 +6,7 @@ import io.mangonel.planner.bind.Binding.Invalid;
 import io.mangonel.planner.bind.Workspace.DescribeKey;
 import io.mangonel.planner.database.Errors;
 import io.mangonel.planner.database.Json;
-import io.mangonel.planner.database.Limits;
+import io.mangonel.planner.database.PlannerLimits;
 import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.database.PlanningDatabase;
 import io.mangonel.planner.database.RejectedException;
@@ -374,7 +374,7 @@ public final class StatementBinder implements AutoCloseable {
         return bindFiles(here, connection, prepared, context, Json.errorMessage(error));
       }
       whole = whole == null ? notSerializable(error) : whole;
-    } else if (whole == null && json.length() > Limits.JSON_CHARACTERS_MAX) {
+    } else if (whole == null && json.length() > PlannerLimits.JSON_CHARACTERS_MAX) {
       whole = "its plan is too big to be read";
     }
     boolean planned = whole == null;
@@ -401,7 +401,7 @@ public final class StatementBinder implements AutoCloseable {
       throws SQLException {
     String planning = prepared.planning().edited();
     String indented = " ".repeat(prepared.indentation()) + planning;
-    if (!prepared.repeatable() || planning.length() > Limits.CACHED_SQL_CHARACTERS_MAX) {
+    if (!prepared.repeatable() || planning.length() > PlannerLimits.CACHED_SQL_CHARACTERS_MAX) {
       return connection.serializePlan(indented);
     }
     var key = new DescribeKey(planning, scope, SessionSettings.ofDuckDb(context.settings()));
@@ -410,7 +410,7 @@ public final class StatementBinder implements AutoCloseable {
       return known.get();
     }
     String json = connection.serializePlan(indented);
-    if (!Json.isError(json) && json.length() <= Limits.CACHED_PLAN_CHARACTERS_MAX) {
+    if (!Json.isError(json) && json.length() <= PlannerLimits.CACHED_PLAN_CHARACTERS_MAX) {
       here.plans.put(key, json);
     }
     return json;
@@ -504,7 +504,7 @@ public final class StatementBinder implements AutoCloseable {
         connection.describe(sql).stream()
             .map(column -> new Column(UserNames.in(column.name()), column.type()))
             .toList();
-    if (sql.length() <= Limits.CACHED_SQL_CHARACTERS_MAX) {
+    if (sql.length() <= PlannerLimits.CACHED_SQL_CHARACTERS_MAX) {
       here.columns.put(key, columns);
     }
     return columns;

@@ -1,7 +1,7 @@
 package io.mangonel.planner.bind;
 
-import io.mangonel.planner.database.Limits;
 import io.mangonel.planner.database.LruCache;
+import io.mangonel.planner.database.PlannerLimits;
 import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.database.PlanningDatabase;
 import io.mangonel.planner.names.StatementParser;
@@ -24,9 +24,10 @@ final class Workspace implements AutoCloseable {
   final ShadowTables tables;
   final Scopes scopes;
   final StatementParser parser = new StatementParser();
-  final LruCache<DescribeKey, List<Column>> columns = new LruCache<>(Limits.CACHE_ENTRIES_MAX);
-  final LruCache<DescribeKey, String> plans = new LruCache<>(Limits.CACHED_PLANS_MAX);
-  final LruCache<String, Double> counts = new LruCache<>(Limits.CACHE_ENTRIES_MAX);
+  final LruCache<DescribeKey, List<Column>> columns =
+      new LruCache<>(PlannerLimits.CACHE_ENTRIES_MAX);
+  final LruCache<DescribeKey, String> plans = new LruCache<>(PlannerLimits.CACHED_PLANS_MAX);
+  final LruCache<String, Double> counts = new LruCache<>(PlannerLimits.CACHE_ENTRIES_MAX);
 
   /** Read: a statement uses tables and scopes. Write: those that are retired are dropped. */
   final ReentrantReadWriteLock use = new ReentrantReadWriteLock();

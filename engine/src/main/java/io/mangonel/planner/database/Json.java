@@ -25,8 +25,8 @@ public final class Json {
               .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
               .streamReadConstraints(
                   StreamReadConstraints.builder()
-                      .maxNestingDepth(Limits.JSON_DEPTH_MAX)
-                      .maxStringLength(Limits.JSON_CHARACTERS_MAX)
+                      .maxNestingDepth(PlannerLimits.JSON_DEPTH_MAX)
+                      .maxStringLength(PlannerLimits.JSON_CHARACTERS_MAX)
                       .build())
               .build());
 
@@ -42,7 +42,7 @@ public final class Json {
    * @throws RejectedException when it is too big to be read
    */
   public static JsonNode parse(String json) throws RejectedException {
-    if (json.length() > Limits.JSON_CHARACTERS_MAX) {
+    if (json.length() > PlannerLimits.JSON_CHARACTERS_MAX) {
       throw new RejectedException("the statement is too big to be planned");
     }
     try {

@@ -60,7 +60,7 @@ public final class PlanningConnection implements AutoCloseable {
   }
 
   public void execute(String sql) throws SQLException {
-    execute(sql, Limits.STATEMENT_TIMEOUT_SECONDS);
+    execute(sql, PlannerLimits.STATEMENT_TIMEOUT_SECONDS);
   }
 
   public void execute(String sql, int timeoutSeconds) throws SQLException {
@@ -73,7 +73,7 @@ public final class PlanningConnection implements AutoCloseable {
   /** Names and types of a query's columns. */
   public List<Column> columns(String sql) throws SQLException {
     try (Statement statement = connection.createStatement()) {
-      statement.setQueryTimeout(Limits.STATEMENT_TIMEOUT_SECONDS);
+      statement.setQueryTimeout(PlannerLimits.STATEMENT_TIMEOUT_SECONDS);
       try (ResultSet result = statement.executeQuery(sql)) {
         ResultSetMetaData meta = result.getMetaData();
         var columns = new ArrayList<Column>();
@@ -106,7 +106,7 @@ public final class PlanningConnection implements AutoCloseable {
   /** All rows, every value as text, null for NULL. */
   public List<List<@Nullable String>> rows(String sql) throws SQLException {
     try (Statement statement = connection.createStatement()) {
-      statement.setQueryTimeout(Limits.STATEMENT_TIMEOUT_SECONDS);
+      statement.setQueryTimeout(PlannerLimits.STATEMENT_TIMEOUT_SECONDS);
       return rows(statement, sql);
     }
   }

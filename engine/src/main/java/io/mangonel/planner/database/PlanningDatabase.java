@@ -44,7 +44,7 @@ public final class PlanningDatabase implements AutoCloseable {
   private final Connection root;
   private final List<PlanningConnection> all = new ArrayList<>();
   private final BlockingQueue<PlanningConnection> free =
-      new ArrayBlockingQueue<>(Limits.CONNECTIONS);
+      new ArrayBlockingQueue<>(PlannerLimits.CONNECTIONS);
 
   private final PlanningConnection builder;
   private final PlanningConnection viewBuilder;
@@ -53,7 +53,7 @@ public final class PlanningDatabase implements AutoCloseable {
     this.root = root;
     this.builder = new PlanningConnection(root);
     builder.execute("SET threads = 1");
-    builder.execute("SET memory_limit = '" + Limits.MEMORY_MAX + "'");
+    builder.execute("SET memory_limit = '" + PlannerLimits.MEMORY_MAX + "'");
     builder.execute("SET temp_directory = ''");
     builder.execute("SET allowed_directories = " + directories(dataDirectories));
     builder.execute("SET enable_external_access = false");
@@ -61,7 +61,7 @@ public final class PlanningDatabase implements AutoCloseable {
     this.viewBuilder = new PlanningConnection(((DuckDBConnection) root).duplicate());
     all.add(viewBuilder);
     builder.execute("SET disabled_optimizers = '" + String.join(",", disabled()) + "'");
-    for (int i = 0; i < Limits.CONNECTIONS; i++) {
+    for (int i = 0; i < PlannerLimits.CONNECTIONS; i++) {
       Connection connection = ((DuckDBConnection) root).duplicate();
       free.add(new PlanningConnection(connection));
     }
@@ -110,7 +110,8 @@ public final class PlanningDatabase implements AutoCloseable {
   /** Waits for a free connection, for a bounded time; give it back with {@link #giveBack}. */
   public PlanningConnection take() throws RejectedException {
     try {
-      PlanningConnection connection = free.poll(Limits.CONNECTION_WAIT_MS, TimeUnit.MILLISECONDS);
+      PlanningConnection connection =
+          free.poll(PlannerLimits.CONNECTION_WAIT_MS, TimeUnit.MILLISECONDS);
       if (connection != null) {
         return connection;
       }

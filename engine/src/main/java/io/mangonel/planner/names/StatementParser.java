@@ -2,8 +2,8 @@ package io.mangonel.planner.names;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mangonel.planner.database.Json;
-import io.mangonel.planner.database.Limits;
 import io.mangonel.planner.database.LruCache;
+import io.mangonel.planner.database.PlannerLimits;
 import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.database.RejectedException;
 import io.mangonel.planner.names.ParsedStatement.NestedQuery;
@@ -41,10 +41,12 @@ public final class StatementParser {
   /** DuckDB's "no location": 2^64 - 1, which Jackson reads as an int of -1. */
   private static final int NOWHERE = -1;
 
-  private final LruCache<String, ParsedStatement> cache = new LruCache<>(Limits.CACHE_ENTRIES_MAX);
+  private final LruCache<String, ParsedStatement> cache =
+      new LruCache<>(PlannerLimits.CACHE_ENTRIES_MAX);
 
   /** By {@link SharedText#ofNames}: those in which no number is kept. */
-  private final LruCache<String, ParsedStatement> shared = new LruCache<>(Limits.CACHE_ENTRIES_MAX);
+  private final LruCache<String, ParsedStatement> shared =
+      new LruCache<>(PlannerLimits.CACHE_ENTRIES_MAX);
 
   private @Nullable Set<String> ownFunctions;
 
@@ -54,7 +56,7 @@ public final class StatementParser {
     if (known.isPresent()) {
       return known.get();
     }
-    if (sql.length() > Limits.CACHED_SQL_CHARACTERS_MAX) {
+    if (sql.length() > PlannerLimits.CACHED_SQL_CHARACTERS_MAX) {
       return read(connection, sql);
     }
     String names = SharedText.ofNames(sql);

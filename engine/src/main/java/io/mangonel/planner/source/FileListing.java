@@ -1,7 +1,7 @@
 package io.mangonel.planner.source;
 
-import io.mangonel.planner.database.Limits;
 import io.mangonel.planner.database.LruCache;
+import io.mangonel.planner.database.PlannerLimits;
 import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.database.RejectedException;
 import io.mangonel.planner.ir.Sql;
@@ -25,7 +25,8 @@ public final class FileListing {
 
   private record Listing(long directoryModifiedMs, List<String> paths) {}
 
-  private final LruCache<String, Listing> listings = new LruCache<>(Limits.CACHE_ENTRIES_MAX);
+  private final LruCache<String, Listing> listings =
+      new LruCache<>(PlannerLimits.CACHE_ENTRIES_MAX);
 
   /**
    * The files of all patterns in order; a file that two patterns mean is there twice, as in DuckDB.
@@ -45,9 +46,9 @@ public final class FileListing {
         throw new RejectedException(
             "IO Error: No files found that match the pattern \"" + pattern + "\"");
       }
-      if (stamps.size() > Limits.TABLE_FILES_MAX) {
+      if (stamps.size() > PlannerLimits.TABLE_FILES_MAX) {
         throw new RejectedException(
-            "'" + pattern + "' means more than " + Limits.TABLE_FILES_MAX + " files");
+            "'" + pattern + "' means more than " + PlannerLimits.TABLE_FILES_MAX + " files");
       }
     }
     return stamps;
@@ -74,7 +75,7 @@ public final class FileListing {
         connection.rows("SELECT file FROM glob(" + Sql.literal(pattern) + ")").stream()
             .map(row -> String.valueOf(row.getFirst()))
             .toList();
-    boolean settled = System.currentTimeMillis() - modifiedMs > Limits.LISTING_SETTLED_MS;
+    boolean settled = System.currentTimeMillis() - modifiedMs > PlannerLimits.LISTING_SETTLED_MS;
     if (oneDirectory && settled) {
       listings.put(pattern, new Listing(modifiedMs, paths));
     }

@@ -1,8 +1,8 @@
 package io.mangonel.planner.source;
 
 import io.mangonel.planner.cost.TableSource.KeyBounds;
-import io.mangonel.planner.database.Limits;
 import io.mangonel.planner.database.LruCache;
+import io.mangonel.planner.database.PlannerLimits;
 import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.source.FileListing.Stamp;
@@ -52,7 +52,7 @@ public final class ParquetFooters {
 
   private final LruCache<Stamp, Footer> footers =
       new LruCache<>(
-          Limits.FOOTERS_MAX,
+          PlannerLimits.FOOTERS_MAX,
           BOUNDS_MAX,
           footer ->
               footer.ranges().size() + (footer.keys().size() + 1L) * footer.rowGroups().size());

@@ -1,7 +1,7 @@
 package io.mangonel.planner.source;
 
-import io.mangonel.planner.database.Limits;
 import io.mangonel.planner.database.LruCache;
+import io.mangonel.planner.database.PlannerLimits;
 import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.source.FileListing.Stamp;
@@ -23,7 +23,7 @@ final class ParquetSchemas {
   /** With more different schemas than these, every column counts as irregular. */
   private static final int SCHEMAS_MAX = 64;
 
-  private final LruCache<Stamp, String> digests = new LruCache<>(Limits.TABLE_FILES_MAX);
+  private final LruCache<Stamp, String> digests = new LruCache<>(PlannerLimits.TABLE_FILES_MAX);
 
   /** Returns the table's columns that not all files have with one type. */
   Set<String> irregular(PlanningConnection connection, List<Stamp> files, List<Column> columns)

@@ -3,8 +3,8 @@ package io.mangonel.planner.source;
 import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.cost.TableSource.SourceFile;
 import io.mangonel.planner.cost.TableSource.TableStatistics;
-import io.mangonel.planner.database.Limits;
 import io.mangonel.planner.database.LruCache;
+import io.mangonel.planner.database.PlannerLimits;
 import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.database.PlanningDatabase;
 import io.mangonel.planner.database.RejectedException;
@@ -65,8 +65,8 @@ public final class ShadowTables {
   private final ParquetSchemas schemas = new ParquetSchemas();
   private final LruCache<FileCall, Shadow> shadows =
       new LruCache<>(
-          Limits.SHADOW_TABLES_MAX,
-          Limits.SAMPLES_BYTES_MAX,
+          PlannerLimits.SHADOW_TABLES_MAX,
+          PlannerLimits.SAMPLES_BYTES_MAX,
           shadow -> shadow.sampleBytes + shadow.stamps.size() * FILE_BYTES);
   private final AtomicLong versions = new AtomicLong();
 
@@ -115,7 +115,8 @@ public final class ShadowTables {
     }
     try (PlanningConnection builder = database.connect()) {
       Set<String> wanted = new LinkedHashSet<>(columns);
-      if (old.tried != null && old.tried.size() + wanted.size() <= Limits.SAMPLE_COLUMNS_MAX) {
+      if (old.tried != null
+          && old.tried.size() + wanted.size() <= PlannerLimits.SAMPLE_COLUMNS_MAX) {
         wanted.addAll(old.source.statistics().columns().keySet());
       }
       Shadow sampled = sampled(builder, old, wanted);
@@ -200,7 +201,7 @@ public final class ShadowTables {
             .filter(column -> !source.irregular().contains(column.name()))
             .filter(
                 column -> read.stream().noneMatch(footer -> footer.heavy().contains(column.name())))
-            .limit(Limits.SAMPLE_COLUMNS_MAX)
+            .limit(PlannerLimits.SAMPLE_COLUMNS_MAX)
             .toList();
     Set<String> tried = new HashSet<>(wanted);
     if (old.tried != null && wanted.containsAll(source.statistics().columns().keySet())) {

@@ -1,6 +1,6 @@
 package io.mangonel.planner.source;
 
-import io.mangonel.planner.database.Limits;
+import io.mangonel.planner.database.PlannerLimits;
 import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.source.FileListing.Stamp;
@@ -82,7 +82,7 @@ record SplitOptions(String options, @Nullable String whole) {
   /** The dialect and the types that were detected, when they are the same in every file. */
   private static SplitOptions csv(PlanningConnection connection, FileCall call, List<Stamp> files) {
     String different = "its CSV files differ, or are read with options that need all at once";
-    if (files.size() > Limits.CSV_FILES_SNIFFED_MAX
+    if (files.size() > PlannerLimits.CSV_FILES_SNIFFED_MAX
         || files.stream().anyMatch(file -> !hiveKeys(file).isEmpty())) {
       return new SplitOptions(call.options(), different);
     }

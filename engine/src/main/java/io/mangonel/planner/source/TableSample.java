@@ -2,7 +2,7 @@ package io.mangonel.planner.source;
 
 import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.cost.TableSource.ColumnStatistics;
-import io.mangonel.planner.database.Limits;
+import io.mangonel.planner.database.PlannerLimits;
 import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.source.ParquetFooters.Footer;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * NULL.
  */
 final class TableSample {
-  private static final int CHUNK_ROWS = Limits.SAMPLE_ROWS_MAX / Limits.SAMPLE_CHUNKS;
+  private static final int CHUNK_ROWS = PlannerLimits.SAMPLE_ROWS_MAX / PlannerLimits.SAMPLE_CHUNKS;
 
   /** Above this growth from chunk to chunk a column is taken to keep growing at that rate. */
   private static final double GROWING = 0.9;
@@ -55,7 +55,8 @@ final class TableSample {
 
   /** Estimates the memory of a table, without the characters of its texts. */
   static long bytes(int columns, long rows) {
-    long allocated = rows == 0 ? 0 : rows <= VECTOR_ROWS ? VECTOR_ROWS : Limits.SAMPLE_ROWS_MAX;
+    long allocated =
+        rows == 0 ? 0 : rows <= VECTOR_ROWS ? VECTOR_ROWS : PlannerLimits.SAMPLE_ROWS_MAX;
     return columns * (COLUMN_BYTES + allocated * VALUE_BYTES);
   }
 
@@ -68,12 +69,13 @@ final class TableSample {
   boolean fill(FileCall call, TableSource source, List<Column> sampled) throws SQLException {
     long textBytes =
         sampled.stream().filter(TableSample::isText).count()
-            * Limits.SAMPLE_TEXT_CHARACTERS_MAX
-            * Limits.SAMPLE_ROWS_MAX;
+            * PlannerLimits.SAMPLE_TEXT_CHARACTERS_MAX
+            * PlannerLimits.SAMPLE_ROWS_MAX;
     boolean fits =
-        bytes(source.columns().size(), Limits.SAMPLE_ROWS_MAX) <= Limits.SAMPLE_BYTES_MAX
-            && textBytes <= Limits.SAMPLES_BYTES_MAX / 2;
-    long rowsMax = fits ? Limits.SAMPLE_ROWS_MAX : VECTOR_ROWS;
+        bytes(source.columns().size(), PlannerLimits.SAMPLE_ROWS_MAX)
+                <= PlannerLimits.SAMPLE_BYTES_MAX
+            && textBytes <= PlannerLimits.SAMPLES_BYTES_MAX / 2;
+    long rowsMax = fits ? PlannerLimits.SAMPLE_ROWS_MAX : VECTOR_ROWS;
     String select = "SELECT " + values(source, sampled) + " FROM ";
     boolean inPlaces =
         fits
@@ -86,7 +88,7 @@ final class TableSample {
             : select + call.sql();
     connection.execute(
         "INSERT INTO " + table + " BY NAME " + rows + " LIMIT " + rowsMax,
-        Limits.SAMPLE_TIMEOUT_SECONDS);
+        PlannerLimits.SAMPLE_TIMEOUT_SECONDS);
     return !inPlaces && rows() < rowsMax;
   }
 
@@ -96,7 +98,7 @@ final class TableSample {
       String name = Sql.identifier(column.name());
       values.add(
           isText(column)
-              ? "left(" + name + ", " + Limits.SAMPLE_TEXT_CHARACTERS_MAX + ") AS " + name
+              ? "left(" + name + ", " + PlannerLimits.SAMPLE_TEXT_CHARACTERS_MAX + ") AS " + name
               : name);
     }
     return values.isEmpty()
@@ -121,7 +123,7 @@ final class TableSample {
         row += rows;
       }
     }
-    int chunks = Math.min(Limits.SAMPLE_CHUNKS, places.size());
+    int chunks = Math.min(PlannerLimits.SAMPLE_CHUNKS, places.size());
     return IntStream.range(0, chunks)
         .mapToObj(i -> places.get((int) ((long) i * places.size() / chunks)))
         .toList();

@@ -16,7 +16,7 @@ import java.util.function.BooleanSupplier;
  * @param watch hears which clients wait for jobs, and which have left
  * @param reattachment finds the job of a statement that is sent again
  * @param earlier tells what is left of the job of a statement that is sent again under its key
- * @param door answers other schedulers that ask the same for their clients
+ * @param service answers other schedulers that ask the same for their clients
  */
 public record ClientJobs(
     LostClients lost,
@@ -24,7 +24,7 @@ public record ClientJobs(
     ClientWatch watch,
     Reattachment reattachment,
     EarlierJobs earlier,
-    PeerDoor door) {
+    PeerRequestService service) {
   public ClientJobs(
       Incarnation self,
       Members members,
@@ -43,6 +43,6 @@ public record ClientJobs(
         watch,
         new Reattachment(self, members, stored, lost, client, clock),
         new EarlierJobs(self, stored, jobs, events),
-        new PeerDoor(jobs, lost, watch, events));
+        new PeerRequestService(jobs, lost, watch, events));
   }
 }

@@ -6,7 +6,7 @@ import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.InputLocation;
 import io.mangonel.core.task.TaskLaunch;
 import io.mangonel.scheduler.job.JobDirectory;
-import io.mangonel.wire.Limits;
+import io.mangonel.wire.WireLimits;
 import io.mangonel.wire.executor.ExecutorMessages.LaunchBatch;
 import io.mangonel.wire.executor.ExecutorMessages.Peer;
 import io.mangonel.wire.executor.ExecutorMessages.PlanBytes;
@@ -55,7 +55,7 @@ public final class LaunchBatches {
       if (plans.putIfAbsent(launch.id().job() + "/" + launch.id().stage(), plan.get()) == null) {
         bytes += plan.get().plan().length();
       }
-      if (bytes >= Limits.BATCH_BYTES_MAX) {
+      if (bytes >= WireLimits.BATCH_BYTES_MAX) {
         batches.add(batch(message, launches, plans));
         launches.clear();
         plans.clear();

@@ -7,6 +7,7 @@ import io.mangonel.scheduler.loop.EventQueue;
 import io.mangonel.scheduler.peer.ExecutorDirectory;
 import io.mangonel.scheduler.store.StoredState;
 import io.mangonel.scheduler.store.TakeoverRecord;
+import io.mangonel.wire.executor.ExecutorClient;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,7 @@ public final class ClusterReports {
   private final Incarnation self;
   private final EventQueue events;
   private final ExecutorDirectory executors;
+  private final ExecutorClient client;
   private final StoredState stored;
   private final SchedulerMetrics metrics;
   private final String engineVersion;
@@ -25,12 +27,14 @@ public final class ClusterReports {
       Incarnation self,
       EventQueue events,
       ExecutorDirectory executors,
+      ExecutorClient client,
       StoredState stored,
       SchedulerMetrics metrics,
       String engineVersion) {
     this.self = self;
     this.events = events;
     this.executors = executors;
+    this.client = client;
     this.stored = stored;
     this.metrics = metrics;
     this.engineVersion = engineVersion;
@@ -41,6 +45,10 @@ public final class ClusterReports {
     return events
         .ask(core -> core.executors())
         .map(views -> views.stream().map(this::summary).toList());
+  }
+
+  List<ExecutorDisk> disks(List<ExecutorSummary> of) {
+    return ExecutorDisk.askAll(executors, client, of);
   }
 
   List<SchedulerSummary> schedulers() {

@@ -3,8 +3,8 @@ package io.mangonel.scheduler.query;
 import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.OutputFile;
 import io.mangonel.wire.HostPort;
-import io.mangonel.wire.Limits;
 import io.mangonel.wire.Reply;
+import io.mangonel.wire.WireLimits;
 import io.mangonel.wire.executor.ExecutorClient;
 import io.mangonel.wire.executor.ExecutorMessages.FileRequest;
 import java.io.IOException;
@@ -40,7 +40,7 @@ final class FetchedStream extends InputStream {
   private static final long RESUME_PAUSE_MS = 200;
 
   /** The fetch ends by itself in less. */
-  private static final long READ_WAIT_MS = RESUME_MAX_MS + 2 * Limits.FETCH_STALL_MS;
+  private static final long READ_WAIT_MS = RESUME_MAX_MS + 2 * WireLimits.FETCH_STALL_MS;
 
   private final ExecutorClient client;
   private final ExecutorId holder;

@@ -247,7 +247,7 @@ public final class QueryService {
 
   /** The disks of the executors that answer. */
   public Answer<List<ExecutorDisk>> disks() {
-    return executors().then(all -> new Answer.Ok<>(ExecutorDisk.askAll(serving.run, all)));
+    return executors().then(all -> new Answer.Ok<>(serving.cluster.disks(all)));
   }
 
   /** The figures for monitoring, in Prometheus' text format. */

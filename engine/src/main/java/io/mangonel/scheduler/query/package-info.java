@@ -1,4 +1,4 @@
-/** What a door (Flight SQL, REST, command line) may ask of a scheduler. */
+/** What a service (Flight SQL, REST, command line) may ask of a scheduler. */
 @NullMarked
 package io.mangonel.scheduler.query;
 

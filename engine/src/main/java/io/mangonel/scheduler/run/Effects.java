@@ -9,7 +9,7 @@ import io.mangonel.scheduler.cluster.StoreUpkeep;
 import io.mangonel.scheduler.job.JobDirectory;
 import io.mangonel.scheduler.job.Planning;
 import io.mangonel.scheduler.job.TrackedJob;
-import io.mangonel.scheduler.loop.Committer;
+import io.mangonel.scheduler.loop.CommitSender;
 import io.mangonel.scheduler.loop.FencedException;
 import io.mangonel.scheduler.peer.ExecutorCalls;
 import io.mangonel.scheduler.peer.ExecutorDirectory;
@@ -28,7 +28,7 @@ public final class Effects implements AutoCloseable {
   private final ExecutorCalls calls;
   private final StatusWaits statuses;
   private final Planning planning;
-  private final Committer committer;
+  private final CommitSender committer;
   private final Claims claims;
   private final Peers peers;
   private final StoreUpkeep upkeep;
@@ -42,7 +42,7 @@ public final class Effects implements AutoCloseable {
       ExecutorCalls calls,
       StatusWaits statuses,
       Planning planning,
-      Committer committer,
+      CommitSender committer,
       Claims claims,
       Peers peers,
       StoreUpkeep upkeep,

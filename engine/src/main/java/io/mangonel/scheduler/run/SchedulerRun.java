@@ -1,7 +1,7 @@
 package io.mangonel.scheduler.run;
 
 import io.mangonel.core.owner.Event;
-import io.mangonel.core.owner.Limits;
+import io.mangonel.core.owner.OwnerLimits;
 import io.mangonel.core.owner.SchedulerCore;
 import io.mangonel.core.record.ExecutorInfo;
 import io.mangonel.core.record.JobRequest;
@@ -27,14 +27,14 @@ import io.mangonel.scheduler.job.Planning;
 import io.mangonel.scheduler.job.TrackedJob;
 import io.mangonel.scheduler.limits.ShellLimits;
 import io.mangonel.scheduler.loop.Clock;
-import io.mangonel.scheduler.loop.Committer;
+import io.mangonel.scheduler.loop.CommitSender;
 import io.mangonel.scheduler.loop.EventLoop;
 import io.mangonel.scheduler.loop.EventQueue;
 import io.mangonel.scheduler.loop.FencedException;
 import io.mangonel.scheduler.loop.Renewal;
 import io.mangonel.scheduler.peer.ExecutorCalls;
 import io.mangonel.scheduler.peer.ExecutorDirectory;
-import io.mangonel.scheduler.peer.ExecutorDoor;
+import io.mangonel.scheduler.peer.ExecutorRequestService;
 import io.mangonel.scheduler.peer.LaunchBatches;
 import io.mangonel.scheduler.peer.PollWaits;
 import io.mangonel.scheduler.peer.StatusWaits;
@@ -105,7 +105,7 @@ public final class SchedulerRun implements AutoCloseable {
   private final Members members;
   private final Peers peers;
   private final Followers followers;
-  private final ExecutorDoor door;
+  private final ExecutorRequestService service;
   private final ClientJobs clientJobs;
   private final JobLoading loading;
 
@@ -118,7 +118,7 @@ public final class SchedulerRun implements AutoCloseable {
   private record Started(
       SchedulerCore core, // The loop's thread owns it until the loop is closed.
       FencedStore store,
-      Committer committer,
+      CommitSender committer,
       Claims claims,
       StoreUpkeep upkeep,
       Effects effects,
@@ -143,7 +143,7 @@ public final class SchedulerRun implements AutoCloseable {
       List<Incarnation> formerly,
       Channels channels,
       Clock clock,
-      Limits limits,
+      OwnerLimits limits,
       String engineVersion,
       Planner planner,
       PlanRehearsal rehearsal,
@@ -176,7 +176,7 @@ public final class SchedulerRun implements AutoCloseable {
             events,
             metrics,
             () -> peers.allReadParts() && executors.allKeepOrder());
-    this.door = makeDoor();
+    this.service = makeService();
     this.clientJobs =
         new ClientJobs(
             setup.self,
@@ -190,9 +190,9 @@ public final class SchedulerRun implements AutoCloseable {
     this.loading = new JobLoading(stored, jobs, clientJobs, histories);
   }
 
-  private ExecutorDoor makeDoor() {
-    return new ExecutorDoor(
-        new ExecutorDoor.Host(
+  private ExecutorRequestService makeService() {
+    return new ExecutorRequestService(
+        new ExecutorRequestService.Host(
             setup.self,
             setup.engineVersion,
             this::schedulers,
@@ -209,13 +209,13 @@ public final class SchedulerRun implements AutoCloseable {
   /**
    * Returns the service for executors and other schedulers. Calls wait until the run has started.
    */
-  public SchedulerEndpoint door() {
-    return door;
+  public SchedulerEndpoint service() {
+    return service;
   }
 
   /** Returns the service that other schedulers call on behalf of their clients. */
-  public PeerEndpoint peerDoor() {
-    return clientJobs.door().endpoint();
+  public PeerEndpoint peerService() {
+    return clientJobs.service().endpoint();
   }
 
   /** Returns the addresses of all known schedulers, this one first. */
@@ -246,7 +246,7 @@ public final class SchedulerRun implements AutoCloseable {
     } else {
       loading.load(core, store, nowMs);
     }
-    var committer = new Committer(store, events, setup.clock, histories, metrics, setup.onFatal);
+    var committer = new CommitSender(store, events, setup.clock, histories, metrics, setup.onFatal);
     var calls =
         new ExecutorCalls(
             this::schedulers,
@@ -279,7 +279,7 @@ public final class SchedulerRun implements AutoCloseable {
             committer::commit,
             effects::perform,
             setup.clock,
-            Limits.TICK_MS,
+            OwnerLimits.TICK_MS,
             metrics::waitedForLoop,
             setup.onFatal);
     started = new Started(core, store, committer, claims, upkeep, effects, loop);
@@ -398,7 +398,7 @@ public final class SchedulerRun implements AutoCloseable {
             TimeUnit.MILLISECONDS);
   }
 
-  private Renewal renewal(FencedStore store, Committer committer, EventLoop loop) {
+  private Renewal renewal(FencedStore store, CommitSender committer, EventLoop loop) {
     var signs = new Renewal.Signs(setup.clock::nowMs, loop::roundAtMs, committer::busyMs);
     return new Renewal(
         signs,
@@ -438,7 +438,8 @@ public final class SchedulerRun implements AutoCloseable {
         new Results(events, jobs, executors, client, clientJobs, setup.shared, reports),
         reports,
         new JobAccess(events, jobs, clientJobs, setup.clock, setup.shared, this::markCancelled),
-        new ClusterReports(setup.self, events, executors, stored, metrics, setup.engineVersion),
+        new ClusterReports(
+            setup.self, events, executors, client, stored, metrics, setup.engineVersion),
         this::awaitStart,
         events::isClosed);
   }

@@ -395,7 +395,7 @@ public final class FencedStore {
     }
     return Optional
         .empty(); // If the claim was done, a later scan finds a job of ours that the core does not
-                  // have.
+    // have.
   }
 
   /** Returns whether a scheduler's key was recently deleted on suspicion. */

@@ -56,9 +56,9 @@ final class ImitatedExecutor implements ExecutorEndpoint {
   private int ending;
   private long reservations;
 
-  /** What it has to say to {@code scheduler} it says to {@code door}. */
-  void join(Incarnation scheduler, SchedulerEndpoint door) {
-    schedulers.put(scheduler, door);
+  /** What it has to say to {@code scheduler} it says to {@code service}. */
+  void join(Incarnation scheduler, SchedulerEndpoint service) {
+    schedulers.put(scheduler, service);
   }
 
   /**
@@ -134,11 +134,11 @@ final class ImitatedExecutor implements ExecutorEndpoint {
 
   /** The answer to that waits for the store, so it is a thread's own. */
   private void report(List<TaskLaunch> ended, Incarnation scheduler) {
-    SchedulerEndpoint door = schedulers.get(scheduler);
-    if (!ended.isEmpty() && door != null) {
+    SchedulerEndpoint service = schedulers.get(scheduler);
+    if (!ended.isEmpty() && service != null) {
       var reports = ended.stream().map(launch -> new TaskUpdate(status(launch), null)).toList();
       var update = new TaskUpdates(ID, INCARNATION, reports);
-      Thread.ofVirtual().name("imitated").start(() -> door.updateTaskStatus(update));
+      Thread.ofVirtual().name("imitated").start(() -> service.updateTaskStatus(update));
     }
   }
 

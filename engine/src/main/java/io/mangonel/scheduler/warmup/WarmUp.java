@@ -2,7 +2,7 @@ package io.mangonel.scheduler.warmup;
 
 import io.grpc.ServerServiceDefinition;
 import io.mangonel.core.graph.EdgeKind;
-import io.mangonel.core.owner.Limits;
+import io.mangonel.core.owner.OwnerLimits;
 import io.mangonel.core.record.JobRequest;
 import io.mangonel.core.task.Incarnation;
 import io.mangonel.core.task.JobId;
@@ -86,27 +86,27 @@ public final class WarmUp implements AutoCloseable {
     var _ =
         owner
             .run
-            .door()
+            .service()
             .registerExecutor(ImitatedExecutor.registration(executorAt, ENGINE_VERSION));
     for (int i = 0; i < ShellLimits.WARM_UP_TAKEOVERS; i++) {
-      Member heir = start();
-      if (!takeOver(owner, heir)) {
+      Member newOwner = start();
+      if (!takeOver(owner, newOwner)) {
         Throwable thrown = failure.get();
         return Optional.of(thrown == null ? "it took too long" : thrown.toString());
       }
-      owner = heir;
+      owner = newOwner;
     }
     return Optional.empty();
   }
 
   /** Whether a job of {@code owner}, which ends in the middle of it, came to its end. */
-  private boolean takeOver(Member owner, Member heir) throws InterruptedException {
+  private boolean takeOver(Member owner, Member newOwner) throws InterruptedException {
     executor.holdAfter(TASKS / 2);
     JobId id = submit(owner.run);
     if (!executor.awaitHeld(leftMs())) {
       return false;
     }
-    Optional<TrackedJob> job = heir.run.find(id);
+    Optional<TrackedJob> job = newOwner.run.find(id);
     owner.run.handOver(owner.server::refuse);
     return job.isPresent() && job.get().awaitEnd(leftMs());
   }
@@ -135,16 +135,16 @@ public final class WarmUp implements AutoCloseable {
                 List.of(),
                 channels,
                 clock,
-                Limits.DEFAULTS,
+                OwnerLimits.DEFAULTS,
                 ENGINE_VERSION,
                 planner,
                 PlanRehearsal.inOwnJvm(List.of()),
                 _ -> List.of(),
                 fatal -> failure.compareAndSet(null, fatal)));
     schedulers.add(run);
-    GrpcServer server = serve(SchedulerPeerService.of(run::door));
+    GrpcServer server = serve(SchedulerPeerService.of(run::service));
     run.start(new HostPort(LOOPBACK, server.port()));
-    executor.join(run.self(), run.door());
+    executor.join(run.self(), run.service());
     return new Member(run, server);
   }
 

@@ -19,8 +19,8 @@ import io.mangonel.core.task.OutputFile;
 import io.mangonel.core.task.TaskLaunch;
 import io.mangonel.wire.Channels;
 import io.mangonel.wire.HostPort;
-import io.mangonel.wire.Limits;
 import io.mangonel.wire.Reply;
+import io.mangonel.wire.WireLimits;
 import io.mangonel.wire.executor.ExecutorMessages.FileRequest;
 import io.mangonel.wire.executor.ExecutorMessages.LaunchBatch;
 import io.mangonel.wire.executor.ExecutorMessages.ShuffleDescription;
@@ -60,7 +60,7 @@ public final class ExecutorClient {
         peer,
         () ->
             ExecutorConverter.read(
-                stub(peer, Limits.CONTROL_DEADLINE_MS)
+                stub(peer, WireLimits.CONTROL_DEADLINE_MS)
                     .reserveSlots(ExecutorConverter.write(request)),
                 executor,
                 request.target()));
@@ -71,14 +71,15 @@ public final class ExecutorClient {
         peer,
         () ->
             ExecutorConverter.readAnswers(
-                stub(peer, Limits.LAUNCH_DEADLINE_MS).launchTasks(ExecutorConverter.write(batch))));
+                stub(peer, WireLimits.LAUNCH_DEADLINE_MS)
+                    .launchTasks(ExecutorConverter.write(batch))));
   }
 
   public Reply<Received> cancelReservations(HostPort peer, CancelReservations cancel) {
     return Calls.ask(
         peer,
         () ->
-            stub(peer, Limits.CONTROL_DEADLINE_MS)
+            stub(peer, WireLimits.CONTROL_DEADLINE_MS)
                 .cancelReservations(
                     CancelReservationsRequest.newBuilder()
                         .setScheduler(cancel.scheduler().value())
@@ -89,7 +90,9 @@ public final class ExecutorClient {
   public Reply<Received> cancelTasks(HostPort peer, CancelTasks cancel) {
     return Calls.ask(
         peer,
-        () -> stub(peer, Limits.CONTROL_DEADLINE_MS).cancelTasks(ExecutorConverter.write(cancel)));
+        () ->
+            stub(peer, WireLimits.CONTROL_DEADLINE_MS)
+                .cancelTasks(ExecutorConverter.write(cancel)));
   }
 
   public Reply<JobsAdopted> adoptJobs(HostPort peer, ExecutorId executor, AdoptJobs adoption) {
@@ -97,7 +100,8 @@ public final class ExecutorClient {
         peer,
         () ->
             ExecutorConverter.read(
-                stub(peer, Limits.CONTROL_DEADLINE_MS).adoptJobs(ExecutorConverter.write(adoption)),
+                stub(peer, WireLimits.CONTROL_DEADLINE_MS)
+                    .adoptJobs(ExecutorConverter.write(adoption)),
                 executor,
                 adoption.target()));
   }
@@ -106,14 +110,15 @@ public final class ExecutorClient {
     return Calls.ask(
         peer,
         () ->
-            stub(peer, Limits.CONTROL_DEADLINE_MS).removeJobData(ExecutorConverter.write(removal)));
+            stub(peer, WireLimits.CONTROL_DEADLINE_MS)
+                .removeJobData(ExecutorConverter.write(removal)));
   }
 
   public Reply<Received> acknowledgeStatuses(HostPort peer, AcknowledgeStatuses acknowledgement) {
     return Calls.ask(
         peer,
         () ->
-            stub(peer, Limits.CONTROL_DEADLINE_MS)
+            stub(peer, WireLimits.CONTROL_DEADLINE_MS)
                 .acknowledgeStatuses(
                     AcknowledgeStatusesRequest.newBuilder()
                         .setTarget(acknowledgement.target().value())
@@ -126,7 +131,7 @@ public final class ExecutorClient {
     return Calls.ask(
         peer,
         () ->
-            stub(peer, Limits.CONTROL_DEADLINE_MS)
+            stub(peer, WireLimits.CONTROL_DEADLINE_MS)
                 .announceSchedulers(
                     AnnounceSchedulersRequest.newBuilder()
                         .addAllSchedulers(GraphConverter.writeAddresses(schedulers))
@@ -139,7 +144,7 @@ public final class ExecutorClient {
         peer,
         () ->
             Sightings.read(
-                stub(peer, Limits.WITNESS_DEADLINE_MS)
+                stub(peer, WireLimits.WITNESS_DEADLINE_MS)
                     .witnessScheduler(Sightings.request(scheduler, address))));
   }
 
@@ -148,7 +153,7 @@ public final class ExecutorClient {
         peer,
         () -> {
           DescribeShuffleResponse response =
-              stub(peer, Limits.CONTROL_DEADLINE_MS)
+              stub(peer, WireLimits.CONTROL_DEADLINE_MS)
                   .describeShuffle(DescribeShuffleRequest.getDefaultInstance());
           return new ShuffleDescription(
               response.getDirectory(),
@@ -179,7 +184,8 @@ public final class ExecutorClient {
         ClientCalls.blockingV2ServerStreamingCall(
             channels.to(peer),
             ExecutorServiceGrpc.getFetchPartitionMethod(),
-            CallOptions.DEFAULT.withDeadlineAfter(Limits.FETCH_DEADLINE_MS, TimeUnit.MILLISECONDS),
+            CallOptions.DEFAULT.withDeadlineAfter(
+                WireLimits.FETCH_DEADLINE_MS, TimeUnit.MILLISECONDS),
             request.build());
     try {
       return copy(peer, file, call, target);
@@ -203,14 +209,14 @@ public final class ExecutorClient {
       throws IOException, StatusException, TimeoutException, InterruptedException {
     long totalBytes = -1;
     long bytes = 0;
-    FetchPartitionResponse chunk = call.read(Limits.FETCH_STALL_MS, TimeUnit.MILLISECONDS);
+    FetchPartitionResponse chunk = call.read(WireLimits.FETCH_STALL_MS, TimeUnit.MILLISECONDS);
     while (chunk != null) {
       if (totalBytes < 0) {
         totalBytes = chunk.getTotalBytes();
       }
       chunk.getChunk().writeTo(target);
       bytes += chunk.getChunk().size();
-      chunk = call.read(Limits.FETCH_STALL_MS, TimeUnit.MILLISECONDS);
+      chunk = call.read(WireLimits.FETCH_STALL_MS, TimeUnit.MILLISECONDS);
     }
     if (file.offset() + bytes != totalBytes) {
       long had = file.offset() + bytes;

@@ -13,8 +13,8 @@ import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.Incarnation;
 import io.mangonel.core.task.TaskLaunch;
 import io.mangonel.wire.HostPort;
-import io.mangonel.wire.Limits;
 import io.mangonel.wire.Reply;
+import io.mangonel.wire.WireLimits;
 import io.mangonel.wire.executor.ExecutorMessages.LaunchBatch;
 import io.mangonel.wire.executor.ExecutorMessages.ShuffleDescription;
 import java.io.IOException;
@@ -24,7 +24,7 @@ import java.util.Optional;
 
 /**
  * The service that an executor offers to schedulers and other executors. Methods run on virtual
- * threads and may block within the deadline of their call ({@link Limits}). A {@link
+ * threads and may block within the deadline of their call ({@link WireLimits}). A {@link
  * Reply.Rejection} refuses the request with its message.
  */
 public interface ExecutorEndpoint {

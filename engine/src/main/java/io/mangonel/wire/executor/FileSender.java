@@ -3,7 +3,7 @@ package io.mangonel.wire.executor;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
-import io.mangonel.wire.Limits;
+import io.mangonel.wire.WireLimits;
 import io.mangonel.wire.proto.FetchPartitionResponse;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -67,7 +67,7 @@ final class FileSender {
 
   private void sendChunk() throws IOException {
     ByteBuffer chunk =
-        ByteBuffer.allocate((int) Math.min(Limits.CHUNK_BYTES, totalBytes - sentBytes));
+        ByteBuffer.allocate((int) Math.min(WireLimits.CHUNK_BYTES, totalBytes - sentBytes));
     while (chunk.hasRemaining()) {
       if (file.read(chunk, sentBytes + chunk.position()) < 0) {
         throw new IOException("file became shorter while it was sent");

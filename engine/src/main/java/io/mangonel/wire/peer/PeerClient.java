@@ -3,8 +3,8 @@ package io.mangonel.wire.peer;
 import io.mangonel.core.task.JobId;
 import io.mangonel.wire.Channels;
 import io.mangonel.wire.HostPort;
-import io.mangonel.wire.Limits;
 import io.mangonel.wire.Reply;
+import io.mangonel.wire.WireLimits;
 import io.mangonel.wire.peer.PeerEndpoint.Awaited;
 import io.mangonel.wire.peer.PeerEndpoint.JobProgress;
 import io.mangonel.wire.peer.PeerEndpoint.Reattached;
@@ -35,7 +35,8 @@ public final class PeerClient {
             .setJob(awaited.job().value())
             .setTimeoutMs(awaited.timeoutMs())
             .build();
-    PeerServiceBlockingStub plain = stub(peer, awaited.timeoutMs() + Limits.CONTROL_DEADLINE_MS);
+    PeerServiceBlockingStub plain =
+        stub(peer, awaited.timeoutMs() + WireLimits.CONTROL_DEADLINE_MS);
     PeerServiceBlockingStub stub =
         awaited
             .clients()
@@ -54,7 +55,7 @@ public final class PeerClient {
 
   public Reply<Received> readResult(HostPort peer, JobId job) {
     var request = ReadResultRequest.newBuilder().setJob(job.value()).build();
-    return Calls.ask(peer, () -> stub(peer, Limits.CONTROL_DEADLINE_MS).readResult(request));
+    return Calls.ask(peer, () -> stub(peer, WireLimits.CONTROL_DEADLINE_MS).readResult(request));
   }
 
   public Reply<Reattached> reattach(HostPort peer, Resent resent) {
@@ -67,7 +68,7 @@ public final class PeerClient {
     return Calls.ask(
         peer,
         () -> {
-          ReattachResponse answer = stub(peer, Limits.CONTROL_DEADLINE_MS).reattach(request);
+          ReattachResponse answer = stub(peer, WireLimits.CONTROL_DEADLINE_MS).reattach(request);
           return new Reattached(
               Optional.of(answer.getJob()).filter(job -> !job.isEmpty()).map(JobId::new),
               answer.getMore());
@@ -76,7 +77,7 @@ public final class PeerClient {
 
   public Reply<Received> moveOn(HostPort peer, String principal, String session) {
     var request = MoveOnRequest.newBuilder().setPrincipal(principal).setSession(session).build();
-    return Calls.ask(peer, () -> stub(peer, Limits.CONTROL_DEADLINE_MS).moveOn(request));
+    return Calls.ask(peer, () -> stub(peer, WireLimits.CONTROL_DEADLINE_MS).moveOn(request));
   }
 
   private PeerServiceBlockingStub stub(HostPort peer, long deadlineMs) {

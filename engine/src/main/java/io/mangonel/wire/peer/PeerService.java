@@ -4,7 +4,7 @@ import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.StreamObserver;
 import io.mangonel.core.task.JobId;
-import io.mangonel.wire.Limits;
+import io.mangonel.wire.WireLimits;
 import io.mangonel.wire.peer.PeerEndpoint.Awaited;
 import io.mangonel.wire.peer.PeerEndpoint.Reattached;
 import io.mangonel.wire.peer.PeerEndpoint.Resent;
@@ -40,7 +40,7 @@ public final class PeerService implements PeerServiceGrpc.AsyncService {
     var awaited =
         new Awaited(
             new JobId(request.getJob()),
-            Math.clamp(request.getTimeoutMs(), 0, Limits.AWAIT_JOB_MAX_MS),
+            Math.clamp(request.getTimeoutMs(), 0, WireLimits.AWAIT_JOB_MAX_MS),
             ClientsHeader.said());
     Calls.answer(
         "AwaitJob",

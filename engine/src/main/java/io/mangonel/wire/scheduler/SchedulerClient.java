@@ -9,8 +9,8 @@ import io.mangonel.core.task.Incarnation;
 import io.mangonel.core.task.JobId;
 import io.mangonel.wire.Channels;
 import io.mangonel.wire.HostPort;
-import io.mangonel.wire.Limits;
 import io.mangonel.wire.Reply;
+import io.mangonel.wire.WireLimits;
 import io.mangonel.wire.executor.ExecutorConverter;
 import io.mangonel.wire.executor.ExecutorMessages.LaunchBatch;
 import io.mangonel.wire.proto.DescribeSchedulerRequest;
@@ -38,7 +38,7 @@ public final class SchedulerClient {
   }
 
   public Reply<SchedulerDescription> describe(HostPort peer) {
-    return describe(peer, Limits.CONTROL_DEADLINE_MS);
+    return describe(peer, WireLimits.CONTROL_DEADLINE_MS);
   }
 
   Reply<SchedulerDescription> describe(HostPort peer, long deadlineMs) {
@@ -55,7 +55,7 @@ public final class SchedulerClient {
         peer,
         () ->
             SchedulerConverter.read(
-                stub(peer, Limits.CONTROL_DEADLINE_MS)
+                stub(peer, WireLimits.CONTROL_DEADLINE_MS)
                     .registerExecutor(SchedulerConverter.write(registration))));
   }
 
@@ -64,7 +64,7 @@ public final class SchedulerClient {
         peer,
         () ->
             SchedulerConverter.read(
-                stub(peer, Limits.CONTROL_DEADLINE_MS)
+                stub(peer, WireLimits.CONTROL_DEADLINE_MS)
                     .heartbeat(SchedulerConverter.write(heartbeat))));
   }
 
@@ -72,7 +72,7 @@ public final class SchedulerClient {
     return Calls.ask(
         peer,
         () ->
-            stub(peer, Limits.CONTROL_DEADLINE_MS)
+            stub(peer, WireLimits.CONTROL_DEADLINE_MS)
                 .leaveExecutor(SchedulerConverter.write(departure)));
   }
 
@@ -82,7 +82,7 @@ public final class SchedulerClient {
     return Calls.ask(
         peer,
         () ->
-            stub(peer, Limits.CONTROL_DEADLINE_MS).knownJobs(request).getKnownList().stream()
+            stub(peer, WireLimits.CONTROL_DEADLINE_MS).knownJobs(request).getKnownList().stream()
                 .map(JobId::new)
                 .toList());
   }
@@ -92,7 +92,7 @@ public final class SchedulerClient {
         peer,
         () ->
             SchedulerConverter.read(
-                stub(peer, Limits.STATUS_DEADLINE_MS)
+                stub(peer, WireLimits.STATUS_DEADLINE_MS)
                     .updateTaskStatus(SchedulerConverter.write(update))));
   }
 
@@ -101,13 +101,15 @@ public final class SchedulerClient {
         peer,
         () ->
             ExecutorConverter.read(
-                stub(peer, Limits.LAUNCH_DEADLINE_MS).pollWork(SchedulerConverter.write(offer))));
+                stub(peer, WireLimits.LAUNCH_DEADLINE_MS)
+                    .pollWork(SchedulerConverter.write(offer))));
   }
 
   public Reply<Received> offerSlots(HostPort peer, Offer offer) {
     return Calls.ask(
         peer,
-        () -> stub(peer, Limits.CONTROL_DEADLINE_MS).offerSlots(SchedulerConverter.write(offer)));
+        () ->
+            stub(peer, WireLimits.CONTROL_DEADLINE_MS).offerSlots(SchedulerConverter.write(offer)));
   }
 
   /** What the scheduler there sees of another one. */
@@ -116,7 +118,7 @@ public final class SchedulerClient {
         peer,
         () ->
             Sightings.read(
-                stub(peer, Limits.WITNESS_DEADLINE_MS)
+                stub(peer, WireLimits.WITNESS_DEADLINE_MS)
                     .witnessScheduler(Sightings.request(scheduler, address))));
   }
 

@@ -8,8 +8,8 @@ import io.mangonel.core.suspicion.Sighting;
 import io.mangonel.core.task.Incarnation;
 import io.mangonel.core.task.JobId;
 import io.mangonel.wire.HostPort;
-import io.mangonel.wire.Limits;
 import io.mangonel.wire.Reply;
+import io.mangonel.wire.WireLimits;
 import io.mangonel.wire.executor.ExecutorMessages.LaunchBatch;
 import io.mangonel.wire.scheduler.SchedulerMessages.HeartbeatAnswer;
 import io.mangonel.wire.scheduler.SchedulerMessages.Registration;
@@ -20,7 +20,7 @@ import java.util.List;
 
 /**
  * The service that a scheduler offers to executors and other schedulers. Methods run on virtual
- * threads and may block within the deadline of their call ({@link Limits}). A {@link
+ * threads and may block within the deadline of their call ({@link WireLimits}). A {@link
  * Reply.Rejection} refuses the request with its message.
  */
 public interface SchedulerEndpoint {

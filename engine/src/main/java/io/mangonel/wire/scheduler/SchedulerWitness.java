@@ -4,8 +4,8 @@ import io.mangonel.core.suspicion.Sighting;
 import io.mangonel.core.suspicion.Witness;
 import io.mangonel.core.task.Incarnation;
 import io.mangonel.wire.HostPort;
-import io.mangonel.wire.Limits;
 import io.mangonel.wire.Reply;
+import io.mangonel.wire.WireLimits;
 import io.mangonel.wire.scheduler.SchedulerMessages.SchedulerDescription;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -41,14 +41,14 @@ public final class SchedulerWitness {
   public Sighting look(Incarnation scheduler, HostPort address) {
     try (var socket = new Socket()) {
       socket.connect(
-          new InetSocketAddress(address.host(), address.port()), (int) Limits.LOOK_CONNECT_MS);
+          new InetSocketAddress(address.host(), address.port()), (int) WireLimits.LOOK_CONNECT_MS);
     } catch (ConnectException refused) {
       // So soon it is never the kernel's own timeout, which is of this class too.
       return Sighting.REFUSED;
     } catch (IOException noAnswer) {
       return Sighting.SILENT;
     }
-    return client.describe(address, Limits.LOOK_DEADLINE_MS)
+    return client.describe(address, WireLimits.LOOK_DEADLINE_MS)
             instanceof Reply.Answered<SchedulerDescription>(var description)
         ? sighting(scheduler, description)
         : Sighting.SILENT;

@@ -2,7 +2,7 @@ package io.mangonel.wire.scheduler;
 
 import io.mangonel.core.suspicion.Sighting;
 import io.mangonel.core.task.Incarnation;
-import io.mangonel.wire.Limits;
+import io.mangonel.wire.WireLimits;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.slf4j.event.Level;
@@ -27,7 +27,7 @@ public final class SightingNews {
     if (said.equals(last.put(source, said))) {
       return Level.DEBUG;
     }
-    if (last.size() > Limits.SIGHTINGS_REMEMBERED_MAX) {
+    if (last.size() > WireLimits.SIGHTINGS_REMEMBERED_MAX) {
       last.remove(last.keySet().iterator().next());
     }
     return Level.INFO;

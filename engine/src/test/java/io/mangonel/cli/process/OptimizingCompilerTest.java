@@ -45,7 +45,7 @@ class OptimizingCompilerTest {
   }
 
   @Test
-  void itsThreadIsNicerThanTheOthers() throws Exception {
+  void itsThreadHasLowerPriorityThanTheOthers() throws Exception {
     assumeTrue(Files.exists(THREADS), "no /proc/self/task: not Linux");
     List<String> command =
         MangonelProcess.command(
@@ -54,10 +54,10 @@ class OptimizingCompilerTest {
       assertThat(program.process().waitFor(1, TimeUnit.MINUTES)).isTrue();
       int here =
           Integer.parseInt(program.output().lines().findFirst().orElseThrow().split(" ", -1)[1]);
-      int nicer = Math.min(19, here + OptimizingCompiler.MORE_NICENESS);
+      int lowered = Math.min(19, here + OptimizingCompiler.MORE_NICENESS);
       assertThat(program.output().lines())
           .as(program.errors())
-          .containsExactly(here + " " + here, nicer + " " + here);
+          .containsExactly(here + " " + here, lowered + " " + here);
     }
   }
 }

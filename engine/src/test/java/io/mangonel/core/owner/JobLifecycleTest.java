@@ -20,7 +20,7 @@ class JobLifecycleTest {
   private static final StageSpec ONE_TASK = new StageSpec(0, 1, List.of(), true);
   private static final long RETENTION_MS = 60_000;
 
-  private final OwnerRun run = new OwnerRun(Limits.DEFAULTS.withRetentionMs(RETENTION_MS));
+  private final OwnerRun run = new OwnerRun(OwnerLimits.DEFAULTS.withRetentionMs(RETENTION_MS));
 
   @Test
   void aStatementThatDoesNotEndWithinItsTimeoutFailsAndIsNotWorthATry() {
@@ -50,7 +50,7 @@ class JobLifecycleTest {
   void aJobWhoseEngineVersionNobodyHasFailsWithTheVersionsThatThereAre() {
     run.executor("v9");
     run.submit(JOB, 0, ONE_TASK);
-    run.pass(Limits.EXECUTOR_WAIT_MS - OwnerRun.TICK_MS);
+    run.pass(OwnerLimits.EXECUTOR_WAIT_MS - OwnerRun.TICK_MS);
     assertThat(run.effects(Effect.JobFailed.class)).isEmpty();
     run.pass(2 * OwnerRun.TICK_MS);
 
@@ -63,7 +63,7 @@ class JobLifecycleTest {
   void standingStillIsNoTimeInWhichAnExecutorCouldHaveCome() {
     run.submit(JOB, 0, ONE_TASK);
     run.pass(2_000);
-    run.nowMs += 2 * Limits.EXECUTOR_WAIT_MS;
+    run.nowMs += 2 * OwnerLimits.EXECUTOR_WAIT_MS;
     run.step(new Event.Tick());
     assertThat(run.effects(Effect.JobFailed.class)).isEmpty();
 

@@ -42,7 +42,7 @@ final class OwnerRun {
   long nowMs = 1_000;
   private int reservations;
 
-  OwnerRun(Limits limits) {
+  OwnerRun(OwnerLimits limits) {
     core = new SchedulerCore(new Incarnation("s"), 1, limits);
   }
 

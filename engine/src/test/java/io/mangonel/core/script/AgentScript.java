@@ -4,7 +4,7 @@ import io.mangonel.core.Bytes;
 import io.mangonel.core.agent.AgentCore;
 import io.mangonel.core.agent.AgentEffect;
 import io.mangonel.core.agent.AgentEvent;
-import io.mangonel.core.agent.Limits;
+import io.mangonel.core.agent.AgentLimits;
 import io.mangonel.core.agent.Recovered;
 import io.mangonel.core.message.JobEpoch;
 import io.mangonel.core.message.TaskUpdate;
@@ -38,8 +38,8 @@ import java.util.stream.Stream;
 /** Drives an executor's agent by text: two slots unless told, an outbox of two. */
 final class AgentScript {
   private static final Incarnation SELF = new Incarnation("e1#1");
-  private static final Limits LIMITS =
-      new Limits(
+  private static final AgentLimits LIMITS =
+      new AgentLimits(
           /* goneSchedulersMax= */ 2,
           /* outboxMax= */ 2,
           /* outboxWindow= */ 10,

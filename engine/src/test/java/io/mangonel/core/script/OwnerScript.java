@@ -21,7 +21,7 @@ import io.mangonel.core.message.ToScheduler.TaskUpdates;
 import io.mangonel.core.owner.Effect;
 import io.mangonel.core.owner.Event;
 import io.mangonel.core.owner.JobView;
-import io.mangonel.core.owner.Limits;
+import io.mangonel.core.owner.OwnerLimits;
 import io.mangonel.core.owner.SchedulerCore;
 import io.mangonel.core.record.Change;
 import io.mangonel.core.record.Commit;
@@ -54,13 +54,13 @@ import org.jspecify.annotations.Nullable;
 final class OwnerScript {
   private static final long REVISION = 7;
 
-  private SchedulerCore core = core(Limits.DEFAULTS);
+  private SchedulerCore core = core(OwnerLimits.DEFAULTS);
   private long nowMs = 1_000;
 
   /** The last inquiry about each scheduler. */
   private final Map<Incarnation, Long> inquiries = new TreeMap<>();
 
-  private static SchedulerCore core(Limits limits) {
+  private static SchedulerCore core(OwnerLimits limits) {
     return new SchedulerCore(new Incarnation("s"), REVISION, limits);
   }
 
@@ -68,7 +68,7 @@ final class OwnerScript {
     var w = Words.of(line);
     if (w.at(0).equals("limits")) { // Comes first: it begins anew.
       int running = Integer.parseInt(w.named("running", "1"));
-      core = core(Limits.DEFAULTS.withJobs(running, Integer.parseInt(w.named("queued", "1"))));
+      core = core(OwnerLimits.DEFAULTS.withJobs(running, Integer.parseInt(w.named("queued", "1"))));
       return "";
     }
     if (w.at(0).equals("inherit")) { // Suspicion of one is off until then; was=s8+s9, its names.

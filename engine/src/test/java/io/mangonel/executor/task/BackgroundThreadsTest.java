@@ -37,7 +37,7 @@ class BackgroundThreadsTest {
   }
 
   @Test
-  void theyAreNicerThanWhoMadeThemAndTheirThreadsAre() throws Exception {
+  void theyAndTheirThreadsHaveLowerPriority() throws Exception {
     assumeTrue(Files.exists(SELF), "no /proc/thread-self: not Linux");
     int here = niceness();
     try (var threads = Executors.newFixedThreadPool(1, new BackgroundThreads())) {
@@ -49,22 +49,22 @@ class BackgroundThreadsTest {
                   return started.submit(BackgroundThreadsTest::niceness).get();
                 }
               });
-      assertThat(there.get()).isEqualTo(Math.min(19, here + Limits.TASK_NICENESS));
+      assertThat(there.get()).isEqualTo(Math.min(19, here + TaskLimits.TASK_NICENESS));
       assertThat(ofTheirs.get()).isEqualTo(there.get());
     }
     assertThat(niceness()).isEqualTo(here);
   }
 
   @Test
-  void duckDbsThreadsAreNicerThanWhoOpensIt(@TempDir Path directory) throws Exception {
+  void duckDbsThreadsHaveLowerPriority(@TempDir Path directory) throws Exception {
     assumeTrue(Files.exists(SELF), "no /proc/thread-self: not Linux");
-    int nicer = Math.min(19, niceness() + Limits.TASK_NICENESS);
+    int lowered = Math.min(19, niceness() + TaskLimits.TASK_NICENESS);
     Set<Path> before = Set.copyOf(threads());
     var config = new DuckDbEngine.Config(4, 100 << 20, directory, 1 << 20, List.of());
     try (DuckDbEngine _ = DuckDbEngine.open(config)) {
       assertThat(threads())
           .filteredOn(thread -> !before.contains(thread))
-          .filteredOn(thread -> isAsNice(thread, nicer))
+          .filteredOn(thread -> isAsNice(thread, lowered))
           .hasSizeGreaterThanOrEqualTo(config.threads() - 1);
     }
   }

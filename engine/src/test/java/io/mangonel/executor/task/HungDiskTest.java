@@ -66,7 +66,7 @@ final class HungDiskTest {
 
   private TaskHarness harness(long publishMs) throws Exception {
     return new TaskHarness(
-        directory, 1, 256L << 20, 64L << 20, Limits.DEFAULTS.withPublishMs(publishMs));
+        directory, 1, 256L << 20, 64L << 20, TaskLimits.DEFAULTS.withPublishMs(publishMs));
   }
 
   private static Path stage(SmallDisk disk) throws Exception {

@@ -43,10 +43,10 @@ final class TaskHarness implements AutoCloseable {
 
   TaskHarness(Path directory, int threads, long memoryBytes, long spillBytesMax)
       throws IOException, SQLException {
-    this(directory, threads, memoryBytes, spillBytesMax, Limits.DEFAULTS);
+    this(directory, threads, memoryBytes, spillBytesMax, TaskLimits.DEFAULTS);
   }
 
-  TaskHarness(Path directory, int threads, long memoryBytes, long spillBytesMax, Limits limits)
+  TaskHarness(Path directory, int threads, long memoryBytes, long spillBytesMax, TaskLimits limits)
       throws IOException, SQLException {
     data = Files.createDirectories(directory.resolve("data")).toRealPath();
     work = WorkDirectory.open(directory.resolve("work"));

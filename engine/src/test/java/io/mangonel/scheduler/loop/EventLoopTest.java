@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.mangonel.core.owner.Effect;
 import io.mangonel.core.owner.Event;
 import io.mangonel.core.owner.JobView;
-import io.mangonel.core.owner.Limits;
+import io.mangonel.core.owner.OwnerLimits;
 import io.mangonel.core.owner.SchedulerCore;
 import io.mangonel.core.record.Commit;
 import io.mangonel.core.record.JobRequest;
@@ -31,7 +31,7 @@ class EventLoopTest {
   private EventLoop loop() {
     var clock = new Clock();
     return new EventLoop(
-        new SchedulerCore(new Incarnation("s1"), 1, Limits.DEFAULTS),
+        new SchedulerCore(new Incarnation("s1"), 1, OwnerLimits.DEFAULTS),
         queue,
         commits::add,
         effects::add,

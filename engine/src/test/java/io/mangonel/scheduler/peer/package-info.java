@@ -1,4 +1,4 @@
-/** The doors of a scheduler, without a network. */
+/** The services of a scheduler, without a network. */
 @NullMarked
 package io.mangonel.scheduler.peer;
 

@@ -80,10 +80,10 @@ class ClaimTest {
   @Test
   void oneClaimsTheJobsOfAnOwnerThatIsGoneAndTheNextGetsNone() {
     FencedStore owner = owner();
-    FencedStore heir = register(B, "h:2");
+    FencedStore newOwner = register(B, "h:2");
     FencedStore late = register(C, "h:3");
     owner.release();
-    assertThat(heir.claim(A, BOTH, 9)).containsExactlyElementsOf(BOTH);
+    assertThat(newOwner.claim(A, BOTH, 9)).containsExactlyElementsOf(BOTH);
     assertThat(late.claim(A, BOTH, 9)).isEmpty();
     assertThat(owners()).containsExactly(B, B);
     assertThat(state.takeovers())
@@ -95,7 +95,7 @@ class ClaimTest {
               assertThat(found.job().planned()).isTrue();
               assertThat(found.job().job().epoch()).isEqualTo(2);
             });
-    heir.release();
+    newOwner.release();
     assertThat(late.claim(B, BOTH, 9)).containsExactlyElementsOf(BOTH);
     assertThat(state.headers()).allMatch(header -> header.epoch() == 3);
   }
@@ -103,21 +103,21 @@ class ClaimTest {
   @Test
   void whatWasSeenBeforeAClaimIsReadAnewOnlyWhereItHasChanged() {
     FencedStore owner = owner();
-    FencedStore heir = register(B, "h:2");
+    FencedStore newOwner = register(B, "h:2");
     FencedStore late = register(C, "h:3");
     Survey early = state.survey();
     assertThat(early.headers()).containsOnlyKeys(BOTH);
     assertThat(early.present()).containsExactlyInAnyOrder(A, B, C);
-    assertThat(heir.claim(A, BOTH, early, 9).jobs()).isEmpty();
+    assertThat(newOwner.claim(A, BOTH, early, 9).jobs()).isEmpty();
     // One of them moves on before its owner is gone.
     done(owner, 1, new Change.PlanWritten(QUEUED, PLAN));
     owner.release();
     Survey seen = state.survey();
     assertThat(seen.present()).containsExactlyInAnyOrder(B, C);
-    assertThat(heir.claim(A, BOTH, early, 9).jobs()).containsExactlyElementsOf(BOTH);
+    assertThat(newOwner.claim(A, BOTH, early, 9).jobs()).containsExactlyElementsOf(BOTH);
     assertThat(owners()).containsExactly(B, B);
     assertThat(late.claim(A, BOTH, seen, 9).jobs()).isEmpty();
-    heir.release();
+    newOwner.release();
     assertThat(late.claim(B, List.of(ACTIVE), state.survey(), 9).jobs()).containsExactly(ACTIVE);
     assertThat(late.claim(B, List.of(QUEUED), Survey.NOTHING, 9).jobs()).containsExactly(QUEUED);
   }
@@ -125,7 +125,7 @@ class ClaimTest {
   @Test
   void aSurveyShowsWhoIsGoneBySuspicionAndManyJobsOnceEach() {
     FencedStore owner = register(A, "h:1");
-    FencedStore heir = register(B, "h:2");
+    FencedStore newOwner = register(B, "h:2");
     var request = new JobRequest("SELECT 1", new TreeMap<>(), "/", "", "ada", "", 7, "");
     int jobs = 600; // More than a page.
     for (int first = 0; first < jobs; first += 20) {
@@ -136,7 +136,7 @@ class ClaimTest {
               .toArray(Change[]::new);
       done(owner, first / 20, made);
     }
-    assertThat(heir.removeSuspected(present(A))).isTrue();
+    assertThat(newOwner.removeSuspected(present(A))).isTrue();
     Survey seen = state.survey();
     assertThat(seen.headers()).hasSize(jobs);
     assertThat(seen.headers().values()).allMatch(header -> header.owner().equals(A));
@@ -147,12 +147,12 @@ class ClaimTest {
   @Test
   void jobsOfWhoIsGoneAreKnownFromALookThatWasBefore() {
     FencedStore owner = owner();
-    FencedStore heir = register(B, "h:2");
-    var takeovers = new Takeovers(heir, state);
+    FencedStore newOwner = register(B, "h:2");
+    var takeovers = new Takeovers(newOwner, state);
     Survey lately = state.look().survey();
     assertThat(takeovers.known(lately, Set.of(A, B)::contains)).isEmpty();
     StoredState.Scheduler seen = present(A);
-    assertThat(heir.removeSuspected(seen)).isTrue();
+    assertThat(newOwner.removeSuspected(seen)).isTrue();
     List<Event.Orphan> known = takeovers.known(lately, Set.of(B)::contains);
     assertThat(known)
         .containsExactly(new Event.Orphan(QUEUED, A, false), new Event.Orphan(ACTIVE, A, true));
@@ -176,14 +176,14 @@ class ClaimTest {
   @Test
   void aSuspectedOwnerLosesTheKeyThatWasSeenAndWritesNothingMore() {
     FencedStore owner = owner();
-    FencedStore heir = register(B, "h:2");
+    FencedStore newOwner = register(B, "h:2");
     StoredState.Scheduler seen = present(A);
     // Not another key under its name.
     var other = new StoredState.Scheduler(A, seen.record(), seen.createRevision() + 1);
-    assertThat(heir.removeSuspected(other)).isFalse();
-    assertThat(heir.suspected(A)).isFalse();
-    assertThat(heir.removeSuspected(seen)).isTrue();
-    assertThat(heir.claim(A, BOTH, 9)).hasSize(2);
+    assertThat(newOwner.removeSuspected(other)).isFalse();
+    assertThat(newOwner.suspected(A)).isFalse();
+    assertThat(newOwner.removeSuspected(seen)).isTrue();
+    assertThat(newOwner.claim(A, BOTH, 9)).hasSize(2);
     assertThat(state.takeovers())
         .containsExactlyEntriesOf(Map.of(B, new TakeoverRecord(A, 9, 2, true)));
     assertThat(owner.commit(new Commit(1, List.of(new Change.JobClaimed(ACTIVE, 7)))))
@@ -207,9 +207,9 @@ class ClaimTest {
   @Test
   void anOwnerThatWakesUpAfterItsJobsWereClaimedWritesNothing() {
     FencedStore owner = owner();
-    FencedStore heir = register(B, "h:2");
+    FencedStore newOwner = register(B, "h:2");
     owner.release();
-    assertThat(heir.claim(A, BOTH, 9)).hasSize(2);
+    assertThat(newOwner.claim(A, BOTH, 9)).hasSize(2);
     assertThat(owner.commit(new Commit(1, List.of(new Change.JobClaimed(ACTIVE, 7)))))
         .isEqualTo(Commit.Outcome.REFUSED);
     assertThat(owner.claim(A, BOTH, 9)).isEmpty();
@@ -219,10 +219,10 @@ class ClaimTest {
   @Test
   void ofABatchThatAnotherWasFasterWithTheRestIsClaimed() {
     FencedStore owner = owner();
-    FencedStore heir = register(B, "h:2");
+    FencedStore newOwner = register(B, "h:2");
     FencedStore late = register(C, "h:3");
     owner.release();
-    assertThat(heir.claim(A, List.of(QUEUED), 9)).containsExactly(QUEUED);
+    assertThat(newOwner.claim(A, List.of(QUEUED), 9)).containsExactly(QUEUED);
     assertThat(late.claim(A, BOTH, 9)).containsExactly(ACTIVE);
     assertThat(owners()).containsExactlyInAnyOrder(B, C);
   }
@@ -230,10 +230,10 @@ class ClaimTest {
   @Test
   void whoHasNoKeyClaimsNothing() {
     FencedStore owner = owner();
-    FencedStore heir = register(B, "h:2");
+    FencedStore newOwner = register(B, "h:2");
     owner.release();
-    heir.release();
-    assertThat(heir.claim(A, BOTH, 9)).isEmpty();
+    newOwner.release();
+    assertThat(newOwner.claim(A, BOTH, 9)).isEmpty();
     assertThat(owners()).containsExactly(A, A);
   }
 
@@ -242,14 +242,14 @@ class ClaimTest {
     FencedStore owner = owner();
     owner.release();
     var lossy = new LossyStore(backend);
-    FencedStore heir = FencedStore.registerAmong(lossy, B, "h:2", 5, TTL_MS);
+    FencedStore newOwner = FencedStore.registerAmong(lossy, B, "h:2", 5, TTL_MS);
     lossy.loseAnswers = 1;
-    assertThat(heir.claim(A, BOTH, 9)).containsExactlyElementsOf(BOTH);
+    assertThat(newOwner.claim(A, BOTH, 9)).containsExactlyElementsOf(BOTH);
     assertThat(lossy.lost).isOne();
     assertThat(owners()).containsExactly(B, B);
     // None of the answers comes: later they are found as ours.
     lossy.loseAnswers = Integer.MAX_VALUE;
-    assertThat(heir.claim(B, BOTH, 9)).containsExactlyElementsOf(BOTH);
+    assertThat(newOwner.claim(B, BOTH, 9)).containsExactlyElementsOf(BOTH);
   }
 
   @Test

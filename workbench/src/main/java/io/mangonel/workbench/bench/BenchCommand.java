@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
     header = "Measure the engine beside one plain DuckDB.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
-      TpchCommand.class,
+      TpchBenchCommand.class,
       LatencyCommand.class,
       FailoverCommand.class,
       ScaleCommand.class

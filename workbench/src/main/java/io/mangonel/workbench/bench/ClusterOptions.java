@@ -37,15 +37,15 @@ final class ClusterOptions {
 
   /** Executors of the cluster with several; threads of those with one. */
   int executors() {
-    return between("--executors", executors, Limits.EXECUTORS_MAX);
+    return between("--executors", executors, BenchLimits.EXECUTORS_MAX);
   }
 
   long memoryMb() {
-    return between("--memory-gb", memoryGb, Limits.MEMORY_GB_MAX) * 1_000L;
+    return between("--memory-gb", memoryGb, BenchLimits.MEMORY_GB_MAX) * 1_000L;
   }
 
   long timeLimitMs() {
-    return Duration.ofSeconds(between("--time-limit", timeLimitS, Limits.TIME_LIMIT_S_MAX))
+    return Duration.ofSeconds(between("--time-limit", timeLimitS, BenchLimits.TIME_LIMIT_S_MAX))
         .toMillis();
   }
 

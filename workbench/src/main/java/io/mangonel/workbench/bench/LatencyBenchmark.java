@@ -1,8 +1,8 @@
 package io.mangonel.workbench.bench;
 
 import io.mangonel.cli.options.CommandFailure;
-import io.mangonel.workbench.contest.Answer;
-import io.mangonel.workbench.contest.Cluster;
+import io.mangonel.workbench.contest.ContestAnswer;
+import io.mangonel.workbench.contest.ContestCluster;
 import io.mangonel.workbench.contest.Contestant;
 import io.mangonel.workbench.contest.PlainDuckDb;
 import io.mangonel.workbench.contest.Resources;
@@ -58,14 +58,14 @@ final class LatencyBenchmark {
             PlainDuckDb.open(executors, memoryMb, resources.directory().resolve("spill")));
     plain.write(SmallQuery.TABLE, file);
     plain.execute(view);
-    Cluster cluster =
-        Cluster.start(
-            new Cluster.Setup(
+    ContestCluster cluster =
+        ContestCluster.start(
+            new ContestCluster.Setup(
                 "several", resources.directory(), data, executors, 1, memoryMb / executors),
             resources);
     List<Contestant> plains = new ArrayList<>();
     List<Contestant> clients = new ArrayList<>();
-    for (int i = 0; i < Limits.CLIENTS; i++) {
+    for (int i = 0; i < BenchLimits.CLIENTS; i++) {
       plains.add(resources.add(plain.another()));
       clients.add(resources.add(cluster.connect("client-" + i, Map.of())));
     }
@@ -94,7 +94,7 @@ final class LatencyBenchmark {
   /** Each query by each contestant, and each answer compared. */
   private void warmUp(PlainDuckDb plain, List<Contestant> clients, int count) {
     for (int number = 0; number < count; number++) {
-      Answer expected = expectAnswer(plain, SmallQuery.MIXED.query(number));
+      ContestAnswer expected = expectAnswer(plain, SmallQuery.MIXED.query(number));
       Contestant client = clients.get(number % clients.size());
       expectAnswer(client, SmallQuery.MIXED.query(number))
           .differenceTo(expected)
@@ -113,7 +113,7 @@ final class LatencyBenchmark {
       running.add(Thread.ofPlatform().daemon().start(() -> runUntilCancelled(other)));
     }
     try {
-      measure(SmallQuery.MIXED, clients.subList(0, 1), Limits.SETTLING_QUERIES, true);
+      measure(SmallQuery.MIXED, clients.subList(0, 1), BenchLimits.SETTLING_QUERIES, true);
       if (running.stream().anyMatch(thread -> !thread.isAlive())) {
         throw CommandFailure.failed("a query that should run on has ended");
       }
@@ -134,15 +134,15 @@ final class LatencyBenchmark {
 
   private static void join(Thread thread) {
     try {
-      thread.join(Limits.CANCEL_GRACE_MS);
+      thread.join(BenchLimits.CANCEL_GRACE_MS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
-  private Answer expectAnswer(Contestant contestant, String sql) {
+  private ContestAnswer expectAnswer(Contestant contestant, String sql) {
     return switch (Outcome.of(contestant, sql, limitMs)) {
-      case Outcome.Answered(double _, long _, Answer answer) -> answer;
+      case Outcome.Answered(double _, long _, ContestAnswer answer) -> answer;
       case Outcome.Failed(String message) -> throw CommandFailure.failed(message);
       case Outcome.TimedOut(long limit) ->
           throw CommandFailure.failed("no answer after " + limit + " ms");

@@ -82,8 +82,8 @@ final class LatencyCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     PrintStream out = System.out;
-    int count = ClusterOptions.between("--queries", queries, Limits.LATENCY_QUERIES_MAX);
-    int before = ClusterOptions.between("--warm-up", warmUp, Limits.LATENCY_QUERIES_MAX);
+    int count = ClusterOptions.between("--queries", queries, BenchLimits.LATENCY_QUERIES_MAX);
+    int before = ClusterOptions.between("--warm-up", warmUp, BenchLimits.LATENCY_QUERIES_MAX);
     return switch (state) {
       case "rocksdb" -> alone(out, count, before);
       case "etcd" -> shared(out, count, before);
@@ -106,13 +106,13 @@ final class LatencyCommand implements Callable<Integer> {
   private int shared(PrintStream out, int count, int before) {
     var sizes =
         new SharedLatencyBenchmark.Sizes(
-            ClusterOptions.between("--schedulers", schedulers, Limits.SCHEDULERS_MAX),
+            ClusterOptions.between("--schedulers", schedulers, BenchLimits.SCHEDULERS_MAX),
             cluster.executors(),
             cluster.memoryMb(),
             count,
             before,
-            ClusterOptions.between("--clients", clients, Limits.SHARED_CLIENTS_MAX),
-            ClusterOptions.between("--seconds", seconds, Limits.TIME_LIMIT_S_MAX) * 1_000L,
+            ClusterOptions.between("--clients", clients, BenchLimits.SHARED_CLIENTS_MAX),
+            ClusterOptions.between("--seconds", seconds, BenchLimits.TIME_LIMIT_S_MAX) * 1_000L,
             cluster.timeLimitMs());
     SharedLatencyReport report;
     try (Resources resources = Resources.in(cluster.root())) {

@@ -1,7 +1,7 @@
 package io.mangonel.workbench.bench;
 
 import io.mangonel.cli.options.CommandFailure;
-import io.mangonel.workbench.contest.Answer;
+import io.mangonel.workbench.contest.ContestAnswer;
 import io.mangonel.workbench.contest.Contestant;
 import java.io.IOException;
 import java.sql.SQLException;
@@ -17,7 +17,7 @@ sealed interface Outcome {
    * @param ms from the statement's text to the last row
    * @param cpuMs processor time meanwhile of everything that took part
    */
-  record Answered(double ms, long cpuMs, Answer answer) implements Outcome {}
+  record Answered(double ms, long cpuMs, ContestAnswer answer) implements Outcome {}
 
   /** It was cancelled at its time limit. */
   record TimedOut(long limitMs) implements Outcome {}
@@ -46,7 +46,7 @@ sealed interface Outcome {
       throws IOException, SQLException {
     long cpuMs = contestant.cpuMs();
     long startNs = System.nanoTime();
-    Answer answer = contestant.answer(sql);
+    ContestAnswer answer = contestant.answer(sql);
     double ms = (System.nanoTime() - startNs) / 1e6;
     return new Answered(ms, contestant.cpuMs() - cpuMs, answer);
   }
@@ -54,7 +54,7 @@ sealed interface Outcome {
   private static Outcome cancelled(Contestant contestant, FutureTask<Answered> task, long limitMs) {
     contestant.cancel();
     try {
-      task.get(Limits.CANCEL_GRACE_MS, TimeUnit.MILLISECONDS);
+      task.get(BenchLimits.CANCEL_GRACE_MS, TimeUnit.MILLISECONDS);
     } catch (ExecutionException e) {
       return new TimedOut(limitMs);
     } catch (TimeoutException e) {

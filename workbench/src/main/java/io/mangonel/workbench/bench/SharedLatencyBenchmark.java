@@ -3,8 +3,8 @@ package io.mangonel.workbench.bench;
 import io.mangonel.cli.demo.LocalEtcd;
 import io.mangonel.cli.options.ClientOptions.HostAndPort;
 import io.mangonel.cli.options.CommandFailure;
-import io.mangonel.workbench.contest.Answer;
-import io.mangonel.workbench.contest.Cluster;
+import io.mangonel.workbench.contest.ContestAnswer;
+import io.mangonel.workbench.contest.ContestCluster;
 import io.mangonel.workbench.contest.Contestant;
 import io.mangonel.workbench.contest.PlainDuckDb;
 import io.mangonel.workbench.contest.Resources;
@@ -84,14 +84,14 @@ final class SharedLatencyBenchmark {
     }
   }
 
-  private Cluster start(Path data) {
+  private ContestCluster start(Path data) {
     Path executable =
         LocalEtcd.executable()
             .orElseThrow(() -> CommandFailure.failed("there is no etcd on the PATH"));
     LocalEtcd etcd =
         resources.add(LocalEtcd.start(executable, resources.directory().resolve("etcd")));
     var setup =
-        new Cluster.Setup(
+        new ContestCluster.Setup(
             "shared",
             resources.directory(),
             data,
@@ -100,10 +100,10 @@ final class SharedLatencyBenchmark {
             sizes.memoryMb / sizes.executors,
             sizes.schedulers,
             "etcd:" + etcd.endpoint());
-    return Cluster.start(setup, resources);
+    return ContestCluster.start(setup, resources);
   }
 
-  private List<Client> connect(Cluster cluster) {
+  private List<Client> connect(ContestCluster cluster) {
     List<HostAndPort> addresses = cluster.addresses();
     List<Client> clients = new ArrayList<>();
     for (int i = 0; i < Math.max(sizes.clients, addresses.size()); i++) {
@@ -122,7 +122,7 @@ final class SharedLatencyBenchmark {
         number < Math.max(sizes.warmUp * sizes.schedulers, clients.size());
         number++) {
       String query = SmallQuery.MIXED.query(number);
-      Answer expected = expectAnswer(plain, query);
+      ContestAnswer expected = expectAnswer(plain, query);
       expectAnswer(clients.get(number % clients.size()).contestant, query)
           .differenceTo(expected)
           .ifPresent(
@@ -132,9 +132,9 @@ final class SharedLatencyBenchmark {
     }
   }
 
-  private Answer expectAnswer(Contestant contestant, String sql) {
+  private ContestAnswer expectAnswer(Contestant contestant, String sql) {
     return switch (Outcome.of(contestant, sql, sizes.limitMs)) {
-      case Outcome.Answered(double _, long _, Answer answer) -> answer;
+      case Outcome.Answered(double _, long _, ContestAnswer answer) -> answer;
       case Outcome.Failed(String message) -> throw CommandFailure.failed(message);
       case Outcome.TimedOut(long limit) ->
           throw CommandFailure.failed("no answer after " + limit + " ms");

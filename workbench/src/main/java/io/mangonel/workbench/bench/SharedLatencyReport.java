@@ -104,7 +104,7 @@ record SharedLatencyReport(
   }
 
   boolean allMet() {
-    return p50Ms() <= Limits.SHARED_P50_MS && p99Ms() <= Limits.SHARED_P99_MS;
+    return p50Ms() <= BenchLimits.SHARED_P50_MS && p99Ms() <= BenchLimits.SHARED_P99_MS;
   }
 
   /** A line for each series and scheduler; times in milliseconds. */
@@ -129,8 +129,8 @@ record SharedLatencyReport(
             "%none by one: p50 wanted at most %d ms, p99 at most %d ms: %s%n"
                 + "at once: the client with fewest answers had %.2f of the one with most,"
                 + " the scheduler with fewest %.2f",
-            Limits.SHARED_P50_MS,
-            Limits.SHARED_P99_MS,
+            BenchLimits.SHARED_P50_MS,
+            BenchLimits.SHARED_P99_MS,
             allMet() ? "met" : "MISSED",
             fairnessOfClients(),
             fairnessOfSchedulers());

@@ -3,9 +3,9 @@ package io.mangonel.workbench.bench;
 import io.mangonel.cli.options.CommandFailure;
 import io.mangonel.tpch.TpchGenerator;
 import io.mangonel.tpch.TpchQueries;
-import io.mangonel.workbench.contest.Answer;
-import io.mangonel.workbench.contest.Cluster;
 import io.mangonel.workbench.contest.ClusterClient;
+import io.mangonel.workbench.contest.ContestAnswer;
+import io.mangonel.workbench.contest.ContestCluster;
 import io.mangonel.workbench.contest.Contestant;
 import io.mangonel.workbench.contest.PlainDuckDb;
 import io.mangonel.workbench.contest.Resources;
@@ -61,9 +61,9 @@ final class TpchBenchmark {
   }
 
   private ClusterClient startCluster(String name, int executors, int threads, long memoryMb) {
-    Cluster cluster =
-        Cluster.start(
-            new Cluster.Setup(
+    ContestCluster cluster =
+        ContestCluster.start(
+            new ContestCluster.Setup(
                 name, resources.directory(), data.directory(), executors, threads, memoryMb),
             resources);
     String mode = setup.joinMode().toLowerCase(Locale.ROOT);
@@ -105,7 +105,7 @@ final class TpchBenchmark {
       bySeveral.add(Outcome.of(several, sql, limitMs));
       stages = several.stagesOfNewestJob();
     }
-    @Nullable Answer expected = firstAnswer(byPlain).orElse(null);
+    @Nullable ContestAnswer expected = firstAnswer(byPlain).orElse(null);
     return new TpchReport.Line(
         query,
         expected == null ? 0 : expected.rows().size(),
@@ -116,7 +116,7 @@ final class TpchBenchmark {
         TpchReport.Cell.of(bySeveral, expected));
   }
 
-  private static Optional<Answer> firstAnswer(List<Outcome> outcomes) {
+  private static Optional<ContestAnswer> firstAnswer(List<Outcome> outcomes) {
     for (Outcome outcome : outcomes) {
       if (outcome instanceof Outcome.Answered answered) {
         return Optional.of(answered.answer());

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.mangonel.workbench.contest.Answer;
+import io.mangonel.workbench.contest.ContestAnswer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -62,12 +62,12 @@ record TpchReport(Setup setup, List<Line> lines) {
     /**
      * @param expected null when plain DuckDB gave no answer
      */
-    static Cell of(List<Outcome> outcomes, @Nullable Answer expected) {
+    static Cell of(List<Outcome> outcomes, @Nullable ContestAnswer expected) {
       List<Double> times = new ArrayList<>();
       List<Double> cpuTimes = new ArrayList<>();
       for (Outcome outcome : outcomes) {
         switch (outcome) {
-          case Outcome.Answered(double ms, long cpuMs, Answer answer) -> {
+          case Outcome.Answered(double ms, long cpuMs, ContestAnswer answer) -> {
             times.add(ms);
             cpuTimes.add((double) cpuMs);
             Optional<String> difference =

@@ -3,7 +3,7 @@ package io.mangonel.workbench.chaos;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mangonel.cli.client.AdminReports;
 import io.mangonel.cli.client.SchedulerConnection;
-import io.mangonel.cli.demo.EtcdMember;
+import io.mangonel.cli.demo.EtcdProcess;
 import io.mangonel.cli.demo.Host;
 import io.mangonel.cli.demo.LocalCluster;
 import io.mangonel.cli.demo.LocalEtcd;
@@ -13,7 +13,7 @@ import io.mangonel.cli.options.CommandFailure;
 import io.mangonel.flightsql.AdminActions;
 import io.mangonel.workbench.chaos.network.Disk;
 import io.mangonel.workbench.chaos.network.Namespaces;
-import io.mangonel.workbench.chaos.network.Shell;
+import io.mangonel.workbench.chaos.network.SystemCommands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,7 +56,7 @@ final class ChaosCluster implements AutoCloseable {
       throws IOException {
     this.directory = directory;
     this.network = network;
-    String found = Shell.run("sh", "-c", FIND_FAKETIME).output();
+    String found = SystemCommands.run("sh", "-c", FIND_FAKETIME).output();
     Optional<Path> faketime = Optional.of(Path.of(found)).filter(path -> !found.isEmpty());
     clock = faketime.isPresent() ? directory.resolve("clock") : null;
     List<Host> schedulers = hosts("scheduler", faketime.orElse(null));
@@ -93,7 +93,7 @@ final class ChaosCluster implements AutoCloseable {
         Path work = cluster.workDirectory(executor.name());
         disks.put(executor.name(), Disk.mount(work, EXECUTOR_DISK_MB));
       }
-      for (EtcdMember member : store.members()) {
+      for (EtcdProcess member : store.members()) {
         Path files = directory.resolve("etcd").resolve(member.name()).resolve("data");
         disks.put(member.name(), Disk.mount(files, ETCD_DISK_MB));
       }

@@ -8,7 +8,7 @@ import io.mangonel.tpch.GenerationResult;
 import io.mangonel.tpch.TpchGenerator;
 import io.mangonel.workbench.chaos.load.Load;
 import io.mangonel.workbench.chaos.network.Namespaces;
-import io.mangonel.workbench.chaos.network.Shell;
+import io.mangonel.workbench.chaos.network.SystemCommands;
 import io.mangonel.workbench.chaos.record.Findings;
 import io.mangonel.workbench.chaos.record.History;
 import java.io.IOException;
@@ -143,7 +143,7 @@ public final class ChaosCommand implements Callable<Integer> {
   }
 
   private static void clean(List<String> own) {
-    var _ = Shell.run("sh", "-c", CLEANING, "clean", own.get(0), own.get(1));
+    var _ = SystemCommands.run("sh", "-c", CLEANING, "clean", own.get(0), own.get(1));
   }
 
   /** One run, from the network to the verdict. */

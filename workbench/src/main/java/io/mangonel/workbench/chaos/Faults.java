@@ -2,7 +2,7 @@ package io.mangonel.workbench.chaos;
 
 import io.mangonel.cli.client.SchedulerConnection;
 import io.mangonel.cli.demo.ChildProcess;
-import io.mangonel.cli.demo.EtcdMember;
+import io.mangonel.cli.demo.EtcdProcess;
 import io.mangonel.cli.demo.LocalEtcd;
 import io.mangonel.cli.demo.Server;
 import io.mangonel.cli.demo.TaskRuns;
@@ -145,7 +145,7 @@ final class Faults {
     return shuffled.stream().filter(this::take).findFirst();
   }
 
-  private boolean takeMember(EtcdMember member) {
+  private boolean takeMember(EtcdProcess member) {
     if (!supervisor.hold(member.name())) {
       return false;
     }
@@ -156,13 +156,13 @@ final class Faults {
     return true;
   }
 
-  private Optional<EtcdMember> anyMember() {
-    List<EtcdMember> shuffled = new ArrayList<>(cluster.servers().etcd().members());
+  private Optional<EtcdProcess> anyMember() {
+    List<EtcdProcess> shuffled = new ArrayList<>(cluster.servers().etcd().members());
     Collections.shuffle(shuffled, random);
     return shuffled.stream().filter(this::takeMember).findFirst();
   }
 
-  private Optional<EtcdMember> leader() {
+  private Optional<EtcdProcess> leader() {
     return cluster.servers().etcd().leader().filter(this::takeMember);
   }
 
@@ -233,7 +233,7 @@ final class Faults {
     return Optional.of(new ActiveFault(kind, "all", 0, false, () -> whole, () -> {}));
   }
 
-  private ActiveFault membersKilled(FaultKind kind, List<EtcdMember> members, long moreMs) {
+  private ActiveFault membersKilled(FaultKind kind, List<EtcdProcess> members, long moreMs) {
     members.forEach(member -> member.process().kill());
     return new ActiveFault(
         kind,
@@ -249,7 +249,7 @@ final class Faults {
                 }));
   }
 
-  private ActiveFault memberPaused(FaultKind kind, EtcdMember member) {
+  private ActiveFault memberPaused(FaultKind kind, EtcdProcess member) {
     ChildProcess process = member.process();
     process.pause();
     return new ActiveFault(
@@ -265,8 +265,8 @@ final class Faults {
   }
 
   private Optional<ActiveFault> quorum(FaultKind kind) {
-    Optional<EtcdMember> one = anyMember();
-    Optional<EtcdMember> other = one.isEmpty() ? one : anyMember();
+    Optional<EtcdProcess> one = anyMember();
+    Optional<EtcdProcess> other = one.isEmpty() ? one : anyMember();
     if (one.isPresent() && other.isEmpty()) {
       supervisor.release(one.get().name());
     }

@@ -1,6 +1,6 @@
 package io.mangonel.workbench.chaos;
 
-import io.mangonel.cli.demo.EtcdMember;
+import io.mangonel.cli.demo.EtcdProcess;
 import io.mangonel.cli.demo.Server;
 import io.mangonel.cli.options.CommandFailure;
 import io.mangonel.workbench.chaos.record.History;
@@ -60,7 +60,7 @@ final class Supervisor implements AutoCloseable {
         for (Server server : cluster.servers().executors()) {
           restart(server.name(), server::isAlive, () -> lastWords(server), server::start);
         }
-        for (EtcdMember member : cluster.servers().etcd().members()) {
+        for (EtcdProcess member : cluster.servers().etcd().members()) {
           restart(
               member.name(),
               () -> member.process().isAlive(),

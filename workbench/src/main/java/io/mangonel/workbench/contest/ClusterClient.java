@@ -9,12 +9,12 @@ import org.jspecify.annotations.Nullable;
 
 /** A cluster as a client sees it, through Flight SQL. */
 public final class ClusterClient implements Contestant {
-  private final Cluster cluster;
+  private final ContestCluster cluster;
   private final SchedulerConnection connection;
   private volatile @Nullable FlightInfo running;
 
   /** Takes over the connection. */
-  ClusterClient(Cluster cluster, SchedulerConnection connection) {
+  ClusterClient(ContestCluster cluster, SchedulerConnection connection) {
     this.cluster = cluster;
     this.connection = connection;
   }
@@ -30,16 +30,16 @@ public final class ClusterClient implements Contestant {
   }
 
   @Override
-  public Answer answer(String sql) throws IOException {
+  public ContestAnswer answer(String sql) throws IOException {
     List<List<@Nullable Object>> rows = new ArrayList<>();
     FlightInfo info = connection.execute(sql);
     running = info;
     try {
-      connection.read(info, batch -> Answer.append(batch, rows));
+      connection.read(info, batch -> ContestAnswer.append(batch, rows));
     } finally {
       running = null;
     }
-    return new Answer(rows);
+    return new ContestAnswer(rows);
   }
 
   @Override

@@ -8,7 +8,7 @@ public interface Contestant extends AutoCloseable {
   String name();
 
   /** Runs a statement and reads all rows. Blocks; failures are those of its client's interface. */
-  Answer answer(String sql) throws IOException, SQLException;
+  ContestAnswer answer(String sql) throws IOException, SQLException;
 
   /** Ends the statement that runs; from any thread. */
   void cancel();

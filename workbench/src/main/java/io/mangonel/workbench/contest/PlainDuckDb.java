@@ -77,7 +77,7 @@ public final class PlainDuckDb implements Contestant {
   }
 
   @Override
-  public Answer answer(String sql) throws IOException, SQLException {
+  public ContestAnswer answer(String sql) throws IOException, SQLException {
     List<List<@Nullable Object>> rows = new ArrayList<>();
     try (Statement statement = connection.createStatement()) {
       running = statement;
@@ -85,13 +85,13 @@ public final class PlainDuckDb implements Contestant {
           var result = statement.executeQuery(sql).unwrap(DuckDBResultSet.class);
           ArrowReader reader = (ArrowReader) result.arrowExportStream(allocator, BATCH_ROWS)) {
         while (reader.loadNextBatch()) {
-          Answer.append(reader.getVectorSchemaRoot(), rows);
+          ContestAnswer.append(reader.getVectorSchemaRoot(), rows);
         }
       }
     } finally {
       running = null;
     }
-    return new Answer(rows);
+    return new ContestAnswer(rows);
   }
 
   @Override

@@ -4,7 +4,7 @@ import io.mangonel.core.Bytes;
 import io.mangonel.core.agent.AgentCore;
 import io.mangonel.core.agent.AgentEffect;
 import io.mangonel.core.agent.AgentEvent;
-import io.mangonel.core.agent.Limits;
+import io.mangonel.core.agent.AgentLimits;
 import io.mangonel.core.message.ToScheduler;
 import io.mangonel.core.message.ToScheduler.Heartbeat;
 import io.mangonel.core.message.ToScheduler.Leaving;
@@ -28,7 +28,7 @@ import java.util.TreeSet;
 final class ExecutorNode {
   private static final int SLOTS = 1;
 
-  private final Cluster cluster;
+  private final ExploredCluster cluster;
   private final AgentCore agent;
   private final int run;
   private final Set<TaskAttemptId> files = new TreeSet<>();
@@ -36,12 +36,12 @@ final class ExecutorNode {
   private Incarnation caller = new Incarnation("nobody");
   private boolean dead;
 
-  ExecutorNode(Cluster cluster, ExecutorId id, int run) {
+  ExecutorNode(ExploredCluster cluster, ExecutorId id, int run) {
     this.cluster = cluster;
     this.run = run;
     var info =
         new ExecutorInfo(id, new Incarnation(id + "#" + run), "h", 1, SLOTS, "duckdb", false);
-    this.agent = new AgentCore(info, Limits.DEFAULTS, List.of());
+    this.agent = new AgentCore(info, AgentLimits.DEFAULTS, List.of());
   }
 
   ExecutorId id() {

@@ -107,7 +107,7 @@ final class Exploration {
     var starts = new ArrayList<>(straight);
     for (int i = 0; i < straight.size(); i += deathsEvery) {
       int[] history = straight.get(i);
-      for (String what : Cluster.OWNER_DIES) {
+      for (String what : ExploredCluster.OWNER_DIES) {
         history = with(history, replay(history).choice(what));
       }
       starts.addAll(straightFrom(history));
@@ -119,7 +119,7 @@ final class Exploration {
   private List<int[]> straightFrom(int[] start) {
     var points = new ArrayList<int[]>();
     int[] history = start;
-    Cluster cluster = replay(history);
+    ExploredCluster cluster = replay(history);
     points.add(history);
     for (int i = 0; i < STRAIGHT_MAX && cluster.underWay(); i++) {
       int choice = cluster.straight();
@@ -136,8 +136,8 @@ final class Exploration {
     return longer;
   }
 
-  private Cluster replay(int[] history) {
-    var cluster = new Cluster(scope);
+  private ExploredCluster replay(int[] history) {
+    var cluster = new ExploredCluster(scope);
     for (int choice : history) {
       cluster.choose(choice);
     }
@@ -151,7 +151,7 @@ final class Exploration {
       int[] longer = with(history, choice);
       transitions++;
       try {
-        Cluster cluster = replay(longer);
+        ExploredCluster cluster = replay(longer);
         long hash = hash(cluster);
         if (!seen.add(hash)) {
           again++;
@@ -172,7 +172,7 @@ final class Exploration {
   /** Each choice of a history, in words. */
   private String story(int[] history) {
     var text = new StringBuilder();
-    var cluster = new Cluster(scope);
+    var cluster = new ExploredCluster(scope);
     for (int choice : history) {
       text.append("  ").append(cluster.choices().get(choice).what()).append(System.lineSeparator());
       try {
@@ -184,7 +184,7 @@ final class Exploration {
     return text.toString();
   }
 
-  private static long hash(Cluster cluster) {
+  private static long hash(ExploredCluster cluster) {
     try {
       byte[] digest =
           MessageDigest.getInstance("SHA-256")

@@ -17,7 +17,7 @@ import io.mangonel.workbench.simulation.oracle.SchedulerWatch;
 
 /** A scheduler of the explored cluster: the product's core, fence and takeovers. */
 final class SchedulerNode {
-  private final Cluster cluster;
+  private final ExploredCluster cluster;
   private final FencedStore fenced;
   private final StoredState reader;
   private final Takeovers takeovers;
@@ -26,7 +26,7 @@ final class SchedulerNode {
   private final String name;
   private boolean dead;
 
-  SchedulerNode(Cluster cluster, Incarnation self) {
+  SchedulerNode(ExploredCluster cluster, Incarnation self) {
     this.cluster = cluster;
     this.name = self.toString();
     var view = cluster.store.view(name);

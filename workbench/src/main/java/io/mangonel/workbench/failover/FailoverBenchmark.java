@@ -3,7 +3,7 @@ package io.mangonel.workbench.failover;
 import io.mangonel.cli.client.AdminReports;
 import io.mangonel.cli.client.SchedulerConnection;
 import io.mangonel.cli.demo.ChildProcess;
-import io.mangonel.cli.demo.EtcdMember;
+import io.mangonel.cli.demo.EtcdProcess;
 import io.mangonel.cli.demo.JobOwners;
 import io.mangonel.cli.demo.LocalCluster;
 import io.mangonel.cli.demo.PendingAnswer;
@@ -92,7 +92,9 @@ final class FailoverBenchmark {
     return rows;
   }
 
-  /** To one scheduler after the other, as a load balancer does: each is an owner and an heir. */
+  /**
+   * To one scheduler after the other, as a load balancer does: each is an owner and a new owner.
+   */
   private PendingAnswer submit() throws IOException {
     List<HostAndPort> addresses = new ArrayList<>(cluster.addresses());
     Collections.rotate(addresses, -submitted++);
@@ -184,7 +186,7 @@ final class FailoverBenchmark {
         };
       }
       case owner_and_leader -> {
-        EtcdMember leader =
+        EtcdProcess leader =
             cluster.etcd().leader().orElseThrow(() -> CommandFailure.failed("etcd has no leader"));
         ChildProcess.kill(List.of(owner.process(), leader.process()));
         leader.start();

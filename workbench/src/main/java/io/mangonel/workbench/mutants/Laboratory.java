@@ -66,19 +66,19 @@ final class Laboratory implements AutoCloseable {
     }
   }
 
-  Verdict tried(Mutant mutant) throws IOException, InterruptedException {
+  MutantVerdict tried(Mutant mutant) throws IOException, InterruptedException {
     var misfit = misfit(mutant);
     if (misfit.isPresent()) {
-      return new Verdict(mutant, Optional.empty(), Optional.empty(), misfit);
+      return new MutantVerdict(mutant, Optional.empty(), Optional.empty(), misfit);
     }
     Path scratch = directory.resolve(mutant.name()).resolve("classes");
     try {
       var script = scripts(scratch);
       long most = script.isPresent() ? Math.min(seeds, seedsAfterScript) : seeds;
-      return new Verdict(mutant, script, simulation(scratch, most), Optional.empty());
+      return new MutantVerdict(mutant, script, simulation(scratch, most), Optional.empty());
     } catch (NoVerdictException slow) {
       var trouble = Optional.of(String.valueOf(slow.getMessage()));
-      return new Verdict(mutant, Optional.empty(), Optional.empty(), trouble);
+      return new MutantVerdict(mutant, Optional.empty(), Optional.empty(), trouble);
     }
   }
 

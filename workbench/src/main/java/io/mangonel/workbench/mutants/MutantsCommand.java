@@ -73,34 +73,34 @@ public final class MutantsCommand implements Callable<Integer> {
         out.println("the sources fail as they are: " + broken.get());
         return 1;
       }
-      List<Verdict> verdicts = tried(laboratory, mutants, out);
+      List<MutantVerdict> verdicts = tried(laboratory, mutants, out);
       if (table != null) {
         var caught = new TreeMap<String, String>();
         verdicts.stream()
-            .filter(Verdict::caught)
+            .filter(MutantVerdict::caught)
             .forEach(verdict -> caught.put(verdict.mutant().name(), verdict.caughtBy()));
         MutantTable.write(table, Mutant.all(sources.mutants()), caught);
       }
-      return verdicts.stream().allMatch(Verdict::caught) ? 0 : 1;
+      return verdicts.stream().allMatch(MutantVerdict::caught) ? 0 : 1;
     }
   }
 
-  private List<Verdict> tried(Laboratory laboratory, List<Mutant> mutants, PrintWriter out)
+  private List<MutantVerdict> tried(Laboratory laboratory, List<Mutant> mutants, PrintWriter out)
       throws InterruptedException, ExecutionException {
     long startNs = System.nanoTime();
-    var trials = new ArrayList<Callable<Verdict>>();
+    var trials = new ArrayList<Callable<MutantVerdict>>();
     mutants.forEach(mutant -> trials.add(() -> laboratory.tried(mutant)));
-    var done = new ArrayList<Verdict>();
+    var done = new ArrayList<MutantVerdict>();
     try (var pool = Executors.newFixedThreadPool(Math.max(1, jobs))) {
-      List<Future<Verdict>> verdicts = trials.stream().map(pool::submit).toList();
-      for (Future<Verdict> verdict : verdicts) {
+      List<Future<MutantVerdict>> verdicts = trials.stream().map(pool::submit).toList();
+      for (Future<MutantVerdict> verdict : verdicts) {
         done.add(verdict.get());
         out.println(verdict.get().text());
         out.flush();
       }
     }
     long tookS = (System.nanoTime() - startNs) / 1_000_000_000;
-    long caught = done.stream().filter(Verdict::caught).count();
+    long caught = done.stream().filter(MutantVerdict::caught).count();
     out.println("%d of %d mutants caught in %d s".formatted(caught, trials.size(), tookS));
     return done;
   }

@@ -1,5 +1,6 @@
 package io.mangonel.workbench.scale;
 
+import io.mangonel.core.agent.AgentLimits;
 import io.mangonel.core.message.JobEpoch;
 import io.mangonel.core.message.TaskUpdate;
 import io.mangonel.core.message.ToExecutor.AcknowledgeStatuses;
@@ -46,7 +47,7 @@ final class DirectExecutors implements AutoCloseable {
   private static final long HEARTBEAT_MS = 1_000;
 
   /** As executors do. */
-  private static final long REPEAT_MS = io.mangonel.core.agent.Limits.STATUS_RETRY_MS;
+  private static final long REPEAT_MS = AgentLimits.STATUS_RETRY_MS;
 
   private static final long RESERVATION_MS = 3_600_000;
   private static final long POLL_MS = 20;
@@ -158,10 +159,10 @@ final class DirectExecutors implements AutoCloseable {
       } catch (InterruptedException e) {
         return;
       }
-      EventQueue heir = adopter;
-      if (heir != null && System.nanoTime() >= repeatAtNs) {
+      EventQueue newOwner = adopter;
+      if (newOwner != null && System.nanoTime() >= repeatAtNs) {
         repeatAtNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(REPEAT_MS);
-        repeat(heir);
+        repeat(newOwner);
       }
       if (System.nanoTime() >= heartbeatAtNs) {
         heartbeatAtNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(HEARTBEAT_MS);

@@ -6,6 +6,7 @@ import io.mangonel.core.message.ToExecutor.RemoveJobData;
 import io.mangonel.core.message.ToScheduler.Register;
 import io.mangonel.core.owner.Effect;
 import io.mangonel.core.owner.Event;
+import io.mangonel.core.owner.OwnerLimits;
 import io.mangonel.core.owner.SchedulerCore;
 import io.mangonel.core.record.JobPlan;
 import io.mangonel.core.task.Incarnation;
@@ -18,7 +19,7 @@ import io.mangonel.scheduler.insight.SchedulerMetrics;
 import io.mangonel.scheduler.job.JobIds;
 import io.mangonel.scheduler.limits.ShellLimits;
 import io.mangonel.scheduler.loop.Clock;
-import io.mangonel.scheduler.loop.Committer;
+import io.mangonel.scheduler.loop.CommitSender;
 import io.mangonel.scheduler.loop.EventLoop;
 import io.mangonel.scheduler.loop.EventQueue;
 import io.mangonel.scheduler.loop.FencedException;
@@ -41,11 +42,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The part of a scheduler that decides and stores, as the product puts it together, without
- * planner, network and doors: loop, core, committer, claims.
+ * planner, network and services: loop, core, committer, claims.
  */
 final class DirectScheduler implements AutoCloseable {
-  private static final io.mangonel.core.owner.Limits LIMITS =
-      io.mangonel.core.owner.Limits.DEFAULTS.withJobs(Limits.RUNNING_JOBS, Limits.RUNNING_JOBS);
+  private static final OwnerLimits LIMITS =
+      OwnerLimits.DEFAULTS.withJobs(ScaleLimits.RUNNING_JOBS, ScaleLimits.RUNNING_JOBS);
 
   private final EventQueue events = new EventQueue();
   private final Clock clock = new Clock();
@@ -53,7 +54,7 @@ final class DirectScheduler implements AutoCloseable {
   private final DirectExecutors executors;
   private final Consumer<Throwable> onFatal;
   private final FencedStore store;
-  private final Committer committer;
+  private final CommitSender committer;
   private final Claims claims;
   private final @Nullable Members members;
   private final EventLoop loop;
@@ -98,7 +99,7 @@ final class DirectScheduler implements AutoCloseable {
     }
     var metrics = new SchedulerMetrics();
     committer =
-        new Committer(store, events, clock, new JobHistories(self.value()), metrics, onFatal);
+        new CommitSender(store, events, clock, new JobHistories(self.value()), metrics, onFatal);
     claims = new Claims(new Takeovers(store, stored), events, clock, _ -> {}, metrics, onFatal);
     members = shared ? new Members(backend, stored, events, _ -> {}, onFatal) : null;
     loop =
@@ -108,7 +109,7 @@ final class DirectScheduler implements AutoCloseable {
             committer::commit,
             this::perform,
             clock,
-            io.mangonel.core.owner.Limits.TICK_MS,
+            OwnerLimits.TICK_MS,
             _ -> {},
             onFatal);
     executors.join(events);

@@ -234,7 +234,7 @@ final class ScaleBenchmark {
         (long) count * Shapes.tasks(plan),
         () -> {
           var ends = new ArrayList<CompletableFuture<Effect>>();
-          var open = new Semaphore(Limits.OPEN_JOBS);
+          var open = new Semaphore(ScaleLimits.OPEN_JOBS);
           for (int i = 0; i < count; i++) {
             acquire(open);
             var scheduler = world.schedulers.get(i % world.schedulers.size());
@@ -288,7 +288,7 @@ final class ScaleBenchmark {
         smallest = smallest == 0 ? row.loopMicrosPerTask() : smallest;
         double ratio = row.loopMicrosPerTask() / smallest;
         var target =
-            new ScaleReport.Target("loop CPU to smallest", ratio, Limits.FLAT_RATIO, false);
+            new ScaleReport.Target("loop CPU to smallest", ratio, ScaleLimits.FLAT_RATIO, false);
         add(withHeap(row, world).with(target));
       }
     }
@@ -326,7 +326,9 @@ final class ScaleBenchmark {
 
   static ScaleReport.Target target(Store store, ScaleReport.Row row) {
     double bound =
-        store == Store.ETCD ? Limits.ETCD_TRANSITIONS_PER_S : Limits.ROCKSDB_TRANSITIONS_PER_S;
+        store == Store.ETCD
+            ? ScaleLimits.ETCD_TRANSITIONS_PER_S
+            : ScaleLimits.ROCKSDB_TRANSITIONS_PER_S;
     return new ScaleReport.Target("transitions/s", row.transitionsPerSecond(), bound, true);
   }
 
@@ -335,7 +337,7 @@ final class ScaleBenchmark {
       try (var world = new World(store, false, 100, sizes.slots).withExecutors()) {
         var row = oneJob("all to all", world, Shapes.allToAll(sizes.allToAll / 2));
         double ms = row.wallNanos() / 1e6;
-        add(row.with(new ScaleReport.Target("ms", ms, Limits.ALL_TO_ALL_MS, false)));
+        add(row.with(new ScaleReport.Target("ms", ms, ScaleLimits.ALL_TO_ALL_MS, false)));
       }
     }
   }

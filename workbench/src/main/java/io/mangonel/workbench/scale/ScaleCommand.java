@@ -116,15 +116,15 @@ public final class ScaleCommand implements Callable<Integer> {
   public Integer call() {
     var sizes =
         new ScaleBenchmark.Sizes(
-            between("--warm-up", warmUp, 1, Limits.TASKS_MAX),
-            between("--tasks", tasks, 1_000, Limits.TASKS_MAX),
-            between("--executors", executors, 1, Limits.EXECUTORS_MAX),
-            between("--slots", slots, 1, Limits.SLOTS_MAX),
-            between("--jobs", jobs, 1, Limits.JOBS_MAX),
-            between("--all-to-all", allToAll, 2, Limits.TASKS_MAX),
-            between("--takeover-tasks", takeoverTasks, 2, Limits.TASKS_MAX),
-            between("--takeover-jobs", takeoverJobs, 1, Limits.JOBS_MAX),
-            Duration.ofSeconds(between("--time-limit", timeLimitS, 1, Limits.TIME_LIMIT_S_MAX))
+            between("--warm-up", warmUp, 1, ScaleLimits.TASKS_MAX),
+            between("--tasks", tasks, 1_000, ScaleLimits.TASKS_MAX),
+            between("--executors", executors, 1, ScaleLimits.EXECUTORS_MAX),
+            between("--slots", slots, 1, ScaleLimits.SLOTS_MAX),
+            between("--jobs", jobs, 1, ScaleLimits.JOBS_MAX),
+            between("--all-to-all", allToAll, 2, ScaleLimits.TASKS_MAX),
+            between("--takeover-tasks", takeoverTasks, 2, ScaleLimits.TASKS_MAX),
+            between("--takeover-jobs", takeoverJobs, 1, ScaleLimits.JOBS_MAX),
+            Duration.ofSeconds(between("--time-limit", timeLimitS, 1, ScaleLimits.TIME_LIMIT_S_MAX))
                 .toMillis());
     ScaleReport report;
     try (Resources resources = Resources.in(directory.root().resolve("bench"))) {

@@ -31,7 +31,7 @@ final class ServedBenchmark {
    */
   ServedBenchmark(ScaleBenchmark benchmark, int tasks, Path directory) {
     this.benchmark = benchmark;
-    this.jobs = Math.clamp(tasks / Limits.SERVED_TASKS, 1, Limits.SERVED_JOBS);
+    this.jobs = Math.clamp(tasks / ScaleLimits.SERVED_TASKS, 1, ScaleLimits.SERVED_JOBS);
     this.directory = directory;
   }
 
@@ -48,18 +48,18 @@ final class ServedBenchmark {
         new ServedWorld(
             benchmark.open(store).get(),
             store == Store.ETCD,
-            Limits.SERVED_SLOTS,
+            ScaleLimits.SERVED_SLOTS,
             executors,
             benchmark::fail)) {
       ThreadCpu loop = ThreadCpu.of("scheduler-loop", before);
       ThreadCpu committer = ThreadCpu.of("scheduler-committer", before);
-      PlannedQuery plan = ServedWorld.wide(Limits.SERVED_TASKS - 1);
-      for (int round = 0; round < Limits.SERVED_WARM_UPS; round++) {
+      PlannedQuery plan = ServedWorld.wide(ScaleLimits.SERVED_TASKS - 1);
+      for (int round = 0; round < ScaleLimits.SERVED_WARM_UPS; round++) {
         runJobs(world, plan, jobs);
       }
       List<ScaleReport.Row> rounds =
           Stream.generate(() -> round(store, world, plan, loop, committer))
-              .limit(Limits.SERVED_ROUNDS)
+              .limit(ScaleLimits.SERVED_ROUNDS)
               .sorted(Comparator.comparingLong(ScaleReport.Row::wallNanos))
               .toList();
       ScaleReport.Row median = rounds.get(rounds.size() / 2);
@@ -77,15 +77,15 @@ final class ServedBenchmark {
     return new ScaleReport.Row(
         jobs + " jobs, gRPC",
         store.word(),
-        (long) jobs * Limits.SERVED_TASKS,
+        (long) jobs * ScaleLimits.SERVED_TASKS,
         System.nanoTime() - startNs,
         loop.nanos() - loopNs,
         committer.nanos() - committerNs,
         SYSTEM.getProcessCpuTime() - cpuNs,
         "median of "
-            + Limits.SERVED_ROUNDS
+            + ScaleLimits.SERVED_ROUNDS
             + "; "
-            + Limits.SERVED_EXECUTORS
+            + ScaleLimits.SERVED_EXECUTORS
             + " executors, whose CPU time counts",
         null);
   }

@@ -3,6 +3,7 @@ package io.mangonel.workbench.scale;
 import io.mangonel.cli.options.CommandFailure;
 import io.mangonel.core.Bytes;
 import io.mangonel.core.graph.EdgeKind;
+import io.mangonel.core.owner.OwnerLimits;
 import io.mangonel.core.record.TerminalRecord;
 import io.mangonel.core.task.Incarnation;
 import io.mangonel.core.task.JobId;
@@ -65,8 +66,7 @@ final class ServedWorld implements AutoCloseable {
                 List.of(),
                 channels,
                 clock,
-                io.mangonel.core.owner.Limits.DEFAULTS.withJobs(
-                    Limits.RUNNING_JOBS, Limits.RUNNING_JOBS),
+                OwnerLimits.DEFAULTS.withJobs(ScaleLimits.RUNNING_JOBS, ScaleLimits.RUNNING_JOBS),
                 planner.engineVersion(),
                 planner,
                 PlanRehearsal.inOwnJvm(List.of()),
@@ -74,12 +74,12 @@ final class ServedWorld implements AutoCloseable {
                 onFatal));
     server =
         switch (GrpcServer.start(
-            new HostPort(LOOPBACK, 0), List.of(SchedulerPeerService.of(scheduler::door)))) {
+            new HostPort(LOOPBACK, 0), List.of(SchedulerPeerService.of(scheduler::service)))) {
           case GrpcServer.Start.Running(GrpcServer running) -> running;
           case GrpcServer.Start.Failed(String message) -> throw CommandFailure.failed(message);
         };
     scheduler.start(new HostPort(LOOPBACK, server.port()));
-    for (int i = 0; i < Limits.SERVED_EXECUTORS; i++) {
+    for (int i = 0; i < ScaleLimits.SERVED_EXECUTORS; i++) {
       executors.add(executor(directory.resolve("executor-" + i), slots));
     }
   }
@@ -93,12 +93,12 @@ final class ServedWorld implements AutoCloseable {
             directory,
             slots,
             1,
-            Limits.SERVED_MEMORY_BYTES,
+            ScaleLimits.SERVED_MEMORY_BYTES,
             false,
             List.of());
     try {
       ExecutorServer executor = ExecutorServer.startIdle(config, _ -> DONE);
-      if (!executor.awaitRegistered(Limits.REGISTRATION_MS)) {
+      if (!executor.awaitRegistered(ScaleLimits.REGISTRATION_MS)) {
         throw CommandFailure.failed("an executor did not register in time");
       }
       return executor;

@@ -67,22 +67,23 @@ final class TakeoverBenchmark {
       benchmark.await("tasks that have ended", () -> ended.get() >= done);
       int running = jobs == 1 ? Math.min(executors * slots, tasks - 1 - done) : jobs;
       benchmark.await("tasks that run", () -> world.executors.held() == running);
-      var heir = shared ? world.startScheduler() : null;
+      var newOwner = shared ? world.startScheduler() : null;
       Set<JobId> went = ConcurrentHashMap.newKeySet();
-      if (heir != null) {
-        heir.onTaskEnd(went::add);
+      if (newOwner != null) {
+        newOwner.onTaskEnd(went::add);
       }
       System.gc(); // What the owner leaves in memory is another process's in life.
       owner.kill();
       long startNs = System.nanoTime();
-      if (heir != null) {
+      if (newOwner != null) {
         owner.removeKey();
       } else {
-        heir = world.startScheduler(went::add);
+        newOwner = world.startScheduler(went::add);
       }
-      benchmark.await("a task that ends under the heir", () -> !went.isEmpty());
+      benchmark.await("a task that ends under the new owner", () -> !went.isEmpty());
       long firstNs = System.nanoTime() - startNs;
-      benchmark.await("a task of each job that ends under the heir", () -> went.size() == jobs);
+      benchmark.await(
+          "a task of each job that ends under the new owner", () -> went.size() == jobs);
       long allNs = System.nanoTime() - startNs;
       String note =
           String.format(
@@ -93,11 +94,11 @@ final class TakeoverBenchmark {
               store.word(),
               (long) jobs * tasks,
               allNs,
-              heir.loopNanos(),
-              heir.committerNanos(),
-              heir.loopNanos() + heir.committerNanos(),
+              newOwner.loopNanos(),
+              newOwner.committerNanos(),
+              newOwner.loopNanos() + newOwner.committerNanos(),
               note,
-              new ScaleReport.Target("ms", allNs / 1e6, Limits.TAKEOVER_MS, false)));
+              new ScaleReport.Target("ms", allNs / 1e6, ScaleLimits.TAKEOVER_MS, false)));
     }
   }
 }

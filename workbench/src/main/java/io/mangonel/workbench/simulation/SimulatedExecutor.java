@@ -4,7 +4,7 @@ import io.mangonel.core.Bytes;
 import io.mangonel.core.agent.AgentCore;
 import io.mangonel.core.agent.AgentEffect;
 import io.mangonel.core.agent.AgentEvent;
-import io.mangonel.core.agent.Limits;
+import io.mangonel.core.agent.AgentLimits;
 import io.mangonel.core.agent.Recovered;
 import io.mangonel.core.message.ToExecutor;
 import io.mangonel.core.message.ToExecutor.AdoptJobs;
@@ -41,7 +41,7 @@ final class SimulatedExecutor {
   private static final int SLOW_TASK_MAX_MS = 6_000;
 
   /** What an executor is made of; a restart changes none of it. */
-  record Setup(ExecutorId id, int slots, boolean pull, Limits limits) {}
+  record Setup(ExecutorId id, int slots, boolean pull, AgentLimits limits) {}
 
   final AgentCore agent;
   final Setup setup;

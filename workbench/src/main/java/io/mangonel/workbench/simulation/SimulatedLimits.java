@@ -1,6 +1,7 @@
 package io.mangonel.workbench.simulation;
 
-import io.mangonel.core.owner.Limits;
+import io.mangonel.core.agent.AgentLimits;
+import io.mangonel.core.owner.OwnerLimits;
 import io.mangonel.workbench.simulation.world.Scenario;
 import java.util.Random;
 
@@ -23,10 +24,10 @@ final class SimulatedLimits {
 
   private SimulatedLimits() {}
 
-  static Limits owner(Random random, Scenario scenario) {
-    Limits d = Limits.DEFAULTS;
+  static OwnerLimits owner(Random random, Scenario scenario) {
+    OwnerLimits d = OwnerLimits.DEFAULTS;
     boolean small = scenario.wild() && random.nextBoolean();
-    return new Limits(
+    return new OwnerLimits(
         scenario.wild() && random.nextBoolean()
             ? 1 + random.nextInt(UNPLANNED_CLAIMS_MAX)
             : d.unplannedClaimsMax(),
@@ -37,11 +38,8 @@ final class SimulatedLimits {
         RETENTION_MS);
   }
 
-  static io.mangonel.core.agent.Limits agent(Random random, Scenario scenario) {
-    var limits =
-        io.mangonel.core.agent.Limits.DEFAULTS
-            .withSweep(SWEEP_MS, SWEEP_GRACE_MS)
-            .withDrainMs(DRAIN_MS);
+  static AgentLimits agent(Random random, Scenario scenario) {
+    var limits = AgentLimits.DEFAULTS.withSweep(SWEEP_MS, SWEEP_GRACE_MS).withDrainMs(DRAIN_MS);
     return scenario.wild()
         ? limits.withOutbox(1 + random.nextInt(OUTBOX_MAX), 1 + random.nextInt(WINDOW_MAX))
         : limits;

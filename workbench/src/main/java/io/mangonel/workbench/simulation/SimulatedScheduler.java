@@ -6,7 +6,7 @@ import io.mangonel.core.message.ToScheduler.Heartbeat;
 import io.mangonel.core.owner.Effect;
 import io.mangonel.core.owner.Event;
 import io.mangonel.core.owner.JobView;
-import io.mangonel.core.owner.Limits;
+import io.mangonel.core.owner.OwnerLimits;
 import io.mangonel.core.owner.SchedulerCore;
 import io.mangonel.core.record.Commit;
 import io.mangonel.core.record.StoredJob;
@@ -77,7 +77,7 @@ final class SimulatedScheduler {
    * @throws StateException when the store does not answer
    * @throws IllegalStateException when it refuses
    */
-  SimulatedScheduler(Simulation simulation, Identity identity, Limits limits) {
+  SimulatedScheduler(Simulation simulation, Identity identity, OwnerLimits limits) {
     Incarnation self = identity.self;
     this.simulation = simulation;
     this.world = simulation.world;

@@ -1,6 +1,6 @@
 package io.mangonel.workbench.simulation;
 
-import io.mangonel.core.owner.Limits;
+import io.mangonel.core.owner.OwnerLimits;
 import io.mangonel.core.suspicion.Comeback;
 import io.mangonel.core.suspicion.SuspicionLimits;
 import io.mangonel.core.task.Incarnation;
@@ -26,9 +26,9 @@ final class SimulatedSchedulers {
   private static final int DOWN_MAX_MS = 3_000;
 
   /**
-   * The heir's grace, and what it takes to list and to claim. Before that, one that no executor has
-   * found yet holds itself for blind for as long as its peers' last words count, though all of them
-   * stand still now.
+   * The new owner's grace, and what it takes to list and to claim. Before that, one that no
+   * executor has found yet holds itself for blind for as long as its peers' last words count,
+   * though all of them stand still now.
    */
   private static final long ALONE_MAX_MS = SuspicionLimits.REPORT_MS + 5_000;
 
@@ -72,14 +72,14 @@ final class SimulatedSchedulers {
 
   private final Simulation simulation;
   private final World world;
-  private final Limits limits;
+  private final OwnerLimits limits;
   private final List<Seat> seats = new ArrayList<>();
   private final List<String> seeds;
   private final Map<String, SimulatedScheduler> byAddress = new TreeMap<>();
   private final Map<JobId, Long> aloneSinceMs = new TreeMap<>();
   private int runs;
 
-  SimulatedSchedulers(Simulation simulation, Limits limits) {
+  SimulatedSchedulers(Simulation simulation, OwnerLimits limits) {
     this.simulation = simulation;
     this.world = simulation.world;
     this.limits = limits;
@@ -287,7 +287,7 @@ final class SimulatedSchedulers {
       simulation.network.cut(scheduler.address(), executor, forMs);
       simulation.network.cut(executor, scheduler.address(), forMs);
     }
-    long uselessMs = Limits.EXECUTOR_SILENT_MS + SuspicionLimits.USELESS_MS + USELESS_SLACK_MS;
+    long uselessMs = OwnerLimits.EXECUTOR_SILENT_MS + SuspicionLimits.USELESS_MS + USELESS_SLACK_MS;
     if (mild && forMs > uselessMs) {
       world.after(uselessMs, () -> checkUseless(scheduler));
     }

@@ -1,8 +1,9 @@
 package io.mangonel.workbench.simulation;
 
 import io.mangonel.core.agent.AgentEvent;
+import io.mangonel.core.agent.AgentLimits;
 import io.mangonel.core.agent.Recovered;
-import io.mangonel.core.owner.Limits;
+import io.mangonel.core.owner.OwnerLimits;
 import io.mangonel.core.record.Change;
 import io.mangonel.core.record.TerminalRecord;
 import io.mangonel.core.task.ExecutorId;
@@ -55,7 +56,7 @@ public final class Simulation {
   private static final int DOWN_MAX_MS = 3_000;
 
   /** Well below the time after which it is given up. */
-  private static final int RESTART_MAX_MS = (int) Limits.EXECUTOR_LOST_MS / 2;
+  private static final int RESTART_MAX_MS = (int) OwnerLimits.EXECUTOR_LOST_MS / 2;
 
   private static final int STOPPED_MAX_MS = 20_000;
   private static final int CUT_MAX_MS = 8_000;
@@ -63,7 +64,7 @@ public final class Simulation {
   private static final int SHORT_CUT_MAX_MS = 3_000;
 
   /** Shorter than what anybody takes for a death. */
-  private static final int PAUSE_MAX_MS = (int) Limits.EXECUTOR_LOST_MS - 4_000;
+  private static final int PAUSE_MAX_MS = (int) OwnerLimits.EXECUTOR_LOST_MS - 4_000;
 
   final World world;
   final Network network;
@@ -72,7 +73,7 @@ public final class Simulation {
   final SimulatedClients clients;
   final SimulatedSchedulers schedulers;
   final Scenario scenario;
-  private final io.mangonel.core.agent.Limits agentLimits;
+  private final AgentLimits agentLimits;
   private final Map<ExecutorId, SimulatedExecutor> executors = new TreeMap<>();
   private final Map<ExecutorId, Integer> runs = new TreeMap<>();
 
@@ -85,7 +86,7 @@ public final class Simulation {
     this.world = new World(seed, verbose, faultyMs());
     world.say("seed " + seed + ", " + scenario);
     this.network = new Network(world);
-    Limits limits = SimulatedLimits.owner(world.random, scenario);
+    OwnerLimits limits = SimulatedLimits.owner(world.random, scenario);
     this.store = new SimulatedStore(world, network, new Durable());
     this.oracle = new Oracle(world, store, limits, scenario);
     this.clients = new SimulatedClients(this);

@@ -4,8 +4,8 @@ import io.mangonel.cli.options.CommandFailure;
 import io.mangonel.planner.bind.TypeText;
 import io.mangonel.planner.carrier.ClientType;
 import io.mangonel.planner.ir.DataType;
-import io.mangonel.workbench.contest.Answer;
 import io.mangonel.workbench.contest.ClusterClient;
+import io.mangonel.workbench.contest.ContestAnswer;
 import io.mangonel.workbench.contest.PlainDuckDb;
 import java.io.IOException;
 import java.sql.SQLException;
@@ -41,14 +41,14 @@ final class Comparison {
   }
 
   Verdict verdict(String sql) {
-    Answer expected;
+    ContestAnswer expected;
     try {
       expected = plain.answer(asClientsSee(sql));
     } catch (IOException | SQLException e) {
       return refused(sql, String.valueOf(e.getMessage()));
     }
     try {
-      Answer actual = cluster.answer(sql);
+      ContestAnswer actual = cluster.answer(sql);
       Optional<String> difference = difference(sql, actual, expected);
       return difference
           .<Verdict>map(Verdict.Wrong::new)
@@ -58,7 +58,8 @@ final class Comparison {
     }
   }
 
-  private static Optional<String> difference(String sql, Answer actual, Answer expected) {
+  private static Optional<String> difference(
+      String sql, ContestAnswer actual, ContestAnswer expected) {
     Optional<String> difference = actual.differenceTo(expected);
     boolean ordered = Suite.isOrdered(sql);
     return difference.isEmpty() && ordered ? actual.differenceInOrder(expected) : difference;

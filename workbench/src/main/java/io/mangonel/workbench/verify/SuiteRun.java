@@ -1,8 +1,8 @@
 package io.mangonel.workbench.verify;
 
 import io.mangonel.planner.distribute.JoinMode;
-import io.mangonel.workbench.contest.Cluster;
 import io.mangonel.workbench.contest.ClusterClient;
+import io.mangonel.workbench.contest.ContestCluster;
 import io.mangonel.workbench.contest.PlainDuckDb;
 import io.mangonel.workbench.contest.Resources;
 import java.io.PrintStream;
@@ -16,7 +16,7 @@ final class SuiteRun {
 
   private final Suite suite;
   private final Resources resources;
-  private final Cluster cluster;
+  private final ContestCluster cluster;
   private final PlainDuckDb plain;
 
   /** Starts both; {@code resources} ends them. */
@@ -26,8 +26,8 @@ final class SuiteRun {
     this.plain =
         resources.add(PlainDuckDb.open(1, MEMORY_MB, resources.directory().resolve("spill")));
     this.cluster =
-        Cluster.start(
-            new Cluster.Setup(
+        ContestCluster.start(
+            new ContestCluster.Setup(
                 "cluster", resources.directory(), suite.data(), EXECUTORS, 1, MEMORY_MB),
             resources);
     ClusterClient client = connect(JoinMode.AUTO);

@@ -3,7 +3,7 @@ package io.mangonel.workbench.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import io.mangonel.workbench.contest.Answer;
+import io.mangonel.workbench.contest.ContestAnswer;
 import java.math.BigDecimal;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 /** The arithmetic and the text of the reports; nothing is timed here. */
 class TpchReportTest {
   private static final TpchReport.Setup SETUP = new TpchReport.Setup(0.1, 2, 12_000, 1, "AUTO");
-  private static final Answer ANSWER =
-      new Answer(List.of(List.of("a", new BigDecimal("1.50")), List.of("b", 2.0)));
+  private static final ContestAnswer ANSWER =
+      new ContestAnswer(List.of(List.of("a", new BigDecimal("1.50")), List.of("b", 2.0)));
 
   @Test
   void figures() {
@@ -29,16 +29,19 @@ class TpchReportTest {
 
   @Test
   void answersAreComparedWithoutTheirOrder() {
-    Answer turned = new Answer(List.of(List.of("b", 2.0), List.of("a", new BigDecimal("1.50"))));
-    Answer rounded =
-        new Answer(List.of(List.of("a", new BigDecimal("1.50")), List.of("b", 2.0000000000001)));
+    ContestAnswer turned =
+        new ContestAnswer(List.of(List.of("b", 2.0), List.of("a", new BigDecimal("1.50"))));
+    ContestAnswer rounded =
+        new ContestAnswer(
+            List.of(List.of("a", new BigDecimal("1.50")), List.of("b", 2.0000000000001)));
     assertThat(turned.differenceTo(ANSWER)).isEmpty();
     assertThat(turned.checksum()).isEqualTo(ANSWER.checksum());
     assertThat(rounded.differenceTo(ANSWER)).isEmpty();
     assertThat(rounded.checksum()).isEqualTo(ANSWER.checksum());
-    assertThat(new Answer(List.of(List.of("a", new BigDecimal("1.5")))).differenceTo(ANSWER))
+    assertThat(new ContestAnswer(List.of(List.of("a", new BigDecimal("1.5")))).differenceTo(ANSWER))
         .contains("1 rows instead of 2");
-    Answer other = new Answer(List.of(List.of("a", new BigDecimal("1.51")), List.of("b", 2.0)));
+    ContestAnswer other =
+        new ContestAnswer(List.of(List.of("a", new BigDecimal("1.51")), List.of("b", 2.0)));
     assertThat(other.differenceTo(ANSWER)).contains("[a, 1.51] instead of [a, 1.50]");
     assertThat(other.checksum()).isNotEqualTo(ANSWER.checksum());
   }
@@ -51,7 +54,7 @@ class TpchReportTest {
 
   @Test
   void aWrongAnswerHasNoTime() {
-    Answer none = new Answer(List.of());
+    ContestAnswer none = new ContestAnswer(List.of());
     var cell = TpchReport.Cell.of(List.of(answered(10)), none);
     assertThat(cell.time()).isEmpty();
     assertThat(cell.problem()).isEqualTo("wrong: 2 rows instead of 0");

@@ -1,11 +1,10 @@
 package io.mangonel.workbench.mutants;
 
-import org.junit.jupiter.api.io.TempDir;
-import java.nio.file.Files;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +12,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 final class MutantsTest {
   private static final int MUTANTS_MIN = 30;
@@ -41,10 +41,11 @@ final class MutantsTest {
     mutants.forEach(mutant -> rules.removeAll(mutant.rules()));
     assertThat(rules).as("rules without a mutant").isEmpty();
     Path page = Path.of("MUTANTS.md");
-Path fresh = Files.copy(page, directory.resolve("page.md"));
-MutantTable.write(fresh, mutants, Map.of());
-assertThat(page).hasSameTextualContentAs(fresh);
-assertThat(MutantTable.read(page).stream().map(MutantTable.Row::mutant)).hasSameElementsAs(mutants.stream().map(Mutant::name).toList());
+    Path fresh = Files.copy(page, directory.resolve("page.md"));
+    MutantTable.write(fresh, mutants, Map.of());
+    assertThat(page).hasSameTextualContentAs(fresh);
+    assertThat(MutantTable.read(page).stream().map(MutantTable.Row::mutant))
+        .hasSameElementsAs(mutants.stream().map(Mutant::name).toList());
   }
 
   @Test

@@ -1,6 +1,6 @@
 package io.mangonel.workbench.trouble;
 
-import io.mangonel.workbench.chaos.network.Shell;
+import io.mangonel.workbench.chaos.network.SystemCommands;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -52,7 +52,7 @@ record Certificates(Path authority, Path certificate, Path key, Path stranger) {
     command.addAll(List.of("-keyalg", "EC", "-groupname", "secp256r1", "-validity", "30"));
     command.addAll(List.of("-keystore", store.toString(), "-storepass", PASSWORD));
     command.addAll(List.of(options));
-    var _ = Shell.must(command.toArray(String[]::new));
+    var _ = SystemCommands.must(command.toArray(String[]::new));
   }
 
   private static Path certificate(KeyStore keys, String name, Path directory)

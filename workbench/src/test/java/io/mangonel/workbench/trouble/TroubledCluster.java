@@ -2,8 +2,8 @@ package io.mangonel.workbench.trouble;
 
 import io.mangonel.core.task.JobId;
 import io.mangonel.executor.ExecutorConfig;
+import io.mangonel.executor.ExecutorLimits;
 import io.mangonel.executor.ExecutorServer;
-import io.mangonel.executor.Limits;
 import io.mangonel.scheduler.SchedulerConfig;
 import io.mangonel.scheduler.SchedulerServer;
 import io.mangonel.scheduler.loop.FencedException;
@@ -117,7 +117,7 @@ final class TroubledCluster implements AutoCloseable {
             1L << 30,
             false,
             List.of(data));
-    ExecutorServer executor = ExecutorServer.start(config, Limits.of(directory));
+    ExecutorServer executor = ExecutorServer.start(config, ExecutorLimits.of(directory));
     if (!executor.awaitRegistered(REGISTER_MAX_MS)) {
       executor.close();
       throw new IOException(name + " is not registered");

@@ -2,7 +2,7 @@ package io.mangonel.workbench.verify;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mangonel.workbench.contest.Answer;
+import io.mangonel.workbench.contest.ContestAnswer;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -39,8 +39,8 @@ class DialectSuiteTest {
 
   @Test
   void orderCountsOnlyWhereItIsAskedFor() {
-    Answer up = new Answer(List.of(List.of(1), List.of(2)));
-    Answer down = new Answer(List.of(List.of(2), List.of(1)));
+    ContestAnswer up = new ContestAnswer(List.of(List.of(1), List.of(2)));
+    ContestAnswer down = new ContestAnswer(List.of(List.of(2), List.of(1)));
     assertThat(up.differenceTo(down)).isEmpty();
     assertThat(up.differenceInOrder(down)).contains("row 0 is [1] instead of [2]");
     assertThat(up.differenceInOrder(up)).isEmpty();

@@ -4,7 +4,7 @@ import io.mangonel.cli.options.ClientOptions.HostAndPort;
 import io.mangonel.tpch.TpchGenerator;
 import io.mangonel.workbench.chaos.record.Findings;
 import io.mangonel.workbench.chaos.record.History;
-import io.mangonel.workbench.contest.Answer;
+import io.mangonel.workbench.contest.ContestAnswer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,11 +30,11 @@ public final class Load implements AutoCloseable {
   private static final int CANCEL_MAX_MS = 2_000;
 
   private final Questions questions;
-  private final Doors doors;
+  private final ClientCalls calls;
   private final List<HostAndPort> addresses;
   private final Path data;
   private final Duration retention;
-  private final Tally tally = new Tally();
+  private final LoadTally tally = new LoadTally();
   private final Findings findings;
   private final History history;
   private final Set<String> accepted = ConcurrentHashMap.newKeySet();
@@ -57,7 +57,7 @@ public final class Load implements AutoCloseable {
       History history) {
     this.retention = retention;
     this.questions = Questions.prepare(data, spill);
-    this.doors = new Doors(data, drivers, accepted::add);
+    this.calls = new ClientCalls(data, drivers, accepted::add);
     this.addresses = List.copyOf(addresses);
     this.data = data;
     this.findings = findings;
@@ -65,10 +65,10 @@ public final class Load implements AutoCloseable {
   }
 
   public boolean hasJdbc() {
-    return doors.hasJdbc();
+    return calls.hasJdbc();
   }
 
-  public Tally tally() {
+  public LoadTally tally() {
     return tally;
   }
 
@@ -80,7 +80,7 @@ public final class Load implements AutoCloseable {
   /** Makes the views that all questions use. */
   public void createViews() {
     for (String view : TpchGenerator.createViews(data)) {
-      untilRight("view", () -> doors.session(view, Map.of(), addresses), Optional.empty());
+      untilRight("view", () -> calls.session(view, Map.of(), addresses), Optional.empty());
     }
   }
 
@@ -120,17 +120,17 @@ public final class Load implements AutoCloseable {
       view(name, order, random);
     } else if (what == 2) {
       twice(name, order, random);
-    } else if (what <= 4 && doors.hasJdbc()) {
+    } else if (what <= 4 && calls.hasJdbc()) {
       Question question = questions.counting(random);
       untilRight(
           "stock JDBC",
-          () -> doors.jdbc(question.sql(), order.get(random.nextInt(order.size()))),
+          () -> calls.jdbc(question.sql(), order.get(random.nextInt(order.size()))),
           Optional.of(question.expected()));
     } else {
       Question question = questions.next(random);
       untilRight(
           question.kind(),
-          () -> doors.session(question.sql(), question.settings(), order),
+          () -> calls.session(question.sql(), question.settings(), order),
           Optional.of(question.expected()));
     }
   }
@@ -139,10 +139,10 @@ public final class Load implements AutoCloseable {
     Question question = questions.longOne();
     Instant start = Instant.now();
     Told told =
-        doors.cancelled(question.sql(), question.settings(), order, random.nextInt(CANCEL_MAX_MS));
+        calls.cancelled(question.sql(), question.settings(), order, random.nextInt(CANCEL_MAX_MS));
     tally.asked("cancel");
     switch (told) {
-      case Told.Rows(Answer answer) -> check("cancel", start, answer, question.expected());
+      case Told.Rows(ContestAnswer answer) -> check("cancel", start, answer, question.expected());
       case Told.Failed failed -> {
         tally.ended("cancel", failed.message().contains("cancel"));
         tally.told("cancel: " + failed.shortened());
@@ -157,16 +157,16 @@ public final class Load implements AutoCloseable {
     Question question = questions.counting(random);
     untilRight(
         "create view",
-        () -> doors.session(create + "(" + question.sql() + ")", Map.of(), order),
+        () -> calls.session(create + "(" + question.sql() + ")", Map.of(), order),
         Optional.empty());
     List<HostAndPort> others = order.reversed();
     untilRight(
         "read view",
-        () -> doors.session("SELECT * FROM chaos_" + name, Map.of(), others),
+        () -> calls.session("SELECT * FROM chaos_" + name, Map.of(), others),
         Optional.of(question.expected()));
     untilRight(
         "drop view",
-        () -> doors.session("DROP VIEW IF EXISTS chaos_" + name, Map.of(), order),
+        () -> calls.session("DROP VIEW IF EXISTS chaos_" + name, Map.of(), order),
         Optional.empty());
   }
 
@@ -195,8 +195,8 @@ public final class Load implements AutoCloseable {
         () -> {
           String under = key + "-" + failedJobs;
           Set<String> jobs = told.computeIfAbsent(under, _ -> new ConcurrentSkipListSet<>());
-          Told outcome = doors.keyed(question, under, address, jobs::add);
-          if (outcome instanceof Told.Failed && jobs.stream().anyMatch(doors.failedAt(addresses))) {
+          Told outcome = calls.keyed(question, under, address, jobs::add);
+          if (outcome instanceof Told.Failed && jobs.stream().anyMatch(calls.failedAt(addresses))) {
             failedJobs.incrementAndGet();
           }
           return outcome;
@@ -213,12 +213,12 @@ public final class Load implements AutoCloseable {
   }
 
   /** Sends again as long as it is told to. */
-  private void untilRight(String kind, Supplier<Told> attempt, Optional<Answer> expected) {
+  private void untilRight(String kind, Supplier<Told> attempt, Optional<ContestAnswer> expected) {
     Instant start = Instant.now();
     tally.asked(kind);
     while (true) {
       switch (attempt.get()) {
-        case Told.Rows(Answer answer) -> {
+        case Told.Rows(ContestAnswer answer) -> {
           expected.ifPresentOrElse(
               right -> check(kind, start, answer, right), () -> right(kind, start));
           return;
@@ -263,7 +263,7 @@ public final class Load implements AutoCloseable {
     }
   }
 
-  private void check(String kind, Instant start, Answer answer, Answer expected) {
+  private void check(String kind, Instant start, ContestAnswer answer, ContestAnswer expected) {
     Optional<String> difference = answer.differenceTo(expected);
     if (difference.isPresent()) {
       findings.add("a wrong answer, " + kind + ": " + difference.get());

@@ -1,7 +1,7 @@
 package io.mangonel.workbench.chaos.load;
 
 import io.mangonel.cli.options.CommandFailure;
-import io.mangonel.workbench.contest.Answer;
+import io.mangonel.workbench.contest.ContestAnswer;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -19,8 +19,8 @@ final class Patience {
   /**
    * @param giveUp makes the try end; called when it did not within {@code max}
    */
-  static Told tried(Callable<Answer> attempt, Duration max, Runnable giveUp) {
-    CompletableFuture<Answer> answer = new CompletableFuture<>();
+  static Told tried(Callable<ContestAnswer> attempt, Duration max, Runnable giveUp) {
+    CompletableFuture<ContestAnswer> answer = new CompletableFuture<>();
     Thread.ofPlatform()
         .daemon()
         .name("attempt")

@@ -1,6 +1,6 @@
 package io.mangonel.workbench.chaos.load;
 
-import io.mangonel.workbench.contest.Answer;
+import io.mangonel.workbench.contest.ContestAnswer;
 import java.util.Map;
 
 /**
@@ -8,4 +8,4 @@ import java.util.Map;
  *
  * @param kind what it is counted as
  */
-record Question(String kind, String sql, Map<String, String> settings, Answer expected) {}
+record Question(String kind, String sql, Map<String, String> settings, ContestAnswer expected) {}

@@ -1,11 +1,12 @@
 package io.mangonel.workbench.chaos.load;
 
+import io.mangonel.workbench.contest.ContestAnswer;
 import java.util.List;
 
 /** What came of one try. */
 sealed interface Told {
   /** The rows. */
-  record Rows(io.mangonel.workbench.contest.Answer answer) implements Told {}
+  record Rows(ContestAnswer answer) implements Told {}
 
   /** An error. */
   record Failed(String message) implements Told {

@@ -27,7 +27,7 @@ public final class Disk implements AutoCloseable {
   public static Disk mount(Path directory, int megabytes) throws IOException {
     Files.createDirectories(directory);
     var _ =
-        Shell.must(
+        SystemCommands.must(
             "mount",
             "-t",
             "tmpfs",
@@ -88,6 +88,6 @@ public final class Disk implements AutoCloseable {
 
   @Override
   public void close() {
-    var _ = Shell.run("umount", "-l", directory.toString());
+    var _ = SystemCommands.run("umount", "-l", directory.toString());
   }
 }

@@ -43,17 +43,18 @@ public final class Namespaces implements AutoCloseable {
 
   /** Why there can be none here; empty when there can. */
   public static Optional<String> obstacle() {
-    if (!Shell.run("id", "-u").output().equals("0")) {
+    if (!SystemCommands.run("id", "-u").output().equals("0")) {
       return Optional.of("not root");
     }
     String probe = PREFIX + ProcessHandle.current().pid() + "-probe";
-    Shell.Ended made = Shell.run("ip", "netns", "add", probe);
+    SystemCommands.Ended made = SystemCommands.run("ip", "netns", "add", probe);
     if (made.code() != 0) {
       return Optional.of("ip netns add: " + made.output());
     }
-    Shell.Ended link =
-        Shell.run("ip", "-n", probe, "link", "add", "v0", "type", "veth", "peer", "name", "v1");
-    var _ = Shell.run("ip", "netns", "del", probe);
+    SystemCommands.Ended link =
+        SystemCommands.run(
+            "ip", "-n", probe, "link", "add", "v0", "type", "veth", "peer", "name", "v1");
+    var _ = SystemCommands.run("ip", "netns", "del", probe);
     return link.code() == 0 ? Optional.empty() : Optional.of("no veth: " + link.output());
   }
 
@@ -71,7 +72,7 @@ public final class Namespaces implements AutoCloseable {
   }
 
   private static String freeNetwork() {
-    String routes = Shell.must("ip", "-4", "route", "show");
+    String routes = SystemCommands.must("ip", "-4", "route", "show");
     int start = (int) (ProcessHandle.current().pid() % NETWORKS);
     for (int i = 0; i < NETWORKS; i++) {
       String network = "10.213." + (start + i) % NETWORKS;
@@ -83,40 +84,43 @@ public final class Namespaces implements AutoCloseable {
   }
 
   private static boolean hasFilters() {
-    return Shell.run("nft", "--version").code() == 0;
+    return SystemCommands.run("nft", "--version").code() == 0;
   }
 
   /** Whether this kernel can delay packets; asked on a device that only this process has. */
   private static boolean hasNetem() {
     String probe = PREFIX + ProcessHandle.current().pid() + "-netem";
-    if (Shell.run("ip", "netns", "add", probe).code() != 0) {
+    if (SystemCommands.run("ip", "netns", "add", probe).code() != 0) {
       return false;
     }
     boolean has =
-        Shell.run("tc", "-n", probe, "qdisc", "add", "dev", "lo", "root", "netem", "delay", "1ms")
+        SystemCommands.run(
+                    "tc", "-n", probe, "qdisc", "add", "dev", "lo", "root", "netem", "delay", "1ms")
                 .code()
             == 0;
-    var _ = Shell.run("ip", "netns", "del", probe);
+    var _ = SystemCommands.run("ip", "netns", "del", probe);
     return has;
   }
 
   private void build(List<String> names) {
-    var _ = Shell.must("ip", "link", "add", bridge(), "type", "bridge");
-    var _ = Shell.must("ip", "addr", "add", network + ".1/24", "dev", bridge());
-    var _ = Shell.must("ip", "link", "set", bridge(), "up");
+    var _ = SystemCommands.must("ip", "link", "add", bridge(), "type", "bridge");
+    var _ = SystemCommands.must("ip", "addr", "add", network + ".1/24", "dev", bridge());
+    var _ = SystemCommands.must("ip", "link", "set", bridge(), "up");
     for (int i = 0; i < names.size(); i++) {
       String name = names.get(i);
       String space = space(name);
       String outside = id + "v" + i;
       addresses.put(name, network + "." + (i + 2));
-      var _ = Shell.must("ip", "netns", "add", space);
+      var _ = SystemCommands.must("ip", "netns", "add", space);
       var _ =
-          Shell.must(
+          SystemCommands.must(
               "ip", "link", "add", outside, "type", "veth", "peer", "name", "eth0", "netns", space);
-      var _ = Shell.must("ip", "link", "set", outside, "master", bridge(), "up");
-      var _ = Shell.must("ip", "-n", space, "addr", "add", address(name) + "/24", "dev", "eth0");
-      var _ = Shell.must("ip", "-n", space, "link", "set", "eth0", "up");
-      var _ = Shell.must("ip", "-n", space, "link", "set", "lo", "up");
+      var _ = SystemCommands.must("ip", "link", "set", outside, "master", bridge(), "up");
+      var _ =
+          SystemCommands.must(
+              "ip", "-n", space, "addr", "add", address(name) + "/24", "dev", "eth0");
+      var _ = SystemCommands.must("ip", "-n", space, "link", "set", "eth0", "up");
+      var _ = SystemCommands.must("ip", "-n", space, "link", "set", "lo", "up");
     }
   }
 
@@ -168,7 +172,9 @@ public final class Namespaces implements AutoCloseable {
    */
   private void knock(String from, String to) {
     String connect = "echo > /dev/tcp/%s/9".formatted(address(to));
-    var _ = Shell.run("ip", "netns", "exec", space(from), "timeout", "0.2", "bash", "-c", connect);
+    var _ =
+        SystemCommands.run(
+            "ip", "netns", "exec", space(from), "timeout", "0.2", "bash", "-c", connect);
   }
 
   /** Neither hears of the other. */
@@ -207,18 +213,19 @@ public final class Namespaces implements AutoCloseable {
     List<String> command =
         new ArrayList<>(List.of("tc", "-n", space, "qdisc", "add", "dev", "eth0", "root"));
     command.addAll(how);
-    var _ = Shell.must(command.toArray(String[]::new));
+    var _ = SystemCommands.must(command.toArray(String[]::new));
     return new LinkFault() {
       @Override
       public boolean hasFired() {
         Matcher sent =
-            SENT.matcher(Shell.must("tc", "-n", space, "-s", "qdisc", "show", "dev", "eth0"));
+            SENT.matcher(
+                SystemCommands.must("tc", "-n", space, "-s", "qdisc", "show", "dev", "eth0"));
         return sent.find() && Long.parseLong(sent.group(1)) > 0;
       }
 
       @Override
       public void heal() {
-        var _ = Shell.must("tc", "-n", space, "qdisc", "del", "dev", "eth0", "root");
+        var _ = SystemCommands.must("tc", "-n", space, "qdisc", "del", "dev", "eth0", "root");
       }
     };
   }
@@ -262,23 +269,23 @@ public final class Namespaces implements AutoCloseable {
   }
 
   private static String nft(String space, String command) {
-    return Shell.must("ip", "netns", "exec", space, "nft", command);
+    return SystemCommands.must("ip", "netns", "exec", space, "nft", command);
   }
 
   private LinkFault blackhole(String name, String route) {
     String space = space(name);
-    var _ = Shell.must("ip", "-n", space, "route", "add", "blackhole", route);
+    var _ = SystemCommands.must("ip", "-n", space, "route", "add", "blackhole", route);
     return new LinkFault() {
       @Override
       public boolean hasFired() {
         // It counts nothing; that it is there is all there is to see.
-        return Shell.must("ip", "-n", space, "route", "show", "type", "blackhole")
+        return SystemCommands.must("ip", "-n", space, "route", "show", "type", "blackhole")
             .contains(route.replace("/32", ""));
       }
 
       @Override
       public void heal() {
-        var _ = Shell.must("ip", "-n", space, "route", "del", "blackhole", route);
+        var _ = SystemCommands.must("ip", "-n", space, "route", "del", "blackhole", route);
       }
     };
   }
@@ -317,11 +324,12 @@ public final class Namespaces implements AutoCloseable {
   /** Clears away what processes left that are gone. */
   public static void cleanOthers() {
     Matcher spaces =
-        Pattern.compile("(?m)^" + PREFIX + "(\\d+)-").matcher(Shell.run("ip", "netns").output());
+        Pattern.compile("(?m)^" + PREFIX + "(\\d+)-")
+            .matcher(SystemCommands.run("ip", "netns").output());
     while (spaces.find()) {
       String owner = spaces.group(1);
       if (!Files.exists(Path.of("/proc", owner))) {
-        var _ = Shell.run("sh", "-c", cleaning(), "clean", owner);
+        var _ = SystemCommands.run("sh", "-c", cleaning(), "clean", owner);
       }
     }
   }
@@ -329,6 +337,6 @@ public final class Namespaces implements AutoCloseable {
   @Override
   public void close() {
     String own = String.valueOf(ProcessHandle.current().pid());
-    var _ = Shell.run("sh", "-c", cleaning(), "clean", own);
+    var _ = SystemCommands.run("sh", "-c", cleaning(), "clean", own);
   }
 }

@@ -4,7 +4,7 @@ import io.mangonel.core.graph.GraphTransition;
 import io.mangonel.core.graph.StageEdge;
 import io.mangonel.core.graph.StageKind;
 import io.mangonel.core.graph.StageSpec;
-import io.mangonel.core.owner.Limits;
+import io.mangonel.core.owner.OwnerLimits;
 import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.Failure;
 import io.mangonel.core.task.TaskAttemptId;
@@ -27,7 +27,7 @@ final class DurableGraph {
   private record Winner(TaskAttemptId id, ExecutorId executor, boolean losable) {}
 
   private final List<StageSpec> plan;
-  private final Lineage lineage;
+  private final RowOrigins lineage;
   private final Map<String, Running> running = new TreeMap<>();
   private final Map<String, Winner> winners = new TreeMap<>();
   private final Set<TaskAttemptId> launched = new HashSet<>();
@@ -37,7 +37,7 @@ final class DurableGraph {
   private int sentPartition = -1;
   private boolean publishing;
 
-  DurableGraph(List<StageSpec> plan, Lineage lineage) {
+  DurableGraph(List<StageSpec> plan, RowOrigins lineage) {
     this.plan = plan;
     this.lineage = lineage;
   }
@@ -58,13 +58,13 @@ final class DurableGraph {
   }
 
   boolean isWinner(TaskAttemptId id) {
-    Winner winner = winners.get(Lineage.place(id));
+    Winner winner = winners.get(RowOrigins.place(id));
     return winner != null && winner.id.equals(id);
   }
 
   /** Whether it was launched and does not run any more, or a later attempt took its place. */
   boolean hasEnded(TaskAttemptId id) {
-    Running attempt = running.get(Lineage.place(id));
+    Running attempt = running.get(RowOrigins.place(id));
     return launched.stream().anyMatch(other -> isLater(other, id))
         || (launched.contains(id) && (attempt == null || !attempt.id.equals(id)));
   }
@@ -72,7 +72,7 @@ final class DurableGraph {
   /** One of the same number is of another owner, who never heard of this one. */
   private static boolean isLater(TaskAttemptId other, TaskAttemptId id) {
     return !other.equals(id)
-        && Lineage.place(other).equals(Lineage.place(id))
+        && RowOrigins.place(other).equals(RowOrigins.place(id))
         && (other.stageAttempt() > id.stageAttempt() || other.attempt() >= id.attempt());
   }
 
@@ -122,7 +122,7 @@ final class DurableGraph {
   }
 
   private void launch(TaskAttemptId id, ExecutorId executor) {
-    String place = Lineage.place(id);
+    String place = RowOrigins.place(id);
     Oracle.check(
         publishing == (kind(id) == StageKind.PUBLISH), "T16: launched, publishing or not: " + id);
     Oracle.check(launched.add(id), "launched twice in the log: " + id);
@@ -130,14 +130,14 @@ final class DurableGraph {
     Oracle.check(
         !winners.containsKey(place), "a finished task runs again: " + id + " of " + winners);
     Oracle.check(
-        deaths.getOrDefault(place, 0) < Limits.EXECUTOR_DEATHS_MAX,
+        deaths.getOrDefault(place, 0) < OwnerLimits.EXECUTOR_DEATHS_MAX,
         "T14: runs again after " + deaths + ": " + id);
     Oracle.check(!running.containsKey(place), "two attempts at a time: " + id + " of " + running);
     running.put(place, new Running(id, executor));
   }
 
   private void succeed(TaskAttemptId id, boolean losable) {
-    String place = Lineage.place(id);
+    String place = RowOrigins.place(id);
     Running attempt = running.remove(place);
     Oracle.check(attempt != null && attempt.id.equals(id), "success of what does not run: " + id);
     if (attempt == null) {
@@ -160,11 +160,11 @@ final class DurableGraph {
   }
 
   private void fail(TaskAttemptId id, Failure failure) {
-    Running attempt = running.remove(Lineage.place(id));
+    Running attempt = running.remove(RowOrigins.place(id));
     Oracle.check(attempt != null && attempt.id.equals(id), "failure of what does not run: " + id);
     switch (failure) {
       case Failure.ResourceExhausted _, Failure.Io _, Failure.FetchFailed _ ->
-          failures.merge(Lineage.place(id), 1, Integer::sum);
+          failures.merge(RowOrigins.place(id), 1, Integer::sum);
       case Failure.ExecutorLost _ -> died(id);
       case Failure.UserError _,
           Failure.InputChanged _,
@@ -173,9 +173,9 @@ final class DurableGraph {
           Failure.HolderUnreachable _ -> {}
     }
     if (failure instanceof Failure.FetchFailed(var producer, _) && !publishing) {
-      Winner winner = winners.get(Lineage.place(producer));
+      Winner winner = winners.get(RowOrigins.place(producer));
       if (winner != null && winner.id.equals(producer)) {
-        lose(producer.stage(), List.of(Lineage.place(producer)));
+        lose(producer.stage(), List.of(RowOrigins.place(producer)));
       }
     }
   }
@@ -183,7 +183,7 @@ final class DurableGraph {
   /** A rename is not what an executor dies of. */
   private void died(TaskAttemptId id) {
     if (kind(id) != StageKind.PUBLISH) {
-      deaths.merge(Lineage.place(id), 1, Integer::sum);
+      deaths.merge(RowOrigins.place(id), 1, Integer::sum);
     }
   }
 

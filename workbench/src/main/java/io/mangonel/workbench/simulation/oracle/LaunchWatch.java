@@ -9,7 +9,7 @@ import io.mangonel.core.message.ToScheduler.Register;
 import io.mangonel.core.message.ToScheduler.SlotsReserved;
 import io.mangonel.core.message.ToScheduler.TaskUpdates;
 import io.mangonel.core.owner.Event;
-import io.mangonel.core.owner.Limits;
+import io.mangonel.core.owner.OwnerLimits;
 import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.core.task.TaskLaunch;
@@ -38,8 +38,8 @@ public final class LaunchWatch {
    * @param tickMs the time between two ticks
    */
   public LaunchWatch(long tickMs) {
-    this.ticksMax = (int) (Limits.LAUNCH_RETRY_MS / tickMs) + TICKS_SLACK;
-    this.tickGapMs = Limits.TICK_GAP_MS;
+    this.ticksMax = (int) (OwnerLimits.LAUNCH_RETRY_MS / tickMs) + TICKS_SLACK;
+    this.tickGapMs = OwnerLimits.TICK_GAP_MS;
   }
 
   public void sent(ExecutorId executor, List<TaskLaunch> launches) {

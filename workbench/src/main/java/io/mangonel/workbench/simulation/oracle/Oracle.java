@@ -3,7 +3,7 @@ package io.mangonel.workbench.simulation.oracle;
 import io.mangonel.core.graph.GraphTransition;
 import io.mangonel.core.graph.StageKind;
 import io.mangonel.core.graph.StageSpec;
-import io.mangonel.core.owner.Limits;
+import io.mangonel.core.owner.OwnerLimits;
 import io.mangonel.core.record.Change;
 import io.mangonel.core.record.Commit;
 import io.mangonel.core.record.JobPlan;
@@ -36,9 +36,9 @@ public final class Oracle {
 
   private final World world;
   private final SimulatedStore store;
-  private final Limits limits;
+  private final OwnerLimits limits;
   private final Scenario scenario;
-  private final Lineage lineage = new Lineage();
+  private final RowOrigins lineage = new RowOrigins();
   private final Evidence evidence = new Evidence();
   private final Map<JobId, DurableGraph> graphs = new TreeMap<>();
   private final Map<JobId, List<TaskAttemptId>> manifests = new TreeMap<>(); // Rule T16.
@@ -66,7 +66,7 @@ public final class Oracle {
   private final Map<Incarnation, SchedulerWatch> schedulers = new TreeMap<>();
   private final Map<String, JobId> submits = new TreeMap<>(); // By idempotency key.
 
-  public Oracle(World world, SimulatedStore store, Limits limits, Scenario scenario) {
+  public Oracle(World world, SimulatedStore store, OwnerLimits limits, Scenario scenario) {
     this.world = world;
     this.store = store;
     this.limits = limits;
@@ -335,7 +335,7 @@ public final class Oracle {
       var before = manifests.putIfAbsent(id.job(), producers);
       check(before == null || before.equals(producers), "T16: " + before + ", then " + producers);
     }
-    var actual = producers.stream().map(Lineage::place).toList();
+    var actual = producers.stream().map(RowOrigins::place).toList();
     check(actual.equals(lineage.inputsOf(id)), "inputs of " + id + ": " + actual);
   }
 
@@ -344,7 +344,7 @@ public final class Oracle {
   /** An executor starts an attempt: once in all history. */
   public void started(TaskAttemptId id) {
     check(started.add(id), "ran twice: " + id);
-    String place = id.job() + "/" + lineage.planEpoch(id) + "/" + Lineage.place(id);
+    String place = id.job() + "/" + lineage.planEpoch(id) + "/" + RowOrigins.place(id);
     TaskAttemptId before = startedPlaces.put(place, id);
     boolean allowed =
         before == null
@@ -403,7 +403,7 @@ public final class Oracle {
    *
    * @param bytes others than before are other rows, or another order
    */
-  private record Sent(Lineage.Rows rows, long bytes) {}
+  private record Sent(RowOrigins.Rows rows, long bytes) {}
 
   private Sent sent(TerminalRecord.ResultPart part) {
     return new Sent(lineage.of(part.attempt()), part.output().bytes());
@@ -430,7 +430,7 @@ public final class Oracle {
     if (record instanceof TerminalRecord.Failed failed
         && failed.message().contains(" times, last")) {
       check(
-          graph(job).failuresMost() >= Limits.ATTEMPTS_MAX,
+          graph(job).failuresMost() >= OwnerLimits.ATTEMPTS_MAX,
           "failed after " + graph(job).failuresMost() + " attempts: " + failed);
     }
     if (record instanceof TerminalRecord.Failed failed
@@ -442,7 +442,7 @@ public final class Oracle {
     if (!(record instanceof TerminalRecord.Finished finishedRecord)) {
       return;
     }
-    Lineage.Rows all = Lineage.Rows.none();
+    RowOrigins.Rows all = RowOrigins.Rows.none();
     var partitions = new TreeSet<Integer>();
     int tasks = 0;
     for (var part : finishedRecord.result()) {

@@ -8,7 +8,7 @@ import io.mangonel.core.message.ToExecutor.LaunchTasks;
 import io.mangonel.core.message.ToExecutor.RemoveJobData;
 import io.mangonel.core.owner.Effect;
 import io.mangonel.core.owner.Event;
-import io.mangonel.core.owner.Limits;
+import io.mangonel.core.owner.OwnerLimits;
 import io.mangonel.core.record.Change;
 import io.mangonel.core.record.Commit;
 import io.mangonel.core.record.TerminalRecord;
@@ -37,7 +37,7 @@ public final class SchedulerWatch {
 
   private final Oracle oracle;
   private final SimulatedStore store;
-  private final Limits limits;
+  private final OwnerLimits limits;
   private final Incarnation self;
   private final Readers readers;
   private final Leavers leavers = new Leavers();
@@ -56,7 +56,8 @@ public final class SchedulerWatch {
   /**
    * @param nowMs the world's time, as all times here
    */
-  SchedulerWatch(Oracle oracle, SimulatedStore store, Limits limits, Incarnation self, long nowMs) {
+  SchedulerWatch(
+      Oracle oracle, SimulatedStore store, OwnerLimits limits, Incarnation self, long nowMs) {
     this.oracle = oracle;
     this.store = store;
     this.limits = limits;
@@ -131,8 +132,8 @@ public final class SchedulerWatch {
     check(store.count(self) == commit.count(), "D2: sent before the one before was settled");
     int operations = 1 + commit.changes().stream().mapToInt(Change::operations).sum();
     int bytes = commit.changes().stream().mapToInt(Change::bytes).sum();
-    check(operations <= Limits.COMMIT_OPERATIONS_MAX, "D9: " + operations + " operations");
-    check(bytes <= Limits.COMMIT_BYTES_MAX, "D9: " + bytes + " bytes");
+    check(operations <= OwnerLimits.COMMIT_OPERATIONS_MAX, "D9: " + operations + " operations");
+    check(bytes <= OwnerLimits.COMMIT_BYTES_MAX, "D9: " + bytes + " bytes");
     for (TaskAttemptId id : endedIn(commit)) {
       check(!acknowledged.contains(id), "D5: acknowledged before it was committed: " + id);
     }
@@ -278,7 +279,7 @@ public final class SchedulerWatch {
     check(
         settled()
             || (open != null && oracle.isVoid(open))
-            || nowMs - openSinceMs <= Limits.UNCOMMITTED_AGE_MAX_MS
+            || nowMs - openSinceMs <= OwnerLimits.UNCOMMITTED_AGE_MAX_MS
             || !store.present(self), // What it does then executors and store refuse.
         "D9: launched " + (nowMs - openSinceMs) + " ms ahead of the store");
     check(

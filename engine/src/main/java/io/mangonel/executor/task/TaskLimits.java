@@ -1,0 +1,56 @@
+package io.mangonel.executor.task;
+
+/** The limits of one attempt. Their defaults are the constants of the same names. */
+public record TaskLimits(
+    long timeoutMs, long publishMs, int partitionsInOneFileMax, int inlineBytesMax, int batchRows) {
+  /** The longest that an attempt may run. */
+  private static final long TIMEOUT_MS = 4 * 3_600_000L;
+
+  /** Publishing that takes longer is continued on another executor (rule T16). */
+  private static final long PUBLISH_MS = 300_000;
+
+  /**
+   * Up to this many partitions share one file that readers filter, which was measured to cost less
+   * than splitting. More partitions get a file each.
+   */
+  private static final int PARTITIONS_IN_ONE_FILE_MAX = 5;
+
+  /**
+   * A result up to this size travels in the task's status (rule D9). The parts of one answer share
+   * {@link #INLINE_PARTS_BYTES_MAX}.
+   */
+  private static final int INLINE_BYTES_MAX = 64 << 10;
+
+  /** The rows in one Arrow batch of a result. */
+  private static final int BATCH_ROWS = 16_384;
+
+  /**
+   * The nice value that is added for threads of long tasks. They get a tenth of a contended core.
+   */
+  static final int TASK_NICENESS = 10;
+
+  /** The most bytes that all parts of an answer together may carry in their statuses. */
+  private static final int INLINE_PARTS_BYTES_MAX = 256 << 10;
+
+  /** Work on files that is under way, or hangs. */
+  static final int FILE_THREADS_MAX = 64;
+
+  public static final TaskLimits DEFAULTS =
+      new TaskLimits(
+          TIMEOUT_MS, PUBLISH_MS, PARTITIONS_IN_ONE_FILE_MAX, INLINE_BYTES_MAX, BATCH_ROWS);
+
+  /** Returns the most bytes that one status may carry when the answer has this many parts. */
+  int inlineBytesMax(int parts) {
+    return Math.min(inlineBytesMax, INLINE_PARTS_BYTES_MAX / parts);
+  }
+
+  /** Returns a copy with another {@link #timeoutMs}. */
+  public TaskLimits withTimeoutMs(long value) {
+    return new TaskLimits(value, publishMs, partitionsInOneFileMax, inlineBytesMax, batchRows);
+  }
+
+  /** Returns a copy with another {@link #publishMs}. */
+  public TaskLimits withPublishMs(long value) {
+    return new TaskLimits(timeoutMs, value, partitionsInOneFileMax, inlineBytesMax, batchRows);
+  }
+}
