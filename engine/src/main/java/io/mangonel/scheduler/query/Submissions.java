@@ -77,7 +77,6 @@ public final class Submissions {
   private final ClientJobs clientJobs;
   private final StoredState stored;
   private final Clock clock;
-  private final boolean shared;
   private final String engineVersion;
   private final CatalogStatements catalog;
   private final long executorWaitMs;
@@ -105,7 +104,6 @@ public final class Submissions {
     this.clientJobs = clientJobs;
     this.stored = stored;
     this.clock = clock;
-    this.shared = shared;
     this.engineVersion = engineVersion;
     this.catalog = catalog;
     this.executorWaitMs = executorWaitMs;
