@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -108,9 +109,19 @@ class DataDirectoriesTest {
         "COPY (SELECT 1) TO '{in}/good/in/b.json'",
         "COPY (SELECT 1) TO '{in}/latest/'; COPY (SELECT 2 AS a) TO '{in}/latest/' (OVERWRITE);"
             + " FROM '{in}/today/*.csv'",
-        "WITH query(s) AS (SELECT 'a') FROM query WHERE s GLOB (s || '*')"
+        "WITH t AS (SELECT 1), query(s) AS (SELECT 'a') FROM query WHERE s GLOB (s || '*')"
       })
   void whatStaysInsideIsAllowed(String sql) {
     assertThat(rowsOf(sql)).isOne();
+  }
+
+  @Test
+  void aTextThatRunsItselfIsRefused() {
+    assertThatThrownBy(
+            () ->
+                rowsOf(
+                    "SET VARIABLE v = 'FROM query(getvariable(''v''))';"
+                        + " SET VARIABLE w = (FROM query(getvariable('v')))"))
+        .hasMessageContaining("nest more than");
   }
 }

@@ -65,7 +65,9 @@ final class ErrorPlace {
     String column =
         origin == null || origin.column().isEmpty() ? "" : FROM_COLUMN + origin.column();
     Matcher named = SOURCE_COLUMN.matcher(message);
-    boolean ours = named.find() && (origin != null || STAGE_COLUMN.matcher(named.group(1)).find());
+    boolean ours =
+        named.find(Math.max(0, message.lastIndexOf(FROM_COLUMN)))
+            && (origin != null || STAGE_COLUMN.matcher(named.group(1)).find());
     String text = ours ? message.substring(0, named.start()) + column : message;
     text = STAGE_EXPRESSION.matcher(text).replaceFirst("$1. ");
     if (origin == null || origin.startBytes() < 0) {

@@ -58,6 +58,13 @@ public record FileCall(String function, List<String> patterns, String options) {
     return optionNames().contains(name);
   }
 
+  /** Returns whether an option is written with this value, as a plain literal. */
+  boolean says(String name, boolean value) {
+    String written =
+        "(?is).*, ?" + name + " ?(:?=|=>) ?'?(" + (value ? "true|1" : "false|0") + ")'? ?(,.*)?";
+    return hasOption(name) && options.matches(written);
+  }
+
   private List<String> optionNames() {
     var names = new ArrayList<String>();
     List<Token> tokens = Tokens.of(options);

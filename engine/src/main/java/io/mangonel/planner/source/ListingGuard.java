@@ -31,8 +31,12 @@ public final class ListingGuard {
   private static final List<String> BEFORE_A_TABLE =
       List.of("FROM", "JOIN", "LATERAL", "PIVOT", "PIVOT_WIDER", "UNPIVOT", "PIVOT_LONGER", "CALL");
 
+  /** A text may run itself. */
+  private static final int DEPTH_MAX = 16;
+
   private final PlanningConnection connection;
   private final DataDirectories directories;
+  private int depth;
 
   /**
    * @param connection with the statement's variables and macros
@@ -53,25 +57,40 @@ public final class ListingGuard {
       String name = tokens.get(i).value().toLowerCase(Locale.ROOT);
       if (precedesTable(tokens.get(i - 1))
           && tokens.get(i + 1).isSymbol('(')
-          && (LISTING.contains(name) || RUNNING.contains(name))) {
+          && (LISTING.contains(name) || RUNNING.contains(name))
+          && !definesTable(tokens, i + 2)) {
         checkCall(name, sql.substring(tokens.get(i + 1).end(), argumentEnd(tokens, i + 2)));
       }
     }
   }
 
-  /** GLOB is an operator, too, and a common table expression may be named query. */
+  /**
+   * Returns whether these are the columns of a common table expression: {@code query(a, b) AS (}.
+   */
+  private static boolean definesTable(List<Token> tokens, int first) {
+    int end = first;
+    while (end + 3 < tokens.size() && (tokens.get(end).isName() || tokens.get(end).isSymbol(','))) {
+      end++;
+    }
+    return end + 2 < tokens.size()
+        && tokens.get(end).isSymbol(')')
+        && tokens.get(end + 1).is("AS")
+        && tokens.get(end + 2).isSymbol('(');
+  }
+
+  /** GLOB is an operator, too. */
   private static boolean precedesTable(Token token) {
     return (token.kind() == Token.Kind.SYMBOL && !token.closes())
         || BEFORE_A_TABLE.stream().anyMatch(token::is);
   }
 
   private static int argumentEnd(List<Token> tokens, int first) {
-    int depth = 0;
+    int open = 0;
     for (Token token : tokens.subList(first, tokens.size())) {
-      if (depth == 0 && (token.closes() || token.isSymbol(','))) {
+      if (open == 0 && (token.closes() || token.isSymbol(','))) {
         return token.start();
       }
-      depth += token.opens() ? 1 : token.closes() ? -1 : 0;
+      open += token.opens() ? 1 : token.closes() ? -1 : 0;
     }
     return tokens.getLast().end();
   }
@@ -88,7 +107,11 @@ public final class ListingGuard {
         String text =
             function.equals("query") ? argument : "json_deserialize_sql(" + argument + ")";
         for (var row : connection.rows("SELECT (" + text + ")")) {
+          if (++depth > DEPTH_MAX) {
+            throw new RejectedException("calls of query() nest more than " + DEPTH_MAX + " deep");
+          }
           check(String.valueOf(row.getFirst()));
+          depth--;
         }
       }
     } catch (SQLException e) {

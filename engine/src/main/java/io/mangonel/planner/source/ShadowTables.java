@@ -15,7 +15,6 @@ import io.mangonel.planner.stage.StageInput.Column;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -44,7 +43,8 @@ public final class ShadowTables {
    * @param source what the files are, under the table's name
    * @param stamps the files it was made from
    * @param whole why one task has to read all of it, or null
-   * @param tried the columns for which a sample was taken or has failed; null if none was asked for
+   * @param tried the columns for which its sample was taken; null if it has none
+   * @param failed the sets of columns that could not be sampled together
    * @param sampleBytes an estimate of its memory in DuckDB
    */
   public record Shadow(
@@ -53,6 +53,7 @@ public final class ShadowTables {
       List<Stamp> stamps,
       @Nullable String whole,
       @Nullable Set<String> tried,
+      Set<Set<String>> failed,
       long sampleBytes) {
     public String qualifiedName() {
       return qualified(source.name());
@@ -110,16 +111,13 @@ public final class ShadowTables {
     if (old == null) {
       return true;
     }
-    if ((old.tried != null && old.tried.containsAll(columns)) || !sampling.add(old.call)) {
+    if ((old.tried != null && old.tried.containsAll(columns))
+        || old.failed.stream().anyMatch(columns::containsAll)
+        || !sampling.add(old.call)) {
       return false;
     }
     try (PlanningConnection builder = database.connect()) {
-      Set<String> wanted = new LinkedHashSet<>(columns);
-      if (old.tried != null
-          && old.tried.size() + wanted.size() <= PlannerLimits.SAMPLE_COLUMNS_MAX) {
-        wanted.addAll(old.source.statistics().columns().keySet());
-      }
-      Shadow sampled = sampled(builder, old, wanted);
+      Shadow sampled = sampled(builder, old, columns);
       synchronized (shadows) {
         // The files may have changed meanwhile, and the old table may be retired.
         if (shadows.get(old.call).filter(now -> now.source.name().equals(table)).isPresent()) {
@@ -181,7 +179,13 @@ public final class ShadowTables {
               irregular);
       String whole = split.whole() == null ? null : shortName(call) + ": " + split.whole();
       return new Shadow(
-          call, source, List.copyOf(stamps), whole, null, TableSample.bytes(columns.size(), 0));
+          call,
+          source,
+          List.copyOf(stamps),
+          whole,
+          null,
+          Set.of(),
+          TableSample.bytes(columns.size(), 0));
     } catch (SQLException e) {
       builder.execute("DROP TABLE " + qualified(name));
       throw e;
@@ -191,8 +195,12 @@ public final class ShadowTables {
   /**
    * A sample that cannot be read costs only estimates: the old table stays, and remembers the try.
    */
-  private Shadow sampled(PlanningConnection builder, Shadow old, Set<String> wanted)
+  private Shadow sampled(PlanningConnection builder, Shadow old, Set<String> needed)
       throws SQLException {
+    Set<String> wanted = new HashSet<>(needed);
+    if (old.tried != null && old.tried.size() + needed.size() <= PlannerLimits.SAMPLE_COLUMNS_MAX) {
+      wanted.addAll(old.tried);
+    }
     TableSource source = old.source;
     List<Footer> read = footers(builder, old.call, old.stamps);
     List<Column> columns =
@@ -203,10 +211,7 @@ public final class ShadowTables {
                 column -> read.stream().noneMatch(footer -> footer.heavy().contains(column.name())))
             .limit(PlannerLimits.SAMPLE_COLUMNS_MAX)
             .toList();
-    Set<String> tried = new HashSet<>(wanted);
-    if (old.tried != null && wanted.containsAll(source.statistics().columns().keySet())) {
-      tried.addAll(old.tried);
-    }
+
     String name = createEmpty(builder, old.call, old.qualifiedName());
     try {
       var sample = new TableSample(builder, qualified(name));
@@ -230,12 +235,16 @@ public final class ShadowTables {
               source.irregular()),
           old.stamps,
           old.whole,
-          tried,
+          wanted,
+          old.failed,
           TableSample.bytes(source.columns().size(), held) + (long) (held * valueBytes));
     } catch (SQLException e) {
       LOG.debug("{} is planned without a sample: {}", name, e.getMessage());
       builder.execute("DROP TABLE " + qualified(name));
-      return new Shadow(old.call, source, old.stamps, old.whole, tried, old.sampleBytes);
+      Set<Set<String>> failed = new HashSet<>(old.failed);
+      failed.add(Set.copyOf(needed));
+      return new Shadow(
+          old.call, source, old.stamps, old.whole, old.tried, failed, old.sampleBytes);
     }
   }
 

@@ -5,9 +5,11 @@ import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.source.FileListing.Stamp;
 import io.mangonel.planner.stage.StageInput.Column;
+import io.mangonel.planner.text.Token;
+import io.mangonel.planner.text.Tokens;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -30,11 +32,7 @@ record SplitOptions(String options, @Nullable String whole) {
       return new SplitOptions(call.options(), "the name of one of its files has * ? or [ in it");
     }
     if (call.function().equals(FileFormats.PARQUET)) {
-      boolean splittable = files.size() == 1 || call.hasOnlySplittableOptions();
-      String reason = "its Parquet files are read with options that need all of them at once";
-      return splittable
-          ? new SplitOptions(call.options() + hive(call, files, columns), null)
-          : new SplitOptions(call.options(), reason);
+      return parquet(call, files, columns);
     }
     if (files.size() == 1) {
       return new SplitOptions(call.options(), null);
@@ -46,25 +44,49 @@ record SplitOptions(String options, @Nullable String whole) {
     return new SplitOptions(call.options(), reason);
   }
 
-  /** The partition columns that DuckDB found in the paths, with the types it gave them. */
-  private static String hive(FileCall call, List<Stamp> files, List<Column> columns) {
+  private static SplitOptions parquet(FileCall call, List<Stamp> files, List<Column> columns) {
+    if (!call.says("file_row_number", true)
+        && columns.stream().anyMatch(column -> column.name().equalsIgnoreCase("file_row_number"))) {
+      return new SplitOptions(
+          call.options(), "its column file_row_number hides the numbers by which rows are divided");
+    }
+    Optional<String> hive = hive(call, files, columns);
+    return files.size() == 1 || (call.hasOnlySplittableOptions() && hive.isPresent())
+        ? new SplitOptions(call.options() + hive.orElse(""), null)
+        : new SplitOptions(
+            call.options(),
+            "its Parquet files are read with options that need all of them at once");
+  }
+
+  /**
+   * Returns the options that fix the partition columns and their types, which a task would
+   * otherwise infer from its own files. It is empty if the user's options leave no way to fix them.
+   */
+  private static Optional<String> hive(FileCall call, List<Stamp> files, List<Column> columns) {
     Set<Set<String>> all = files.stream().map(SplitOptions::hiveKeys).collect(Collectors.toSet());
+    if (all.stream().allMatch(Set::isEmpty) || call.says("hive_partitioning", false)) {
+      return Optional.of("");
+    }
     // DuckDB takes directories for partitions only if all files have the same keys.
     Set<String> keys = all.size() == 1 ? all.iterator().next() : Set.of();
-    if (all.stream().allMatch(Set::isEmpty)
-        || call.hasOption("hive_partitioning")
-        || call.hasOption("hive_types")) {
-      return "";
+    if (call.hasOption("hive_types")) {
+      return Tokens.of(call.options()).stream().map(Token::value).toList().containsAll(keys)
+          ? Optional.of("")
+          : Optional.empty();
     }
-    var types = new ArrayList<String>();
-    for (Column column : columns) {
-      if (keys.contains(column.name())) {
-        types.add(Sql.literal(column.name()) + ": " + Sql.literal(column.type()));
-      }
+    String types =
+        columns.stream()
+            .filter(column -> keys.contains(column.name()))
+            .map(column -> Sql.literal(column.name()) + ": " + Sql.literal(column.type()))
+            .collect(Collectors.joining(", "));
+    String typed = ", hive_types = {" + types + "}";
+    if (call.hasOption("hive_partitioning")) {
+      return call.says("hive_partitioning", true) && !types.isEmpty()
+          ? Optional.of(typed)
+          : Optional.empty();
     }
-    return types.isEmpty()
-        ? ", hive_partitioning = false"
-        : ", hive_partitioning = true, hive_types = {" + String.join(", ", types) + "}";
+    return Optional.of(
+        types.isEmpty() ? ", hive_partitioning = false" : ", hive_partitioning = true" + typed);
   }
 
   /** Only directories are partitions: a file that is named {@code id=1.parquet} is none. */

@@ -116,6 +116,24 @@ class OddFilesTest {
   }
 
   @Test
+  void allFilesDecideThePartitionsTypes() throws Exception {
+    write("SELECT 1 AS a", "n=1/d=2024-1-5/t.parquet");
+    write("SELECT 2 AS a", "n=1/d=unknown/t.parquet");
+    String read = "FROM read_parquet('{dir}/*/*/*.parquet', ";
+    assertThat(answersAsDuckDb(read + "hive_partitioning = true)")).isTrue();
+    assertThat(answersAsDuckDb(read + "hive_partitioning=0)")).isTrue();
+    assertThat(answersAsDuckDb(read + "hive_types = {n: INT, d: VARCHAR})")).isTrue();
+    answersAsDuckDb(read + "hive_types = {n: INT})");
+    answersAsDuckDb(read + "hive_partitioning = true, hive_types_autocast = false)");
+  }
+
+  @Test
+  void aStoredColumnIsNoRowNumber() throws Exception {
+    write("SELECT i * 2 AS file_row_number FROM range(300000) t(i)", "t.parquet");
+    answersAsDuckDb("SELECT count(*), sum(file_row_number) FROM '{dir}/t.parquet'");
+  }
+
+  @Test
   void aFilesNameIsNoPattern() throws Exception {
     write("SELECT 1 AS a", "report1.parquet");
     write("SELECT 2 AS a", "report[1].parquet");
