@@ -30,7 +30,7 @@ class PageTakeoverTest {
       cluster.awaitRunning(1, SLOW);
       page.open("http://127.0.0.1:" + cluster.httpPort(1) + "/#/jobs/" + job);
       page.awaitVisible(".node[data-state=running]");
-      page.awaitText(".timeline", "epoch 1");
+      page.awaitText(".timeline", "accepted by");
       page.evaluate("window.opened = true");
 
       cluster.scheduler(0).kill();
@@ -39,7 +39,7 @@ class PageTakeoverTest {
           .atMost(BOUND)
           .until(() -> cluster.job(1, job).path("state").asText().equals("COMPLETED"));
       page.awaitVisible(".state .badge.completed");
-      page.awaitText(".timeline", "epoch 2");
+      page.awaitText(".timeline", "taken over by");
       assertThat(page.evaluate("window.opened").asBoolean())
           .as("it was never loaded anew")
           .isTrue();

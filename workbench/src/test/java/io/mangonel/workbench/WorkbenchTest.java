@@ -17,7 +17,7 @@ class WorkbenchTest {
   void theLauncherKnowsEveryCommand() throws Exception {
     String launcher = Files.readString(Path.of("../mangonel"));
     Matcher list =
-        Pattern.compile("\\n  ([a-z |-]+)\\)\\n    modules='engine workbench'\\n")
+        Pattern.compile("\\n +([a-z |-]+)\\)\\n +modules=\"\\$modules workbench\"\\n")
             .matcher(launcher);
     assertThat(list.find()).as("the list of names in ../mangonel").isTrue();
     var commands = Workbench.class.getAnnotation(Command.class).subcommands();

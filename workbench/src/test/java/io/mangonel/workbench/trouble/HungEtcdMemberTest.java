@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 import io.mangonel.core.Bytes;
 import io.mangonel.state.StateBackend;
 import io.mangonel.state.StateBackend.CommitOutcome;
-import io.mangonel.state.StateBackend.Entry;
 import io.mangonel.state.StateBackend.Page;
 import io.mangonel.state.StateException;
 import io.mangonel.state.etcd.EtcdAccess;
@@ -45,34 +44,38 @@ class HungEtcdMemberTest {
             EtcdMembers.start(RequiredEtcd.executable(), directory, EtcdMembers.Setup.of(MEMBERS));
         StateBackend store = open(etcd)) {
       for (int member = 0; member < MEMBERS; member++) {
-        etcd.stop(member);
-        long slowestMs = 0;
-        try {
-          for (int round = 0; round < ROUNDS; round++) {
-            String key = "%d/%d".formatted(member, round);
-            slowestMs = Math.max(slowestMs, elapsedMs(() -> put(store, key)));
-            slowestMs =
-                Math.max(
-                    slowestMs,
-                    elapsedMs(() -> assertThat(store.get(ACTIVE_JOBS, key)).isPresent()));
-            slowestMs =
-                Math.max(
-                    slowestMs,
-                    elapsedMs(
-                        () ->
-                            assertThat(store.scanAll(List.of(Page.first(ACTIVE_JOBS, key, 1))))
-                                .first(
-                                    org.assertj.core.api.InstanceOfAssertFactories.list(
-                                        Entry.class))
-                                .hasSize(1)));
-          }
-        } finally {
-          etcd.resume(member);
-        }
-        assertThat(slowestMs).as("some call went to member %d", member).isGreaterThan(HUNG_MS);
+        // A member gets no calls until its connection is ready, which nothing tells.
+        int hung = member;
+        await("some call goes to member " + member)
+            .atMost(BOUND)
+            .until(() -> slowestWhileHungMs(etcd, store, hung) > HUNG_MS);
         awaitAnswers(store);
       }
     }
+  }
+
+  /** Every call must succeed. */
+  private static long slowestWhileHungMs(EtcdMembers etcd, StateBackend store, int member) {
+    etcd.stop(member);
+    long slowestMs = 0;
+    try {
+      for (int round = 0; round < ROUNDS; round++) {
+        String key = "%d/%d".formatted(member, round);
+        List<Runnable> calls =
+            List.of(
+                () -> put(store, key),
+                () -> assertThat(store.get(ACTIVE_JOBS, key)).isPresent(),
+                () ->
+                    assertThat(store.scanAll(List.of(Page.first(ACTIVE_JOBS, key, 1))).getFirst())
+                        .hasSize(1));
+        for (Runnable call : calls) {
+          slowestMs = Math.max(slowestMs, elapsedMs(call));
+        }
+      }
+    } finally {
+      etcd.resume(member);
+    }
+    return slowestMs;
   }
 
   private static StateBackend open(EtcdMembers etcd) {
