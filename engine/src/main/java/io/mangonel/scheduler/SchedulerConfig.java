@@ -1,6 +1,7 @@
 package io.mangonel.scheduler;
 
 import io.mangonel.core.owner.OwnerLimits;
+import io.mangonel.login.LoginSettings;
 import io.mangonel.objectstore.StoreSettings;
 import io.mangonel.state.etcd.EtcdAccess;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param jobs how many may run and wait, and for how long
  * @param timeZone of sessions that set none, or null for what its cluster has, else its machine
  * @param stores the objects that statements may use, and how they are reached
+ * @param login its TLS, logins and audit log
  */
 public record SchedulerConfig(
     String bind,
@@ -31,7 +33,8 @@ public record SchedulerConfig(
     long retentionMs,
     Jobs jobs,
     @Nullable String timeZone,
-    StoreSettings stores) {
+    StoreSettings stores,
+    LoginSettings login) {
   /**
    * @param running at most so many run; small ones do not count
    * @param queued and so many wait
@@ -72,7 +75,8 @@ public record SchedulerConfig(
         retentionMs,
         jobs,
         timeZone,
-        StoreSettings.NONE);
+        StoreSettings.NONE,
+        LoginSettings.NONE);
   }
 
   /** Without a login for etcd, and without a time zone of its own. */
@@ -108,13 +112,24 @@ public record SchedulerConfig(
         retentionMs,
         jobs,
         timeZone,
-        stores);
+        stores,
+        login);
   }
 
   /** The same with a time zone for sessions that set none, or null. */
   public SchedulerConfig withTimeZone(@Nullable String zone) {
     return new SchedulerConfig(
-        bind, port, state, etcd, dataDirectories, executorWaitMs, retentionMs, jobs, zone, stores);
+        bind,
+        port,
+        state,
+        etcd,
+        dataDirectories,
+        executorWaitMs,
+        retentionMs,
+        jobs,
+        zone,
+        stores,
+        login);
   }
 
   /** Returns a copy with these object stores. */
@@ -129,6 +144,23 @@ public record SchedulerConfig(
         retentionMs,
         jobs,
         timeZone,
+        settings,
+        login);
+  }
+
+  /** Returns a copy with this TLS, login and audit log. */
+  public SchedulerConfig withLogin(LoginSettings settings) {
+    return new SchedulerConfig(
+        bind,
+        port,
+        state,
+        etcd,
+        dataDirectories,
+        executorWaitMs,
+        retentionMs,
+        jobs,
+        timeZone,
+        stores,
         settings);
   }
 

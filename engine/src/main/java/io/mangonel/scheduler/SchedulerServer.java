@@ -7,6 +7,7 @@ import io.mangonel.catalog.ClusterTimeZone;
 import io.mangonel.catalog.Meanings;
 import io.mangonel.catalog.Sessions;
 import io.mangonel.core.owner.OwnerLimits;
+import io.mangonel.login.Logins;
 import io.mangonel.planner.Planner;
 import io.mangonel.planner.database.NativeLibrary;
 import io.mangonel.scheduler.exchange.ClusterExchange;
@@ -196,7 +197,10 @@ public final class SchedulerServer implements AutoCloseable {
             parts.onFatal);
     Function<SchedulerRun, QueryService.Serving> serving =
         run -> run.serving(catalog, config.executorWaitMs());
-    var queries = new QueryService(serving.apply(incarnations.present()), catalog);
+    Logins logins = config.login().tls() == null ? null : new Logins(parts.state, config.login());
+    var queries =
+        new QueryService(
+            serving.apply(incarnations.present()), catalog, logins, config.login().audit());
     List<ServerServiceDefinition> services = new ArrayList<>();
     services.add(SchedulerPeerService.of(() -> incarnations.present().service()));
     services.add(PeerService.of(() -> incarnations.present().peerService()));

@@ -19,6 +19,10 @@ final class Layout {
           "wire.*",
           "shuffle",
           "rows",
+          "identity",
+          "login",
+          "audit",
+          "tls",
           "input",
           "objectstore");
 
@@ -59,6 +63,10 @@ final class Layout {
                   "input",
                   "objectstore")),
           Map.entry("catalog", List.of("core.*", "state", "planner.*")),
+          Map.entry("identity", List.of("core", "state")),
+          Map.entry("tls", List.of("wire")),
+          Map.entry("audit", List.of("identity")),
+          Map.entry("login", List.of("core", "state", "identity", "tls", "audit")),
           Map.entry("wire", List.of()),
           Map.entry("wire.server", List.of("wire", "wire.proto", "core.*")),
           Map.entry("wire.proto", List.of()),
@@ -76,7 +84,8 @@ final class Layout {
           Map.entry("scheduler.*", plus(SHELL, "scheduler.*")),
           Map.entry(
               "executor",
-              List.of("executor.*", "core.*", "planner.*", "wire.*", "shuffle", "objectstore")),
+              List.of(
+                  "executor.*", "core.*", "tls", "planner.*", "wire.*", "shuffle", "objectstore")),
           Map.entry(
               "executor.task",
               List.of(

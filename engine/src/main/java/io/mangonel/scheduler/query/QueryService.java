@@ -1,6 +1,11 @@
 package io.mangonel.scheduler.query;
 
+import static java.util.Objects.requireNonNull;
+
+import io.mangonel.audit.AuditLog;
 import io.mangonel.core.task.JobId;
+import io.mangonel.identity.Identity;
+import io.mangonel.login.Logins;
 import io.mangonel.planner.database.SessionSettings;
 import io.mangonel.planner.names.Definition;
 import io.mangonel.scheduler.cluster.ClientCall;
@@ -10,9 +15,11 @@ import io.mangonel.state.StateException;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A scheduler's interface for clients of any protocol. It is thread-safe. Each call blocks for a
@@ -23,7 +30,10 @@ public final class QueryService {
   private static final String OVERLOADED = "the scheduler is overloaded; try again later";
 
   private final CatalogStatements catalog;
-  private volatile Serving serving;
+  private final AtomicReference<Serving> incarnation;
+  private final @Nullable Logins logins;
+  private final AuditLog audit;
+  private final Identity asker;
 
   /**
    * The parts of one scheduler incarnation that answer clients. Each question is answered by a
@@ -43,14 +53,58 @@ public final class QueryService {
       BooleanSupplier leaving) {}
 
   /** Makes the service, answered by the first incarnation. */
-  public QueryService(Serving first, CatalogStatements catalog) {
+  public QueryService(
+      Serving first, CatalogStatements catalog, @Nullable Logins logins, AuditLog audit) {
     this.catalog = catalog;
-    this.serving = first;
+    this.incarnation = new AtomicReference<>(first);
+    this.logins = logins;
+    this.audit = audit;
+    this.asker = Identity.ANONYMOUS;
+  }
+
+  private QueryService(QueryService shared, Identity asker) {
+    this.catalog = shared.catalog;
+    this.incarnation = shared.incarnation;
+    this.logins = shared.logins;
+    this.audit = shared.audit;
+    this.asker = asker;
+  }
+
+  /** Returns this service as one user sees it: the jobs of others exist only for an admin. */
+  public QueryService as(Identity user) {
+    return new QueryService(this, user);
+  }
+
+  /**
+   * Returns the checker of credentials, or nothing if this scheduler has neither TLS nor a login.
+   */
+  public Optional<Logins> logins() {
+    return Optional.ofNullable(logins);
+  }
+
+  public AuditLog audit() {
+    return audit;
+  }
+
+  private Serving serving() {
+    return requireNonNull(incarnation.get());
+  }
+
+  private Optional<TrackedJob> find(Serving now, JobId job) {
+    return now.jobs.find(job).filter(found -> maySee(job, found.request().principal()));
+  }
+
+  private boolean maySee(JobId job, String owner) {
+    boolean allowed = asker.mayActFor(owner);
+    if (!allowed) {
+      audit.refusal(asker, "job " + job + " belongs to another user");
+    }
+    return allowed;
   }
 
   /** Lets a new incarnation answer all further calls (rule T2). */
   public void serve(Serving next) {
-    serving = next;
+    incarnation.set(next);
   }
 
   /**
@@ -87,8 +141,7 @@ public final class QueryService {
   public Answer<ResultStream> openResult(JobId job, long timeoutMs) {
     return whenStarted(
             now ->
-                now.jobs
-                    .find(job)
+                find(now, job)
                     .map(
                         tracked -> {
                           try (ClientCall poll = clientCall()) {
@@ -112,8 +165,7 @@ public final class QueryService {
   public Answer<Optional<ResultStream>> awaitResult(JobId job, ClientCall client, long timeoutMs) {
     return whenStarted(
         now ->
-            now.jobs
-                .find(job)
+            find(now, job)
                 .map(
                     tracked -> {
                       client.waitsFor(tracked);
@@ -124,7 +176,7 @@ public final class QueryService {
 
   /** A call of a client that is going to wait for a job. */
   public ClientCall clientCall() {
-    return new ClientCall(() -> serving.jobs.watch());
+    return new ClientCall(() -> serving().jobs.watch());
   }
 
   /**
@@ -133,7 +185,7 @@ public final class QueryService {
    * @param withTicket whether it was given a ticket, with which another may come
    */
   public void staysAway(JobId job, boolean withTicket) {
-    serving.jobs.staysAway(job, withTicket);
+    serving().jobs.staysAway(job, withTicket);
   }
 
   /**
@@ -143,8 +195,11 @@ public final class QueryService {
   public Answer<JobSummary> cancel(JobId job) {
     return whenStarted(
         now -> {
-          Optional<TrackedJob> tracked = now.jobs.find(job);
-          if (tracked.isPresent() && !tracked.get().end().isDone()) {
+          Optional<TrackedJob> tracked = find(now, job);
+          if (tracked.isEmpty()) {
+            return unknown(job);
+          }
+          if (!tracked.get().end().isDone()) {
             boolean marked = now.jobs.cancel(job, "cancelled on request");
             boolean ended = tracked.get().awaitEnd(ShellLimits.CANCEL_DEADLINE_MS);
             if (!marked && !ended) {
@@ -173,7 +228,7 @@ public final class QueryService {
 
   /** Waits for the scheduler's start, because it knows no job until it has read its store. */
   private <T> Answer<T> whenStarted(Function<Serving, Answer<T>> question) {
-    Serving now = serving;
+    Serving now = serving();
     if (!now.awaitStart.getAsBoolean()) {
       return new Answer.Retryable<>("the scheduler is still starting; try again later");
     }
@@ -207,8 +262,7 @@ public final class QueryService {
   public Answer<JobDetail> awaitEnd(JobId job, long timeoutMs) {
     return whenStarted(
         now -> {
-          now.jobs
-              .find(job)
+          find(now, job)
               .ifPresent(
                   tracked -> {
                     now.jobs.follow(tracked);
@@ -227,13 +281,14 @@ public final class QueryService {
             now.reports
                 .job(job)
                 .or(() -> now.jobs.find(job).flatMap(_ -> now.reports.job(job)))
+                .filter(detail -> maySee(job, detail.summary().principal()))
                 .<Answer<JobDetail>>map(Answer.Ok::new)
                 .orElseGet(() -> unknown(job)));
   }
 
   /** Lists the executors by id. */
   public Answer<List<ExecutorSummary>> executors() {
-    return serving
+    return serving()
         .cluster
         .executors()
         .<Answer<List<ExecutorSummary>>>map(Answer.Ok::new)
@@ -247,17 +302,17 @@ public final class QueryService {
 
   /** The disks of the executors that answer. */
   public Answer<List<ExecutorDisk>> disks() {
-    return executors().then(all -> new Answer.Ok<>(serving.cluster.disks(all)));
+    return executors().then(all -> new Answer.Ok<>(serving().cluster.disks(all)));
   }
 
   /** The figures for monitoring, in Prometheus' text format. */
   public String metrics() {
-    return serving.cluster.metrics();
+    return serving().cluster.metrics();
   }
 
   /** The version of DuckDB that plans and runs. */
   public String engineVersion() {
-    return serving.cluster.engineVersion();
+    return serving().cluster.engineVersion();
   }
 
   /** Returns the settings of the request's session, over this server's defaults. */

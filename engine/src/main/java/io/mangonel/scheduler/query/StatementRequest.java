@@ -1,5 +1,6 @@
 package io.mangonel.scheduler.query;
 
+import io.mangonel.identity.Identity;
 import io.mangonel.scheduler.limits.ShellLimits;
 import java.util.List;
 import java.util.SortedMap;
@@ -10,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * A statement as a client sends it.
  *
  * @param sql one statement
- * @param principal who asks; {@code anonymous} without authentication
+ * @param identity who asks; {@link Identity#ANONYMOUS} without a login
  * @param sessionId the session whose settings apply and which {@code SET} changes, or null for none
  * @param idempotencyKey a statement sent again by the same principal under the same key is the same
  *     job (rule D6), or null for none
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record StatementRequest(
     String sql,
-    String principal,
+    Identity identity,
     @Nullable String sessionId,
     @Nullable String idempotencyKey,
     String workingDirectory,
@@ -37,7 +38,30 @@ public record StatementRequest(
     values = List.copyOf(values);
   }
 
-  /** A statement without parameters. */
+  /** A statement of an admin with this name. */
+  public StatementRequest(
+      String sql,
+      String principal,
+      @Nullable String sessionId,
+      @Nullable String idempotencyKey,
+      String workingDirectory,
+      SortedMap<String, String> settings,
+      List<String> values,
+      int brokenSends,
+      boolean firstSend) {
+    this(
+        sql,
+        Identity.unrestricted(principal),
+        sessionId,
+        idempotencyKey,
+        workingDirectory,
+        settings,
+        values,
+        brokenSends,
+        firstSend);
+  }
+
+  /** A statement without parameters, of an admin with this name. */
   public StatementRequest(
       String sql,
       String principal,
@@ -49,6 +73,25 @@ public record StatementRequest(
         sql, principal, sessionId, idempotencyKey, workingDirectory, settings, List.of(), 0, false);
   }
 
+  /** Returns the name of the user who asks. */
+  public String principal() {
+    return identity.name();
+  }
+
+  /** Returns the same statement as another user's. */
+  public StatementRequest withIdentity(Identity other) {
+    return new StatementRequest(
+        sql,
+        other,
+        sessionId,
+        idempotencyKey,
+        workingDirectory,
+        settings,
+        values,
+        brokenSends,
+        firstSend);
+  }
+
   /** Whether planning it may be what ended schedulers (rule T14). */
   boolean suspect() {
     return brokenSends >= ShellLimits.UNSUSPECTED_SENDS_MAX;
@@ -58,7 +101,7 @@ public record StatementRequest(
   public StatementRequest withValues(List<String> others) {
     return new StatementRequest(
         sql,
-        principal,
+        identity,
         sessionId,
         idempotencyKey,
         workingDirectory,

@@ -1,0 +1,16 @@
+package io.mangonel.login;
+
+import io.mangonel.identity.Identity;
+
+/** The result of checking a client's credentials. Each message is for the client. */
+public sealed interface LoginOutcome {
+  /**
+   * @param stamp the stored user's stamp at the login, or empty for a node and for OIDC
+   */
+  record Accepted(Identity identity, String stamp) implements LoginOutcome {}
+
+  record Refused(String message) implements LoginOutcome {}
+
+  /** The credentials could not be checked, and may be accepted later. */
+  record Unavailable(String message) implements LoginOutcome {}
+}
