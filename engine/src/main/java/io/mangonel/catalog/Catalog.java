@@ -6,15 +6,19 @@ import io.mangonel.core.RecordWriter;
 import io.mangonel.planner.names.Definition;
 import io.mangonel.planner.names.Definitions;
 import io.mangonel.planner.text.DefinitionKind;
+import io.mangonel.rights.Asker;
+import io.mangonel.rights.Rights;
 import io.mangonel.state.Keyspace;
 import io.mangonel.state.StateBackend;
 import io.mangonel.state.StateBackend.Entry;
 import io.mangonel.state.StateBackend.Guard;
 import io.mangonel.state.StateBackend.Operation;
+import io.mangonel.state.StateException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** The schemas, views, macros and types that all sessions of all schedulers share. Thread-safe. */
 public final class Catalog {
@@ -30,14 +34,19 @@ public final class Catalog {
   /** Schedulers that create at once may pass the maximum by some. */
   private static final int READ_MAX = 2 * DEFINITIONS_MAX;
 
+  /** How often the catalogue is read again because rights changed meanwhile. */
+  private static final int READS_MAX = 50;
+
   private final StateBackend backend;
   private final String engine;
-  private volatile Known known = new Known(-1, Definitions.of(List.of()));
+  private volatile Known known = new Known(-1, Definitions.of(List.of()), Rights.NONE);
 
   /**
+   * The definitions and the rights on them, as of one moment.
+   *
    * @param revision of the last change
    */
-  private record Known(long revision, Definitions definitions) {}
+  public record Known(long revision, Definitions definitions, Rights rights) {}
 
   /**
    * @param engine fingerprint of the engine that definitions are checked with: DuckDB's version
@@ -60,28 +69,75 @@ public final class Catalog {
    * In order of creation. Read once after each change; between two, one key tells there is none.
    */
   public Definitions definitions() {
-    return definitions(backend.get(Keyspace.CATALOG, CatalogKeys.CHANGES));
+    return known().definitions();
+  }
+
+  public Known known() {
+    return known(lastChange());
+  }
+
+  private Optional<Entry> lastChange() {
+    return backend.get(Keyspace.CATALOG, CatalogKeys.CHANGES);
+  }
+
+  private static long revision(Optional<Entry> change) {
+    return change.map(Entry::modifyRevision).orElse(0L);
   }
 
   /**
    * @param change the key that every change writes, as it is now
    */
-  Definitions definitions(Optional<Entry> change) {
-    long revision = change.map(Entry::modifyRevision).orElse(0L);
+  Known known(Optional<Entry> change) {
+    long revision = revision(change);
     Known last = known;
     if (last.revision == revision) {
-      return last.definitions;
+      return last;
     }
-    var found = Definitions.of(stored().stream().map(Stored::definition).toList());
-    // What was changed since the revision was read is read again.
-    known = new Known(revision, found);
-    return found;
+    RightsRecord before = RightsRecord.read(backend);
+    for (int i = 0; i < READS_MAX; i++) {
+      var found = Definitions.of(stored().stream().map(Stored::definition).toList());
+      // A view must never be seen without its owner and its policies (rule D14).
+      RightsRecord after = RightsRecord.read(backend);
+      if (after.entry().equals(before.entry())) {
+        // What was changed since the revision was read is read again.
+        var read = new Known(revision, found, after.rights());
+        known = read;
+        return read;
+      }
+      before = after;
+    }
+    throw new StateException("the rights keep changing while they are read");
+  }
+
+  /** New rights, with whatever else is to be committed together with them. */
+  public record Amendment(Rights rights, List<Guard> guards, List<Operation> operations) {
+    public Amendment(Rights rights) {
+      this(rights, List.of(), List.of());
+    }
+  }
+
+  /**
+   * Changes the rights, provided that neither they nor any definition have changed since {@code
+   * edit} saw them.
+   */
+  public CatalogOutcome amend(Function<Known, Amendment> edit) {
+    return CatalogOutcome.attempt(
+        () -> {
+          Optional<Entry> last = lastChange();
+          Amendment amendment = edit.apply(known(last));
+          var change = new Change();
+          change.guard(Keyspace.CATALOG, CatalogKeys.CHANGES, last);
+          change.guards.addAll(amendment.guards());
+          change.operations.addAll(amendment.operations());
+          change.rights(RightsRecord.read(backend), amendment.rights());
+          return CatalogOutcome.of(backend.commit(change.guards, change.operations));
+        });
   }
 
   /** What {@link #definitions()} gave last; empty before its first answer. */
-  Optional<Definitions> lastKnown() {
+  Optional<Known> lastKnown() {
     Known last = known;
-    return last.revision < 0 ? Optional.empty() : Optional.of(last.definitions);
+    return last.revision < 0 ? Optional.empty() : Optional.of(last);
   }
 
   /** In order of creation. */
@@ -105,12 +161,24 @@ public final class Catalog {
       String idempotencyKey,
       boolean orReplace,
       boolean ifNotExists) {
-    var stored = new Stored(definition, principal, engine, idempotencyKey);
-    return CatalogOutcome.attempt(() -> tryCreate(stored, orReplace, ifNotExists));
+    return create(definition, Asker.unchecked(principal), idempotencyKey, orReplace, ifNotExists);
+  }
+
+  /**
+   * Creates a definition if the user has the right, and records its owner in the same transaction.
+   */
+  public CatalogOutcome create(
+      Definition definition,
+      Asker by,
+      String idempotencyKey,
+      boolean orReplace,
+      boolean ifNotExists) {
+    var stored = new Stored(definition, by.name(), engine, idempotencyKey);
+    return CatalogOutcome.attempt(() -> tryCreate(stored, by, orReplace, ifNotExists));
   }
 
   private Optional<CatalogOutcome> tryCreate(
-      Stored stored, boolean orReplace, boolean ifNotExists) {
+      Stored stored, Asker by, boolean orReplace, boolean ifNotExists) {
     Definition definition = stored.definition();
     String key = CatalogKeys.of(definition);
     Keyspace keyspace = CatalogKeys.keyspace(definition.kind());
@@ -133,6 +201,8 @@ public final class Catalog {
     var change = new Change();
     change.guard(keyspace, key, before);
     change.operations.add(new Operation.Put(keyspace, key, encode(stored)));
+    RightsRecord rights = RightsRecord.read(backend);
+    change.rights(rights, rights.created(by, definition, before.isPresent()));
     return touchSchema(definition.kind(), definition.schema(), change)
         .or(() -> CatalogOutcome.of(backend.commit(change.guards, change.operations)));
   }
@@ -151,6 +221,11 @@ public final class Catalog {
 
     void guard(Keyspace keyspace, String key, Optional<Entry> before) {
       guards.add(Catalog.guard(keyspace, key, before));
+    }
+
+    void rights(RightsRecord before, Rights next) {
+      guards.add(before.unchanged());
+      operations.addAll(before.replacedBy(next));
     }
   }
 
@@ -177,7 +252,11 @@ public final class Catalog {
    *
    * @param idempotencyKey of the statement, or empty: sent again under its key it is done already
    */
-  public record Dropper(String principal, String idempotencyKey) {}
+  public record Dropper(Asker asker, String idempotencyKey) {
+    public Dropper(String principal, String idempotencyKey) {
+      this(Asker.unchecked(principal), idempotencyKey);
+    }
+  }
 
   /**
    * @param ifExists one that is not there is no error
@@ -190,19 +269,19 @@ public final class Catalog {
       Dropper by,
       boolean ifExists,
       boolean cascade) {
-    var drop = new RecentDrops.Drop(by.principal, by.idempotencyKey, kind, name);
-    return CatalogOutcome.attempt(() -> tryDrop(drop, schema, ifExists, cascade));
+    var drop = new RecentDrops.Drop(by.asker.name(), by.idempotencyKey, kind, name);
+    return CatalogOutcome.attempt(() -> tryDrop(drop, by.asker, schema, ifExists, cascade));
   }
 
   /** Whether this very statement dropped something of the name before; also of a session's own. */
   public boolean wasDropped(DefinitionKind kind, String name, Dropper by) {
-    var drop = new RecentDrops.Drop(by.principal, by.idempotencyKey, kind, name);
+    var drop = new RecentDrops.Drop(by.asker.name(), by.idempotencyKey, kind, name);
     return drop.hasKey() && !remember(drop, new Change());
   }
 
   /** Remembers what was dropped elsewhere, in a session. */
   public CatalogOutcome dropped(DefinitionKind kind, String name, Dropper by) {
-    var drop = new RecentDrops.Drop(by.principal, by.idempotencyKey, kind, name);
+    var drop = new RecentDrops.Drop(by.asker.name(), by.idempotencyKey, kind, name);
     return CatalogOutcome.attempt(
         () -> {
           var change = new Change();
@@ -213,7 +292,7 @@ public final class Catalog {
   }
 
   private Optional<CatalogOutcome> tryDrop(
-      RecentDrops.Drop drop, String schema, boolean ifExists, boolean cascade) {
+      RecentDrops.Drop drop, Asker by, String schema, boolean ifExists, boolean cascade) {
     DefinitionKind kind = drop.kind();
     String name = drop.name();
     var change = new Change();
@@ -233,6 +312,8 @@ public final class Catalog {
     }
     change.guard(keyspace, key, before);
     change.operations.add(new Operation.Delete(keyspace, key));
+    RightsRecord rights = RightsRecord.read(backend);
+    change.rights(rights, rights.dropped(by, kind, schema, name));
     Optional<CatalogOutcome> wrong =
         kind == DefinitionKind.SCHEMA
             ? dropContent(name, cascade, change)
@@ -255,7 +336,7 @@ public final class Catalog {
   }
 
   /** What was read must still be there (rule D8). */
-  private static Guard guard(Keyspace keyspace, String key, Optional<Entry> before) {
+  static Guard guard(Keyspace keyspace, String key, Optional<Entry> before) {
     return before.isEmpty()
         ? new Guard.Absent(keyspace, key)
         : new Guard.ModifyRevision(keyspace, key, before.get().modifyRevision());

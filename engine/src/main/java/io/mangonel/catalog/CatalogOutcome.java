@@ -1,5 +1,6 @@
 package io.mangonel.catalog;
 
+import io.mangonel.rights.DeniedException;
 import io.mangonel.state.StateBackend.CommitOutcome;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -37,7 +38,12 @@ public sealed interface CatalogOutcome {
    */
   static CatalogOutcome attempt(Supplier<Optional<CatalogOutcome>> change) {
     for (int i = 0; i < ATTEMPTS_MAX; i++) {
-      Optional<CatalogOutcome> outcome = change.get();
+      Optional<CatalogOutcome> outcome;
+      try {
+        outcome = change.get();
+      } catch (DeniedException refused) {
+        return new Wrong(refused.text());
+      }
       if (outcome.isPresent()) {
         return outcome.get();
       }

@@ -3,6 +3,7 @@ package io.mangonel.catalog;
 import io.mangonel.catalog.Sessions.Session;
 import io.mangonel.planner.database.LruCache;
 import io.mangonel.planner.names.Definitions;
+import io.mangonel.rights.Rights;
 import io.mangonel.state.Keyspace;
 import io.mangonel.state.StateBackend;
 import io.mangonel.state.StateBackend.Entry;
@@ -41,7 +42,8 @@ public final class Meanings {
    * @param session empty without changes
    * @param timeZone of a session that has set none
    */
-  public record Meaning(Definitions shared, Optional<Session> session, String timeZone) {
+  public record Meaning(
+      Definitions shared, Optional<Session> session, String timeZone, Rights rights) {
     /** All definitions: the session's own come last. */
     public Definitions definitions() {
       return shared.and(session.map(Session::temporary).orElse(List.of()));
@@ -70,7 +72,8 @@ public final class Meanings {
     String ofCluster = ClusterTimeZone.of(found.getFirst()).orElse(timeZone);
     timeZone = ofCluster;
     Optional<Entry> changes = named(found.get(1), CatalogKeys.CHANGES);
-    return new Meaning(catalog.definitions(changes), own, ofCluster);
+    Catalog.Known known = catalog.known(changes);
+    return new Meaning(known.definitions(), own, ofCluster, known.rights());
   }
 
   /**
@@ -84,7 +87,9 @@ public final class Meanings {
             : last.get(session)
                 .flatMap(known -> known)
                 .filter(known -> known.principal().equals(principal));
-    return catalog.lastKnown().map(shared -> new Meaning(shared, own, timeZone));
+    return catalog
+        .lastKnown()
+        .map(known -> new Meaning(known.definitions(), own, timeZone, known.rights()));
   }
 
   /** A page begins with the key itself, if there is one. */

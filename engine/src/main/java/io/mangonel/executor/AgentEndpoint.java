@@ -1,5 +1,6 @@
 package io.mangonel.executor;
 
+import io.mangonel.core.UnreadableRecordException;
 import io.mangonel.core.agent.AgentEffect;
 import io.mangonel.core.agent.AgentEvent;
 import io.mangonel.core.message.ToExecutor.AcknowledgeStatuses;
@@ -20,7 +21,7 @@ import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.core.task.TaskLaunch;
 import io.mangonel.executor.task.TaskWork;
 import io.mangonel.executor.work.WorkDirectory;
-import io.mangonel.planner.stage.StagePlan;
+import io.mangonel.planner.stage.KeyedStage;
 import io.mangonel.planner.stage.StagePlanCodec;
 import io.mangonel.shuffle.Checksums;
 import io.mangonel.shuffle.DiskGauge;
@@ -144,31 +145,38 @@ final class AgentEndpoint implements ExecutorEndpoint {
   }
 
   private static Map<TaskAttemptId, TaskWork> works(LaunchBatch batch) {
-    Map<String, StagePlan> plans = new HashMap<>();
-    for (PlanBytes plan : batch.plans()) {
-      plans.put(key(plan.job().value(), plan.stage()), decode(plan));
-    }
+
     Map<ExecutorId, HostPort> peers = new HashMap<>();
     for (Peer peer : batch.peers()) {
       peers.put(peer.executor(), peer.address());
     }
+    Map<String, TaskWork> plans = new HashMap<>();
+    for (PlanBytes plan : batch.plans()) {
+      plans.put(key(plan.job().value(), plan.stage()), decode(plan, peers, batch.exchange()));
+    }
     Map<TaskAttemptId, TaskWork> works = new HashMap<>();
     for (TaskLaunch launch : batch.message().launches()) {
       TaskAttemptId id = launch.id();
-      StagePlan plan = plans.get(key(id.job().value(), id.stage()));
-      if (plan == null) {
+      TaskWork work = plans.get(key(id.job().value(), id.stage()));
+      if (work == null) {
         throw new Reply.Rejection(
             "the plan of job " + id.job() + " stage " + id.stage() + " is missing");
       }
-      works.put(id, new TaskWork(plan, peers, batch.exchange()));
+      works.put(id, work);
     }
     return works;
   }
 
-  private static StagePlan decode(PlanBytes plan) {
+  private static TaskWork decode(PlanBytes plan, Map<ExecutorId, HostPort> peers, String exchange) {
     try {
-      return StagePlanCodec.decodeStage(plan.plan().toByteArray());
-    } catch (IllegalArgumentException unreadable) {
+      KeyedStage keyed = KeyedStage.decode(plan.plan());
+      return new TaskWork(
+          StagePlanCodec.decodeStage(keyed.stage().toByteArray()),
+          peers,
+          exchange,
+          keyed.keys(),
+          keyed.refusal());
+    } catch (IllegalArgumentException | UnreadableRecordException unreadable) {
       throw new Reply.Rejection(
           "the plan of job "
               + plan.job()

@@ -35,6 +35,7 @@ public final class ObjectStores implements AutoCloseable {
   private final List<ObjectUrl> prefixes;
   private final @Nullable ObjectUrl exchange;
   private final Retries retries;
+  private final KeyRing ring = new KeyRing();
   private @Nullable HttpTransport transport;
   private @Nullable S3Requests s3;
   private boolean closed;
@@ -53,6 +54,37 @@ public final class ObjectStores implements AutoCloseable {
 
   public StoreSettings settings() {
     return settings;
+  }
+
+  /**
+   * Signs the requests of this thread, and of those that it starts, with these credentials where
+   * their scopes fit.
+   */
+  public KeyRing.Use using(List<ScopedKeys> keys) {
+    return ring.use(keys);
+  }
+
+  /** Adds credentials until the end of the enclosing {@link #using}. */
+  public void add(List<ScopedKeys> keys) {
+    ring.add(keys);
+  }
+
+  /** Returns whether this thread signs the requests for two URLs with the same credentials. */
+  public boolean signsAlike(String url, String other) {
+    return ring.find(ObjectUrl.parse(url)).equals(ring.find(ObjectUrl.parse(other)));
+  }
+
+  /**
+   * Keeps this thread's credentials for a URL in memory, because uploads are aborted after their
+   * task has ended.
+   */
+  public void keepForCleanup(String url) {
+    ring.keep(ObjectUrl.parse(url));
+  }
+
+  /** Works like {@link #using}, with the credentials that were kept. */
+  public KeyRing.Use cleaning() {
+    return ring.useKept();
   }
 
   /** Whether a URL, or a glob of URLs, lies below an allowed prefix. */
@@ -289,7 +321,7 @@ public final class ObjectStores implements AutoCloseable {
   private synchronized S3Requests s3() throws IOException {
     if (s3 == null) {
       try {
-        s3 = new S3Requests(settings, transport(), retries);
+        s3 = new S3Requests(settings, transport(), retries, ring);
       } catch (IllegalArgumentException | IllegalStateException | UncheckedIOException malformed) {
         // The SDK's text is left out, because it may quote a line with a key.
         throw new ObjectStoreException(

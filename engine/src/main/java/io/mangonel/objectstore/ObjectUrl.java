@@ -80,6 +80,11 @@ public record ObjectUrl(String scheme, String bucket, String key) {
         : Optional.empty();
   }
 
+  /** Returns whether a text is a URL at or below a prefix. */
+  public static boolean covers(String prefix, String text) {
+    return isUrl(prefix) && isUrl(text) && parse(text).isWithin(parse(prefix));
+  }
+
   /** Whether this is the prefix or lies below it. Only whole segments match. */
   boolean isWithin(ObjectUrl prefix) {
     if (!scheme.replace("s3a", "s3").equals(prefix.scheme.replace("s3a", "s3"))) {

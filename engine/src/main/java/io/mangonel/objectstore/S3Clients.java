@@ -9,6 +9,8 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
@@ -34,9 +36,15 @@ final class S3Clients {
   private final Map<String, String> regionOfBucket = new ConcurrentHashMap<>();
   private final Map<Site, S3Client> clients = new ConcurrentHashMap<>();
 
-  private record Site(@Nullable String endpoint, String region) {}
+  private final KeyRing ring;
 
-  S3Clients(StoreSettings settings, HttpTransport transport) {
+  /** The credentials of the call that this thread makes; none for the process's own. */
+  private static final ScopedValue<Optional<ScopedKeys>> SIGNER = ScopedValue.newInstance();
+
+  private record Site(@Nullable String endpoint, String region, @Nullable Boolean pathStyle) {}
+
+  S3Clients(StoreSettings settings, HttpTransport transport, KeyRing ring) {
+    this.ring = ring;
     this.settings = settings;
     this.transport = transport;
     this.credentials = new StoreCredentials(settings.keys());
@@ -79,14 +87,13 @@ final class S3Clients {
    * @param permission the IAM action that the call needs
    */
   <T> T call(ObjectUrl url, String permission, Function<S3Client, T> call) throws IOException {
-    boolean renewed = false;
+    Optional<ScopedKeys> keys = ring.find(url);
+    boolean renewed = keys.isPresent();
     for (int corrections = 0; ; corrections++) {
-      Site site =
-          endpoint == null && url.scheme().equals("gs")
-              ? new Site(GOOGLE, "auto")
-              : new Site(endpoint, regionOfBucket.getOrDefault(url.bucket(), firstRegion));
+      Site site = site(url, keys);
       try {
-        return call.apply(clients.computeIfAbsent(site, this::client));
+        return ScopedValue.where(SIGNER, keys)
+            .call(() -> call.apply(clients.computeIfAbsent(site, this::client)));
       } catch (S3Exception failed) {
         // The SDK takes the store's time from an answer that complains about the clock.
         boolean corrected = learnsRegion(url, site, failed) || failed.isClockSkewException();
@@ -104,13 +111,34 @@ final class S3Clients {
     }
   }
 
+  private Site site(ObjectUrl url, Optional<ScopedKeys> keys) {
+    String server = keys.map(ScopedKeys::endpoint).orElse(endpoint);
+    Boolean pathStyle = keys.map(ScopedKeys::pathStyle).orElse(settings.pathStyle());
+    if (server == null && url.scheme().equals("gs")) {
+      return new Site(GOOGLE, "auto", pathStyle);
+    }
+    String region =
+        Optional.ofNullable(regionOfBucket.get(server + " " + url.bucket()))
+            .or(() -> keys.map(ScopedKeys::region))
+            .orElse(firstRegion);
+    return new Site(server, region, pathStyle);
+  }
+
+  /**
+   * The SDK's synchronous client asks for credentials on the caller's thread, so one client serves
+   * all users.
+   */
+  private AwsCredentials signing() {
+    return SIGNER.get().map(StoreCredentials::of).orElseGet(credentials::resolveCredentials);
+  }
+
   private boolean learnsRegion(ObjectUrl url, Site site, S3Exception failed) {
     Optional<String> told =
         Optional.ofNullable(failed.awsErrorDetails())
             .map(details -> details.sdkHttpResponse())
             .flatMap(response -> response.firstMatchingHeader("x-amz-bucket-region"))
             .filter(region -> region.matches("[A-Za-z0-9-]+") && !region.equals(site.region()));
-    told.ifPresent(region -> regionOfBucket.put(url.bucket(), region));
+    told.ifPresent(region -> regionOfBucket.put(site.endpoint() + " " + url.bucket(), region));
     return told.isPresent();
   }
 
@@ -118,10 +146,9 @@ final class S3Clients {
     var builder =
         S3Client.builder()
             .httpClient(transport)
-            .credentialsProvider(credentials)
+            .credentialsProvider((AwsCredentialsProvider) this::signing)
             .region(Region.of(site.region()))
-            .forcePathStyle(
-                Objects.requireNonNullElse(settings.pathStyle(), site.endpoint() != null))
+            .forcePathStyle(Objects.requireNonNullElse(site.pathStyle(), site.endpoint() != null))
             // Many stores know neither the newer checksums nor chunked signing. All check
             // Content-MD5.
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)

@@ -39,8 +39,8 @@ final class S3Requests {
   private final Retries retries;
   private final long stallMs;
 
-  S3Requests(StoreSettings settings, HttpTransport transport, Retries retries) {
-    this.clients = new S3Clients(settings, transport);
+  S3Requests(StoreSettings settings, HttpTransport transport, Retries retries, KeyRing ring) {
+    this.clients = new S3Clients(settings, transport, ring);
     this.retries = retries;
     this.stallMs = settings.patience().stallMs();
   }

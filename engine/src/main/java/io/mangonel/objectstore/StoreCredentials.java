@@ -10,6 +10,7 @@ import software.amazon.awssdk.auth.credentials.AnonymousCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.profiles.ProfileFileSupplier;
@@ -61,6 +62,15 @@ final class StoreCredentials implements AwsCredentialsProvider {
     return keys.equals(AccessKeys.ANONYMOUS)
         ? AnonymousCredentialsProvider.create()
         : StaticCredentialsProvider.create(AwsBasicCredentials.create(keys.id(), keys.secret()));
+  }
+
+  static AwsCredentials of(ScopedKeys keys) {
+    if (keys.keyId().isEmpty()) {
+      return AnonymousCredentialsProvider.create().resolveCredentials();
+    }
+    return keys.sessionToken() == null
+        ? AwsBasicCredentials.create(keys.keyId(), keys.secret())
+        : AwsSessionCredentials.create(keys.keyId(), keys.secret(), keys.sessionToken());
   }
 
   @Override

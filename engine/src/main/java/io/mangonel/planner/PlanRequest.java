@@ -6,6 +6,7 @@ import io.mangonel.core.RecordWriter;
 import io.mangonel.planner.names.Definition;
 import io.mangonel.planner.names.Definitions;
 import io.mangonel.planner.text.DefinitionKind;
+import io.mangonel.rights.Access;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -33,11 +34,57 @@ public record PlanRequest(
     int executors,
     int slots,
     long submittedAtMs,
-    boolean parted) {
+    boolean parted,
+    Access access) {
+
+  /** Makes a request for which no right is checked. */
+  public PlanRequest(
+      String sql,
+      SortedMap<String, String> settings,
+      Definitions definitions,
+      String workingDirectory,
+      int executors,
+      int slots,
+      long submittedAtMs,
+      boolean parted) {
+    this(
+        sql,
+        settings,
+        definitions,
+        workingDirectory,
+        executors,
+        slots,
+        submittedAtMs,
+        parted,
+        Access.OPEN);
+  }
+
+  /** Returns the request with the definitions that its user gets. */
+  PlanRequest restricted(Definitions permitted, boolean inParts) {
+    return new PlanRequest(
+        sql,
+        settings,
+        permitted,
+        workingDirectory,
+        executors,
+        slots,
+        submittedAtMs,
+        parted && inParts,
+        access);
+  }
+
   /** Another statement in its place. */
   PlanRequest withSql(String other) {
     return new PlanRequest(
-        other, settings, definitions, workingDirectory, executors, slots, submittedAtMs, parted);
+        other,
+        settings,
+        definitions,
+        workingDirectory,
+        executors,
+        slots,
+        submittedAtMs,
+        parted,
+        access);
   }
 
   /** Submitted at this moment, with definitions that nobody found by name yet. */
@@ -71,12 +118,8 @@ public record PlanRequest(
                 .text(one.name())
                 .text(one.createSql())
                 .flag(one.temporary()));
-    return out.text(workingDirectory)
-        .number(executors)
-        .number(slots)
-        .number(submittedAtMs)
-        .flag(parted)
-        .toBytes();
+    out.text(workingDirectory).number(executors).number(slots).number(submittedAtMs).flag(parted);
+    return access.write(out).toBytes();
   }
 
   /** What {@link #encode} made. */
@@ -104,7 +147,8 @@ public record PlanRequest(
             in.integer(),
             in.integer(),
             in.number(),
-            in.flag());
+            in.flag(),
+            Access.read(in));
     in.end();
     return request;
   }
@@ -113,6 +157,14 @@ public record PlanRequest(
     var changed = new TreeMap<>(settings);
     changed.put(name, value);
     return new PlanRequest(
-        sql, changed, definitions, workingDirectory, executors, slots, submittedAtMs, parted);
+        sql,
+        changed,
+        definitions,
+        workingDirectory,
+        executors,
+        slots,
+        submittedAtMs,
+        parted,
+        access);
   }
 }

@@ -27,6 +27,7 @@ import io.mangonel.planner.text.TextEdits.Range;
 import io.mangonel.planner.text.Token;
 import io.mangonel.planner.text.Tokens;
 import io.mangonel.planner.write.CopyTarget;
+import io.mangonel.rights.DeniedException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -101,11 +102,13 @@ public final class Planner implements AutoCloseable {
 
   /** Plans a statement. A wrong one gives {@link PlanResult.Rejected}, never an exception. */
   public PlanResult plan(PlanRequest request) {
-    try {
+    try (var _ = binder.directories().stores().using(List.of())) {
       PlanResult result = binder.keepingTables(() -> planned(request));
       return result instanceof PlanResult.Rejected(String message)
           ? new PlanResult.Rejected(binder.directories().explained(message))
           : result;
+    } catch (DeniedException refused) {
+      return new PlanResult.Rejected(refused.text());
     } catch (StackOverflowError e) {
       return new PlanResult.Rejected("the statement nests too deeply to be planned");
     }

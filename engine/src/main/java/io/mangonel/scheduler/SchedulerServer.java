@@ -7,9 +7,13 @@ import io.mangonel.catalog.ClusterTimeZone;
 import io.mangonel.catalog.Meanings;
 import io.mangonel.catalog.Sessions;
 import io.mangonel.core.owner.OwnerLimits;
+import io.mangonel.identity.UserStore;
 import io.mangonel.login.Logins;
 import io.mangonel.planner.Planner;
 import io.mangonel.planner.database.NativeLibrary;
+import io.mangonel.rights.ClusterKey;
+import io.mangonel.rights.DeniedException;
+import io.mangonel.scheduler.access.JobTerms;
 import io.mangonel.scheduler.exchange.ClusterExchange;
 import io.mangonel.scheduler.job.PlanRehearsal;
 import io.mangonel.scheduler.limits.ShellLimits;
@@ -177,14 +181,8 @@ public final class SchedulerServer implements AutoCloseable {
     var clock = new Clock();
     var exchange = ClusterExchange.open(config.stores(), parts.state);
     var sessions = new Sessions(parts.state, parts.engine.version);
-    var shared = new Catalog(parts.state, parts.engine.version);
-    var catalog =
-        new CatalogStatements(
-            shared,
-            sessions,
-            new Meanings(parts.state, shared, sessions, timeZone(config, parts)),
-            clock,
-            config.jobs().timeoutMs());
+
+    CatalogStatements catalog = catalog(config, parts, sessions, clock);
     var incarnations =
         new Incarnations(
             identity -> {
@@ -226,6 +224,26 @@ public final class SchedulerServer implements AutoCloseable {
     };
   }
 
+  private static CatalogStatements catalog(
+      SchedulerConfig config, Parts parts, Sessions sessions, Clock clock) throws IOException {
+    var key = new ClusterKey(config.login().secretKeyFile());
+    try {
+      key.check();
+    } catch (DeniedException unfit) {
+      throw new IOException(unfit.text(), unfit);
+    }
+    var shared = new Catalog(parts.state, parts.engine.version);
+    var users = new UserStore(parts.state);
+    return new CatalogStatements(
+        shared,
+        sessions,
+        new Meanings(parts.state, shared, sessions, timeZone(config, parts)),
+        users,
+        new JobTerms(users, key, config.login().tls() != null),
+        clock,
+        config.jobs().timeoutMs());
+  }
+
   private static SchedulerRun.Setup setup(
       SchedulerConfig config,
       Parts parts,
@@ -246,7 +264,7 @@ public final class SchedulerServer implements AutoCloseable {
         parts.engine.version,
         parts.engine.planner,
         PlanRehearsal.inOwnJvm(config.dataDirectories(), config.stores()),
-        catalog::definitions,
+        catalog::statement,
         exchange,
         identity.onFatal());
   }

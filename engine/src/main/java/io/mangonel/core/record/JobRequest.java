@@ -28,6 +28,16 @@ public record JobRequest(
     long submittedAtMs,
     String idempotencyKey,
     long timeoutMs) {
+  /**
+   * Begins the names of the settings that a scheduler adds for a user who has logged in. Older
+   * versions ignore them.
+   */
+  public static final String TERM = "@";
+
+  public static final String STANDING = TERM + "standing";
+  public static final String RUNNING_JOBS = TERM + "running_jobs";
+  public static final String QUEUED_JOBS = TERM + "queued_jobs";
+
   public JobRequest {
     settings = Collections.unmodifiableSortedMap(new TreeMap<>(settings));
   }
@@ -72,7 +82,27 @@ public record JobRequest(
   public boolean asksTheSame(JobRequest other) {
     return sql.equals(other.sql)
         && workingDirectory.equals(other.workingDirectory)
-        && settings.equals(other.settings);
+        && askedSettings().equals(other.askedSettings());
+  }
+
+  /** Returns the settings without the terms, which may change between two sends of a statement. */
+  public SortedMap<String, String> askedSettings() {
+    if (!hasLogin()) {
+      return settings;
+    }
+    var asked = new TreeMap<>(settings);
+    asked.keySet().removeIf(name -> name.startsWith(TERM));
+    return asked;
+  }
+
+  public boolean hasLogin() {
+    return settings.containsKey(STANDING);
+  }
+
+  /** Returns the user's limit under this term, or {@link Long#MAX_VALUE} if there is none. */
+  public long limit(String term) {
+    String value = settings.get(term);
+    return value == null || !value.matches("[0-9]{1,18}") ? Long.MAX_VALUE : Long.parseLong(value);
   }
 
   /** Returns when the timeout ends, or {@link Long#MAX_VALUE} if there is none. */

@@ -184,6 +184,10 @@ public final class DuckDbEngine implements AutoCloseable {
     return version;
   }
 
+  Config config() {
+    return config;
+  }
+
   /**
    * A task's connection and the instance it is on.
    *

@@ -21,6 +21,7 @@ import io.mangonel.planner.stage.StageOutput;
 import io.mangonel.planner.stage.StagePlan;
 import io.mangonel.planner.stage.TaskSql;
 import io.mangonel.planner.stage.TaskSql.LocalFile;
+import io.mangonel.planner.stage.TaskTerms;
 import io.mangonel.planner.stage.WriteTarget;
 import io.mangonel.planner.text.Advice;
 import io.mangonel.planner.text.UserNames;
@@ -48,6 +49,7 @@ public final class TaskRunner {
   private static final Logger LOG = LoggerFactory.getLogger(TaskRunner.class);
 
   private final DuckDbEngine engine;
+  private final LimitedEngines engines;
   private final WorkDirectory work;
   private final ShuffleReader reader;
   private final OutputWriter writer;
@@ -85,6 +87,7 @@ public final class TaskRunner {
       TaskLimits limits) {
     this.directories = directories;
     this.engine = engine;
+    this.engines = new LimitedEngines(engine);
     this.work = work;
     this.repeated = new RepeatedScans(work.shuffle());
     this.copies =
@@ -103,7 +106,7 @@ public final class TaskRunner {
     Path links = work.inputs().resolve(Long.toString(runs.incrementAndGet()));
     TaskOutcome outcome;
     timeLimit.add(stop);
-    try {
+    try (var _ = directories.stores().using(task.keys())) {
       if (!launch.inputs().isEmpty()) {
         Files.createDirectory(links);
       }
@@ -130,6 +133,9 @@ public final class TaskRunner {
 
   private TaskOutcome runWithInputs(TaskLaunch launch, TaskWork task, Path links, TaskStop stop)
       throws IOException {
+    if (!task.refusal().isEmpty()) {
+      return failed(new Failure.UserError(task.refusal()));
+    }
     if (task.plan().output() instanceof StageOutput.Publish(WriteTarget target)) {
       return publish(launch, task.plan(), target, stop);
     }
@@ -137,7 +143,8 @@ public final class TaskRunner {
       case Located.Failed failed -> failed(stop.reason().orElse(failed.failure()));
       case Located.Here here ->
           uploaded(
-              runWithNulls(launch.id(), task.plan(), here.inputs(), stop),
+              TermsCheck.checked(
+                  runWithNulls(launch.id(), task.plan(), here.inputs(), stop), task.plan()),
               launch.id(),
               task.plan(),
               stop);
@@ -275,23 +282,23 @@ public final class TaskRunner {
       TaskStop stop,
       boolean nullable)
       throws IOException {
-    DuckDbEngine.Session session;
-    try {
-      session = engine.connect();
+    try (var loan = engines.borrow(id.job(), TaskTerms.of(plan))) {
+      DuckDbEngine.Session session = loan.engine().connect();
+      try (session) {
+        return new TaskOutcome.Succeeded(
+            execute(session, id, plan, inputs, places, stop, nullable));
+      } catch (RefusedException refused) {
+        return failed(new Failure.UserError(String.valueOf(refused.getMessage())));
+      } catch (SQLException failed) {
+        var error = DuckDbError.of(failed);
+        if (error.isFatal()) {
+          replaceEngine(loan.engine(), session);
+        }
+        String executed = failed instanceof FailedStatement statement ? statement.sql() : "";
+        return failed(classify(error, executed, plan, inputs));
+      }
     } catch (SQLException failed) {
       return failed(new Failure.Io("cannot connect to DuckDB: " + failed.getMessage()));
-    }
-    try (session) {
-      return new TaskOutcome.Succeeded(execute(session, id, plan, inputs, places, stop, nullable));
-    } catch (RefusedException refused) {
-      return failed(new Failure.UserError(String.valueOf(refused.getMessage())));
-    } catch (SQLException failed) {
-      var error = DuckDbError.of(failed);
-      if (error.isFatal()) {
-        replaceEngine(session);
-      }
-      String executed = failed instanceof FailedStatement statement ? statement.sql() : "";
-      return failed(classify(error, executed, plan, inputs));
     }
   }
 
@@ -314,7 +321,7 @@ public final class TaskRunner {
       boolean nullable)
       throws SQLException, IOException, RefusedException {
     for (String prelude : plan.prelude()) {
-      if (session.isGiven(prelude)) {
+      if (session.isGiven(prelude) || TaskTerms.areIn(prelude)) {
         continue;
       }
       stop.execute(session.connection(), prelude);
@@ -335,7 +342,12 @@ public final class TaskRunner {
     try (TaskCatalog _ = TaskCatalog.make(session.connection(), plan.catalog(), stop)) {
       return switch (plan.output()) {
         case StageOutput.Result _ ->
-            writer.writeResult(session.connection(), id, select, plan.tasks(), stop);
+            writer.writeResult(
+                session.connection(),
+                id,
+                TermsCheck.bounded(select, TaskTerms.of(plan)),
+                plan.tasks(),
+                stop);
         case StageOutput.Write write when write.target().inStore() ->
             writer.writeFiles(
                 session.connection(), write, select, uploader(id, write).createDirectory(), stop);
@@ -355,6 +367,7 @@ public final class TaskRunner {
   }
 
   private Uploader uploader(TaskAttemptId id, StageOutput.Write write) {
+    directories.stores().keepForCleanup(write.target().parent());
     return new Uploader(directories.stores(), work.shuffle(), write.target(), id);
   }
 
@@ -379,7 +392,7 @@ public final class TaskRunner {
     }
   }
 
-  private void replaceEngine(DuckDbEngine.Session session) {
+  private static void replaceEngine(DuckDbEngine engine, DuckDbEngine.Session session) {
     try {
       engine.replace(session.instance());
     } catch (SQLException failed) {

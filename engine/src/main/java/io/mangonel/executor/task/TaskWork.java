@@ -1,8 +1,10 @@
 package io.mangonel.executor.task;
 
 import io.mangonel.core.task.ExecutorId;
+import io.mangonel.objectstore.ScopedKeys;
 import io.mangonel.planner.stage.StagePlan;
 import io.mangonel.wire.HostPort;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -10,8 +12,15 @@ import java.util.Map;
  *
  * @param peers addresses of the executors whose files it reads
  * @param exchange the URL of the folder into which it uploads its output, or empty
+ * @param keys the credentials of its statement
+ * @param refusal why it has no credentials and must fail, or empty
  */
-public record TaskWork(StagePlan plan, Map<ExecutorId, HostPort> peers, String exchange) {
+public record TaskWork(
+    StagePlan plan,
+    Map<ExecutorId, HostPort> peers,
+    String exchange,
+    List<ScopedKeys> keys,
+    String refusal) {
   public TaskWork {
     peers = Map.copyOf(peers);
   }
@@ -19,5 +28,10 @@ public record TaskWork(StagePlan plan, Map<ExecutorId, HostPort> peers, String e
   /** Makes the work of a task whose output stays on its executor. */
   public TaskWork(StagePlan plan, Map<ExecutorId, HostPort> peers) {
     this(plan, peers, "");
+  }
+
+  /** Makes the work of a task that uses its executor's credentials. */
+  public TaskWork(StagePlan plan, Map<ExecutorId, HostPort> peers, String exchange) {
+    this(plan, peers, exchange, List.of(), "");
   }
 }

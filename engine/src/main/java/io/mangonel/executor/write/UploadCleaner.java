@@ -18,12 +18,14 @@ public final class UploadCleaner implements AutoCloseable {
 
   private final DiscardQueue queue;
   private final UploadNotes notes;
+  private final ObjectStores stores;
   private final Thread thread =
       Thread.ofPlatform().daemon().name("upload-cleaner").unstarted(this::run);
   private volatile boolean closing;
 
   public UploadCleaner(DiscardQueue queue, ObjectStores stores) {
     this.queue = queue;
+    this.stores = stores;
     this.notes = new UploadNotes(stores);
   }
 
@@ -55,7 +57,7 @@ public final class UploadCleaner implements AutoCloseable {
   }
 
   private void clean(String prefix) throws IOException {
-    try {
+    try (var _ = stores.cleaning()) {
       notes.discard(prefix, Set.of());
     } catch (ObjectStoreException failed) {
       if (failed.kind() == ObjectStoreException.Kind.UNAVAILABLE) {

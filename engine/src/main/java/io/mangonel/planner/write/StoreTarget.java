@@ -37,7 +37,8 @@ final class StoreTarget {
   static Optional<String> parent(String path, ObjectStores stores) {
     return ObjectUrl.parse(path).key().isEmpty()
         ? Optional.empty()
-        : Optional.of(path.substring(0, path.lastIndexOf('/'))).filter(stores::allows);
+        : Optional.of(path.substring(0, path.lastIndexOf('/')))
+            .filter(parent -> stores.allows(parent) && stores.signsAlike(parent, path));
   }
 
   /** Says why the statement would fail, before it does its work. */

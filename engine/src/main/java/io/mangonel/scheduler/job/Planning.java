@@ -15,6 +15,8 @@ import io.mangonel.planner.stage.EngineSettings;
 import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.stage.StagePlanCodec;
 import io.mangonel.planner.stage.WriteTarget;
+import io.mangonel.planner.text.Confidential;
+import io.mangonel.rights.Access;
 import io.mangonel.scheduler.insight.SchedulerMetrics;
 import io.mangonel.scheduler.limits.ShellLimits;
 import io.mangonel.scheduler.loop.EventQueue;
@@ -45,7 +47,7 @@ public final class Planning implements AutoCloseable {
 
   private final Planner planner;
   private final PlanRehearsal rehearsal;
-  private final Function<JobRequest, List<Definition>> definitions;
+  private final Function<JobRequest, Statement> statements;
   private final JobDirectory jobs;
   private final EventQueue events;
   private final SchedulerMetrics metrics;
@@ -73,7 +75,12 @@ public final class Planning implements AutoCloseable {
    *
    * @param definitions what its names mean, in order of creation
    */
-  public record Statement(JobRequest request, List<Definition> definitions) {}
+  public record Statement(JobRequest request, List<Definition> definitions, Access access) {
+    /** Makes a statement without definitions, for which no right is checked. */
+    public Statement(JobRequest request) {
+      this(request, List.of(), Access.OPEN);
+    }
+  }
 
   /** Executors that take work, and their slots together. */
   public record ClusterSize(int executors, int slots) {}
@@ -81,7 +88,7 @@ public final class Planning implements AutoCloseable {
   /**
    * @param planner closed after this
    * @param rehearsal of statements that may have ended schedulers
-   * @param definitions what a request's names mean, in order of creation
+   * @param statements gives a stored request its present definitions and rights
    * @param parted whether all schedulers and executors know answers of several parts, and plans
    *     that replace others
    * @param mixed whether a living one has shown that it does not
@@ -89,7 +96,7 @@ public final class Planning implements AutoCloseable {
   public Planning(
       Planner planner,
       PlanRehearsal rehearsal,
-      Function<JobRequest, List<Definition>> definitions,
+      Function<JobRequest, Statement> statements,
       JobDirectory jobs,
       EventQueue events,
       SchedulerMetrics metrics,
@@ -100,7 +107,7 @@ public final class Planning implements AutoCloseable {
     this.metrics = metrics;
     this.planner = planner;
     this.rehearsal = rehearsal;
-    this.definitions = definitions;
+    this.statements = statements;
     this.jobs = jobs;
     this.events = events;
     this.threads =
@@ -232,7 +239,8 @@ public final class Planning implements AutoCloseable {
         executors,
         Math.max(executors, size.slots()),
         request.submittedAtMs(),
-        parted.getAsBoolean());
+        parted.getAsBoolean(),
+        statement.access());
   }
 
   private Outcome onPlannerThread(String sql, Supplier<Outcome> step) {
@@ -259,7 +267,8 @@ public final class Planning implements AutoCloseable {
       Thread.currentThread().interrupt();
       return new Outcome.Overloaded("the scheduler is shutting down");
     } catch (ExecutionException e) {
-      throw new IllegalStateException("planning failed: " + sql, e.getCause());
+      throw new IllegalStateException(
+          "planning failed: " + Confidential.redacted(sql), e.getCause());
     }
   }
 
@@ -333,7 +342,7 @@ public final class Planning implements AutoCloseable {
    */
   private Event planned(Effect.PlanJob effect, @Nullable QueryPlan old) {
     ClusterSize size = clusterSize().orElse(new ClusterSize(1, 1));
-    var statement = new Statement(effect.request(), definitions.apply(effect.request()));
+    Statement statement = statements.apply(effect.request());
     Supplier<Outcome> planning =
         () -> effect.suspect() ? planSuspect(statement, size) : plan(statement, size);
     return switch (old == null ? planning.get() : QuietInputs.plan(old, planning)) {

@@ -1,11 +1,11 @@
 package io.mangonel.scheduler.peer;
 
-import io.mangonel.core.Bytes;
 import io.mangonel.core.message.ToExecutor.LaunchTasks;
 import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.InputLocation;
 import io.mangonel.core.task.TaskLaunch;
 import io.mangonel.scheduler.job.JobDirectory;
+import io.mangonel.scheduler.job.TaskKeys;
 import io.mangonel.wire.WireLimits;
 import io.mangonel.wire.executor.ExecutorMessages.LaunchBatch;
 import io.mangonel.wire.executor.ExecutorMessages.Peer;
@@ -30,6 +30,7 @@ public final class LaunchBatches {
 
   private static final int FILE_BYTES = 128;
 
+  private final TaskKeys keys;
   private final JobDirectory jobs;
   private final ExecutorDirectory executors;
   private final String exchange;
@@ -37,7 +38,9 @@ public final class LaunchBatches {
   /**
    * @param exchange the URL of the folder into which tasks upload their outputs, or empty
    */
-  public LaunchBatches(JobDirectory jobs, ExecutorDirectory executors, String exchange) {
+  public LaunchBatches(
+      TaskKeys keys, JobDirectory jobs, ExecutorDirectory executors, String exchange) {
+    this.keys = keys;
 
     this.jobs = jobs;
     this.executors = executors;
@@ -95,12 +98,11 @@ public final class LaunchBatches {
   private Optional<PlanBytes> plan(TaskLaunch launch) {
     int stage = launch.id().stage();
     return jobs.inMemory(launch.id().job())
-        .flatMap(job -> jobs.plan(job, launch.id().plan()))
-        .map(
-            plan -> {
-              Bytes bytes = plan.stageBytes().get(stage);
-              return new PlanBytes(launch.id().job(), stage, bytes);
-            });
+        .flatMap(
+            job ->
+                jobs.plan(job, launch.id().plan())
+                    .flatMap(plan -> keys.keyed(job.request(), plan, stage)))
+        .map(bytes -> new PlanBytes(launch.id().job(), stage, bytes));
   }
 
   /** Returns every executor that the inputs of {@code launches} name. */

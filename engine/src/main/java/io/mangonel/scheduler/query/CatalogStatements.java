@@ -8,10 +8,16 @@ import io.mangonel.catalog.Sessions;
 import io.mangonel.catalog.Sessions.Session;
 import io.mangonel.catalog.TransactionLog;
 import io.mangonel.core.record.JobRequest;
+import io.mangonel.identity.UserStore;
 import io.mangonel.planner.PlanResult;
 import io.mangonel.planner.database.SessionSettings;
 import io.mangonel.planner.names.Definition;
 import io.mangonel.planner.stage.QueryPlan.ResultColumn;
+import io.mangonel.rights.Access;
+import io.mangonel.rights.Asker;
+import io.mangonel.rights.Rights;
+import io.mangonel.scheduler.access.JobTerms;
+import io.mangonel.scheduler.job.Planning;
 import io.mangonel.scheduler.loop.Clock;
 import java.util.List;
 import java.util.Objects;
@@ -28,6 +34,8 @@ public final class CatalogStatements {
   private final Catalog catalog;
   private final Sessions sessions;
   private final Meanings meanings;
+  private final UserStore users;
+  private final JobTerms terms;
   private final Clock clock;
   private final long timeoutMs;
 
@@ -35,7 +43,15 @@ public final class CatalogStatements {
    * @param timeoutMs of a statement for which nothing else is set; 0 for none
    */
   public CatalogStatements(
-      Catalog catalog, Sessions sessions, Meanings meanings, Clock clock, long timeoutMs) {
+      Catalog catalog,
+      Sessions sessions,
+      Meanings meanings,
+      UserStore users,
+      JobTerms terms,
+      Clock clock,
+      long timeoutMs) {
+    this.users = users;
+    this.terms = terms;
     this.catalog = catalog;
     this.sessions = sessions;
     this.meanings = meanings;
@@ -96,12 +112,22 @@ public final class CatalogStatements {
         : sessions.use(id, principal, clock.nowMs());
   }
 
-  /** What a request's names mean: the catalogue's definitions, and the session's own. */
-  public List<Definition> definitions(JobRequest request) {
-    return meanings.now(request.session(), request.principal(), clock.nowMs()).definitions();
+  /** Gives a stored request its present definitions and rights. */
+  public Planning.Statement statement(JobRequest request) {
+    Meaning meaning = meanings.now(request.session(), request.principal(), clock.nowMs());
+    return new Planning.Statement(
+        request, meaning.definitions(), terms.access(request, meaning.rights()));
   }
 
-  /** As {@link #definitions(JobRequest)}. */
+  Access access(StatementRequest statement, Meaning meaning) {
+    return terms.access(statement.identity(), meaning.rights());
+  }
+
+  private Asker asker(StatementRequest statement) {
+    return terms.access(statement.identity(), Rights.NONE).asker();
+  }
+
+  /** Returns the definitions that the user may see, with those of the session. */
   List<Definition> definitions(StatementRequest statement) {
     return meaning(statement).definitions();
   }
@@ -112,7 +138,7 @@ public final class CatalogStatements {
       return answer(
           catalog.create(
               definition,
-              statement.principal(),
+              asker(statement),
               Objects.requireNonNullElse(statement.idempotencyKey(), ""),
               create.orReplace(),
               create.ifNotExists()));
@@ -141,7 +167,7 @@ public final class CatalogStatements {
                 .anyMatch(each -> each.isNamed(drop.kind(), Definition.MAIN, drop.name()));
     var by =
         new Catalog.Dropper(
-            statement.principal(), Objects.requireNonNullElse(statement.idempotencyKey(), ""));
+            asker(statement), Objects.requireNonNullElse(statement.idempotencyKey(), ""));
     if (catalog.wasDropped(drop.kind(), drop.name(), by)) {
       return answer(new CatalogOutcome.Done()); // Not the next one of the name.
     }

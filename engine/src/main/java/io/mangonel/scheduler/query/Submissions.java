@@ -11,6 +11,8 @@ import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.stage.QueryPlan.ResultColumn;
 import io.mangonel.planner.text.Parameters;
 import io.mangonel.planner.text.StatementHead;
+import io.mangonel.rights.Access;
+import io.mangonel.scheduler.access.JobTerms;
 import io.mangonel.scheduler.cluster.ClientJobs;
 import io.mangonel.scheduler.job.JobDirectory;
 import io.mangonel.scheduler.job.JobIds;
@@ -279,7 +281,9 @@ public final class Submissions {
     }
     String key = request.idempotencyKey().split(AFTER, 2)[0] + AFTER + before.job();
     return submit(
-        statement, new Planning.Statement(request.underKey(key), asked.definitions()), null);
+        statement,
+        new Planning.Statement(request.underKey(key), asked.definitions(), asked.access()),
+        null);
   }
 
   /** Returns the earlier submit under the request's idempotency key, if there is one. */
@@ -324,6 +328,8 @@ public final class Submissions {
     if (timeoutMs.isEmpty()) {
       return new Answer.UserFault<>(SessionSettings.timeoutError(timeout));
     }
+    Access access = catalog.access(statement, meaning);
+    JobTerms.impose(access, settings);
     var request =
         new JobRequest(
             sql,
@@ -334,8 +340,8 @@ public final class Submissions {
             engineVersion,
             clock.nowMs(),
             Objects.requireNonNullElse(statement.idempotencyKey(), ""),
-            timeoutMs.get());
-    return new Answer.Ok<>(new Planning.Statement(request, meaning.definitions()));
+            JobTerms.timeoutMs(access, timeoutMs.get()));
+    return new Answer.Ok<>(new Planning.Statement(request, meaning.definitions(), access));
   }
 
   /** Returns the job that an earlier sending of the statement started. */

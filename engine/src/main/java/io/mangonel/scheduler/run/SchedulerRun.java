@@ -9,7 +9,6 @@ import io.mangonel.core.suspicion.Lineage;
 import io.mangonel.core.task.Incarnation;
 import io.mangonel.core.task.JobId;
 import io.mangonel.planner.Planner;
-import io.mangonel.planner.names.Definition;
 import io.mangonel.scheduler.cluster.Claims;
 import io.mangonel.scheduler.cluster.ClientJobs;
 import io.mangonel.scheduler.cluster.EndedJobs;
@@ -26,6 +25,7 @@ import io.mangonel.scheduler.job.JobDirectory;
 import io.mangonel.scheduler.job.PlanRehearsal;
 import io.mangonel.scheduler.job.PlannedQuery;
 import io.mangonel.scheduler.job.Planning;
+import io.mangonel.scheduler.job.TaskKeys;
 import io.mangonel.scheduler.job.TrackedJob;
 import io.mangonel.scheduler.limits.ShellLimits;
 import io.mangonel.scheduler.loop.Clock;
@@ -140,7 +140,7 @@ public final class SchedulerRun implements AutoCloseable {
    * @param engineVersion DuckDB's version in this process: executors must have the same
    * @param planner the planner, which outlives the run
    * @param rehearsal tries out statements that may have crashed schedulers
-   * @param definitions resolves the names in a request
+   * @param statements gives a stored request its present definitions and rights
    * @param exchange closed after the run
    * @param onFatal receives errors that must end the process; any thread may call it, a few times
    *     at most
@@ -156,7 +156,7 @@ public final class SchedulerRun implements AutoCloseable {
       String engineVersion,
       Planner planner,
       PlanRehearsal rehearsal,
-      Function<JobRequest, List<Definition>> definitions,
+      Function<JobRequest, Planning.Statement> statements,
       ClusterExchange exchange,
       Consumer<Throwable> onFatal) {}
 
@@ -181,7 +181,7 @@ public final class SchedulerRun implements AutoCloseable {
         new Planning(
             setup.planner,
             setup.rehearsal,
-            setup.definitions,
+            setup.statements,
             jobs,
             events,
             metrics,
@@ -266,7 +266,8 @@ public final class SchedulerRun implements AutoCloseable {
             this::schedulers,
             client,
             executors,
-            new LaunchBatches(jobs, executors, setup.exchange.folder()),
+            new LaunchBatches(
+                new TaskKeys(setup.statements), jobs, executors, setup.exchange.folder()),
             polls,
             events,
             setup.clock);

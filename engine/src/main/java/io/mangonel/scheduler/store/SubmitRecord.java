@@ -48,7 +48,7 @@ public record SubmitRecord(JobId job, String requestHash, long submittedMs) {
   /** Hashes the parts of a request that a repetition must share. */
   public static String hash(JobRequest request) {
     var text = new StringBuilder(request.sql()).append('\0').append(request.workingDirectory());
-    request.settings().forEach((name, value) -> text.append('\0').append(name + '=' + value));
+    request.askedSettings().forEach((name, value) -> text.append('\0').append(name + '=' + value));
     try {
       byte[] digest =
           MessageDigest.getInstance("SHA-256")

@@ -16,6 +16,7 @@ import io.mangonel.scheduler.exchange.ClusterExchange;
 import io.mangonel.scheduler.job.JobIds;
 import io.mangonel.scheduler.job.PlanRehearsal;
 import io.mangonel.scheduler.job.PlannedQuery;
+import io.mangonel.scheduler.job.Planning;
 import io.mangonel.scheduler.job.TrackedJob;
 import io.mangonel.scheduler.limits.ShellLimits;
 import io.mangonel.scheduler.loop.Clock;
@@ -141,7 +142,7 @@ public final class WarmUp implements AutoCloseable {
                 ENGINE_VERSION,
                 planner,
                 PlanRehearsal.inOwnJvm(List.of()),
-                _ -> List.of(),
+                Planning.Statement::new,
                 ClusterExchange.none(),
                 fatal -> failure.compareAndSet(null, fatal)));
     schedulers.add(run);

@@ -28,13 +28,13 @@ class PlanningTest {
             new Planning(
                 Planner.open(List.of()),
                 new PlanRehearsal(List.of("sh", "-c", shell)),
-                _ -> List.of(),
+                Planning.Statement::new,
                 new JobDirectory(new StoredState(store)),
                 new EventQueue(),
                 new SchedulerMetrics(),
                 () -> true,
                 () -> false)) {
-      var statement = new Planning.Statement(REQUEST, List.of());
+      var statement = new Planning.Statement(REQUEST);
       return planning.planSuspect(statement, new Planning.ClusterSize(1, 1));
     }
   }

@@ -20,6 +20,7 @@ import io.mangonel.scheduler.exchange.ClusterExchange;
 import io.mangonel.scheduler.job.JobIds;
 import io.mangonel.scheduler.job.PlanRehearsal;
 import io.mangonel.scheduler.job.PlannedQuery;
+import io.mangonel.scheduler.job.Planning;
 import io.mangonel.scheduler.loop.Clock;
 import io.mangonel.scheduler.run.SchedulerRun;
 import io.mangonel.state.StateBackend;
@@ -71,7 +72,7 @@ final class ServedWorld implements AutoCloseable {
                 planner.engineVersion(),
                 planner,
                 PlanRehearsal.inOwnJvm(List.of()),
-                _ -> List.of(),
+                Planning.Statement::new,
                 ClusterExchange.none(),
                 onFatal));
     server =

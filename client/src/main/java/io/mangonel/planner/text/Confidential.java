@@ -1,0 +1,104 @@
+package io.mangonel.planner.text;
+
+import java.util.List;
+import java.util.regex.Pattern;
+
+/**
+ * Keeps passwords and secrets out of jobs, logs and histories. It also knows them in mistyped
+ * statements.
+ */
+public final class Confidential {
+  private static final Pattern HINT = Pattern.compile("(?i)passw|secret|token|key_id|user|role");
+  private static final Pattern OPTION =
+      Pattern.compile("(?i)password|(\\w+_)?(secret|token)|key_id|identified");
+  private static final List<String> DEFINED =
+      List.of("VIEW", "MACRO", "FUNCTION", "TYPE", "SCHEMA", "POLICY", "MASK");
+  private static final List<String> HARMLESS =
+      List.of("COPY", "GRANT", "REVOKE", "DROP", "USE", "SET", "RESET");
+
+  /** The kind of a created thing is among this many words, as in CREATE OR REPLACE TEMP VIEW. */
+  private static final int HEAD_WORDS = 5;
+
+  private Confidential() {}
+
+  /** Returns whether a text of one or more statements may hold a password or a secret. */
+  public static boolean holds(String sql) {
+    return start(sql) >= 0;
+  }
+
+  /** Returns the text up to the first place that may hold one. */
+  public static String redacted(String sql) {
+    int start = start(sql);
+    return start < 0 ? sql : sql.substring(0, start) + "[redacted]";
+  }
+
+  private static int start(String sql) {
+    if (!HINT.matcher(sql).find()) {
+      return -1;
+    }
+    List<Token> tokens = Tokens.of(sql);
+    int first = 0;
+    for (int end = 0; end <= tokens.size(); end++) {
+      // A CREATE or ALTER in the middle follows a forgotten semicolon, or an EXPLAIN.
+      if (end == tokens.size() || tokens.get(end).isSymbol(';') || begins(tokens, end)) {
+        int start = start(tokens.subList(first, end));
+        if (start >= 0) {
+          return start;
+        }
+        first = end < tokens.size() && tokens.get(end).isSymbol(';') ? end + 1 : end;
+      }
+    }
+    return -1;
+  }
+
+  private static int start(List<Token> statement) {
+    if (statement.size() < 2 || isHarmless(statement)) {
+      return -1;
+    }
+    boolean account = isAccount(statement.get(1));
+    for (int i = 1; i < statement.size(); i++) {
+      Token before = statement.get(i - 1);
+      Token token = statement.get(i);
+      if (account && before.is("SET") && !token.is("PASSWORD")) {
+        return -1;
+      }
+      boolean option =
+          before.kind() != Token.Kind.STRING && OPTION.matcher(before.value()).matches();
+      boolean name =
+          before.is("SECRET")
+              && i + 1 < statement.size()
+              && statement.get(i + 1).isSymbol('(')
+              && token.kind() == Token.Kind.WORD;
+      if (option || (account && token.kind() == Token.Kind.STRING)) {
+        return statement.get(name ? i + 1 : i).start();
+      }
+    }
+    return -1;
+  }
+
+  private static boolean begins(List<Token> tokens, int at) {
+    Token token = tokens.get(at);
+    return at + 1 < tokens.size()
+        && (token.is("CREATE")
+            || (token.is("ALTER") && isAccount(tokens.get(at + 1)))
+            || (token.is("ATTACH") && tokens.get(at + 1).kind() == Token.Kind.STRING));
+  }
+
+  private static boolean isAccount(Token token) {
+    return token.is("USER") || token.is("ROLE");
+  }
+
+  private static boolean isHarmless(List<Token> statement) {
+    Token first = statement.getFirst();
+    if (first.is("CREATE")) {
+      return statement.stream()
+          .limit(HEAD_WORDS)
+          .takeWhile(token -> !isAccount(token) && !token.is("SECRET") && !token.isSymbol('('))
+          .anyMatch(token -> DEFINED.stream().anyMatch(token::is));
+    }
+    return first.isSymbol('(')
+        || first.is("EXPLAIN")
+        || StatementHead.QUERY_KEYWORDS.stream().anyMatch(first::is)
+        || HARMLESS.stream().anyMatch(first::is);
+  }
+}

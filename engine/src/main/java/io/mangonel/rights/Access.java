@@ -1,0 +1,89 @@
+package io.mangonel.rights;
+
+import io.mangonel.core.RecordReader;
+import io.mangonel.core.RecordWriter;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * A statement's user with the cluster's rights and key. Its checks throw {@link DeniedException}.
+ */
+public record Access(Asker asker, Rights rights, ClusterKey key) {
+  /** Allows everything, and has no secrets. */
+  public static final Access OPEN =
+      new Access(Asker.unchecked("anonymous"), Rights.NONE, ClusterKey.NONE);
+
+  public String user() {
+    return asker.name();
+  }
+
+  /** Returns whether the user has logged in. */
+  public boolean isChecked() {
+    return asker.standing() != Asker.Standing.UNCHECKED;
+  }
+
+  public Privileges privileges() {
+    return Privileges.of(rights, asker);
+  }
+
+  public void requireRead(String path) {
+    privileges().requirePath(Privilege.READ, path);
+  }
+
+  /** Returns whether the user may read a table, whose name begins with its database. */
+  public boolean maySelect(List<String> table) {
+    return privileges().has(Privilege.SELECT, new Securable(Securable.Kind.VIEW, table));
+  }
+
+  /**
+   * Returns the options of a secret that the user may use.
+   *
+   * @param name empty for the user's own secret of this type, or else one that is granted to them
+   */
+  public Optional<Map<String, String>> secret(String type, String name) {
+    Privileges mine = privileges();
+    Stream<StoredSecret> ofType =
+        rights.secrets().stream().filter(secret -> secret.type().equalsIgnoreCase(type));
+    if (!name.isEmpty()) {
+      Optional<StoredSecret> named =
+          ofType.filter(secret -> secret.name().equalsIgnoreCase(name)).findAny();
+      named.ifPresent(secret -> mine.require(Privilege.USAGE, secret.securable()));
+      return named.map(secret -> secret.open(key));
+    }
+    // An admin may use every secret, but must not be given another user's identity by default.
+    return ofType
+        .filter(
+            secret ->
+                mine.grants().stream().anyMatch(grant -> grant.on().equals(secret.securable()))
+                    || (mine.isAdmin() && rights.owner(secret.securable()).isEmpty()))
+        .min(
+            Comparator.comparing(
+                    (StoredSecret secret) ->
+                        !rights.owner(secret.securable()).equals(Optional.of(mine.self())))
+                .thenComparing(StoredSecret::name))
+        .map(secret -> secret.open(key));
+  }
+
+  /** Returns the options of a secret that an admin has named for everybody. No right is checked. */
+  public Optional<Map<String, String>> sharedSecret(String name) {
+    return rights.secret(name).map(secret -> secret.open(key));
+  }
+
+  /** Writes all but the key, for a process that rehearses a plan. */
+  public RecordWriter write(RecordWriter out) {
+    return out.text(asker.name())
+        .text(asker.standing().name())
+        .list(asker.groups(), RecordWriter::text)
+        .bytes(RightsCodec.encode(rights));
+  }
+
+  public static Access read(RecordReader in) {
+    return new Access(
+        new Asker(in.text(), Asker.Standing.valueOf(in.text()), in.list(RecordReader::text)),
+        RightsCodec.decode(in.bytes()),
+        ClusterKey.NONE);
+  }
+}

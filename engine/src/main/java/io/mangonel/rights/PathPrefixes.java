@@ -1,0 +1,49 @@
+package io.mangonel.rights;
+
+import io.mangonel.objectstore.ObjectUrl;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+
+/** Granted directories, files and URL prefixes. Only whole segments match. */
+public final class PathPrefixes {
+  private final List<String> urls;
+  private final List<Path> written;
+  private final List<Path> real;
+
+  PathPrefixes(List<String> prefixes) {
+    this.urls = prefixes.stream().filter(ObjectUrl::isUrl).toList();
+    this.written =
+        prefixes.stream().filter(prefix -> !ObjectUrl.isUrl(prefix)).map(Path::of).toList();
+    this.real = written.stream().map(PathPrefixes::real).toList();
+  }
+
+  /**
+   * Returns whether a URL or an absolute path is below one of them, also when symbolic links are
+   * followed.
+   */
+  public boolean cover(String path) {
+    if (ObjectUrl.isUrl(path)) {
+      return ObjectUrl.parse(path).defect().isEmpty()
+          && urls.stream().anyMatch(prefix -> ObjectUrl.covers(prefix, path));
+    }
+    // DuckDB's globs take a backslash for a separator.
+    if (path.contains("\0") || path.contains("\\")) {
+      return false;
+    }
+    Path file = Path.of(path.replaceFirst("^file:(//)?", ""));
+    return file.equals(file.normalize())
+        && written.stream().anyMatch(file::startsWith)
+        && real.stream().anyMatch(real(file)::startsWith);
+  }
+
+  /** Follows the symbolic links of a path, as far as it exists. */
+  private static Path real(Path path) {
+    try {
+      return path.toRealPath();
+    } catch (IOException missing) {
+      Path parent = path.getParent();
+      return parent == null ? path : real(parent).resolve(String.valueOf(path.getFileName()));
+    }
+  }
+}

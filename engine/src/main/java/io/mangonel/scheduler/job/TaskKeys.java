@@ -1,0 +1,57 @@
+package io.mangonel.scheduler.job;
+
+import io.mangonel.core.Bytes;
+import io.mangonel.core.record.JobRequest;
+import io.mangonel.objectstore.ScopedKeys;
+import io.mangonel.planner.stage.KeyedStage;
+import io.mangonel.planner.stage.StagePlan;
+import io.mangonel.planner.stage.TaskTerms;
+import io.mangonel.rights.Access;
+import io.mangonel.rights.DeniedException;
+import io.mangonel.state.StateException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Finds the credentials of a task at its launch, so that no stored job holds any. */
+public final class TaskKeys {
+  private final Function<JobRequest, Planning.Statement> statements;
+
+  public TaskKeys(Function<JobRequest, Planning.Statement> statements) {
+    this.statements = statements;
+  }
+
+  /** Returns a stage as its executor gets it. It is empty while the state store does not answer. */
+  public Optional<Bytes> keyed(JobRequest request, PlannedQuery plan, int stage) {
+    Bytes encoded = plan.stageBytes().get(stage);
+    try {
+      return Optional.of(
+          new KeyedStage(encoded, of(request, plan.plan().stages().get(stage)), "").encode());
+    } catch (DeniedException refused) {
+      return Optional.of(new KeyedStage(encoded, List.of(), refused.text()).encode());
+    } catch (StateException unanswered) {
+      return Optional.empty(); // The core repeats a launch that has no answer.
+    }
+  }
+
+  private List<ScopedKeys> of(JobRequest request, StagePlan stage) {
+    List<ScopedKeys> keys = new ArrayList<>();
+    List<String> secrets = TaskTerms.of(stage).secrets();
+    if (!secrets.isEmpty()) {
+      Access access = statements.apply(request).access();
+      for (String name : secrets) {
+        keys.addAll(
+            access
+                .rights()
+                .secret(name)
+                .orElseThrow(
+                    () ->
+                        new DeniedException(
+                            "secret " + name + " was dropped while the statement ran"))
+                .keys(access.key()));
+      }
+    }
+    return keys;
+  }
+}
