@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClientSession implements AutoCloseable {
   private final Setup setup;
+  private final ClientLogin login;
   private final String session = UUID.randomUUID().toString();
   private final Consumer<String> notices;
   private final SessionMemory memory = new SessionMemory();
@@ -72,6 +73,12 @@ public final class ClientSession implements AutoCloseable {
    * @param notices takes one line for a person each time that trying again begins
    */
   public ClientSession(Setup setup, Consumer<String> notices) {
+    this(setup, ClientLogin.NONE, notices);
+  }
+
+  /** Makes a session that logs in. */
+  public ClientSession(Setup setup, ClientLogin login, Consumer<String> notices) {
+    this.login = login;
     this.setup = setup;
     this.notices = notices;
     this.presence = setup.addresses.size() > 1 ? Presence.watch(() -> link) : null;
@@ -337,7 +344,7 @@ public final class ClientSession implements AutoCloseable {
   }
 
   private SchedulerLink newLink(HostPort to) {
-    return SchedulerLink.forStatements(to, session, setup.directory, setup.settings);
+    return SchedulerLink.forStatements(to, session, setup.directory, setup.settings, login);
   }
 
   /** The next exchange goes to the next address. */

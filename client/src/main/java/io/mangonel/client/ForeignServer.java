@@ -14,9 +14,12 @@ import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.security.cert.CertificateException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.SSLSocketFactory;
 
 /**
  * Finds out what answers at an address that should be a scheduler's. The descriptions never quote
@@ -24,6 +27,9 @@ import java.util.concurrent.TimeUnit;
  */
 final class ForeignServer {
   static final String HTTP = "an HTTP server";
+
+  /** A server that hangs up on plain text without an alert, as a scheduler with TLS does. */
+  static final String SILENT_TLS = "a TLS server";
 
   private static final MethodDescriptor<Empty, Empty> EXECUTOR_METHOD =
       MethodDescriptor.newBuilder(
@@ -75,6 +81,9 @@ final class ForeignServer {
    */
   static Optional<String> at(String host, int port) {
     String answer = answerToHttp(host, port);
+    if (answer.isEmpty() && showsCertificate(host, port)) {
+      return Optional.of(SILENT_TLS);
+    }
     if (answer.isEmpty() || answer.matches(HTTP2_SETTINGS)) {
       return Optional.empty();
     }
@@ -91,6 +100,17 @@ final class ForeignServer {
         answer.startsWith(TLS_ALERT)
             ? "a server that requires TLS"
             : "a server of another protocol");
+  }
+
+  private static boolean showsCertificate(String host, int port) {
+    try (var socket = (SSLSocket) SSLSocketFactory.getDefault().createSocket()) {
+      socket.connect(new InetSocketAddress(host, port), ClientLimits.PROBE_TIMEOUT_MS);
+      socket.setSoTimeout(ClientLimits.PROBE_TIMEOUT_MS);
+      socket.startHandshake();
+      return true;
+    } catch (IOException e) {
+      return e.getCause() instanceof CertificateException;
+    }
   }
 
   private static String answerToHttp(String host, int port) {

@@ -1,11 +1,13 @@
 package io.mangonel.client;
 
+import com.google.common.base.Throwables;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
-import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;
+import io.netty.handler.ssl.NotSslRecordException;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
+import java.security.cert.CertificateException;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -20,17 +22,19 @@ import org.apache.arrow.flight.FlightStatusCode;
 final class LinkChannel {
   private final String host;
   private final int port;
+  private final boolean tls;
   private final ManagedChannel channel;
   private volatile long connectTimeoutMs = ClientLimits.CONNECT_TIMEOUT_MS;
   private volatile boolean everConnected;
   private volatile boolean silent;
 
-  LinkChannel(String host, int port) {
+  LinkChannel(String host, int port, ClientLogin login) {
+    this.tls = login.usesTls();
     this.host = host;
     this.port = port;
     channel =
-        NettyChannelBuilder.forAddress(host, port)
-            .usePlaintext()
+        login
+            .channelTo(host, port)
             .maxInboundMessageSize(Integer.MAX_VALUE)
             .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) ClientLimits.CONNECT_TIMEOUT_MS)
             .keepAliveTime(ClientLimits.KEEPALIVE_TIME_MS, TimeUnit.MILLISECONDS)
@@ -98,10 +102,23 @@ final class LinkChannel {
           LinkFailures.isCausedBy(e, UnknownHostException.class) ? Miss.UNKNOWN_HOST : Miss.DOWN);
     }
     if (!everConnected && channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
+      if (tls) {
+        return Optional.of(failedHandshake(e));
+      }
       return Optional.of(
-          ForeignServer.at(host, port).map(Miss::answeredBy).orElse(Miss.NO_HANDSHAKE));
+          ForeignServer.at(host, port)
+              .map(
+                  server ->
+                      server.equals(ForeignServer.SILENT_TLS)
+                          ? Miss.NEEDS_TLS
+                          : Miss.answeredBy(server))
+              .orElse(Miss.NO_HANDSHAKE));
     }
     if (LinkFailures.isOutOfReach(e)) {
+      String description = String.valueOf(e.status().description());
+      if (tls && description.endsWith("; try again later")) {
+        return Optional.of(new Miss(description, false)); // It cannot check the login.
+      }
       return Optional.of(Miss.DOWN);
     }
     // gRPC has no status code for an HTTP/2 answer that is not gRPC, only this description.
@@ -111,5 +128,19 @@ final class LinkChannel {
     return e.status().code() == FlightStatusCode.UNIMPLEMENTED
         ? Optional.of(Miss.answeredBy(ForeignServer.behind(channel)))
         : Optional.empty();
+  }
+
+  private static Miss failedHandshake(FlightRuntimeException e) {
+    String cause = String.valueOf(Throwables.getRootCause(e).getMessage());
+    if (LinkFailures.isCausedBy(e, CertificateException.class)) {
+      return new Miss(
+          "TLS: its certificate is not trusted, or is for another host: " + cause, true);
+    }
+    if (LinkFailures.isCausedBy(e, NotSslRecordException.class)) {
+      return new Miss("TLS: it speaks plain text, and so takes no login", true);
+    }
+    return cause.matches("(?is).*alert.*(certificate|unknown_ca).*")
+        ? new Miss("TLS: it does not accept this client's certificate", true)
+        : Miss.NO_HANDSHAKE;
   }
 }

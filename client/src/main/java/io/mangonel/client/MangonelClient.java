@@ -84,6 +84,11 @@ public final class MangonelClient implements AutoCloseable {
    * @throws IllegalArgumentException for what is not an address
    */
   public static MangonelClient connect(String addresses, Options options) {
+    return connect(addresses, options, ClientLogin.NONE);
+  }
+
+  /** Works like {@link #connect(String, Options)}, for schedulers with TLS and a login. */
+  public static MangonelClient connect(String addresses, Options options, ClientLogin login) {
     List<HostPort> parsed = new ArrayList<>();
     for (String address : addresses.split(",", -1)) {
       String text = address.strip();
@@ -100,7 +105,7 @@ public final class MangonelClient implements AutoCloseable {
     }
     String directory = options.directory.toAbsolutePath().toString();
     var setup = new ClientSession.Setup(parsed, directory, settings, options.retry.toMillis());
-    return new MangonelClient(new ClientSession(setup, notice -> {}));
+    return new MangonelClient(new ClientSession(setup, login, notice -> {}));
   }
 
   /**

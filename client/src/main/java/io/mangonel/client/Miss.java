@@ -12,6 +12,8 @@ record Miss(String reason, boolean foreign) {
   static final Miss UNKNOWN_HOST = new Miss("unknown host", false);
   static final Miss NO_HANDSHAKE = new Miss("the connection fails before any answer", false);
 
+  static final Miss NEEDS_TLS = new Miss("TLS: it requires TLS and a login", true);
+
   static Miss answeredBy(String server) {
     return new Miss("that is " + server + ", not a scheduler's Flight SQL port", true);
   }

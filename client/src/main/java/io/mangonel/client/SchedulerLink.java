@@ -59,29 +59,38 @@ public final class SchedulerLink implements AutoCloseable {
   private volatile @Nullable FlightStream receiving;
   private volatile boolean awaiting;
 
-  private SchedulerLink(HostPort address, CallHeaders headers) {
+  private SchedulerLink(HostPort address, CallHeaders headers, ClientLogin login) {
     this.address = address;
     this.headers = new HeaderCallOption(headers);
-    channel = new LinkChannel(address.host(), address.port());
+    channel = new LinkChannel(address.host(), address.port(), login);
     flight = FlightGrpcUtils.createFlightClient(allocator, channel.grpc());
     sql = new FlightSqlClient(flight);
   }
 
   /** For questions that belong to no session. */
   public static SchedulerLink plain(HostPort address) {
-    return new SchedulerLink(address, new FlightCallHeaders());
+    return new SchedulerLink(address, new FlightCallHeaders(), ClientLogin.NONE);
   }
 
   /** For a session of its own: what {@code SET} changes lasts as long as its name is used. */
   public static SchedulerLink forStatements(
       HostPort address, String session, String directory, SortedMap<String, String> settings) {
+    return forStatements(address, session, directory, settings, ClientLogin.NONE);
+  }
+
+  static SchedulerLink forStatements(
+      HostPort address,
+      String session,
+      String directory,
+      SortedMap<String, String> settings,
+      ClientLogin login) {
     FlightCallHeaders headers = new FlightCallHeaders();
     headers.insert(ClientHeaders.SESSION, ClientHeaders.encode(session));
     headers.insert(ClientHeaders.DIRECTORY, ClientHeaders.encode(directory));
     if (!settings.isEmpty()) {
       headers.insert(ClientHeaders.SETTINGS, ClientHeaders.encode(settings));
     }
-    return new SchedulerLink(address, headers);
+    return new SchedulerLink(address, headers, login);
   }
 
   public HostPort address() {

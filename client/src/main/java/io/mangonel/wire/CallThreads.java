@@ -30,17 +30,21 @@ final class CallThreads implements ServerInterceptor, ServerCallExecutorSupplier
 
   private final Executor threads;
 
+  private final boolean guarded;
+
   /**
    * @param threads an executor that starts a thread for each task
+   * @param guarded whether the calls of clients begin with a login, which blocks
    */
-  CallThreads(Executor threads) {
+  CallThreads(Executor threads, boolean guarded) {
     this.threads = threads;
+    this.guarded = guarded;
   }
 
-  /** Gives threads to the events of streaming calls only. */
+  /** Gives threads to the events of streaming calls, and of calls that need a login. */
   @Override
   public <Q, A> @Nullable Executor getExecutor(ServerCall<Q, A> call, Metadata headers) {
-    return hasOneRequest(call) ? null : threads;
+    return hasOneRequest(call) && !(guarded && PortGuard.isOfClient(call)) ? null : threads;
   }
 
   private static boolean hasOneRequest(ServerCall<?, ?> call) {

@@ -4,13 +4,16 @@ import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;
+import io.netty.handler.ssl.SslContext;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,9 +31,22 @@ public final class Channels implements AutoCloseable {
 
   private final ExecutorService executor =
       Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("channel-", 0).factory());
+  private final Supplier<@Nullable SslContext> tls;
   private boolean closed;
 
-  private record Connection(ManagedChannel channel, Unreached unreached) {
+  /** Makes channels without TLS. */
+  public Channels() {
+    this(() -> null);
+  }
+
+  /**
+   * @param tls gives the current context. When it changes, new calls go over new connections
+   */
+  public Channels(Supplier<@Nullable SslContext> tls) {
+    this.tls = tls;
+  }
+
+  private record Connection(ManagedChannel channel, Unreached unreached, @Nullable SslContext tls) {
     /**
      * Whether the channel is disconnected, so that a call could fail with an earlier attempt's
      * error.
@@ -53,11 +69,12 @@ public final class Channels implements AutoCloseable {
       throw new IllegalStateException("channels are closed");
     }
     Connection known = byPeer.get(peer);
-    if (known != null && !known.broken()) {
+    SslContext current = tls.get();
+    if (known != null && !known.broken() && Objects.equals(known.tls, current)) {
       return known.channel();
     }
     leave(known);
-    Connection made = open(peer);
+    Connection made = open(peer, current);
     byPeer.put(peer, made);
     if (byPeer.size() > WireLimits.CHANNELS_MAX) {
       leave(byPeer.remove(byPeer.keySet().iterator().next()));
@@ -73,11 +90,11 @@ public final class Channels implements AutoCloseable {
     }
   }
 
-  private Connection open(HostPort peer) {
+  private Connection open(HostPort peer, @Nullable SslContext context) {
     Unreached unreached = new Unreached();
+    var builder = NettyChannelBuilder.forAddress(peer.host(), peer.port());
     ManagedChannel channel =
-        NettyChannelBuilder.forAddress(peer.host(), peer.port())
-            .usePlaintext()
+        (context == null ? builder.usePlaintext() : builder.sslContext(context))
             // Peers are never behind the proxy that the environment names for the internet.
             .proxyDetector(_ -> null)
             .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) WireLimits.CONNECT_TIMEOUT_MS)
@@ -90,7 +107,7 @@ public final class Channels implements AutoCloseable {
             .executor(executor)
             .intercept(new ProtocolVersion(WireLimits.PROTOCOL_VERSION), unreached)
             .build();
-    return new Connection(channel, unreached);
+    return new Connection(channel, unreached, context);
   }
 
   /** Ends every connection; calls under way end as unreachable. */

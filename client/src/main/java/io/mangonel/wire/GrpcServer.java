@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** The one gRPC port of a process, for clients and peers. */
 public final class GrpcServer implements AutoCloseable {
@@ -39,13 +40,19 @@ public final class GrpcServer implements AutoCloseable {
    *     FlightGrpcUtils.createFlightService}
    */
   public static Start start(HostPort bind, List<ServerServiceDefinition> services) {
+    return start(bind, services, null);
+  }
+
+  /** Binds and serves, with TLS unless {@code guard} is null. */
+  public static Start start(
+      HostPort bind, List<ServerServiceDefinition> services, @Nullable PortGuard guard) {
     InetSocketAddress address = new InetSocketAddress(bind.host(), bind.port());
     if (address.isUnresolved()) {
       return new Start.Failed("cannot listen on " + bind + ": the host name is unknown");
     }
     ExecutorService executor =
         Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("rpc-", 0).factory());
-    CallThreads threads = new CallThreads(executor);
+    CallThreads threads = new CallThreads(executor, guard != null);
     NettyServerBuilder builder =
         NettyServerBuilder.forAddress(address)
             .directExecutor()
@@ -60,6 +67,9 @@ public final class GrpcServer implements AutoCloseable {
             .addTransportFilter(new Connection.Filter())
             .intercept(new ProtocolVersion(WireLimits.PROTOCOL_VERSION))
             .intercept(threads); // The last one added sees a call first.
+    if (guard != null) {
+      builder.sslContext(guard.changingContext()).intercept(guard.gate());
+    }
     services.forEach(builder::addService);
     try {
       return new Start.Running(new GrpcServer(builder.build().start(), executor));

@@ -8,10 +8,13 @@ import io.mangonel.executor.ExecutorServer;
 import io.mangonel.files.ScratchDirectory;
 import io.mangonel.objectstore.StoreSettings;
 import io.mangonel.scheduler.SchedulerConfig;
+import io.mangonel.tls.NodeTls;
+import io.mangonel.wire.HostPort;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,6 +40,12 @@ final class EmbeddedCluster implements AutoCloseable {
     /** Starts all, or none, for a scheduler that runs already in this process. */
     List<ExecutorServer> start(int schedulerPort, List<Path> dataDirectories, StoreSettings stores)
         throws IOException {
+      return start(new HostPort(LOOPBACK, schedulerPort), dataDirectories, stores, null);
+    }
+
+    private List<ExecutorServer> start(
+        HostPort scheduler, List<Path> dataDirectories, StoreSettings stores, @Nullable NodeTls tls)
+        throws IOException {
       List<ExecutorServer> started = new ArrayList<>();
       try {
         for (int i = 1; i <= count; i++) {
@@ -45,14 +54,15 @@ final class EmbeddedCluster implements AutoCloseable {
                   new ExecutorConfig(
                       LOOPBACK,
                       0,
-                      List.of(LOOPBACK + ":" + schedulerPort),
+                      List.of(scheduler.toString()),
                       workDirectory.resolve("executor-" + i),
                       slots,
                       threads,
                       memoryBytes,
                       false,
                       dataDirectories,
-                      stores)));
+                      stores,
+                      tls)));
         }
         for (ExecutorServer executor : started) {
           if (!executor.awaitRegistered(REGISTRATION_MAX_MS)) {
@@ -75,7 +85,8 @@ final class EmbeddedCluster implements AutoCloseable {
       StoreSettings stores) {
     try {
       return new EmbeddedCluster(
-          scheduler, executors.start(scheduler.port(), dataDirectories, stores));
+          scheduler,
+          executors.start(scheduler.localAddress(), dataDirectories, stores, scheduler.tls()));
     } catch (IOException e) {
       new EmbeddedCluster(scheduler, List.of()).close();
       throw CommandFailure.failed(String.valueOf(e.getMessage()));

@@ -115,7 +115,9 @@ final class ExecutorCommand implements Callable<Integer> {
             engine.memoryBytes(1),
             mode == Mode.pull,
             data.checked(),
-            exchange.addTo(data.stores()));
+            exchange.addTo(data.stores()),
+            listen.checkedTls(data.checked()));
+    listen.requirePrivate("--work-dir", config.workDirectory(), config.dataDirectories());
     ServerLogging.toFile(logs, directory, "executor");
     LOG.info(
         "{} slots, {} threads, memory limit {} MB",
@@ -124,7 +126,14 @@ final class ExecutorCommand implements Callable<Integer> {
         config.memoryBytes() >> 20);
     ExecutorServer server = start(config);
     ProbeServer probes = probes(server, config);
-    String http = probes == null ? "" : " http=" + "http://" + config.bind() + ":" + probes.port();
+    String http =
+        probes == null
+            ? ""
+            : " http="
+                + (config.tls() == null ? "http://" : "https://")
+                + config.bind()
+                + ":"
+                + probes.port();
     Thread.ofVirtual().start(() -> announce(server, config, http));
     EndSignals.onFirst(server::drain);
     lifetime.await(server);
@@ -154,7 +163,8 @@ final class ExecutorCommand implements Callable<Integer> {
     }
     int checked = PortOptions.checked("--http-port", httpPort);
     try {
-      return ProbeServer.start(config.bind(), checked, server::ready, server::metrics);
+      return ProbeServer.start(
+          config.bind(), checked, server::ready, server::metrics, config.tls());
     } catch (IOException e) {
       server.close();
       throw CommandFailure.failed("cannot serve HTTP on port " + checked + ": " + e.getMessage());
@@ -165,7 +175,8 @@ final class ExecutorCommand implements Callable<Integer> {
     try {
       if (!server.awaitRegistered(QUIET_WAIT_MS)) {
         LOG.warn(
-            "no scheduler answers at {}: is one running? It keeps trying",
+            "no scheduler answers at {}: is one running? It keeps trying."
+                + " With TLS, both need a node's certificate from the same --tls-ca",
             String.join(", ", config.schedulers()));
         while (!server.awaitRegistered(WAIT_MS)) {
           LOG.info("still no scheduler at {}", String.join(", ", config.schedulers()));
@@ -174,7 +185,7 @@ final class ExecutorCommand implements Callable<Integer> {
       System.out.println(
           "ready executor="
               + server.id()
-              + " grpc=grpc://"
+              + (config.tls() == null ? " grpc=grpc://" : " grpc=grpc+tls://")
               + config.bind()
               + ":"
               + server.port()

@@ -5,8 +5,10 @@ import io.mangonel.cli.client.StatementSession;
 import io.mangonel.cli.logs.ServerLogging;
 import io.mangonel.cli.options.ClientOptions.HostAndPort;
 import io.mangonel.cli.options.DataOptions;
+import io.mangonel.cli.options.LoginOptions;
 import io.mangonel.cli.options.RetryOptions;
 import io.mangonel.cli.terminal.Printable;
+import io.mangonel.client.ClientLogin;
 import java.io.IOException;
 import java.util.List;
 import java.util.TreeMap;
@@ -53,24 +55,31 @@ final class FilesCommand {
               description = "${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
           AdminFormat format,
       @Mixin RetryOptions retry,
+      @Mixin LoginOptions login,
       @Mixin DataOptions data)
       throws IOException {
     ServerLogging.silenceLibraries();
     if (urls != null) {
-      return report(urls.stream().map(HostAndPort::parse).toList(), retry, path, format);
+      return report(
+          urls.stream().map(HostAndPort::parse).toList(), login.checked(urls), retry, path, format);
     }
     try (EmbeddedCluster cluster =
         EmbeddedCluster.forStatements(data.checkedOrCurrent(), data.storesOrAllBuckets())) {
-      return report(List.of(cluster.address()), retry, path, format);
+      return report(List.of(cluster.address()), ClientLogin.NONE, retry, path, format);
     }
   }
 
   private static int report(
-      List<HostAndPort> addresses, RetryOptions retry, String path, AdminFormat format)
+      List<HostAndPort> addresses,
+      ClientLogin login,
+      RetryOptions retry,
+      String path,
+      AdminFormat format)
       throws IOException {
     try (var session =
         new StatementSession(
             addresses,
+            login,
             new TreeMap<>(),
             retry.checkedMs(),
             line -> System.err.println("mangonel: " + Printable.line(line)))) {

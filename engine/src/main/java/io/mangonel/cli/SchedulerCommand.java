@@ -10,6 +10,7 @@ import io.mangonel.cli.options.ExchangeOptions;
 import io.mangonel.cli.options.JobOptions;
 import io.mangonel.cli.options.ListenOptions;
 import io.mangonel.cli.options.PortOptions;
+import io.mangonel.cli.options.SecurityOptions;
 import io.mangonel.cli.options.TimeZoneOptions;
 import io.mangonel.cli.process.Lifetime;
 import io.mangonel.scheduler.SchedulerConfig;
@@ -44,6 +45,7 @@ final class SchedulerCommand implements Callable<Integer> {
   private static final String ETCD = "etcd:";
 
   @Mixin private ListenOptions listen = new ListenOptions();
+  @Mixin private SecurityOptions security = new SecurityOptions();
   @Mixin private PortOptions ports = new PortOptions();
   @Mixin private DataOptions data = new DataOptions();
   @Mixin private ExchangeOptions exchange = new ExchangeOptions();
@@ -73,6 +75,7 @@ final class SchedulerCommand implements Callable<Integer> {
             .withEtcd(etcd.settings())
             .withStores(exchange.addTo(data.stores(), state))
             .withTimeZone(timeZone.checked());
+    config = security.addTo(config, listen, logs.directory(directory));
     Optional<String> cold = state.startsWith(ETCD) ? warmUp() : Optional.empty();
     ServerLogging.toFile(logs, directory, "scheduler");
     cold.ifPresent(why -> LOG.warn("the first takeover may be slower than others: {}", why));

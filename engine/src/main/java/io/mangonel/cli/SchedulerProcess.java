@@ -2,11 +2,15 @@ package io.mangonel.cli;
 
 import io.mangonel.cli.options.CommandFailure;
 import io.mangonel.flightsql.FlightSqlService;
+import io.mangonel.login.Logins;
 import io.mangonel.scheduler.SchedulerConfig;
 import io.mangonel.scheduler.SchedulerServer;
+import io.mangonel.tls.NodeTls;
 import io.mangonel.web.WebServer;
+import io.mangonel.wire.HostPort;
 import java.io.IOException;
 import java.net.BindException;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -81,11 +85,25 @@ final class SchedulerProcess implements AutoCloseable {
     return server.port();
   }
 
+  @Nullable NodeTls tls() {
+    return server.queries().logins().map(Logins::tls).orElse(null);
+  }
+
+  /** Returns where the executors of this process reach it. */
+  HostPort localAddress() {
+    return new HostPort(
+        new InetSocketAddress(bind, 0).getAddress().isAnyLocalAddress() ? "127.0.0.1" : bind,
+        port());
+  }
+
   /** What scripts wait for. */
   String readyLine() {
     String host = bind.contains(":") ? "[" + bind + "]" : bind;
-    String line = "ready flight=grpc://" + host + ":" + port();
-    return http == null ? line : line + " http=http://" + host + ":" + http.port();
+    String line =
+        "ready flight=" + (tls() == null ? "grpc://" : "grpc+tls://") + host + ":" + port();
+    return http == null
+        ? line
+        : line + (tls() == null ? " http=http://" : " http=https://") + host + ":" + http.port();
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.mangonel.cli.options.ClientOptions.HostAndPort;
 import io.mangonel.cli.options.CommandFailure;
 import io.mangonel.cli.options.DataOptions;
 import io.mangonel.cli.options.Duration;
+import io.mangonel.cli.options.LoginOptions;
 import io.mangonel.cli.options.RetryOptions;
 import io.mangonel.cli.script.Fragments;
 import io.mangonel.cli.shell.Shell;
@@ -14,6 +15,7 @@ import io.mangonel.cli.sql.Output;
 import io.mangonel.cli.sql.Output.Timing;
 import io.mangonel.cli.sql.StatementRunner;
 import io.mangonel.cli.terminal.Screen;
+import io.mangonel.client.ClientLogin;
 import io.mangonel.planner.database.SessionSettings;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -96,6 +98,7 @@ final class SqlCommand implements Callable<Integer> {
   private @Nullable String timeout;
 
   @Mixin private RetryOptions retry = new RetryOptions();
+  @Mixin private LoginOptions login = new LoginOptions();
 
   @Option(
       names = "--keep-going",
@@ -167,9 +170,11 @@ final class SqlCommand implements Callable<Integer> {
 
   private int run(Screen screen, boolean shell, List<HostAndPort> addresses) throws IOException {
     PrintStream err = System.err;
+    ClientLogin chosen = urls.isEmpty() ? ClientLogin.NONE : login.checked(urls);
     try (Output output = new Output(screen, format, timing ? Timing.ON : Timing.AUTO);
         StatementRunner runner =
-            new StatementRunner(addresses, allSettings(), retry.checkedMs(), output, screen, err);
+            new StatementRunner(
+                addresses, chosen, allSettings(), retry.checkedMs(), output, screen, err);
         Interruption _ = new Interruption(runner)) {
       Interpreter interpreter = new Interpreter(runner, output, err, shell);
       if (shell) {

@@ -11,9 +11,11 @@ import io.mangonel.cli.options.JobOptions;
 import io.mangonel.cli.options.ListenOptions;
 import io.mangonel.cli.options.OptionRanges;
 import io.mangonel.cli.options.PortOptions;
+import io.mangonel.cli.options.SecurityOptions;
 import io.mangonel.cli.options.TimeZoneOptions;
 import io.mangonel.cli.process.Lifetime;
 import io.mangonel.objectstore.StoreSettings;
+import io.mangonel.scheduler.SchedulerConfig;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -44,6 +46,7 @@ final class StandaloneCommand implements Callable<Integer> {
   static final int EXECUTORS = 2;
 
   @Mixin private ListenOptions listen = new ListenOptions();
+  @Mixin private SecurityOptions security = new SecurityOptions();
   @Mixin private PortOptions ports = new PortOptions();
   @Mixin private EngineOptions engine = new EngineOptions();
   @Mixin private DataOptions data = new DataOptions();
@@ -90,6 +93,15 @@ final class StandaloneCommand implements Callable<Integer> {
             engine.threads(executors),
             engine.memoryBytes(executors),
             directory.root().resolve("work"));
+    listen.requirePrivate("--dir", each.workDirectory(), dataDirectories);
+    SchedulerConfig config =
+        security.addTo(
+            SchedulerCommand.config(bind, ports.port(), chosen, dataDirectories, jobs)
+                .withEtcd(etcd.settings())
+                .withStores(stores)
+                .withTimeZone(zone),
+            listen,
+            logs.directory(directory));
     ServerLogging.toFile(logs, directory, "standalone");
     LOG.info(
         "{} executors with {} slots, {} threads, memory limit {} MB each; statements may read {}",
@@ -98,13 +110,7 @@ final class StandaloneCommand implements Callable<Integer> {
         each.threads(),
         each.memoryBytes() >> 20,
         dataDirectories);
-    SchedulerProcess scheduler =
-        SchedulerProcess.start(
-            SchedulerCommand.config(bind, ports.port(), chosen, dataDirectories, jobs)
-                .withEtcd(etcd.settings())
-                .withStores(stores)
-                .withTimeZone(zone),
-            ports.httpPort());
+    SchedulerProcess scheduler = SchedulerProcess.start(config, ports.httpPort());
     EmbeddedCluster cluster = EmbeddedCluster.start(scheduler, each, dataDirectories, stores);
     System.out.println(scheduler.readyLine());
     lifetime.await(cluster);

@@ -1,8 +1,10 @@
 package io.mangonel.executor;
 
 import io.mangonel.objectstore.StoreSettings;
+import io.mangonel.tls.NodeTls;
 import java.nio.file.Path;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The configuration of an executor.
@@ -17,6 +19,7 @@ import java.util.List;
  * @param memoryBytes DuckDB's memory limit
  * @param pull whether it polls for work instead of being pushed tasks
  * @param dataDirectories the absolute paths below which tasks may read files
+ * @param tls null for plain text
  */
 public record ExecutorConfig(
     String bind,
@@ -28,10 +31,37 @@ public record ExecutorConfig(
     long memoryBytes,
     boolean pull,
     List<Path> dataDirectories,
-    StoreSettings stores) {
+    StoreSettings stores,
+    @Nullable NodeTls tls) {
   public ExecutorConfig {
     schedulers = List.copyOf(schedulers);
     dataDirectories = List.copyOf(dataDirectories);
+  }
+
+  /** Uses no TLS. */
+  public ExecutorConfig(
+      String bind,
+      int port,
+      List<String> schedulers,
+      Path workDirectory,
+      int slots,
+      int threads,
+      long memoryBytes,
+      boolean pull,
+      List<Path> dataDirectories,
+      StoreSettings stores) {
+    this(
+        bind,
+        port,
+        schedulers,
+        workDirectory,
+        slots,
+        threads,
+        memoryBytes,
+        pull,
+        dataDirectories,
+        stores,
+        null);
   }
 
   /** Allows no object store. */
@@ -70,6 +100,7 @@ public record ExecutorConfig(
         memoryBytes,
         pull,
         dataDirectories,
-        settings);
+        settings,
+        tls);
   }
 }

@@ -21,6 +21,7 @@ import io.mangonel.shuffle.DiscardQueue;
 import io.mangonel.shuffle.ExchangeStore;
 import io.mangonel.shuffle.FetchCache;
 import io.mangonel.shuffle.ShuffleReader;
+import io.mangonel.tls.NodeGate;
 import io.mangonel.wire.Channels;
 import io.mangonel.wire.GrpcServer;
 import io.mangonel.wire.HostPort;
@@ -56,7 +57,7 @@ public final class ExecutorServer implements AutoCloseable {
   private final ExecutorLimits limits;
   private final DuckDbEngine engine;
   private final BufferAllocator allocator = new RootAllocator();
-  private final Channels channels = new Channels();
+  private final Channels channels;
   private final AgentCore core;
   private final AgentLoop loop;
   private final Tasks tasks;
@@ -95,6 +96,7 @@ public final class ExecutorServer implements AutoCloseable {
     Checksums checksums = new Checksums();
     loop = new AgentLoop(clockMs, AgentLimits.TICK_MS);
     Consumer<AgentEvent> agent = loop::submit;
+    channels = NodeGate.channels(config.tls());
     SchedulerClient client = new SchedulerClient(channels);
     directory = new SchedulerDirectory(addresses(config.schedulers()), client, clockMs, agent);
     AgentEndpoint endpoint =
@@ -252,7 +254,8 @@ public final class ExecutorServer implements AutoCloseable {
   private static GrpcServer listen(ExecutorConfig config, AgentEndpoint endpoint)
       throws IOException {
     HostPort bind = new HostPort(config.bind(), config.port());
-    return switch (GrpcServer.start(bind, List.of(ExecutorPeerService.of(endpoint)))) {
+    return switch (GrpcServer.start(
+        bind, List.of(ExecutorPeerService.of(endpoint)), NodeGate.guard(config.tls()))) {
       case GrpcServer.Start.Running running -> running.server();
       case GrpcServer.Start.Failed failed -> throw new IOException(failed.message());
     };

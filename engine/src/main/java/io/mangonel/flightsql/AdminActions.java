@@ -1,5 +1,6 @@
 package io.mangonel.flightsql;
 
+import io.mangonel.scheduler.query.QueryService;
 import io.mangonel.web.AdminApi;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -20,6 +21,7 @@ public final class AdminActions {
   public static final String EXECUTORS_LIST = "mangonel.executors.list";
   public static final String SCHEDULERS_LIST = "mangonel.schedulers.list";
   public static final String ABOUT = "mangonel.about";
+  public static final String KEYS_ROTATE = "mangonel.keys.rotate";
 
   static final List<ActionType> TYPES =
       List.of(
@@ -28,12 +30,13 @@ public final class AdminActions {
           new ActionType(JOBS_CANCEL, "Asks for the end of a job; body: job id"),
           new ActionType(EXECUTORS_LIST, "The executors, as JSON"),
           new ActionType(SCHEDULERS_LIST, "The schedulers, as JSON"),
+          new ActionType(KEYS_ROTATE, "Replaces the keys that sign tokens; body: empty, or revoke"),
           new ActionType(ABOUT, "The scheduler's clock, as JSON"));
 
-  private final AdminApi api;
+  private final QueryService queries;
 
-  AdminActions(AdminApi api) {
-    this.api = api;
+  AdminActions(QueryService queries) {
+    this.queries = queries;
   }
 
   static boolean knows(String type) {
@@ -41,6 +44,7 @@ public final class AdminActions {
   }
 
   void run(Action action, StreamListener<Result> listener) {
+    var api = new AdminApi(queries.as(Caller.current().identity()));
     String body = new String(action.getBody(), StandardCharsets.UTF_8);
     String json =
         FlightCalls.value(
@@ -50,6 +54,7 @@ public final class AdminActions {
               case JOBS_CANCEL -> api.cancel(body);
               case EXECUTORS_LIST -> api.executors();
               case SCHEDULERS_LIST -> api.schedulers();
+              case KEYS_ROTATE -> api.rotateKeys(body);
               case ABOUT -> api.about();
               default ->
                   throw CallStatus.INVALID_ARGUMENT

@@ -11,8 +11,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The token that a handshake hands out. Version 1 holds the id of a session and is not signed, so
- * it proves nothing. No scheduler stores it, and every scheduler accepts it.
+ * The token that a scheduler without a login hands out. Version 1 holds the id of a session and is
+ * not signed, so it proves nothing. No scheduler stores it, and every scheduler accepts it.
  */
 final class BearerToken {
   private static final Metadata.Key<String> AUTHORIZATION =

@@ -9,6 +9,8 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.grpc.StatusException;
+import io.mangonel.identity.Identity;
+import io.mangonel.login.SchedulerGate;
 import io.mangonel.scheduler.query.StatementRequest;
 import io.mangonel.wire.ClientHeaders;
 import io.mangonel.wire.Connection;
@@ -38,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  * @param connection the connection on which the call arrived
  */
 record Caller(
+    Identity identity,
     @Nullable String sessionId,
     @Nullable String offeredSession,
     @Nullable String directory,
@@ -57,7 +60,6 @@ record Caller(
   private static final Metadata.Key<String> COOKIE = header("cookie");
   private static final Metadata.Key<String> SET_COOKIE = header("set-cookie");
   private static final String SESSION_COOKIE = "arrow_flight_session_id";
-  private static final String ANONYMOUS = "anonymous";
 
   /** The caller of the current call. */
   static Caller current() {
@@ -67,7 +69,7 @@ record Caller(
   StatementRequest request(StatementCommands.Text text, Path defaultDirectory) {
     return new StatementRequest(
         text.sql(),
-        ANONYMOUS,
+        identity,
         sessionId == null ? text.session() : sessionId,
         idempotencyKey,
         directory == null ? defaultDirectory.toString() : directory,
@@ -84,7 +86,7 @@ record Caller(
         ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
       Caller caller;
       try {
-        caller = read(headers, Connection.of(call));
+        caller = read(headers, call);
       } catch (IllegalArgumentException e) {
         call.close(Status.INVALID_ARGUMENT.withDescription(e.getMessage()), new Metadata());
         return new ServerCall.Listener<>() {};
@@ -118,11 +120,18 @@ record Caller(
     metadata.put(SET_COOKIE, SESSION_COOKIE + "=" + session);
   }
 
-  private static Caller read(Metadata headers, Connection connection) throws StatusException {
-    Optional<String> ofToken = BearerToken.session(headers);
+  private static Caller read(Metadata headers, ServerCall<?, ?> call) throws StatusException {
+    Optional<SchedulerGate.Admitted> login = SchedulerGate.current();
+    Optional<String> ofToken =
+        login.isPresent()
+            ? login.map(SchedulerGate.Admitted::session)
+            : BearerToken.session(headers);
     String session =
         decoded(headers, SESSION).or(() -> ofToken).or(() -> cookie(headers)).orElse(null);
     return new Caller(
+        login.isPresent()
+            ? login.get().identity()
+            : SchedulerGate.origin(call, headers).anonymous(),
         session,
         session == null ? newSession() : null,
         decoded(headers, DIRECTORY).map(Caller::absolute).orElse(null),
@@ -130,7 +139,7 @@ record Caller(
         number(ClientHeaders.BROKEN_SENDS, headers.get(BROKEN_SENDS)),
         headers.containsKey(FIRST_SEND),
         settings(headers.get(SETTINGS)),
-        connection);
+        Connection.of(call));
   }
 
   private static Optional<String> decoded(Metadata headers, Metadata.Key<String> key) {

@@ -4,7 +4,6 @@ import io.grpc.BindableService;
 import io.grpc.Context;
 import io.grpc.ServerInterceptors;
 import io.mangonel.scheduler.query.QueryService;
-import io.mangonel.web.AdminApi;
 import io.mangonel.wire.ArrowMemory;
 import java.nio.file.Path;
 import java.util.concurrent.ExecutorService;
@@ -54,7 +53,7 @@ public final class FlightSqlService implements AutoCloseable {
                 new MetadataCommands(queries, schemas, sender, defaultDirectory),
                 new TypeInfoCommands(sender),
                 new SqlInfoCommands(sender, queries.engineVersion()),
-                new AdminActions(new AdminApi(queries))),
+                new AdminActions(queries)),
             calls);
     BindableService flight =
         FlightGrpcUtils.createFlightService(allocator, producer, ServerAuthHandler.NO_OP, calls);

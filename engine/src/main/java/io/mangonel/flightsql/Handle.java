@@ -10,6 +10,7 @@ import com.google.protobuf.Any;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.mangonel.core.task.JobId;
+import io.mangonel.login.SchedulerGate;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -37,6 +38,9 @@ import org.jspecify.annotations.Nullable;
 sealed interface Handle {
   /** The prefix of the type names of Flight SQL's messages. */
   String FLIGHT_SQL = "arrow.flight.protocol.sql.";
+
+  /** The start of a handle that is encrypted for its user. No zlib stream starts with it. */
+  ByteString SEALED = ByteString.copyFromUtf8("sealed:");
 
   /**
    * A ticket for a job's answer.
@@ -112,7 +116,33 @@ sealed interface Handle {
                   + " bytes in a ticket")
           .toRuntimeException();
     }
-    return ByteString.copyFrom(bytes.toByteArray());
+    // A job's ticket holds only its id, and the job knows its owner.
+    var login =
+        SchedulerGate.current()
+            .filter(_ -> this instanceof Rows || this instanceof Prepared)
+            .orElse(null);
+    return login == null
+        ? ByteString.copyFrom(bytes.toByteArray())
+        : SEALED.concat(
+            ByteString.copyFrom(
+                login.tickets().seal(bytes.toByteArray(), login.identity().name())));
+  }
+
+  private static byte[] unsealed(ByteString handle) {
+    if (!handle.startsWith(SEALED)) {
+      return handle.toByteArray();
+    }
+    return SchedulerGate.current()
+        .flatMap(
+            login ->
+                login
+                    .tickets()
+                    .open(handle.substring(SEALED.size()).toByteArray(), login.identity().name()))
+        .orElseThrow(
+            () ->
+                CallStatus.UNAUTHORIZED
+                    .withDescription("this ticket or handle is damaged, or belongs to another user")
+                    .toRuntimeException());
   }
 
   /** Encodes the handle as the bytes of a ticket or command. */
@@ -133,7 +163,7 @@ sealed interface Handle {
    */
   static <T extends Handle> T decode(ByteString handle, Class<T> type) {
     try (InflaterInputStream json =
-        new InflaterInputStream(new ByteArrayInputStream(handle.toByteArray()))) {
+        new InflaterInputStream(new ByteArrayInputStream(unsealed(handle)))) {
       @Nullable Handle found = Json.MAPPER.readValue(json, Handle.class);
       if (type.isInstance(found)) {
         return type.cast(found);

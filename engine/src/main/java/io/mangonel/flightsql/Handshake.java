@@ -5,12 +5,14 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
+import io.mangonel.login.SchedulerGate;
 import java.util.Objects;
 import org.apache.arrow.flight.impl.FlightServiceGrpc;
 
 /**
- * Answers Flight's handshake with a {@link BearerToken} for the caller's session. The user and the
- * password are not checked. The answer has no message and so no headers: the token is a trailer.
+ * Answers Flight's handshake. Behind a login, {@link SchedulerGate} checks the password and adds a
+ * signed token. Otherwise nothing is checked, and the caller gets a {@link BearerToken} for its
+ * session. The answer has no message and so no headers: the token is a trailer.
  */
 final class Handshake implements ServerInterceptor {
   private static final String METHOD = FlightServiceGrpc.getHandshakeMethod().getFullMethodName();
@@ -29,7 +31,9 @@ final class Handshake implements ServerInterceptor {
       // A scheduler of a version without tokens finds the same session by the cookie.
       Caller.setCookie(session, trailers);
     }
-    BearerToken.write(session, trailers);
+    if (SchedulerGate.current().isEmpty()) {
+      BearerToken.write(session, trailers);
+    }
     call.request(1);
     // Some clients send a message, and others only close their side.
     return new ServerCall.Listener<>() {

@@ -126,7 +126,7 @@ final class StatementCommands {
     Schema schema = SchemaBytes.ofText(poll.schema());
     JobDetail detail =
         FlightCalls.known(
-            queries.awaitEnd(poll.jobId(), FlightSqlLimits.POLL_WAIT_MS), poll.ahead());
+            asCaller().awaitEnd(poll.jobId(), FlightSqlLimits.POLL_WAIT_MS), poll.ahead());
     if (detail.summary().isOpen()) {
       FlightInfo none =
           FlightInfo.builder(schema, descriptor, List.of())
@@ -138,7 +138,7 @@ final class StatementCommands {
       FlightInfo rows = info(new Handle.Job(poll.id(), poll.ahead()), schema, descriptor);
       return new PollInfo(rows, null, 1.0, null);
     }
-    ResultStream unexpected = FlightCalls.value(queries.openResult(poll.jobId(), 0));
+    ResultStream unexpected = FlightCalls.value(asCaller().openResult(poll.jobId(), 0));
     throw new IllegalStateException("a failed job has " + unexpected.rows() + " rows");
   }
 
@@ -157,6 +157,10 @@ final class StatementCommands {
   /** Returns the types of the statement's parameters and columns. */
   Preparation prepare(String sql) {
     return FlightCalls.value(queries.prepare(request(Text.of(sql))));
+  }
+
+  private QueryService asCaller() {
+    return queries.as(Caller.current().identity());
   }
 
   private StatementRequest request(Text text) {
@@ -212,7 +216,7 @@ final class StatementCommands {
   /** Cancels the job that {@code info} was made for. */
   CancelStatus cancel(FlightInfo info) {
     return jobOf(info)
-        .map(job -> status(FlightCalls.value(queries.cancel(job)).state()))
+        .map(job -> status(FlightCalls.value(asCaller().cancel(job)).state()))
         .orElse(CancelStatus.NOT_CANCELLABLE); // The ticket itself holds the answer.
   }
 
@@ -253,7 +257,7 @@ final class StatementCommands {
     boolean last = false;
     while (true) {
       Answer<Optional<ResultStream>> answer =
-          queries.awaitResult(job, client, FlightSqlLimits.RESULT_WAIT_MS);
+          asCaller().awaitResult(job, client, FlightSqlLimits.RESULT_WAIT_MS);
       boolean retryable = answer instanceof Answer.Retryable;
       if (!retryable || last) {
         Optional<ResultStream> opened = FlightCalls.known(answer, ahead);
@@ -271,7 +275,8 @@ final class StatementCommands {
   }
 
   private boolean isRunning(JobId job) {
-    return queries.job(job) instanceof Answer.Ok<?>(JobDetail detail) && detail.summary().isOpen();
+    return asCaller().job(job) instanceof Answer.Ok<?>(JobDetail detail)
+        && detail.summary().isOpen();
   }
 
   private static CancelStatus status(JobState state) {

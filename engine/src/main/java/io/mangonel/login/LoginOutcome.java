@@ -5,7 +5,8 @@ import io.mangonel.identity.Identity;
 /** The result of checking a client's credentials. Each message is for the client. */
 public sealed interface LoginOutcome {
   /**
-   * @param stamp the stored user's stamp at the login, or empty for a node and for OIDC
+   * @param stamp the stored user's stamp at the login, or empty if the login depends on no stored
+   *     user
    */
   record Accepted(Identity identity, String stamp) implements LoginOutcome {}
 

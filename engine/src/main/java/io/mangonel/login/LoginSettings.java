@@ -4,6 +4,7 @@ import io.mangonel.audit.AuditLog;
 import io.mangonel.tls.NodeTls;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,9 @@ public record LoginSettings(
     long tokenLifetimeMs,
     @Nullable Oidc oidc,
     @Nullable Path secretKeyFile) {
+  /** Tokens are renewed only for this long after the password was given. */
+  public static final long LOGIN_MAX_MS = 7 * 24 * 3_600_000L;
+
   public static final long TOKEN_LIFETIME_MS = 3_600_000;
   public static final LoginSettings NONE =
       new LoginSettings(null, AuditLog.OFF, TOKEN_LIFETIME_MS, null, null);
@@ -35,7 +39,15 @@ public record LoginSettings(
       @Nullable URI keys,
       String userClaim,
       String groupsClaim,
-      @Nullable String adminGroup) {}
+      @Nullable String adminGroup) {
+    /** Returns whether nobody on the network can change what this URL answers. */
+    public static boolean isProtected(URI url) {
+      return url.getHost() != null
+          && ("https".equals(url.getScheme())
+              || ("http".equals(url.getScheme())
+                  && Set.of("localhost", "127.0.0.1", "[::1]").contains(url.getHost())));
+    }
+  }
 
   public LoginSettings withSecretKeyFile(@Nullable Path file) {
     return new LoginSettings(tls, audit, tokenLifetimeMs, oidc, file);

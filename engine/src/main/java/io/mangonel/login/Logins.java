@@ -2,6 +2,8 @@ package io.mangonel.login;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import io.mangonel.audit.AuditLog;
 import io.mangonel.identity.Identity;
 import io.mangonel.identity.ScramVerifier;
@@ -10,27 +12,87 @@ import io.mangonel.identity.UserStore;
 import io.mangonel.state.StateBackend;
 import io.mangonel.state.StateException;
 import io.mangonel.tls.NodeTls;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * Checks credentials for all ports of a scheduler. It slows failed logins down and writes the audit
  * log. Calls may block for seconds. It is thread-safe.
  */
 public final class Logins {
+  static final LoginOutcome NO_STORE =
+      new LoginOutcome.Unavailable("the state store does not answer; try again later");
+  private static final int REFUSALS_MAX = 10_000;
+
   private final NodeTls tls;
   private final AuditLog audit;
   private final UserStore users;
   private final LoginThrottle throttle = new LoginThrottle();
+  private final TokenKeys keys;
+  private final LoginTokens tokens;
+  private final TicketSeal tickets;
+  private final @Nullable OidcTokens oidc;
+  private final Cache<List<String>, Boolean> recentRefusals =
+      CacheBuilder.newBuilder()
+          .maximumSize(REFUSALS_MAX)
+          .expireAfterWrite(Duration.ofMinutes(1))
+          .build();
 
   public Logins(StateBackend backend, LoginSettings settings) {
     this.tls = requireNonNull(settings.tls());
     this.audit = settings.audit();
     this.users = new UserStore(backend);
+    this.keys = new TokenKeys(backend);
+    this.tokens = new LoginTokens(keys, settings.tokenLifetimeMs());
+    this.tickets = new TicketSeal(backend);
+    this.oidc = settings.oidc() == null ? null : new OidcTokens(settings.oidc());
+  }
+
+  /**
+   * Returns the logins of a starting scheduler, or null if it has no TLS.
+   *
+   * @throws IOException with a message for the user
+   */
+  public static @Nullable Logins open(
+      StateBackend backend, LoginSettings settings, String bind, String state) throws IOException {
+    if (settings.tls() == null) {
+      return null;
+    }
+    try {
+      if (settings.oidc() == null && new UserStore(backend).list().isEmpty()) {
+        String message =
+            "there is no user yet: make the first with `mangonel users add NAME --admin --state "
+                + state
+                + "`";
+        if (!InetAddress.getByName(bind).isLoopbackAddress()) {
+          throw new IOException("--bind " + bind + " needs a login, and " + message);
+        }
+        LoggerFactory.getLogger(Logins.class).warn(message);
+      }
+      return new Logins(backend, settings);
+    } catch (StateException e) {
+      throw new IOException("cannot start on its store: " + e.getMessage(), e);
+    }
+  }
+
+  public TokenKeys keys() {
+    return keys;
+  }
+
+  public TicketSeal tickets() {
+    return tickets;
+  }
+
+  LoginTokens tokens() {
+    return tokens;
   }
 
   public NodeTls tls() {
@@ -52,8 +114,50 @@ public final class Logins {
     return user == null || user.verifier() == null ? decoy : user.verifier();
   }
 
+  /** Checks a password. An OIDC token may stand in its place, for clients that know no tokens. */
   public LoginOutcome password(String name, String password, ClientOrigin origin) {
-    return proof(name, verifier -> verifier.matches(password), origin);
+    if (!isProviderToken(password)) {
+      return proof(name, verifier -> verifier.matches(password), origin);
+    }
+    LoginOutcome outcome = providerToken(password, name, origin);
+    return outcome instanceof LoginOutcome.Accepted login
+        ? audited(login, "oidc", origin)
+        : outcome;
+  }
+
+  boolean isProviderToken(String text) {
+    return oidc != null && OidcTokens.isToken(text);
+  }
+
+  /**
+   * Checks an OIDC token, and audits only a refusal.
+   *
+   * @param expected the user that the client has named, or empty
+   */
+  LoginOutcome providerToken(String token, String expected, ClientOrigin origin) {
+    return switch (requireNonNull(oidc).verify(token, origin)) {
+      case LoginOutcome.Accepted(Identity user, _) ->
+          expected.isEmpty() || expected.equals(user.name())
+              ? withStore(() -> provided(user, origin))
+              : refused(
+                  user.name(), "oidc", origin, "the token is for the user \"" + user.name() + "\"");
+      case LoginOutcome.Refused(String reason) -> refused("", "oidc", origin, reason);
+      case LoginOutcome.Unavailable unavailable -> unavailable;
+    };
+  }
+
+  private LoginOutcome provided(Identity user, ClientOrigin origin) {
+    Optional<StoredUser> stored = users.find(user.name());
+    // Otherwise whoever is called "admin" at the provider would be our admin.
+    if (stored.map(StoredUser::verifier).isPresent()) {
+      return refused(
+          user.name(), "oidc", origin, "this user has a password, and cannot log in through OIDC");
+    }
+    Optional<StoredUser> admin = stored.filter(StoredUser::admin);
+    // The stamp lets an open connection notice when the store takes the admin's rights back.
+    return new LoginOutcome.Accepted(
+        origin.identity(user.name(), user.admin() || admin.isPresent(), user.groups()),
+        user.admin() ? "" : admin.map(StoredUser::stamp).orElse(""));
   }
 
   /**
@@ -71,7 +175,7 @@ public final class Logins {
           return switch (throttle.attempt(
               name, origin.address(), () -> fits.test(verifier) && user != null)) {
             case RIGHT -> audited(accepted(requireNonNull(user), origin), "password", origin);
-            case WRONG -> refused(logged, "password", origin, "wrong user name or password");
+            case WRONG -> failed(logged, "password", origin, "wrong user name or password");
             case TOO_MANY ->
                 refused(logged, "password", origin, "too many failed logins; try again later");
           };
@@ -107,12 +211,18 @@ public final class Logins {
    * identity.
    */
   public LoginOutcome refresh(LoginOutcome.Accepted login, ClientOrigin origin) {
-    return login.stamp().isEmpty()
-        ? login
-        : withStore(() -> stamped(login.identity().name(), login.stamp(), "connection", origin));
+    if (login.stamp().isEmpty()) {
+      return login;
+    }
+    LoginOutcome now =
+        withStore(() -> stamped(login.identity().name(), login.stamp(), "connection", origin));
+    return now instanceof LoginOutcome.Accepted(Identity user, String stamp)
+        ? new LoginOutcome.Accepted(
+            origin.identity(user.name(), user.admin(), login.identity().groups()), stamp)
+        : now;
   }
 
-  private LoginOutcome stamped(String name, String stamp, String method, ClientOrigin origin) {
+  LoginOutcome stamped(String name, String stamp, String method, ClientOrigin origin) {
     return users
         .find(name)
         .filter(user -> user.stamp().equals(stamp))
@@ -131,7 +241,7 @@ public final class Logins {
         origin.identity(user.name(), user.admin(), List.of()), user.stamp());
   }
 
-  private LoginOutcome audited(LoginOutcome.Accepted login, String method, ClientOrigin origin) {
+  LoginOutcome audited(LoginOutcome.Accepted login, String method, ClientOrigin origin) {
     audit.write(
         "login",
         login.identity(),
@@ -139,8 +249,16 @@ public final class Logins {
     return login;
   }
 
-  /** Records a failed login. */
+  /** Records a failed login. Nothing slows these down, so equal ones are written once a minute. */
   public LoginOutcome refused(String name, String method, ClientOrigin origin, String reason) {
+    List<String> key =
+        List.of(ClientOrigin.shortened(name), origin.protocol(), origin.address(), reason);
+    return recentRefusals.asMap().putIfAbsent(key, true) == null
+        ? failed(name, method, origin, reason)
+        : new LoginOutcome.Refused(reason);
+  }
+
+  private LoginOutcome failed(String name, String method, ClientOrigin origin, String reason) {
     audit.write(
         "login_failed",
         origin.identity(ClientOrigin.shortened(name), false, List.of()),
@@ -153,7 +271,7 @@ public final class Logins {
     try {
       return check.get();
     } catch (StateException _) {
-      return new LoginOutcome.Unavailable("the state store does not answer; try again later");
+      return NO_STORE;
     }
   }
 }

@@ -9,6 +9,7 @@ import io.mangonel.catalog.Sessions;
 import io.mangonel.core.owner.OwnerLimits;
 import io.mangonel.identity.UserStore;
 import io.mangonel.login.Logins;
+import io.mangonel.login.SchedulerGate;
 import io.mangonel.planner.Planner;
 import io.mangonel.planner.database.NativeLibrary;
 import io.mangonel.rights.ClusterKey;
@@ -24,6 +25,8 @@ import io.mangonel.scheduler.run.SchedulerRun;
 import io.mangonel.state.Keyspace;
 import io.mangonel.state.StateBackend;
 import io.mangonel.state.StateException;
+import io.mangonel.tls.NodeGate;
+import io.mangonel.tls.NodeTls;
 import io.mangonel.wire.Channels;
 import io.mangonel.wire.GrpcServer;
 import io.mangonel.wire.HostPort;
@@ -104,7 +107,13 @@ public final class SchedulerServer implements AutoCloseable {
     }
     return start(
         config,
-        new Parts(state.store(), state.shared(), true, engine, new Channels(), onFatal),
+        new Parts(
+            state.store(),
+            state.shared(),
+            true,
+            engine,
+            NodeGate.channels(config.login().tls()),
+            onFatal),
         clientServices);
   }
 
@@ -121,7 +130,13 @@ public final class SchedulerServer implements AutoCloseable {
       throws IOException {
     return start(
         config,
-        new Parts(store, true, false, Engine.open(config), new Channels(), onFatal),
+        new Parts(
+            store,
+            true,
+            false,
+            Engine.open(config),
+            NodeGate.channels(config.login().tls()),
+            onFatal),
         clientServices);
   }
 
@@ -178,6 +193,7 @@ public final class SchedulerServer implements AutoCloseable {
       Parts parts,
       Function<QueryService, List<BindableService>> clientServices)
       throws IOException {
+    Logins logins = Logins.open(parts.state, config.login(), config.bind(), config.state());
     var clock = new Clock();
     var exchange = ClusterExchange.open(config.stores(), parts.state);
     var sessions = new Sessions(parts.state, parts.engine.version);
@@ -188,6 +204,11 @@ public final class SchedulerServer implements AutoCloseable {
             identity -> {
               var run = new SchedulerRun(setup(config, parts, identity, clock, catalog, exchange));
               run.every(ShellLimits.SWEEP_MS, () -> removeUnused(sessions, clock));
+              if (logins != null) {
+                run.every(
+                    NodeTls.CHECK_EVERY_MS,
+                    logins.tls()::current); // An idle scheduler reloads, too.
+              }
               return run;
             },
             parts.shared,
@@ -195,7 +216,7 @@ public final class SchedulerServer implements AutoCloseable {
             parts.onFatal);
     Function<SchedulerRun, QueryService.Serving> serving =
         run -> run.serving(catalog, config.executorWaitMs());
-    Logins logins = config.login().tls() == null ? null : new Logins(parts.state, config.login());
+
     var queries =
         new QueryService(
             serving.apply(incarnations.present()), catalog, logins, config.login().audit());
@@ -204,7 +225,8 @@ public final class SchedulerServer implements AutoCloseable {
     services.add(PeerService.of(() -> incarnations.present().peerService()));
     clientServices.apply(queries).forEach(service -> services.add(service.bindService()));
     var bind = new HostPort(config.bind(), config.port());
-    return switch (GrpcServer.start(bind, services)) {
+    return switch (GrpcServer.start(
+        bind, services, logins == null ? null : SchedulerGate.guard(logins))) {
       case GrpcServer.Start.Failed(String message) -> {
         incarnations.close();
         throw new IOException(message);

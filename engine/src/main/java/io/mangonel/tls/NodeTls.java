@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class NodeTls {
   private static final Logger LOG = LoggerFactory.getLogger(NodeTls.class);
-  private static final long CHECK_EVERY_NS = 1_000_000_000;
+  public static final long CHECK_EVERY_MS = 1_000;
 
   private final TlsFiles files;
   private final AtomicBoolean checking = new AtomicBoolean();
@@ -33,7 +33,8 @@ public final class NodeTls {
 
   /** Returns the material for a new connection. It never waits for the disk. */
   public TlsMaterial current() {
-    if (System.nanoTime() - checkedNs > CHECK_EVERY_NS && checking.compareAndSet(false, true)) {
+    if (System.nanoTime() - checkedNs > CHECK_EVERY_MS * 1_000_000
+        && checking.compareAndSet(false, true)) {
       Thread.ofVirtual().name("tls-reload").start(this::reload);
     }
     return material;

@@ -5,10 +5,12 @@ import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.util.AdvancedTlsX509KeyManager;
+import io.grpc.util.AdvancedTlsX509TrustManager;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import java.io.IOException;
+import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.PrivateKey;
@@ -21,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManagerFactory;
@@ -39,7 +42,10 @@ public final class TlsMaterial {
       CacheBuilder.newBuilder().maximumSize(VERIFIED_MAX).build();
 
   private TlsMaterial(
-      List<X509Certificate> chain, PrivateKey key, List<X509Certificate> authorities)
+      List<X509Certificate> chain,
+      PrivateKey key,
+      List<X509Certificate> authorities,
+      List<String> nodeNames)
       throws GeneralSecurityException, IOException {
     this.chain = List.copyOf(chain);
     KeyStore anchors = KeyStore.getInstance("PKCS12");
@@ -59,7 +65,48 @@ public final class TlsMaterial {
             .trustManager(factory)
             .clientAuth(ClientAuth.OPTIONAL)
             .build();
-    grpcClient = GrpcSslContexts.forClient().keyManager(key, chain).trustManager(factory).build();
+    grpcClient =
+        GrpcSslContexts.forClient()
+            .keyManager(key, chain)
+            .trustManager(trustInNodes(authorities, nodeNames))
+            .build();
+  }
+
+  /**
+   * Nodes know each other by the common name, not by the host name: they learn each other's
+   * addresses at run time, and the authority may have signed other servers, too.
+   */
+  private static X509TrustManager trustInNodes(
+      List<X509Certificate> authorities, List<String> nodeNames)
+      throws GeneralSecurityException, IOException {
+    var manager =
+        AdvancedTlsX509TrustManager.newBuilder()
+            .setVerification(AdvancedTlsX509TrustManager.Verification.CERTIFICATE_ONLY_VERIFICATION)
+            .setSslSocketAndEnginePeerVerifier(new NodeVerifier(nodeNames))
+            .build();
+    manager.updateTrustCredentials(authorities.toArray(X509Certificate[]::new));
+    return manager;
+  }
+
+  private record NodeVerifier(List<String> names)
+      implements AdvancedTlsX509TrustManager.SslSocketAndEnginePeerVerifier {
+    @Override
+    public void verifyPeerCertificate(X509Certificate[] shown, String type, Socket socket)
+        throws CertificateException {
+      verify(shown[0]);
+    }
+
+    @Override
+    public void verifyPeerCertificate(X509Certificate[] shown, String type, SSLEngine engine)
+        throws CertificateException {
+      verify(shown[0]);
+    }
+
+    private void verify(X509Certificate shown) throws CertificateException {
+      if (!names.contains(PemFiles.commonName(shown))) {
+        throw new CertificateException("the server's certificate is not a node's");
+      }
+    }
   }
 
   /**
@@ -83,7 +130,9 @@ public final class TlsMaterial {
     }
     try {
       own.checkValidity();
-      var material = new TlsMaterial(chain, key, PemFiles.certificates(files.authorities()));
+      var material =
+          new TlsMaterial(
+              chain, key, PemFiles.certificates(files.authorities()), files.nodeNames());
       material.trust.checkClientTrusted(chain.toArray(X509Certificate[]::new), "UNKNOWN");
       material.trust.checkServerTrusted(chain.toArray(X509Certificate[]::new), "UNKNOWN");
       return material;

@@ -57,6 +57,18 @@ public final class AdminApi {
     return text(JsonNodeFactory.instance.objectNode().put("time_ms", System.currentTimeMillis()));
   }
 
+  /**
+   * Replaces the keys that sign tokens. With the body {@code revoke}, existing tokens become
+   * invalid.
+   */
+  public Answer<String> rotateKeys(String body) {
+    return body.isEmpty() || body.equals("revoke")
+        ? queries
+            .rotateKeys(!body.isEmpty())
+            .then(revoked -> text(JobJson.object().put("revoked", revoked)))
+        : new Answer.UserFault<>("the body must be empty or 'revoke'");
+  }
+
   static Answer<JobId> jobId(String id) {
     return id.isBlank()
         ? new Answer.UserFault<>("the job id is missing")

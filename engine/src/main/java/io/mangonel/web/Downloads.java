@@ -50,7 +50,7 @@ final class Downloads implements AutoCloseable {
       return HttpReply.error(HttpReply.BAD_REQUEST, "the job id is missing");
     }
     return TYPES.containsKey(format)
-        ? new HttpOutcome.Download(new JobId(id), format)
+        ? new HttpOutcome.Download(new JobId(id), format, question.identity())
         : HttpReply.error(HttpReply.BAD_REQUEST, "format must be csv or parquet");
   }
 
@@ -76,7 +76,7 @@ final class Downloads implements AutoCloseable {
     }
     try {
       Answer<ResultStream> opened =
-          queries.openResult(download.job(), WebLimits.RESULT_WAIT_MAX_MS);
+          queries.as(download.asker()).openResult(download.job(), WebLimits.RESULT_WAIT_MAX_MS);
       if (opened instanceof Answer.Ok<ResultStream>(ResultStream result)) {
         send(exchange, download, result);
       } else {

@@ -3,6 +3,7 @@ package io.mangonel.web;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.mangonel.identity.Identity;
 import io.mangonel.planner.completion.Completion;
 import io.mangonel.planner.completion.Completions;
 import io.mangonel.planner.completion.Place;
@@ -38,6 +39,9 @@ final class EditorApi {
   private final DataDirectories data;
   private List<String> engineWords = List.of();
 
+  /** A user, and their session or an empty text. */
+  private record Asker(Identity user, String session) {}
+
   /**
    * @param directory what relative paths are relative to
    */
@@ -48,7 +52,7 @@ final class EditorApi {
   }
 
   Answer<JsonNode> tables(HttpQuestion question) {
-    return views(question.parameter("session", ""))
+    return views(new Asker(question.identity(), question.parameter("session", "")))
         .then(
             views -> {
               ObjectNode node = JobJson.object();
@@ -80,16 +84,16 @@ final class EditorApi {
   }
 
   Answer<JsonNode> columns(HttpQuestion question) {
-    String session = question.parameter("session", "");
+    var asker = new Asker(question.identity(), question.parameter("session", ""));
     String schema = question.parameter("schema", Definition.MAIN);
     String table = question.parameter("table", "");
-    return views(session)
+    return views(asker)
         .then(
             views ->
                 views.stream()
                     .filter(view -> view.isNamed(DefinitionKind.VIEW, schema, table))
                     .findFirst()
-                    .map(view -> describe(source(view), session))
+                    .map(view -> describe(source(view), asker))
                     .orElseGet(
                         () ->
                             new Answer.NotFound<>(
@@ -114,7 +118,7 @@ final class EditorApi {
     return new Answer.Ok<>(node);
   }
 
-  Answer<JsonNode> completions(JsonNode body) {
+  Answer<JsonNode> completions(JsonNode body, Identity user) {
     String sql = body.path("sql").asText();
     JsonNode cursor = body.path("cursor");
     if (!body.path("sql").isTextual()
@@ -124,13 +128,13 @@ final class EditorApi {
       return new Answer.UserFault<>(
           "sql must be a string, and cursor a whole number from 0 to its length");
     }
-    String session = body.path("session").asText("");
+    var asker = new Asker(user, body.path("session").asText(""));
     Place place = Place.of(sql.substring(0, cursor.asInt()));
-    return views(session)
+    return views(asker)
         .then(
             views -> {
               List<Completion> found =
-                  new Completions(new SessionVocabulary(session, views), directory).at(place, sql);
+                  new Completions(new SessionVocabulary(asker, views), directory).at(place, sql);
               ObjectNode node =
                   JobJson.object().put("start", cursor.asInt() - place.word().length());
               ArrayNode array = node.putArray("completions");
@@ -147,7 +151,7 @@ final class EditorApi {
   }
 
   /** Temporary views come first, because they hide others of the same name. */
-  private Answer<List<Definition>> views(String session) {
+  private Answer<List<Definition>> views(Asker asker) {
     Comparator<Definition> order =
         Comparator.comparing((Definition view) -> !view.temporary())
             .thenComparing(view -> !view.schema().equals(Definition.MAIN))
@@ -155,7 +159,7 @@ final class EditorApi {
             .thenComparing(Definition::name, String.CASE_INSENSITIVE_ORDER);
     try {
       return queries
-          .definitions(request("", session))
+          .definitions(request("", asker))
           .then(
               all ->
                   new Answer.Ok<>(
@@ -173,20 +177,23 @@ final class EditorApi {
         + Sql.identifier(view.name());
   }
 
-  private Answer<List<ResultColumn>> describe(String source, String session) {
+  private Answer<List<ResultColumn>> describe(String source, Asker asker) {
     return queries
-        .describe(request("FROM " + source, session))
+        .describe(request("FROM " + source, asker))
         .then(header -> new Answer.Ok<>(header.columns()));
   }
 
-  private StatementRequest request(String sql, String session) {
+  private StatementRequest request(String sql, Asker asker) {
     return new StatementRequest(
         sql,
-        StatementApi.ANONYMOUS,
-        session.isEmpty() ? null : session,
+        asker.user,
+        asker.session.isEmpty() ? null : asker.session,
         null,
         directory.toString(),
-        new TreeMap<>());
+        new TreeMap<>(),
+        List.of(),
+        0,
+        false);
   }
 
   /** Keywords, then functions. They are read once, from the DuckDB library that also plans. */
@@ -209,13 +216,13 @@ final class EditorApi {
 
   /** The names that one request sees. Once its time is up, it opens no more files. */
   private final class SessionVocabulary implements Vocabulary {
-    private final String session;
+    private final Asker asker;
     private final List<Definition> views;
     private final Map<String, List<String>> described = new HashMap<>();
     private final long startNs = System.nanoTime();
 
-    SessionVocabulary(String session, List<Definition> views) {
-      this.session = session;
+    SessionVocabulary(Asker asker, List<Definition> views) {
+      this.asker = asker;
       this.views = views;
     }
 
@@ -245,15 +252,15 @@ final class EditorApi {
 
     private List<String> columnNames(String source) {
       boolean inTime = System.nanoTime() - startNs < WebLimits.COMPLETION_MS * 1_000_000;
-      return inTime
-              && describe(source, session) instanceof Answer.Ok<List<ResultColumn>>(var columns)
+      return inTime && describe(source, asker) instanceof Answer.Ok<List<ResultColumn>>(var columns)
           ? columns.stream().map(ResultColumn::name).toList()
           : List.of();
     }
 
     @Override
     public boolean mayList(Path listed) {
-      return data.all().stream().anyMatch(listed.normalize()::startsWith)
+      return asker.user.admin()
+          && data.all().stream().anyMatch(listed.normalize()::startsWith)
           && data.isReallyInside(listed);
     }
   }

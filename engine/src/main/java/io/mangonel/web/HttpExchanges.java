@@ -1,11 +1,20 @@
 package io.mangonel.web;
 
 import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsParameters;
+import com.sun.net.httpserver.HttpsServer;
+import io.mangonel.tls.ChangingSslContext;
+import io.mangonel.tls.NodeTls;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLParameters;
+import org.jspecify.annotations.Nullable;
 
 /** Answers on the wire, and the bounds of the JDK's server. */
 final class HttpExchanges {
@@ -22,6 +31,26 @@ final class HttpExchanges {
     System.setProperty(SETTING + "drainAmount", String.valueOf(WebLimits.UNREAD_BYTES_MAX));
     // Else each answer waits for the client's delayed acknowledgement.
     System.setProperty(SETTING + "nodelay", "true");
+  }
+
+  /** Binds a server, which speaks HTTPS unless {@code tls} is null. */
+  static HttpServer bind(String host, int port, @Nullable NodeTls tls) throws IOException {
+    limit();
+    var address = new InetSocketAddress(host, port);
+    if (tls == null) {
+      return HttpServer.create(address, WebLimits.BACKLOG);
+    }
+    HttpsServer server = HttpsServer.create(address, WebLimits.BACKLOG);
+    server.setHttpsConfigurator(
+        new HttpsConfigurator(new ChangingSslContext(tls)) {
+          @Override
+          public void configure(HttpsParameters connection) {
+            var parameters = new SSLParameters();
+            parameters.setWantClientAuth(true);
+            connection.setSSLParameters(parameters);
+          }
+        });
+    return server;
   }
 
   /** Sets the headers that every answer has. */
@@ -68,7 +97,9 @@ final class HttpExchanges {
     var headers = exchange.getResponseHeaders();
     describe(exchange, reply.contentType());
     // Kept, but asked for each time: an unchanged answer costs no body.
-    headers.set("Cache-Control", "no-cache");
+    if (!headers.containsKey("Cache-Control")) {
+      headers.set("Cache-Control", "no-cache");
+    }
     reply.headers().forEach(headers::set);
     int status = reply.status();
     if (status == HttpReply.OK) {

@@ -1,17 +1,24 @@
 package io.mangonel.web;
 
+import static java.util.Objects.requireNonNull;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpsExchange;
+import io.mangonel.identity.Identity;
+import io.mangonel.login.ClientOrigin;
 import io.mangonel.scheduler.query.Answer;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /** A request, read. */
@@ -21,6 +28,7 @@ final class HttpQuestion {
 
   private final HttpExchange exchange;
   private final Map<String, String> parameters = new HashMap<>();
+  private @Nullable Identity identity;
 
   /**
    * @throws IllegalArgumentException when its query is not percent-encoded UTF-8
@@ -36,6 +44,36 @@ final class HttpQuestion {
 
   private static String decode(String text) {
     return URLDecoder.decode(text, StandardCharsets.UTF_8);
+  }
+
+  void admit(Identity user) {
+    identity = user;
+  }
+
+  Identity identity() {
+    return requireNonNull(identity, "the request has not passed the login");
+  }
+
+  ClientOrigin origin() {
+    return ClientOrigin.of("http", exchange.getRemoteAddress(), header("User-Agent").orElse(null));
+  }
+
+  boolean isEncrypted() {
+    return exchange instanceof HttpsExchange;
+  }
+
+  /** Returns the TLS session of an encrypted request. */
+  SSLSession connection() {
+    return ((HttpsExchange) exchange).getSSLSession();
+  }
+
+  List<String> headers(String name) {
+    return exchange.getRequestHeaders().getOrDefault(name, List.of());
+  }
+
+  /** Adds a header to whatever is answered. */
+  void answerWith(String name, String value) {
+    exchange.getResponseHeaders().add(name, value);
   }
 
   String method() {

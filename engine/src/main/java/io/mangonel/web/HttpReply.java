@@ -14,6 +14,7 @@ record HttpReply(int status, String contentType, Bytes body, Map<String, String>
   static final int ACCEPTED = 202;
   static final int NOT_MODIFIED = 304;
   static final int BAD_REQUEST = 400;
+  static final int UNAUTHORIZED = 401;
   static final int FORBIDDEN = 403;
   static final int NOT_FOUND = 404;
   static final int METHOD_NOT_ALLOWED = 405;

@@ -2,12 +2,14 @@ package io.mangonel.web;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsExchange;
+import io.mangonel.tls.NodeTls;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The HTTP side of a process without a page: {@code /healthz}, {@code /readyz}, {@code /metrics}.
@@ -17,8 +19,11 @@ public final class ProbeServer implements AutoCloseable {
   private final HttpServer server;
   private final BooleanSupplier ready;
   private final Supplier<String> metrics;
+  private final @Nullable NodeTls tls;
 
-  private ProbeServer(HttpServer server, BooleanSupplier ready, Supplier<String> metrics) {
+  private ProbeServer(
+      HttpServer server, BooleanSupplier ready, Supplier<String> metrics, @Nullable NodeTls tls) {
+    this.tls = tls;
     this.server = server;
     this.ready = ready;
     this.metrics = metrics;
@@ -34,9 +39,15 @@ public final class ProbeServer implements AutoCloseable {
    */
   public static ProbeServer start(
       String bind, int port, BooleanSupplier ready, Supplier<String> metrics) throws IOException {
-    HttpExchanges.limit();
-    HttpServer server = HttpServer.create(new InetSocketAddress(bind, port), WebLimits.BACKLOG);
-    var web = new ProbeServer(server, ready, metrics);
+    return start(bind, port, ready, metrics, null);
+  }
+
+  /** Listens with TLS unless {@code tls} is null. The metrics then need a client certificate. */
+  public static ProbeServer start(
+      String bind, int port, BooleanSupplier ready, Supplier<String> metrics, @Nullable NodeTls tls)
+      throws IOException {
+    HttpServer server = HttpExchanges.bind(bind, port, tls);
+    var web = new ProbeServer(server, ready, metrics, tls);
     server.setExecutor(web.calls);
     server.createContext("/", web::handle);
     server.start();
@@ -57,7 +68,14 @@ public final class ProbeServer implements AutoCloseable {
                 ready.getAsBoolean()
                     ? HttpReply.text(HttpReply.OK, "ready\n")
                     : HttpReply.text(HttpReply.UNAVAILABLE, "no scheduler has accepted it\n");
-            case "/metrics" -> HttpReply.of(HttpReply.OK, HttpReply.METRICS_TYPE, metrics.get());
+            case "/metrics" ->
+                tls == null
+                        || tls.current()
+                            .peerName(((HttpsExchange) exchange).getSSLSession())
+                            .isPresent()
+                    ? HttpReply.of(HttpReply.OK, HttpReply.METRICS_TYPE, metrics.get())
+                    : HttpReply.text(
+                        HttpReply.FORBIDDEN, "the metrics need a client certificate\n");
             default -> HttpReply.text(HttpReply.NOT_FOUND, "/healthz, /readyz or /metrics\n");
           });
     }

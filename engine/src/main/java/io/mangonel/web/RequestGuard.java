@@ -31,7 +31,8 @@ final class RequestGuard {
   /** Why the request is refused; empty when it is welcome. */
   Optional<HttpReply> refusal(HttpQuestion question) {
     String host = question.header("Host").orElse("");
-    if (!known(host)) {
+    // Under a rebound name, a browser would refuse our certificate.
+    if (!question.isEncrypted() && !known(host)) {
       return Optional.of(
           HttpReply.error(
               HttpReply.MISDIRECTED,

@@ -3,10 +3,13 @@ package io.mangonel.web;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.mangonel.core.task.JobId;
+import io.mangonel.identity.Identity;
 import io.mangonel.planner.text.Token;
 import io.mangonel.planner.text.Tokens;
 import io.mangonel.scheduler.query.Answer;
 import io.mangonel.scheduler.query.ExecutorSummary;
+import io.mangonel.scheduler.query.JobDetail;
 import io.mangonel.scheduler.query.JobState;
 import io.mangonel.scheduler.query.JobSummary;
 import io.mangonel.scheduler.query.QueryService;
@@ -62,14 +65,22 @@ final class RestApi {
                           snapshots
                               .get("schedulers", queries::schedulers)
                               .then(found -> ok("schedulers", JobJson.schedulers(found))))));
+      case "user" -> Optional.of(reading(question, () -> WebLogin.user(question)));
       case "disks" -> Optional.of(reading(question, () -> HttpReply.of(disks())));
-      case "cluster" -> Optional.of(reading(question, () -> HttpReply.of(cluster())));
+      case "cluster" ->
+          Optional.of(reading(question, () -> HttpReply.of(cluster(question.identity()))));
       case "tables" -> Optional.of(reading(question, () -> HttpReply.of(editor.tables(question))));
       case "columns" ->
           Optional.of(reading(question, () -> HttpReply.of(editor.columns(question))));
       case "completions" ->
           Optional.of(
-              writing(question, () -> HttpReply.of(question.body().then(editor::completions))));
+              writing(
+                  question,
+                  () ->
+                      HttpReply.of(
+                          question
+                              .body()
+                              .then(body -> editor.completions(body, question.identity())))));
       case "statements" -> Optional.of(writing(question, () -> statements.submit(question)));
       default -> Optional.empty();
     };
@@ -84,14 +95,15 @@ final class RestApi {
               () ->
                   HttpReply.of(
                       AdminApi.jobId(id)
-                          .then(job -> snapshots.get("job/" + id, () -> queries.job(job)))
+                          .then(job -> detail(job, question.identity()))
                           .then(job -> new Answer.Ok<>(JobJson.detail(job))))));
     }
     if (path.size() > 2) {
       return Optional.empty();
     }
     return switch (path.get(1)) {
-      case "cancel" -> Optional.of(writing(question, () -> HttpReply.of(cancel(id))));
+      case "cancel" ->
+          Optional.of(writing(question, () -> HttpReply.of(cancel(id, question.identity()))));
       case "download" -> Optional.of(Downloads.request(id, question));
       case "result" -> Optional.of(reading(question, () -> statements.result(id, question)));
       default -> Optional.empty();
@@ -117,10 +129,21 @@ final class RestApi {
     return new Answer.Ok<>(JobJson.object().set(name, value));
   }
 
-  private Answer<JsonNode> cancel(String id) {
+  private Answer<JobDetail> detail(JobId job, Identity user) {
+    return snapshots.get(snapshotOf(job.value(), user), () -> queries.as(user).job(job));
+  }
+
+  /** Only admins share the snapshot of a job. A user's name is never empty, and has no slash. */
+  private static String snapshotOf(String job, Identity user) {
+    return "job/" + (user.admin() ? "" : user.name()) + "/" + job;
+  }
+
+  private Answer<JsonNode> cancel(String id, Identity user) {
     Answer<JsonNode> answer =
-        AdminApi.jobId(id).then(queries::cancel).then(job -> new Answer.Ok<>(JobJson.summary(job)));
-    snapshots.forget("job/" + id);
+        AdminApi.jobId(id)
+            .then(queries.as(user)::cancel)
+            .then(job -> new Answer.Ok<>(JobJson.summary(job)));
+    snapshots.forget(snapshotOf(id, user));
     snapshots.forget("jobs");
     return answer;
   }
@@ -143,11 +166,11 @@ final class RestApi {
         && executors.stream().anyMatch(executor -> executor.state().equals("alive"));
   }
 
-  private Answer<JsonNode> cluster() {
+  private Answer<JsonNode> cluster(Identity user) {
     return executorList()
         .then(
             executors ->
-                jobList()
+                jobList(user)
                     .then(
                         jobs -> {
                           ObjectNode node = JobJson.object();
@@ -168,8 +191,13 @@ final class RestApi {
                         }));
   }
 
-  private Answer<List<JobSummary>> jobList() {
-    return snapshots.get("jobs", () -> queries.jobs(WebLimits.JOBS_SEARCHED_MAX));
+  private Answer<List<JobSummary>> jobList(Identity user) {
+    return snapshots
+        .get("jobs", () -> queries.jobs(WebLimits.JOBS_SEARCHED_MAX))
+        .then(
+            all ->
+                new Answer.Ok<>(
+                    all.stream().filter(job -> user.mayActFor(job.principal())).toList()));
   }
 
   /** The newest jobs first, those that fit the filter, one page of them. */
@@ -185,7 +213,7 @@ final class RestApi {
                             states(question.parameter("state", ""))
                                 .then(
                                     states ->
-                                        jobList()
+                                        jobList(question.identity())
                                             .then(
                                                 jobs ->
                                                     page(

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.mangonel.core.task.JobId;
+import io.mangonel.identity.Identity;
 import io.mangonel.scheduler.job.JobIds;
 import io.mangonel.scheduler.query.Answer;
 import io.mangonel.scheduler.query.JobDetail;
@@ -13,6 +14,7 @@ import io.mangonel.scheduler.query.StatementRequest;
 import io.mangonel.scheduler.query.Submission;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.arrow.memory.BufferAllocator;
@@ -22,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Statements over HTTP: start one, read its rows a page at a time. */
 final class StatementApi implements AutoCloseable {
-  static final String ANONYMOUS = "anonymous";
+
   private static final String SETTINGS = "settings";
   private static final Set<String> FIELDS = Set.of("sql", "session", "idempotency_key", SETTINGS);
 
@@ -41,10 +43,14 @@ final class StatementApi implements AutoCloseable {
   /** Plans a statement and starts it; the answer names the job, or has the rows already. */
   HttpReply submit(HttpQuestion question) throws IOException {
     return HttpReply.of(
-        question.body().then(this::request).then(queries::submit).then(StatementApi::json));
+        question
+            .body()
+            .then(body -> request(body, question.identity()))
+            .then(queries::submit)
+            .then(StatementApi::json));
   }
 
-  private Answer<StatementRequest> request(JsonNode body) {
+  private Answer<StatementRequest> request(JsonNode body, Identity user) {
     for (String name : (Iterable<String>) body::fieldNames) {
       if (!FIELDS.contains(name)) {
         return new Answer.UserFault<>(
@@ -70,11 +76,14 @@ final class StatementApi implements AutoCloseable {
     return new Answer.Ok<>(
         new StatementRequest(
             body.path("sql").asText(),
-            ANONYMOUS,
+            user,
             text(body, "session"),
             text(body, "idempotency_key"),
             directory.toString(),
-            settings));
+            settings,
+            List.of(),
+            0,
+            false));
   }
 
   private static @Nullable String text(JsonNode body, String name) {
@@ -100,7 +109,8 @@ final class StatementApi implements AutoCloseable {
   /** A page of a job's rows; while it runs, {@code 202} and its state. */
   HttpReply result(String id, HttpQuestion question) throws IOException {
     return switch (Page.of(question)) {
-      case Answer.Ok<Page>(Page page) -> result(new JobId(id), page);
+      case Answer.Ok<Page>(Page page) ->
+          result(new JobId(id), page, queries.as(question.identity()));
       case Answer.UserFault<Page>(String message) ->
           HttpReply.error(HttpReply.BAD_REQUEST, message);
       case Answer.Retryable<Page> _, Answer.Leaving<Page> _, Answer.NotFound<Page> _ ->
@@ -128,8 +138,8 @@ final class StatementApi implements AutoCloseable {
     }
   }
 
-  private HttpReply result(JobId job, Page page) throws IOException {
-    Answer<ResultStream> opened = queries.openResult(job, page.waitMs());
+  private HttpReply result(JobId job, Page page, QueryService asUser) throws IOException {
+    Answer<ResultStream> opened = asUser.openResult(job, page.waitMs());
     if (opened instanceof Answer.Ok<ResultStream>(ResultStream result)) {
       try (result) {
         return HttpReply.json(
@@ -147,7 +157,7 @@ final class StatementApi implements AutoCloseable {
           message + ": it changed nothing and was not stored, so send the statement again");
     }
     if (opened instanceof Answer.Retryable
-        && queries.job(job) instanceof Answer.Ok<JobDetail>(JobDetail detail)
+        && asUser.job(job) instanceof Answer.Ok<JobDetail>(JobDetail detail)
         && detail.summary().isOpen()) {
       return HttpReply.json(HttpReply.ACCEPTED, JobJson.summary(detail.summary()));
     }

@@ -2,11 +2,13 @@ package io.mangonel.web;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.mangonel.login.Logins;
 import io.mangonel.scheduler.query.QueryService;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -30,6 +32,7 @@ public final class WebServer implements AutoCloseable {
   private final Downloads downloads;
   private final RestApi rest;
   private final RequestGuard guard;
+  private final WebLogin login;
   private final StaticFiles files = new StaticFiles();
 
   private WebServer(
@@ -45,6 +48,7 @@ public final class WebServer implements AutoCloseable {
         new RestApi(queries, statements, new EditorApi(queries, directory, dataDirectories));
     this.downloads = new Downloads(queries);
     this.guard = new RequestGuard(bind);
+    this.login = new WebLogin(queries.logins().orElse(null));
   }
 
   /**
@@ -58,8 +62,8 @@ public final class WebServer implements AutoCloseable {
   public static WebServer start(
       String bind, int port, QueryService queries, Path directory, List<Path> dataDirectories)
       throws IOException {
-    HttpExchanges.limit();
-    HttpServer server = HttpServer.create(new InetSocketAddress(bind, port), WebLimits.BACKLOG);
+    HttpServer server =
+        HttpExchanges.bind(bind, port, queries.logins().map(Logins::tls).orElse(null));
     WebServer web = new WebServer(server, bind, queries, directory, dataDirectories);
     server.setExecutor(web.calls);
     server.createContext("/", web::handle);
@@ -127,7 +131,7 @@ public final class WebServer implements AutoCloseable {
               : HttpReply.text(HttpReply.UNAVAILABLE, "no executor is alive\n");
         }
         case "/metrics" -> {
-          return HttpReply.of(HttpReply.OK, HttpReply.METRICS_TYPE, queries.metrics());
+          return metrics(question);
         }
         default -> {}
       }
@@ -136,15 +140,41 @@ public final class WebServer implements AutoCloseable {
     if (refused.isPresent()) {
       return refused.get();
     }
-    var answered = rest.answer(question);
-    if (answered.isPresent()) {
-      return answered.get();
-    }
+
     var file = files.find(question.path());
     if (file.isPresent()) {
       return question.reads() ? file.get() : HttpReply.notAllowed(question.method(), "GET");
     }
-    return HttpReply.error(HttpReply.NOT_FOUND, "there is nothing at " + question.path());
+    if (Set.of("/api/login", "/api/logout").contains(question.path())) {
+      if (!question.method().equals("POST")) {
+        return HttpReply.notAllowed(question.method(), "POST");
+      }
+      return question.path().equals("/api/login")
+          ? login.logIn(question)
+          : WebLogin.logOut(question);
+    }
+    var unknown = login.admit(question);
+    if (unknown.isPresent()) {
+      return unknown.get();
+    }
+    return rest.answer(question)
+        .orElseGet(
+            () -> HttpReply.error(HttpReply.NOT_FOUND, "there is nothing at " + question.path()));
+  }
+
+  /**
+   * Any certificate of our authority will do, so that monitoring goes on while the store with the
+   * users is down.
+   */
+  private HttpReply metrics(HttpQuestion question) {
+    boolean certified =
+        queries
+            .logins()
+            .flatMap(logins -> logins.tls().current().peerName(question.connection()))
+            .isPresent();
+    Optional<HttpReply> refusal = certified ? Optional.empty() : login.admit(question);
+    return refusal.orElseGet(
+        () -> HttpReply.of(HttpReply.OK, HttpReply.METRICS_TYPE, queries.metrics()));
   }
 
   @Override

@@ -69,7 +69,7 @@ final class Layout {
           Map.entry("identity", List.of("core", "state")),
           Map.entry("tls", List.of("wire")),
           Map.entry("audit", List.of("identity")),
-          Map.entry("login", List.of("core", "state", "identity", "tls", "audit")),
+          Map.entry("login", List.of("core", "state", "identity", "tls", "audit", "wire")),
           Map.entry("wire", List.of()),
           Map.entry("wire.server", List.of("wire", "wire.proto", "core.*")),
           Map.entry("wire.proto", List.of()),

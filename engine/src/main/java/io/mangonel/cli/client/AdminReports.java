@@ -23,7 +23,7 @@ public final class AdminReports {
 
   /** One line per job. */
   public static String jobs(String json) {
-    TextTable table = new TextTable("ID", "STATE", "SUBMITTED", "TIME", "ROWS", "SQL");
+    TextTable table = new TextTable("ID", "STATE", "SUBMITTED", "TIME", "ROWS", "USER", "SQL");
     for (JsonNode job : read(json)) {
       table.row(
           job.path("id").asText(),
@@ -31,6 +31,7 @@ public final class AdminReports {
           time(job.path("submitted_ms")),
           duration(job),
           job.path("rows").asText(),
+          job.path("principal").asText(),
           shortened(job.path("sql").asText()));
     }
     return table.toString();

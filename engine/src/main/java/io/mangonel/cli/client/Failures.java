@@ -2,6 +2,8 @@ package io.mangonel.cli.client;
 
 import io.mangonel.cli.options.CommandFailure;
 import io.mangonel.client.ClientException;
+import org.apache.arrow.flight.FlightRuntimeException;
+import org.apache.arrow.flight.FlightStatusCode;
 
 /** What a command says of a client's failure. */
 final class Failures {
@@ -12,8 +14,14 @@ final class Failures {
     return CommandFailure.failed(
         switch (e.kind()) {
           case UNREACHABLE ->
-              message + ": start one with 'mangonel standalone', or name another with --url";
-          case RETRYABLE, FAILED, ABANDONED -> message;
+              message.contains("(TLS: ")
+                  ? message + ": check --url, --tls-ca, and --user or --tls-cert"
+                  : message + ": start one with 'mangonel standalone', or name another with --url";
+          case RETRYABLE, FAILED, ABANDONED ->
+              e.getCause() instanceof FlightRuntimeException refused
+                      && refused.status().code() == FlightStatusCode.UNAUTHENTICATED
+                  ? message + " (see --user, --token-file and --tls-cert)"
+                  : message;
         });
   }
 }

@@ -3,6 +3,7 @@ package io.mangonel.cli.client;
 import io.mangonel.cli.options.ClientOptions;
 import io.mangonel.cli.options.ClientOptions.HostAndPort;
 import io.mangonel.cli.options.CommandFailure;
+import io.mangonel.client.ClientLogin;
 import io.mangonel.client.LinkFailures;
 import io.mangonel.client.SchedulerLink;
 import io.mangonel.flightsql.AdminActions;
@@ -38,21 +39,24 @@ public final class SchedulerConnection implements AutoCloseable {
 
   /** The JSON that the first scheduler in reach answers; each is tried once. */
   public static String ask(List<HostAndPort> addresses, String action, String body) {
-    return ask(addresses, 0, action, body);
+    return ask(addresses, ClientLogin.NONE, 0, action, body);
   }
 
   /** The same for a command, which waits for a scheduler as long as its options say. */
   public static String ask(ClientOptions options, String action, String body) {
-    return ask(options.addresses(), options.retryMs(), action, body);
+    return ask(options.addresses(), options.login(), options.retryMs(), action, body);
   }
 
-  private static String ask(List<HostAndPort> addresses, long retryMs, String action, String body) {
+  /** Asks with a login, and waits up to {@code retryMs} for a scheduler. */
+  public static String ask(
+      List<HostAndPort> addresses, ClientLogin login, long retryMs, String action, String body) {
     if (addresses.isEmpty()) {
       throw CommandFailure.usage("no scheduler named");
     }
     try (var session =
         new StatementSession(
             addresses,
+            login,
             new TreeMap<>(),
             retryMs,
             notice -> System.err.println("mangonel: " + notice))) {

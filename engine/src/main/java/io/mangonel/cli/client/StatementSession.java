@@ -5,6 +5,7 @@ import io.mangonel.cli.client.SchedulerConnection.BatchReader;
 import io.mangonel.cli.options.ClientOptions.HostAndPort;
 import io.mangonel.cli.options.CommandFailure;
 import io.mangonel.client.ClientException;
+import io.mangonel.client.ClientLogin;
 import io.mangonel.client.ClientSession;
 import io.mangonel.client.MangonelClient;
 import io.mangonel.client.QueryResult;
@@ -45,13 +46,23 @@ public final class StatementSession implements AutoCloseable {
       SortedMap<String, String> settings,
       long retryMs,
       Consumer<String> notices) {
+    this(addresses, ClientLogin.NONE, settings, retryMs, notices);
+  }
+
+  /** Makes a session that logs in. */
+  public StatementSession(
+      List<HostAndPort> addresses,
+      ClientLogin login,
+      SortedMap<String, String> settings,
+      long retryMs,
+      Consumer<String> notices) {
     var setup =
         new ClientSession.Setup(
             addresses.stream().map(HostAndPort::hostPort).toList(),
             Path.of("").toAbsolutePath().toString(),
             settings,
             retryMs);
-    session = new ClientSession(setup, notices);
+    session = new ClientSession(setup, login, notices);
   }
 
   private static <T> T translated(Supplier<T> call) {

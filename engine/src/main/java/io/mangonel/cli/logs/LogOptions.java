@@ -46,7 +46,7 @@ public final class LogOptions {
   private LogLevel level = LogLevel.info;
 
   /** Absolute; not made yet. */
-  Path directory(DirectoryOptions root) {
+  public Path directory(DirectoryOptions root) {
     return directory == null ? root.root().resolve("logs") : directory.toAbsolutePath().normalize();
   }
 

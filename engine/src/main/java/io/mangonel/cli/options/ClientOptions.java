@@ -1,5 +1,6 @@
 package io.mangonel.cli.options;
 
+import io.mangonel.client.ClientLogin;
 import io.mangonel.wire.HostPort;
 import java.util.List;
 import picocli.CommandLine.Mixin;
@@ -19,6 +20,17 @@ public final class ClientOptions {
 
   @Mixin private RetryOptions retry = new RetryOptions();
 
+  @Mixin private LoginOptions login = new LoginOptions();
+
+  /** Returns the login, and may ask for a password. */
+  public ClientLogin login() {
+    return login.checked(urls);
+  }
+
+  public boolean namesScheduler() {
+    return !urls.isEmpty();
+  }
+
   public long retryMs() {
     return retry.checkedMs();
   }
@@ -34,7 +46,7 @@ public final class ClientOptions {
   public record HostAndPort(String host, int port) {
     /** Reads {@code [grpc://]host[:port]}. */
     public static HostAndPort parse(String text) {
-      String address = text.strip().replaceFirst("^grpc(\\+tcp)?://", "");
+      String address = text.strip().replaceFirst("^grpc(\\+tcp|\\+tls)?://", "");
       int colon = address.lastIndexOf(':');
       boolean bracketed = address.endsWith("]");
       String host = colon < 0 || bracketed ? address : address.substring(0, colon);

@@ -1,10 +1,16 @@
 package io.mangonel.cli.options;
 
+import io.mangonel.tls.NodeTls;
+import io.mangonel.tls.TlsFiles;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Where a server listens. */
+/** Where a server listens, and with which certificate. */
 public final class ListenOptions {
   @Option(
       names = "--bind",
@@ -15,8 +21,72 @@ public final class ListenOptions {
 
   @Option(
       names = "--insecure",
-      description = "Allow --bind beyond loopback, although there is no authentication.")
+      description = "Allow --bind beyond loopback without TLS and a login.")
   private boolean insecure;
+
+  @Option(
+      names = "--tls-cert",
+      paramLabel = "FILE",
+      description = "This node's certificate (PEM). It turns on TLS and the login on every port.")
+  private @Nullable Path certificate;
+
+  @Option(names = "--tls-key", paramLabel = "FILE", description = "Key of --tls-cert (PEM).")
+  private @Nullable Path key;
+
+  @Option(
+      names = "--tls-ca",
+      paramLabel = "FILE",
+      description = "Authorities that sign the certificates of nodes and clients (PEM).")
+  private @Nullable Path authorities;
+
+  @Option(
+      names = "--tls-node-names",
+      split = ",",
+      paramLabel = "NAME",
+      defaultValue = TlsFiles.NODE_NAME,
+      description = "Common names that mark a certificate as a node's. Default: ${DEFAULT-VALUE}.")
+  private List<String> nodeNames = List.of(TlsFiles.NODE_NAME);
+
+  /**
+   * Reads the TLS files, or returns null without a certificate. A lone --tls-ca may be meant for
+   * clients.
+   */
+  public @Nullable NodeTls checkedTls(List<Path> dataDirectories) {
+    if (certificate == null && key == null) {
+      return null;
+    }
+    if (certificate == null || key == null || authorities == null) {
+      throw CommandFailure.usage("--tls-cert, --tls-key and --tls-ca are given together");
+    }
+    try {
+      var tls = new NodeTls(new TlsFiles(certificate, key, authorities, nodeNames));
+      requirePrivate("--tls-key", key, dataDirectories);
+      requirePrivate("--tls-ca", authorities, dataDirectories);
+      return tls;
+    } catch (IOException e) {
+      throw CommandFailure.usage(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** Behind a login, refuses a path of the server's own that statements could read or write. */
+  public void requirePrivate(String option, Path path, List<Path> dataDirectories) {
+    for (Path data : dataDirectories) {
+      if (certificate != null && real(path).startsWith(real(data))) {
+        throw CommandFailure.usage(
+            ("%s %s is inside the data directory %s, where statements could reach it:"
+                    + " move it, or name other --data-dirs")
+                .formatted(option, path, data));
+      }
+    }
+  }
+
+  private static Path real(Path path) {
+    try {
+      return path.toFile().getCanonicalFile().toPath();
+    } catch (IOException e) {
+      throw CommandFailure.usage("cannot resolve " + path + ": " + e.getMessage());
+    }
+  }
 
   /** The address; refuses one that others can reach, unless that was asked for. */
   public String checkedBind() {
@@ -26,12 +96,17 @@ public final class ListenOptions {
     } catch (UnknownHostException e) {
       throw CommandFailure.usage("--bind " + bind + ": no such address");
     }
-    if (!address.isLoopbackAddress() && !insecure) {
+    if (!address.isLoopbackAddress() && !insecure && certificate == null) {
       throw CommandFailure.usage(
           "--bind "
               + bind
               + " lets anybody on the network run queries: there is no authentication."
-              + " Use 127.0.0.1, or add --insecure if that is what you want");
+              + " Use 127.0.0.1, add --insecure if that is what you want, or set up a login:\n"
+              + "  mangonel cert create-ca\n"
+              + "  mangonel cert create-node HOST...\n"
+              + "  mangonel users add NAME --admin    (with the scheduler's --state or --dir)\n"
+              + "and start with --tls-cert certs/node.crt --tls-key certs/node.key"
+              + " --tls-ca certs/ca.crt");
     }
     return bind;
   }

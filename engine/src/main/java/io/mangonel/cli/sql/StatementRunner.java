@@ -7,6 +7,7 @@ import io.mangonel.cli.format.RowWriter;
 import io.mangonel.cli.options.ClientOptions.HostAndPort;
 import io.mangonel.cli.terminal.Printable;
 import io.mangonel.cli.terminal.Screen;
+import io.mangonel.client.ClientLogin;
 import io.mangonel.flightsql.AdminActions;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -33,12 +34,13 @@ public final class StatementRunner implements AutoCloseable {
    */
   public StatementRunner(
       List<HostAndPort> addresses,
+      ClientLogin login,
       SortedMap<String, String> settings,
       long retryMs,
       Output output,
       Screen screen,
       PrintStream err) {
-    this.session = new StatementSession(addresses, settings, retryMs, this::notice);
+    this.session = new StatementSession(addresses, login, settings, retryMs, this::notice);
     this.output = output;
     this.screen = screen;
     this.err = err;

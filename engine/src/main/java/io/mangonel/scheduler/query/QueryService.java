@@ -6,6 +6,7 @@ import io.mangonel.audit.AuditLog;
 import io.mangonel.core.task.JobId;
 import io.mangonel.identity.Identity;
 import io.mangonel.login.Logins;
+import io.mangonel.login.TokenKeys;
 import io.mangonel.planner.database.SessionSettings;
 import io.mangonel.planner.names.Definition;
 import io.mangonel.scheduler.cluster.ClientCall;
@@ -200,6 +201,7 @@ public final class QueryService {
             return unknown(job);
           }
           if (!tracked.get().end().isDone()) {
+            audit.write("cancel", asker, line -> line.put("job", job.value()));
             boolean marked = now.jobs.cancel(job, "cancelled on request");
             boolean ended = tracked.get().awaitEnd(ShellLimits.CANCEL_DEADLINE_MS);
             if (!marked && !ended) {
@@ -249,7 +251,13 @@ public final class QueryService {
     return whenStarted(
         now ->
             now.reports
-                .newest(limit)
+                .newest(asker.admin() ? limit : Integer.MAX_VALUE)
+                .map(
+                    all ->
+                        all.stream()
+                            .filter(job -> asker.mayActFor(job.principal()))
+                            .limit(limit)
+                            .toList())
                 .<Answer<List<JobSummary>>>map(Answer.Ok::new)
                 .orElseGet(() -> new Answer.Retryable<>(OVERLOADED)));
   }
@@ -284,6 +292,25 @@ public final class QueryService {
                 .filter(detail -> maySee(job, detail.summary().principal()))
                 .<Answer<JobDetail>>map(Answer.Ok::new)
                 .orElseGet(() -> unknown(job)));
+  }
+
+  /** Replaces the keys that sign tokens, and returns {@code revoke}. Only an admin may. */
+  public Answer<Boolean> rotateKeys(boolean revoke) {
+    if (logins == null) {
+      return new Answer.UserFault<>("this scheduler has no login, and so no tokens");
+    }
+    if (!asker.admin()) {
+      String reason = "permission denied: only an admin may rotate the keys";
+      audit.refusal(asker, reason);
+      return new Answer.UserFault<>(reason);
+    }
+    TokenKeys keys = logins.keys();
+    return whenStarted(
+        _ -> {
+          keys.rotate(revoke);
+          audit.write("keys_rotated", asker, line -> line.put("revoked", revoke));
+          return new Answer.Ok<>(revoke);
+        });
   }
 
   /** Lists the executors by id. */
