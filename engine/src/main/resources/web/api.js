@@ -40,6 +40,20 @@ function watchClock(response) {
   if (Number.isFinite(apart)) skewMs = Math.abs(apart) > SKEW_MIN_MS ? apart : 0;
 }
 
+let loginNeeded = () => {};
+
+/** @param {() => void} listener is called when the scheduler refuses a request for want of a login */
+export function onLoginNeeded(listener) {
+  loginNeeded = listener;
+}
+
+/**
+ * Whether a statement may hold a password or a secret. The browser stores no such statement.
+ * @param {string} sql
+ */
+export const isConfidential = (sql) => /\b(password|identified|(\w+_)?(secret|token)|key_id)\b/i.test(sql)
+  && /\b(create|alter|attach|user|role)\b/i.test(sql);
+
 const REQUEST_MAX_MS = 45000;
 
 /**
@@ -57,6 +71,7 @@ async function send(path, options, signal) {
     throw new ApiError('The scheduler does not answer.', 0);
   }
   watchClock(response);
+  if (response.status === 401) loginNeeded();
   return response;
 }
 

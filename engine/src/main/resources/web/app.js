@@ -2,6 +2,7 @@
 
 import {announce, find, h, show, text, within} from './dom.js';
 import {get, onReachable, repeat} from './api.js';
+import {identify} from './login.js';
 import * as jobs from './jobs.js';
 import * as job from './job.js';
 import * as executors from './executors.js';
@@ -111,4 +112,4 @@ addEventListener('hashchange', () => {
   main.focus({preventScroll: true});
   scrollTo(0, 0);
 });
-route();
+identify().then((known) => known && route());

@@ -1,6 +1,7 @@
 // The text area for SQL. Its text is transparent, above a coloured copy.
 
 import {h, show} from './dom.js';
+import {isConfidential} from './api.js';
 import {Completer} from './completer.js';
 import {highlighted} from './highlight.js';
 
@@ -62,7 +63,7 @@ export function editor(run) {
   }
 
   area.addEventListener('input', () => {
-    sessionStorage.setItem('mangonel-draft', area.value);
+    sessionStorage.setItem('mangonel-draft', isConfidential(area.value) ? '' : area.value);
     paint();
   });
   area.addEventListener('scroll', paint);

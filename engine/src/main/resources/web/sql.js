@@ -1,7 +1,7 @@
 // The SQL editor: one statement at a time, its rows a page at a time.
 
 import {announce, copyButton, h, show} from './dom.js';
-import {messageOf} from './api.js';
+import {isConfidential, messageOf} from './api.js';
 import {downloads} from './download.js';
 import {editor} from './editor.js';
 import {badge} from './jobs.js';
@@ -25,6 +25,7 @@ function history() {
 
 /** @param {string} sql */
 function remember(sql) {
+  if (isConfidential(sql)) return;
   const list = [sql, ...history().filter((one) => one !== sql)].slice(0, HISTORY_MAX);
   try {
     localStorage.setItem('mangonel-history', JSON.stringify(list));

@@ -58,6 +58,12 @@ final class DemoCommand implements Callable<Integer> {
               + " Needs minio on the PATH.")
   private boolean lightsOff;
 
+  @Option(
+      names = "--secure",
+      description =
+          "Instead of the three queries, start with TLS, and show logins, grants and the audit log.")
+  private boolean secure;
+
   @Option(names = "--clean", description = "Remove the demo's data, state and logs, and end.")
   private boolean clean;
 
@@ -76,7 +82,11 @@ final class DemoCommand implements Callable<Integer> {
       throw CommandFailure.usage(
           "--lights-off, --kill and --ha are different demos: choose one of them");
     }
-    if (clean && (kill || lightsOff || highlyAvailable || exit)) {
+    if (secure && (kill || lightsOff || highlyAvailable)) {
+      throw CommandFailure.usage(
+          "--secure is a demo of its own: leave out --kill, --ha and --lights-off");
+    }
+    if (clean && (secure || kill || lightsOff || highlyAvailable || exit)) {
       throw CommandFailure.usage("--clean runs nothing: leave out the other flags");
     }
     Optional<Path> etcd = highlyAvailable ? LocalEtcd.executable() : Optional.empty();
@@ -99,11 +109,12 @@ final class DemoCommand implements Callable<Integer> {
       Runtime.getRuntime().addShutdownHook(hook);
       HostAndPort address = kill ? demo.runKilled() : run(demo, etcd, minio);
       if (!exit) {
+        String url = address + demo.loginOptions();
         out.println();
         out.println("It keeps serving. In another terminal, try:");
-        out.println("  ./mangonel sql --url " + address + " -c \"SELECT count(*) FROM lineitem\"");
-        out.println("  ./mangonel jobs list --url " + address);
-        out.println("  ./mangonel executors list --url " + address);
+        out.println("  ./mangonel sql --url " + url + " -c \"SELECT count(*) FROM lineitem\"");
+        out.println("  ./mangonel jobs list --url " + url);
+        out.println("  ./mangonel executors list --url " + url);
         out.println("Ctrl-C ends it.");
         Optional<CommandFailure> failure = demo.awaitEnd();
         if (failure.isPresent()) {
@@ -114,8 +125,10 @@ final class DemoCommand implements Callable<Integer> {
     }
   }
 
-  private static HostAndPort run(Demo demo, Optional<Path> etcd, Optional<Path> minio)
-      throws IOException {
+  private HostAndPort run(Demo demo, Optional<Path> etcd, Optional<Path> minio) throws IOException {
+    if (secure) {
+      return demo.runSecure();
+    }
     if (minio.isPresent()) {
       return demo.runLightsOff(minio.get());
     }

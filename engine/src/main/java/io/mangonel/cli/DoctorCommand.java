@@ -3,6 +3,7 @@ package io.mangonel.cli;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.mangonel.cli.client.SchedulerConnection;
+import io.mangonel.cli.doctor.CertificateChecks;
 import io.mangonel.cli.doctor.Finding;
 import io.mangonel.cli.doctor.Finding.Grade;
 import io.mangonel.cli.doctor.MachineChecks;
@@ -13,11 +14,13 @@ import io.mangonel.cli.options.ClientOptions.HostAndPort;
 import io.mangonel.cli.options.CommandFailure;
 import io.mangonel.cli.options.DirectoryOptions;
 import io.mangonel.cli.options.EngineOptions;
+import io.mangonel.cli.options.LoginOptions;
 import io.mangonel.cli.options.OptionRanges;
 import io.mangonel.cli.options.PortOptions;
 import io.mangonel.cli.options.StoreOptions;
 import io.mangonel.cli.terminal.Printable;
 import io.mangonel.objectstore.ObjectUrl;
+import io.mangonel.tls.TlsFiles;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,6 +70,15 @@ final class DoctorCommand implements Callable<Integer> {
   private List<String> dataDirectories = List.of();
 
   @Mixin private StoreOptions store = new StoreOptions();
+  @Mixin private LoginOptions login = new LoginOptions();
+
+  @Option(
+      names = "--tls-node-names",
+      split = ",",
+      paramLabel = "NAME",
+      defaultValue = TlsFiles.NODE_NAME,
+      description = "As for the scheduler. Default: ${DEFAULT-VALUE}.")
+  private List<String> nodeNames = List.of(TlsFiles.NODE_NAME);
 
   @Option(
       names = "--url",
@@ -92,7 +104,10 @@ final class DoctorCommand implements Callable<Integer> {
     List<Finding> findings =
         new ArrayList<>(MachineChecks.run(executors, engine.memoryBytes(executors)));
     findings.addAll(places());
-    findings.addAll(PeerChecks.run(peers));
+    findings.addAll(CertificateChecks.run(login, nodeNames));
+    if (!peers.isEmpty()) {
+      findings.addAll(PeerChecks.run(peers, login.checked(urls)));
+    }
     spec.commandLine()
         .getOut()
         .println(
@@ -111,9 +126,17 @@ final class DoctorCommand implements Callable<Integer> {
             "--port",
             "127.0.0.1",
             ports.port(),
-            port -> SchedulerConnection.answers(new HostAndPort("127.0.0.1", port))));
+            port ->
+                CertificateChecks.isNodeAt(port, login.authority())
+                    || SchedulerConnection.answers(new HostAndPort("127.0.0.1", port))));
     findings.add(
-        PlaceChecks.port("--http-port", "127.0.0.1", ports.httpPort(), PlaceChecks::hasOurMetrics));
+        PlaceChecks.port(
+            "--http-port",
+            "127.0.0.1",
+            ports.httpPort(),
+            port ->
+                CertificateChecks.isNodeAt(port, login.authority())
+                    || PlaceChecks.hasOurMetrics(port)));
     Path root = directory.root();
     findings.add(PlaceChecks.writable("directory", root));
     findings.add(

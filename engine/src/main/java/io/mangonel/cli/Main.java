@@ -61,6 +61,8 @@ public final class Main {
           new Subcommand("jobs", JobsCommand::new),
           new Subcommand("executors", ExecutorsCommand::new),
           new Subcommand("schedulers", SchedulersCommand::new),
+          new Subcommand("users", UsersCommand::new),
+          new Subcommand("cert", CertCommand::new),
           new Subcommand("config", ConfigCommand::new),
           new Subcommand("doctor", DoctorCommand::new),
           new Subcommand("tpch", TpchCommand::new),
@@ -71,7 +73,8 @@ public final class Main {
       Set.of("demo", "sql", "standalone", "scheduler", "executor", "rehearse");
 
   /** These explain a failed connection themselves, so gRPC must not print stack traces for it. */
-  private static final Set<String> CLIENTS = Set.of("jobs", "executors", "schedulers", "doctor");
+  private static final Set<String> CLIENTS =
+      Set.of("jobs", "executors", "schedulers", "doctor", "users");
 
   private static final Set<String> SERVERS = Set.of("standalone", "scheduler", "executor");
 

@@ -65,7 +65,7 @@ public final class TokenKeys {
     }
     for (Entry entry : all()) {
       if (PublicHalf.decode(entry).uselessMs < nowMs) {
-        require(backend.delete(Keyspace.CLUSTER, entry.key()));
+        change(entry, new Operation.Delete(Keyspace.CLUSTER, entry.key()));
       }
     }
     key = new ECKeyGenerator(Curve.P_256).keyID(UUID.randomUUID().toString()).generate();
@@ -104,15 +104,19 @@ public final class TokenKeys {
                   Keyspace.CLUSTER,
                   entry.key(),
                   new PublicHalf(half.jwk, true, half.uselessMs).encode());
-      // The guard keeps a rotation from bringing back a key that was just revoked.
-      CommitOutcome outcome =
-          backend.commit(
-              List.of(
-                  new Guard.CreateRevision(Keyspace.CLUSTER, entry.key(), entry.createRevision())),
-              List.of(change));
-      if (!(outcome instanceof CommitOutcome.Refused)) {
-        require(outcome);
-      }
+      change(entry, change);
+    }
+  }
+
+  /** Changes a key unless it is gone, so that a rotation never brings back a revoked key. */
+  private void change(Entry entry, Operation change) {
+    CommitOutcome outcome =
+        backend.commit(
+            List.of(
+                new Guard.CreateRevision(Keyspace.CLUSTER, entry.key(), entry.createRevision())),
+            List.of(change));
+    if (!(outcome instanceof CommitOutcome.Refused)) {
+      require(outcome);
     }
   }
 

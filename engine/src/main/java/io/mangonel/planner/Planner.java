@@ -8,6 +8,7 @@ import io.mangonel.planner.bind.CatalogDatabase;
 import io.mangonel.planner.bind.StatementBinder;
 import io.mangonel.planner.bind.StatementBinder.SettingValue;
 import io.mangonel.planner.bind.StatementContext;
+import io.mangonel.planner.bind.ViewsRead;
 import io.mangonel.planner.database.EngineBuild;
 import io.mangonel.planner.database.RejectedException;
 import io.mangonel.planner.database.SessionSettings;
@@ -79,6 +80,11 @@ public final class Planner implements AutoCloseable {
   /** Returns the DuckDB build of this process. Executors must run the same one. */
   public String engineVersion() {
     return EngineBuild.of(binder.ask("SELECT version()").getFirst());
+  }
+
+  /** Returns the views that a statement reads, or nothing if that cannot be told. */
+  public Optional<List<String>> views(PlanRequest request) {
+    return ViewsRead.by(request.sql(), binder, context(request, request.definitions()));
   }
 
   /** Returns DuckDB's name for this machine's time zone. */

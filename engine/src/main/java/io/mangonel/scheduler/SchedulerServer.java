@@ -204,10 +204,9 @@ public final class SchedulerServer implements AutoCloseable {
             identity -> {
               var run = new SchedulerRun(setup(config, parts, identity, clock, catalog, exchange));
               run.every(ShellLimits.SWEEP_MS, () -> removeUnused(sessions, clock));
-              if (logins != null) {
-                run.every(
-                    NodeTls.CHECK_EVERY_MS,
-                    logins.tls()::current); // An idle scheduler reloads, too.
+              run.audit().writeTo(config.login().audit());
+              if (logins != null) { // An idle scheduler must reload its TLS files, too.
+                run.every(NodeTls.CHECK_EVERY_MS, logins.tls()::current);
               }
               return run;
             },

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.function.Consumer;
 
 /** Opens the store that a configuration names. */
-final class StateStores {
+public final class StateStores {
   private static final String ROCKSDB_PREFIX = "rocksdb:";
   private static final String ETCD_PREFIX = "etcd:";
 
@@ -20,13 +20,13 @@ final class StateStores {
   /**
    * @param shared whether other schedulers may use it, too
    */
-  record Opened(StateBackend store, boolean shared) {}
+  public record Opened(StateBackend store, boolean shared) {}
 
   /**
    * @param onFailure gets one line when a write failed: the process must end (rule D10)
    * @throws IOException when there is no such store; the message is for a person
    */
-  static Opened open(SchedulerConfig config, Consumer<String> onFailure) throws IOException {
+  public static Opened open(SchedulerConfig config, Consumer<String> onFailure) throws IOException {
     String state = config.state();
     try {
       if (state.equals("memory")) {

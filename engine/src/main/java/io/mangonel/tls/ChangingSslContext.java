@@ -28,7 +28,7 @@ public final class ChangingSslContext extends SSLContext {
 
     @Override
     protected void engineInit(KeyManager[] keys, TrustManager[] trust, SecureRandom random) {
-      throw new UnsupportedOperationException("the keys come from the node's files");
+      throw new IllegalStateException("the keys come from the node's files");
     }
 
     @Override

@@ -52,7 +52,7 @@ public final class PemFiles {
   }
 
   /** Reads an RSA or EC key in the format PKCS #8, PKCS #1 or SEC 1. */
-  static PrivateKey key(Path file) throws IOException {
+  public static PrivateKey key(Path file) throws IOException {
     var converter =
         new JcaPEMKeyConverter().setAlgorithmMapping(X9ObjectIdentifiers.id_ecPublicKey, "EC");
     for (Object object : objects(file)) {
@@ -72,7 +72,7 @@ public final class PemFiles {
   }
 
   /** Returns whether a certificate holds the public half of a key. */
-  static boolean isPair(X509Certificate certificate, PrivateKey key) {
+  public static boolean isPair(X509Certificate certificate, PrivateKey key) {
     try {
       Signature signature = Signature.getInstance(signatureAlgorithm(key));
       signature.initSign(key);

@@ -190,6 +190,9 @@ class RestApiTest {
     get("/api/jobs/{id}/result", "/api/jobs/nobody/result", 404);
     get("/api/jobs/{id}/result", "/api/jobs/" + whole + "/result?limit=-1", 400);
     get("/api/jobs", "/api/jobs?state=LOST", 400);
+    assertThat(get("/api/user").path("name").asText()).isEqualTo("anonymous");
+    post("/api/login", "/api/login", json.createObjectNode(), 400);
+    post("/api/logout", "/api/logout", json.createObjectNode(), 200);
     // Only one of several schedulers takes over: SeveralSchedulersTest. For notices: EndingJobTest.
     assertThat(api.unseen())
         .containsExactly(

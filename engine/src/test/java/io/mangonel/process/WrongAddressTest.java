@@ -10,6 +10,7 @@ import io.mangonel.cli.client.SchedulerConnection;
 import io.mangonel.cli.doctor.PeerChecks;
 import io.mangonel.cli.options.ClientOptions.HostAndPort;
 import io.mangonel.client.ClientException;
+import io.mangonel.client.ClientLogin;
 import io.mangonel.client.MangonelClient;
 import io.mangonel.flightsql.AdminActions;
 import java.io.IOException;
@@ -67,7 +68,7 @@ class WrongAddressTest {
           .isInstanceOf(ClientException.class)
           .hasMessageContaining(told);
     }
-    assertThat(PeerChecks.run(List.of(wrong)).getFirst().detail()).contains(told);
+    assertThat(PeerChecks.run(List.of(wrong), ClientLogin.NONE).getFirst().detail()).contains(told);
     assertPassedOver(wrong);
   }
 

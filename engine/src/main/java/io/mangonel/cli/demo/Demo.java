@@ -35,6 +35,7 @@ public final class Demo implements AutoCloseable {
   private final AtomicReference<@Nullable LocalCluster> cluster = new AtomicReference<>();
   private volatile @Nullable Server victim;
   private volatile @Nullable LocalMinio minio;
+  private @Nullable SecureStory secure;
   private final CountDownLatch closing = new CountDownLatch(1);
   private final CountDownLatch closed = new CountDownLatch(1);
 
@@ -109,6 +110,25 @@ public final class Demo implements AutoCloseable {
     return address();
   }
 
+  /**
+   * Starts the cluster with TLS, and shows logins, grants and the audit log.
+   *
+   * @return an address that serves
+   */
+  public HostAndPort runSecure() throws IOException {
+    Path data = prepare("a scheduler and two executors behind a login");
+    var story = new SecureStory(directory.resolve(""), out);
+    secure = story;
+    startCluster(data, Optional.empty());
+    story.tell(address(), data);
+    return address();
+  }
+
+  /** Returns the options with which a command logs in to this demo, each after a space. */
+  public String loginOptions() {
+    return secure == null ? "" : secure.adminOptions();
+  }
+
   /** Of a scheduler that lives. */
   private HostAndPort address() {
     LocalCluster running = cluster();
@@ -169,6 +189,9 @@ public final class Demo implements AutoCloseable {
     LocalMinio exchange = minio;
     if (exchange != null) {
       setup = exchange.asExchangeOf(setup);
+    }
+    if (secure != null) {
+      setup = secure.securing(setup);
     }
     LocalEtcd store =
         etcd.map(

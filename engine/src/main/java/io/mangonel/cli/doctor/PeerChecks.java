@@ -6,6 +6,7 @@ import io.mangonel.cli.client.SchedulerConnection;
 import io.mangonel.cli.options.BuildVersion;
 import io.mangonel.cli.options.ClientOptions.HostAndPort;
 import io.mangonel.cli.options.CommandFailure;
+import io.mangonel.client.ClientLogin;
 import io.mangonel.flightsql.AdminActions;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,29 +19,31 @@ public final class PeerChecks {
   private PeerChecks() {}
 
   /** Each scheduler of {@code addresses}, and the executors of each. */
-  public static List<Finding> run(List<HostAndPort> addresses) {
+  public static List<Finding> run(List<HostAndPort> addresses, ClientLogin login) {
     List<Finding> findings = new ArrayList<>();
     for (HostAndPort address : addresses) {
       try {
-        scheduler(address, findings);
+        scheduler(address, login, findings);
       } catch (CommandFailure failure) {
         findings.add(
             Finding.fail(
                 "scheduler " + address,
                 String.valueOf(failure.getMessage()),
-                "start it, or see --bind, --port and the firewall"));
+                login.usesTls()
+                    ? "see that it runs, that its certificate names this address, and the login"
+                    : "start it, or see --bind, --port and the firewall"));
       }
     }
     return findings;
   }
 
-  private static void scheduler(HostAndPort address, List<Finding> findings) {
+  private static void scheduler(HostAndPort address, ClientLogin login, List<Finding> findings) {
     long sentMs = System.currentTimeMillis();
-    JsonNode about = ask(address, AdminActions.ABOUT);
+    JsonNode about = ask(address, login, AdminActions.ABOUT);
     long receivedMs = System.currentTimeMillis();
     findings.add(Finding.ok("scheduler " + address, "answers in " + (receivedMs - sentMs) + " ms"));
     findings.add(clock(address.toString(), about.path("time_ms").asLong(), sentMs, receivedMs));
-    JsonNode executors = ask(address, AdminActions.EXECUTORS_LIST);
+    JsonNode executors = ask(address, login, AdminActions.EXECUTORS_LIST);
     if (executors.isEmpty()) {
       findings.add(
           Finding.warn(
@@ -51,8 +54,8 @@ public final class PeerChecks {
     }
   }
 
-  private static JsonNode ask(HostAndPort address, String action) {
-    return AdminReports.read(SchedulerConnection.ask(List.of(address), action, ""));
+  private static JsonNode ask(HostAndPort address, ClientLogin login, String action) {
+    return AdminReports.read(SchedulerConnection.ask(List.of(address), login, 0, action, ""));
   }
 
   /** The other clock was read somewhere between {@code sentMs} and {@code receivedMs}. */
@@ -63,7 +66,8 @@ public final class PeerChecks {
       return Finding.ok(subject, "as here");
     }
     String detail = Math.abs(aheadMs) + " ms " + (aheadMs > 0 ? "ahead" : "behind");
-    String advice = "run NTP on both machines: times in lists and logs will disagree";
+    String advice =
+        "run NTP on both machines: times in logs will disagree, and tokens expire early or late";
     if (Math.abs(aheadMs) >= CLOCK_FAIL_MS) {
       return Finding.fail(subject, detail, advice);
     }

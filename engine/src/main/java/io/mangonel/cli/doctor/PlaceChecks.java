@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 public final class PlaceChecks {
   private static final long FREE_BYTES_MIN = 2L << 30;
   private static final double FREE_SHARE_MIN = 0.05;
-  private static final int CONNECT_MAX_MS = 2_000;
+  static final int CONNECT_MAX_MS = 2_000;
   private static final int METRICS_BYTES_READ_MAX = 1 << 20;
 
   private PlaceChecks() {}

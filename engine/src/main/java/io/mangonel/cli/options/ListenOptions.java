@@ -101,11 +101,10 @@ public final class ListenOptions {
           "--bind "
               + bind
               + " lets anybody on the network run queries: there is no authentication."
-              + " Use 127.0.0.1, add --insecure if that is what you want, or set up a login:\n"
-              + "  mangonel cert create-ca\n"
-              + "  mangonel cert create-node HOST...\n"
-              + "  mangonel users add NAME --admin    (with the scheduler's --state or --dir)\n"
-              + "and start with --tls-cert certs/node.crt --tls-key certs/node.key"
+              + " Use 127.0.0.1, add --insecure if that is what you want, or set up a login:"
+              + " run `mangonel cert create-ca`, `mangonel cert create-node HOST` and"
+              + " `mangonel users add NAME --admin` (with the scheduler's --state or --dir),"
+              + " then add --tls-cert certs/node.crt --tls-key certs/node.key"
               + " --tls-ca certs/ca.crt");
     }
     return bind;

@@ -1,13 +1,17 @@
 package io.mangonel.cli.shell;
 
+import io.mangonel.planner.text.Confidential;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
+import java.time.Instant;
 import java.util.EnumSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.jline.reader.History;
+import org.jline.reader.impl.history.DefaultHistory;
 
 /** Where the shell keeps what was typed. Statements may hold secrets: only the owner reads it. */
 final class HistoryFile {
@@ -21,6 +25,18 @@ final class HistoryFile {
       EnumSet.of(PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE);
 
   private HistoryFile() {}
+
+  /** Returns a history that leaves out statements with a password or a secret. */
+  static History withoutSecrets() {
+    return new DefaultHistory() {
+      @Override
+      public void add(Instant time, String line) {
+        if (!Confidential.holds(line)) {
+          super.add(time, line);
+        }
+      }
+    };
+  }
 
   /** The file, there and writable; empty when there is none to be had. */
   static Optional<Path> prepare(Map<String, String> environment) {

@@ -93,6 +93,7 @@ public final class Shell {
             .terminal(terminal)
             .appName("mangonel")
             .parser(new ShellParser())
+            .history(HistoryFile.withoutSecrets())
             .completer(new ShellCompleter(vocabulary, Path.of("").toAbsolutePath()))
             .variable(LineReader.SECONDARY_PROMPT_PATTERN, SECONDARY_PROMPT)
             .variable(LineReader.HISTORY_SIZE, HistoryFile.ENTRIES_MAX)

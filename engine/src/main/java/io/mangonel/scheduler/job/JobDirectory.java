@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +25,7 @@ public final class JobDirectory {
   private final Queue<JobId> ended = new LinkedBlockingQueue<>(); // It knows its size.
   private final StoredState store;
   private volatile boolean leaving;
+  private volatile Consumer<TrackedJob> onEnd = _ -> {};
 
   public JobDirectory(StoredState store) {
     this.store = store;
@@ -59,6 +61,11 @@ public final class JobDirectory {
     jobs.putIfAbsent(id, waited == null ? new TrackedJob(id, request, null) : waited);
   }
 
+  /** Names a listener for the ends of jobs that were accepted. The event loop calls it. */
+  public void onEnd(Consumer<TrackedJob> listener) {
+    onEnd = listener;
+  }
+
   /** A job that was never taken. */
   public void forget(JobId id) {
     jobs.remove(id);
@@ -67,7 +74,9 @@ public final class JobDirectory {
   public void end(JobId id, TerminalRecord record) {
     TrackedJob job = jobs.get(id);
     if (job != null) {
-      job.end().complete(record);
+      if (job.end().complete(record) && job.rejection().isEmpty()) {
+        onEnd.accept(job);
+      }
       ended.add(id);
       while (ended.size() > ShellLimits.ENDED_IN_MEMORY_MAX) {
         JobId oldest = ended.poll();

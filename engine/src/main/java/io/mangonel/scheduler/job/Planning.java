@@ -178,6 +178,12 @@ public final class Planning implements AutoCloseable {
     };
   }
 
+  /** Finds the views that a job reads. The result is empty if that cannot be told. */
+  public CompletableFuture<Optional<List<String>>> views(JobRequest job) {
+    PlanRequest request = planRequest(statements.apply(job), new ClusterSize(1, 1));
+    return CompletableFuture.supplyAsync(() -> planner.views(request), threads);
+  }
+
   /** Statements that wait for a planner. */
   public int waiting() {
     return threads.getQueue().size();

@@ -45,6 +45,7 @@ public final class QueryService {
    * @param leaving tells whether the incarnation has stopped taking events
    */
   public record Serving(
+      StatementAudit audit,
       Submissions submissions,
       Results results,
       JobReports reports,
@@ -113,7 +114,7 @@ public final class QueryService {
    * has none.
    */
   public Answer<Submission.Header> describe(StatementRequest request) {
-    return whenStarted(now -> now.submissions.describe(request));
+    return whenStarted(now -> now.audit.described(request, now.submissions.describe(request)));
   }
 
   /**
@@ -121,7 +122,7 @@ public final class QueryService {
    * the values are provisional.
    */
   public Answer<Preparation> prepare(StatementRequest request) {
-    return whenStarted(now -> now.submissions.prepare(request));
+    return whenStarted(now -> now.audit.described(request, now.submissions.prepare(request)));
   }
 
   /**
@@ -129,7 +130,7 @@ public final class QueryService {
    * Without an executor it waits for one for a bounded time, then it is {@link Answer.Retryable}.
    */
   public Answer<Submission> submit(StatementRequest request) {
-    return whenStarted(now -> now.submissions.submit(request));
+    return serving().audit.submitted(request, whenStarted(now -> now.submissions.submit(request)));
   }
 
   /**

@@ -46,6 +46,7 @@ import io.mangonel.scheduler.query.JobAccess;
 import io.mangonel.scheduler.query.JobReports;
 import io.mangonel.scheduler.query.QueryService;
 import io.mangonel.scheduler.query.Results;
+import io.mangonel.scheduler.query.StatementAudit;
 import io.mangonel.scheduler.query.Submissions;
 import io.mangonel.scheduler.store.FencedStore;
 import io.mangonel.scheduler.store.StoreSweep;
@@ -95,6 +96,7 @@ public final class SchedulerRun implements AutoCloseable {
   private final JobHistories histories;
   private final JobDirectory jobs;
   private final Planning planning;
+  private final StatementAudit audit;
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().name("scheduler-timer").daemon().factory());
@@ -190,6 +192,7 @@ public final class SchedulerRun implements AutoCloseable {
                 peers.anyIsOlder()
                     || executors.anyIsOlder(
                         events.ask(SchedulerCore::executors).orElse(List.of())));
+    this.audit = new StatementAudit(jobs, histories, planning);
     this.service = makeService();
     this.clientJobs =
         new ClientJobs(
@@ -202,6 +205,10 @@ public final class SchedulerRun implements AutoCloseable {
             new PeerClient(setup.channels),
             peers::allReadParts);
     this.loading = new JobLoading(stored, jobs, clientJobs, histories);
+  }
+
+  public StatementAudit audit() {
+    return audit;
   }
 
   private ExecutorRequestService makeService() {
@@ -445,6 +452,7 @@ public final class SchedulerRun implements AutoCloseable {
   public QueryService.Serving serving(CatalogStatements catalog, long executorWaitMs) {
     var reports = new JobReports(events, jobs, histories, stored, setup.shared);
     return new QueryService.Serving(
+        audit,
         new Submissions(
             events,
             jobs,
@@ -546,6 +554,7 @@ public final class SchedulerRun implements AutoCloseable {
     timer.shutdownNow();
     exchangeTimer.shutdownNow();
     clientJobs.foreign().close();
+    audit.close();
     planning.close();
     Optional.ofNullable(started).ifPresent(run -> run.effects.close());
   }
