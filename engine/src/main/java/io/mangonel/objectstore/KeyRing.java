@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.function.Function;
 
 /**
  * The credentials of the statement or task that a thread works for. Threads that it starts inherit
@@ -15,13 +15,16 @@ public final class KeyRing {
   private static final int KEPT_MAX = 256;
 
   private final LinkedHashMap<String, ScopedKeys> kept = new LinkedHashMap<>();
-  private final InheritableThreadLocal<List<ScopedKeys>> current = new InheritableThreadLocal<>();
+
+  /** Gives the credentials that may fit a URL. */
+  private final InheritableThreadLocal<Function<String, List<ScopedKeys>>> current =
+      new InheritableThreadLocal<>();
 
   KeyRing() {}
 
   /** Closing it gives the thread its previous credentials. */
   public final class Use implements AutoCloseable {
-    private final List<ScopedKeys> before = all();
+    private final Function<String, List<ScopedKeys>> before = source();
 
     private Use() {}
 
@@ -32,22 +35,31 @@ public final class KeyRing {
   }
 
   Use use(List<ScopedKeys> keys) {
+    return use(_ -> keys);
+  }
+
+  Use use(Function<String, List<ScopedKeys>> source) {
     var use = new Use();
-    current.set(List.copyOf(keys));
+    current.set(source);
     return use;
   }
 
   void add(List<ScopedKeys> keys) {
-    current.set(Stream.concat(keys.stream(), all().stream()).toList());
+    Function<String, List<ScopedKeys>> others = source();
+    current.set(
+        url ->
+            keys.stream().anyMatch(one -> ObjectUrl.covers(one.scope(), url))
+                ? keys
+                : others.apply(url));
   }
 
-  private List<ScopedKeys> all() {
-    return Objects.requireNonNullElse(current.get(), List.of());
+  private Function<String, List<ScopedKeys>> source() {
+    return Objects.requireNonNullElse(current.get(), _ -> List.of());
   }
 
   /** Returns the first of the credentials with the longest scope for a URL. */
   Optional<ScopedKeys> find(ObjectUrl url) {
-    return all().stream()
+    return source().apply(url.text()).stream()
         .filter(keys -> ObjectUrl.covers(keys.scope(), url.text()))
         .max(Comparator.comparingInt(keys -> keys.scope().length()));
   }

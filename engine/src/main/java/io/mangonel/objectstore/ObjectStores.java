@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.FutureTask;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +63,11 @@ public final class ObjectStores implements AutoCloseable {
    */
   public KeyRing.Use using(List<ScopedKeys> keys) {
     return ring.use(keys);
+  }
+
+  /** Works like {@link #using}, but asks for the credentials of each URL when they are needed. */
+  public KeyRing.Use finding(Function<String, List<ScopedKeys>> source) {
+    return ring.use(source);
   }
 
   /** Adds credentials until the end of the enclosing {@link #using}. */

@@ -1,5 +1,6 @@
 package io.mangonel.planner;
 
+import com.google.common.base.Suppliers;
 import io.mangonel.objectstore.ObjectStores;
 import io.mangonel.objectstore.StoreSettings;
 import io.mangonel.planner.bind.Binding.Bound;
@@ -33,6 +34,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,10 +58,12 @@ public final class Planner implements AutoCloseable {
   private final StatementBinder binder;
 
   private final StagePlanner stages;
+  private final Supplier<GuardedPlanning> guarded;
   private final CatalogQuestions questions;
 
   private Planner(StatementBinder binder, CatalogDatabase catalog) {
     this.binder = binder;
+    this.guarded = Suppliers.memoize(() -> new GuardedPlanning(binder));
     this.stages = new StagePlanner(binder);
     this.questions = new CatalogQuestions(binder, catalog);
   }
@@ -109,7 +113,12 @@ public final class Planner implements AutoCloseable {
   /** Plans a statement. A wrong one gives {@link PlanResult.Rejected}, never an exception. */
   public PlanResult plan(PlanRequest request) {
     try (var _ = binder.directories().stores().using(List.of())) {
-      PlanResult result = binder.keepingTables(() -> planned(request));
+      PlanResult result =
+          binder.keepingTables(
+              () ->
+                  request.access().isOpen()
+                      ? planned(request)
+                      : guarded.get().plan(request, this::planned));
       return result instanceof PlanResult.Rejected(String message)
           ? new PlanResult.Rejected(binder.directories().explained(message))
           : result;
@@ -128,6 +137,12 @@ public final class Planner implements AutoCloseable {
    *     the statement with values explains
    */
   public List<@Nullable String> parameterTypes(PlanRequest request) {
+    return request.access().isOpen()
+        ? typesOf(request)
+        : guarded.get().parameterTypes(request, this::typesOf);
+  }
+
+  private List<@Nullable String> typesOf(PlanRequest request) {
     return StatementHead.of(request.sql()) instanceof StatementHead.Query query
         ? binder.parameterTypes(
             statement(request.sql(), query.start()), context(request, request.definitions()))
@@ -192,14 +207,7 @@ public final class Planner implements AutoCloseable {
     } catch (RejectedException e) {
       return rejected(request, new Invalid(e.text(), e.range()), 0);
     }
-    String written = request.sql().substring(copy.query().start(), copy.query().end());
-    String columns = copy.columns();
-    String query =
-        !copy.named()
-            ? written
-            : columns == null
-                ? "FROM " + written
-                : "SELECT " + columns.substring(1, columns.length() - 1) + " FROM " + written;
+    String query = copy.select(request.sql());
     return switch (binder.bind(query, context(request, request.definitions()))) {
       case Bound bound -> copy(request, copy, target, bound);
       case Invalid(String message, Range _) when copy.named() ->

@@ -23,8 +23,7 @@ final class SettingStatements {
   static boolean isSchema(Setting statement) {
     return !statement.variable()
         && !statement.global()
-        && (statement.name().equalsIgnoreCase("schema")
-            || statement.name().equalsIgnoreCase("search_path"));
+        && SessionSettings.isSchema(statement.name());
   }
 
   static PlanResult plan(

@@ -25,6 +25,11 @@ public record Access(Asker asker, Rights rights, ClusterKey key) {
     return asker.standing() != Asker.Standing.UNCHECKED;
   }
 
+  /** Returns whether planning has neither rights to check nor secrets to use. */
+  public boolean isOpen() {
+    return !isChecked() && rights.secrets().isEmpty();
+  }
+
   public Privileges privileges() {
     return Privileges.of(rights, asker);
   }

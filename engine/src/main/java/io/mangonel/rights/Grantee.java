@@ -9,6 +9,9 @@ public record Grantee(Kind kind, String name) {
   /** The role of which everybody is a member. */
   public static final Grantee PUBLIC = role("public");
 
+  /** Stands for the admins as the owner of what they create. It is never stored. */
+  public static final Grantee ADMINS = role("admin");
+
   /** The names are stored. */
   public enum Kind {
     USER,

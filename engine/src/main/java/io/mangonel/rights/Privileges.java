@@ -6,10 +6,12 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /** What one user or role may do, by its own grants and those of all its roles. */
 public final class Privileges {
@@ -19,7 +21,11 @@ public final class Privileges {
   private final Set<Grantee> grantees = new HashSet<>();
   private final List<Grant> held;
 
-  private Privileges(Rights rights, Grantee self, boolean admin, List<String> groups) {
+  /** Whether this is an absent user, who may be in any group. */
+  private final boolean groupsUnknown;
+
+  private Privileges(Rights rights, Grantee self, boolean admin, @Nullable List<String> groups) {
+    this.groupsUnknown = groups == null && self.kind() == Grantee.Kind.USER;
     this.rights = rights;
     this.self = self;
     this.admin = admin;
@@ -27,7 +33,8 @@ public final class Privileges {
       grantees.add(self);
       grantees.add(Grantee.PUBLIC);
     }
-    groups.forEach(group -> grantees.add(new Grantee(Grantee.Kind.GROUP, group)));
+    Objects.requireNonNullElse(groups, List.<String>of())
+        .forEach(group -> grantees.add(new Grantee(Grantee.Kind.GROUP, group)));
     int known = 0;
     while (known < grantees.size()) {
       known = grantees.size();
@@ -50,7 +57,7 @@ public final class Privileges {
 
   /** Returns the privileges of somebody who is not logged in, and so has no groups. */
   public static Privileges of(Rights rights, Grantee grantee) {
-    return new Privileges(rights, grantee, false, List.of());
+    return new Privileges(rights, grantee, false, null);
   }
 
   /** Returns the privileges with which a definition reads when this user's statement needs it. */
@@ -58,7 +65,7 @@ public final class Privileges {
     return rights
         .owner(object)
         .map(owner -> owner.equals(self) ? this : of(rights, owner))
-        .orElseGet(() -> new Privileges(rights, Grantee.role("admin"), true, List.of()));
+        .orElseGet(() -> new Privileges(rights, Grantee.ADMINS, true, List.of()));
   }
 
   public Grantee self() {
@@ -209,9 +216,9 @@ public final class Privileges {
     var filters = new ArrayList<String>();
     var masks = new TreeMap<String, String>();
     for (ViewPolicy policy : policies) {
-      if (policy.appliesTo(grantees) && policy.isMask()) {
+      if (applies(policy) && policy.isMask()) {
         masks.putIfAbsent(policy.column().toLowerCase(Locale.ROOT), policy.expression());
-      } else if (policy.appliesTo(grantees)) {
+      } else if (applies(policy)) {
         filters.add(policy.expression());
       }
     }
@@ -219,6 +226,23 @@ public final class Privileges {
       filters.add("false");
     }
     return new ViewRestriction(filters, masks, columns);
+  }
+
+  /** An unknown group never lets anybody see more. */
+  private boolean applies(ViewPolicy policy) {
+    return policy.to().stream().anyMatch(policy.isMask() ? this::mayInclude : this::includes)
+        && policy.except().stream().noneMatch(policy.isMask() ? this::includes : this::mayInclude);
+  }
+
+  private boolean mayInclude(Grantee grantee) {
+    return includes(grantee)
+        || (groupsUnknown
+            && (grantee.kind() == Grantee.Kind.GROUP
+                || rights.grants().stream()
+                    .map(Grant::to)
+                    .filter(to -> to.kind() == Grantee.Kind.GROUP)
+                    .distinct()
+                    .anyMatch(group -> of(rights, group).includes(grantee))));
   }
 
   /**

@@ -46,7 +46,7 @@ public record StoredSecret(String name, String type, List<String> scopes, String
   }
 
   /** Returns the length of the longest scope that covers a URL, or 0 if none does. */
-  int fit(String url) {
+  public int fit(String url) {
     return scopes.stream()
         .filter(scope -> ObjectUrl.covers(scope, url))
         .mapToInt(String::length)

@@ -1,7 +1,6 @@
 package io.mangonel.rights;
 
 import java.util.List;
-import java.util.Set;
 
 /**
  * A row filter or a column mask of a view.
@@ -24,10 +23,6 @@ public record ViewPolicy(
 
   public boolean isMask() {
     return !column.isEmpty();
-  }
-
-  boolean appliesTo(Set<Grantee> reader) {
-    return to.stream().anyMatch(reader::contains) && except.stream().noneMatch(reader::contains);
   }
 
   ViewPolicy without(Grantee gone) {

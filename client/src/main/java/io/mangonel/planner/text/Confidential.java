@@ -10,11 +10,11 @@ import java.util.regex.Pattern;
 public final class Confidential {
   private static final Pattern HINT = Pattern.compile("(?i)passw|secret|token|key_id|user|role");
   private static final Pattern OPTION =
-      Pattern.compile("(?i)password|(\\w+_)?(secret|token)|key_id|identified");
+      Pattern.compile("(?i)password|(\\w+_)?(secret|token|key_id|access_key)|identified");
   private static final List<String> DEFINED =
       List.of("VIEW", "MACRO", "FUNCTION", "TYPE", "SCHEMA", "POLICY", "MASK");
   private static final List<String> HARMLESS =
-      List.of("COPY", "GRANT", "REVOKE", "DROP", "USE", "SET", "RESET");
+      List.of("COPY", "GRANT", "REVOKE", "DROP", "USE", "RESET");
 
   /** The kind of a created thing is among this many words, as in CREATE OR REPLACE TEMP VIEW. */
   private static final int HEAD_WORDS = 5;
@@ -30,6 +30,24 @@ public final class Confidential {
   public static String redacted(String sql) {
     int start = start(sql);
     return start < 0 ? sql : sql.substring(0, start) + "[redacted]";
+  }
+
+  /**
+   * Returns an error's message without anything that it quotes of the statement's confidential
+   * part.
+   */
+  public static String error(String message, String sql) {
+    int start = start(sql);
+    if (start < 0) {
+      return message;
+    }
+    String told = message.split("\\s+LINE \\d+:| at or near ", 2)[0];
+    for (Token token : Tokens.of(sql.substring(start))) {
+      if (token.kind() == Token.Kind.STRING && token.value().length() > 2) {
+        told = told.replace(token.value(), "[redacted]");
+      }
+    }
+    return told;
   }
 
   private static int start(String sql) {
@@ -97,6 +115,7 @@ public final class Confidential {
           .anyMatch(token -> DEFINED.stream().anyMatch(token::is));
     }
     return first.isSymbol('(')
+        || statement.get(1).is("VARIABLE")
         || first.is("EXPLAIN")
         || StatementHead.QUERY_KEYWORDS.stream().anyMatch(first::is)
         || HARMLESS.stream().anyMatch(first::is);

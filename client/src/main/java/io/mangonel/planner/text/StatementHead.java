@@ -97,6 +97,17 @@ public sealed interface StatementHead {
     public Copy {
       options = List.copyOf(options);
     }
+
+    /** Returns the query whose rows are written, from the text of the whole statement. */
+    public String select(String sql) {
+      String written = sql.substring(query.start(), query.end());
+      if (!named) {
+        return written;
+      }
+      return (columns == null ? "" : "SELECT " + columns.substring(1, columns.length() - 1) + " ")
+          + "FROM "
+          + written;
+    }
   }
 
   /**

@@ -54,12 +54,11 @@ public final class Tokens {
     if (Character.isWhitespace(c)) {
       at++;
     } else if (text.startsWith("--", at)) {
-      int end = text.indexOf('\n', at);
-      at = end < 0 ? text.length() : end + 1;
+      while (at < text.length() && text.charAt(at) != '\n' && text.charAt(at) != '\r') {
+        at++;
+      }
     } else if (text.startsWith("/*", at)) {
-      int end = text.indexOf("*/", at + 2);
-      open = end < 0 ? Open.COMMENT : Open.NOTHING;
-      at = end < 0 ? text.length() : end + 2;
+      blockComment();
     } else if (c == '\'') {
       quoted(Kind.STRING, at, at + 1, '\'', false);
     } else if (c == '"') {
@@ -75,6 +74,17 @@ public final class Tokens {
     } else {
       add(Kind.SYMBOL, at, at + 1, String.valueOf(c));
     }
+  }
+
+  /** Block comments nest. */
+  private void blockComment() {
+    int depth = 0;
+    do {
+      int step = text.startsWith("/*", at) ? 1 : text.startsWith("*/", at) ? -1 : 0;
+      depth += step;
+      at += step == 0 ? 1 : 2;
+    } while (depth > 0 && at < text.length());
+    open = depth > 0 ? Open.COMMENT : Open.NOTHING;
   }
 
   private void quoted(Kind kind, int start, int contentStart, char quote, boolean backslashes) {

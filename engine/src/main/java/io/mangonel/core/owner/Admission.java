@@ -11,12 +11,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Bounds the number of running jobs. When a job ends, the session with the fewest running jobs
- * starts its oldest waiting one. Small jobs never wait and do not count.
+ * Bounds the number of running jobs. A user may have lower bounds. When a job ends, the user with
+ * the fewest running jobs goes next, and that user's session with the fewest starts its oldest
+ * waiting one. Small jobs never wait and do not count.
  */
 final class Admission {
   /** A job in line. */
-  private record Place(long order, JobId job) implements Comparable<Place> {
+  private record Place(long order, JobId job, String user, long runningMax)
+      implements Comparable<Place> {
     private static final Comparator<Place> ORDER =
         Comparator.comparingLong(Place::order).thenComparing(Place::job);
 
@@ -32,6 +34,7 @@ final class Admission {
   private final Map<String, Integer> runningOf = new TreeMap<>();
   private final Map<String, TreeSet<Place>> waitingOf = new TreeMap<>();
   private final Map<JobId, Place> waiting = new TreeMap<>();
+  private final Map<String, Integer> runningOfUser = new TreeMap<>();
 
   Admission(OwnerLimits limits) {
     this.limits = limits;
@@ -51,17 +54,25 @@ final class Admission {
     if (job.small || running.containsKey(job.id) || waiting.containsKey(job.id)) {
       return;
     }
-    if (begun || running.size() < limits.runningJobsMax()) {
-      run(job.id, asker(job.request));
+    var place =
+        new Place(
+            job.order, job.id, job.request.principal(), job.request.limit(JobRequest.RUNNING_JOBS));
+    if (begun || hasRoom(place.user, place.runningMax)) {
+      run(place, asker(job.request));
     } else {
-      var place = new Place(job.order, job.id);
       waiting.put(job.id, place);
       waitingOf.computeIfAbsent(asker(job.request), _ -> new TreeSet<>()).add(place);
     }
   }
 
-  private void run(JobId job, String asker) {
-    running.put(job, asker);
+  private boolean hasRoom(String user, long runningMax) {
+    return running.size() < limits.runningJobsMax()
+        && runningOfUser.getOrDefault(user, 0) < runningMax;
+  }
+
+  private void run(Place place, String asker) {
+    running.put(place.job, asker);
+    runningOfUser.merge(place.user, 1, Integer::sum);
     runningOf.merge(asker, 1, Integer::sum);
   }
 
@@ -69,9 +80,25 @@ final class Admission {
     return waiting.containsKey(job);
   }
 
-  /** Whether another job that is not small would find no place in line. */
-  boolean full() {
-    return running.size() >= limits.runningJobsMax() && waiting.size() >= limits.queuedJobsMax();
+  /** Returns why another job that is not small would find no place in line. */
+  Optional<String> refusal(JobRequest request) {
+    String user = request.principal();
+    if (hasRoom(user, request.limit(JobRequest.RUNNING_JOBS))) {
+      return Optional.empty();
+    }
+    long own = waiting.values().stream().filter(place -> place.user.equals(user)).count();
+    if (own >= request.limit(JobRequest.QUEUED_JOBS)) {
+      return Optional.of(
+          "you have reached your limits: %d of your jobs run and %d wait (see SHOW LIMITS); try again later"
+              .formatted(runningOfUser.getOrDefault(user, 0), own));
+    }
+    // A line that others have filled still has one place for each user.
+    boolean first = request.hasLogin() && own == 0 && !waiting.isEmpty();
+    return first || waiting.size() < limits.queuedJobsMax()
+        ? Optional.empty()
+        : Optional.of(
+            "the scheduler is full: %d jobs run and %d wait (--running-jobs, --queued-jobs); try again later"
+                .formatted(running.size(), waiting.size()));
   }
 
   /** Removes an ended or discarded job. Returns the job that may run in its place. */
@@ -83,6 +110,8 @@ final class Admission {
     String asker = running.remove(job.id);
     if (asker != null) {
       runningOf.computeIfPresent(asker, (_, count) -> count == 1 ? null : count - 1);
+      runningOfUser.computeIfPresent(
+          job.request.principal(), (_, count) -> count == 1 ? null : count - 1);
     }
     return running.size() < limits.runningJobsMax() ? next() : Optional.empty();
   }
@@ -99,10 +128,17 @@ final class Admission {
 
   private Optional<JobId> next() {
     Comparator<Map.Entry<String, TreeSet<Place>>> fewestRunning =
-        Comparator.comparingInt(entry -> runningOf.getOrDefault(entry.getKey(), 0));
+        Comparator.comparingInt(
+            entry -> runningOfUser.getOrDefault(entry.getValue().first().user, 0));
     var first =
         waitingOf.entrySet().stream()
-            .min(fewestRunning.thenComparing(entry -> entry.getValue().first()));
+            .filter(
+                entry ->
+                    hasRoom(entry.getValue().first().user, entry.getValue().first().runningMax))
+            .min(
+                fewestRunning
+                    .thenComparingInt(entry -> runningOf.getOrDefault(entry.getKey(), 0))
+                    .thenComparing(entry -> entry.getValue().first()));
     if (first.isEmpty()) {
       return Optional.empty();
     }
@@ -110,7 +146,7 @@ final class Admission {
     waiting.remove(place.job);
     String asker = first.get().getKey();
     remove(place, asker);
-    run(place.job, asker);
+    run(place, asker);
     return Optional.of(place.job);
   }
 

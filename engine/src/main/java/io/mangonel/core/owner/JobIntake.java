@@ -10,6 +10,7 @@ import io.mangonel.core.record.TerminalRecord;
 import io.mangonel.core.task.Incarnation;
 import io.mangonel.core.task.JobId;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +51,8 @@ final class JobIntake {
       return;
     }
     var before = tasks.submitted(request);
+    Optional<String> noPlace =
+        plan == null || plan.small() ? Optional.empty() : admission.refusal(request);
     if (before.isPresent() && !before.get().request.asksTheSame(request)) {
       var message = "the idempotency key was used for another statement";
       effects.add(new Effect.JobRefused(id, message, false));
@@ -64,11 +67,8 @@ final class JobIntake {
                   + OwnerLimits.JOBS_MAX
                   + " open jobs; try again later",
               true));
-    } else if (plan != null && !plan.small() && admission.full()) {
-      String message =
-          "the scheduler is full: %d jobs run and %d wait (--running-jobs, --queued-jobs); try again later"
-              .formatted(limits.runningJobsMax(), limits.queuedJobsMax());
-      effects.add(new Effect.JobRefused(id, message, true));
+    } else if (noPlace.isPresent()) {
+      effects.add(new Effect.JobRefused(id, noPlace.get(), true));
     } else if (committer.full()) {
       effects.add(new Effect.JobRefused(id, "the state store is full; try again later", true));
     } else if (admission.space().refusal().isPresent()) {

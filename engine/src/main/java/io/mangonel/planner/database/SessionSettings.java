@@ -78,6 +78,11 @@ public final class SessionSettings {
     };
   }
 
+  /** Returns whether a setting of this name says where names are looked up. */
+  public static boolean isSchema(String name) {
+    return name.equalsIgnoreCase(SCHEMA) || name.equalsIgnoreCase("search_path");
+  }
+
   public static boolean looksAtFiles(SortedMap<String, String> settings) {
     return !"duckdb".equalsIgnoreCase(settings.get(FILE_READING));
   }

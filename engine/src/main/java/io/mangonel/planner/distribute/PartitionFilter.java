@@ -1,6 +1,7 @@
 package io.mangonel.planner.distribute;
 
 import io.mangonel.planner.cost.TableSource;
+import io.mangonel.planner.ir.Barrier;
 import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Relation;
@@ -41,7 +42,7 @@ public final class PartitionFilter {
         var printer = new ExpressionPrinter(index -> Sql.identifier(names.apply(index)));
         scans.add(
             Stream.concat(above.stream(), scan.filters().stream())
-                .filter(Determinism::isStable)
+                .filter(condition -> Determinism.isStable(condition) && !Barrier.isIn(condition))
                 .filter(
                     condition ->
                         Columns.read(condition).stream()

@@ -4,9 +4,9 @@ import java.util.Locale;
 import java.util.Set;
 
 /** Names by which a statement reads the catalogue itself, or its session. */
-final class CatalogNames {
+public final class CatalogNames {
   /** Kinds of SHOW that list. */
-  static final Set<String> SHOWS = Set.of("SHOW_SPECIAL", "SHOW_FROM");
+  public static final Set<String> SHOWS = Set.of("SHOW_SPECIAL", "SHOW_FROM");
 
   private static final Set<String> SCHEMAS = Set.of("information_schema", "pg_catalog");
 
@@ -78,18 +78,18 @@ final class CatalogNames {
   }
 
   /** Whether the name means a view of the catalogue, unless a user's view hides it. */
-  static boolean isTable(Reference table) {
+  public static boolean isTable(Reference table) {
     return isSchema(table.schema())
         || (SEARCHED.contains(table.schema())
             && (TABLES.contains(table.name()) || LISTS.contains(table.name())));
   }
 
   /** Whether the name means a function that reads the catalogue, unless a user's macro hides it. */
-  static boolean isFunction(Reference function) {
+  public static boolean isFunction(Reference function) {
     return SEARCHED.contains(function.schema()) && FUNCTIONS.contains(function.name());
   }
 
-  static boolean isTableFunction(String name) {
+  public static boolean isTableFunction(String name) {
     return LISTS.contains(name.toLowerCase(Locale.ROOT));
   }
 

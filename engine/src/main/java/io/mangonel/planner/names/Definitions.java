@@ -55,7 +55,7 @@ public final class Definitions extends AbstractList<Definition> implements Rando
   }
 
   /** Those of this name, in any case, in order of creation. */
-  List<Definition> named(String name) {
+  public List<Definition> named(String name) {
     List<Definition> first = sharedByName.getOrDefault(key(name), List.of());
     List<Definition> then = ownByName.getOrDefault(key(name), List.of());
     if (then.isEmpty()) {

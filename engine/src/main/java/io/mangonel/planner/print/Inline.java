@@ -1,5 +1,6 @@
 package io.mangonel.planner.print;
 
+import io.mangonel.planner.ir.Barrier;
 import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.Call;
@@ -26,8 +27,10 @@ final class Inline {
             .allMatch(
                 use -> {
                   Kind kind = block.outputs.get(use.getKey()).kind();
+                  // A barrier in a join's condition would turn it into a nested loop.
+                  boolean barred = block.outputs.get(use.getKey()).sql().contains(Barrier.FUNCTION);
                   return kind.compareTo(Kind.CONSTANT) <= 0
-                      || (kind.compareTo(most) <= 0 && use.getValue() == 1);
+                      || (kind.compareTo(most) <= 0 && use.getValue() == 1 && !barred);
                 });
   }
 

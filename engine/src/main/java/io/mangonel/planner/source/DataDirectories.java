@@ -50,18 +50,15 @@ public final class DataDirectories {
    * @throws RejectedException when it is not in a data directory
    */
   public String absolute(String pattern, String workingDirectory) throws RejectedException {
-    String path = pattern;
-    if (path.startsWith("file:")) {
-      path = path.substring("file:".length()).replaceFirst("^//", "");
-    }
-    if (path.contains("://")) {
+    String absolute = resolved(pattern, workingDirectory);
+    if (absolute.contains("://")) {
       Optional<String> refusal = stores.refusal(pattern);
       if (refusal.isPresent()) {
         throw new RejectedException(refusal.get());
       }
       return pattern;
     }
-    String absolute = normalize(path.startsWith("/") ? path : workingDirectory + "/" + path);
+
     Path fixed = Path.of(fixedPart(absolute));
     if (directories.stream().noneMatch(fixed::startsWith)) {
       String where = absolute.equals(pattern) ? "" : " (" + absolute + ")";
@@ -69,6 +66,14 @@ public final class DataDirectories {
     }
     requireInside(fixed);
     return absolute;
+  }
+
+  /** Returns a URL as it is, and a path in its absolute form. It checks nothing. */
+  public static String resolved(String pattern, String workingDirectory) {
+    String path = pattern.startsWith("file:") ? pattern.replaceFirst("^file:(//)?", "") : pattern;
+    return path.contains("://")
+        ? pattern
+        : normalize(path.startsWith("/") ? path : workingDirectory + "/" + path);
   }
 
   private String outside(String subject) {

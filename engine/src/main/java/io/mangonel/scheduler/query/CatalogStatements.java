@@ -11,11 +11,13 @@ import io.mangonel.core.record.JobRequest;
 import io.mangonel.identity.UserStore;
 import io.mangonel.planner.PlanResult;
 import io.mangonel.planner.database.SessionSettings;
+import io.mangonel.planner.guard.VisibleCatalog;
 import io.mangonel.planner.names.Definition;
 import io.mangonel.planner.stage.QueryPlan.ResultColumn;
 import io.mangonel.rights.Access;
 import io.mangonel.rights.Asker;
 import io.mangonel.rights.Rights;
+import io.mangonel.scheduler.access.AccessControl;
 import io.mangonel.scheduler.access.JobTerms;
 import io.mangonel.scheduler.job.Planning;
 import io.mangonel.scheduler.loop.Clock;
@@ -123,13 +125,18 @@ public final class CatalogStatements {
     return terms.access(statement.identity(), meaning.rights());
   }
 
-  private Asker asker(StatementRequest statement) {
+  AccessControl control() {
+    return new AccessControl(catalog, users);
+  }
+
+  Asker asker(StatementRequest statement) {
     return terms.access(statement.identity(), Rights.NONE).asker();
   }
 
   /** Returns the definitions that the user may see, with those of the session. */
   List<Definition> definitions(StatementRequest statement) {
-    return meaning(statement).definitions();
+    Meaning meaning = meaning(statement);
+    return VisibleCatalog.of(meaning.definitions(), access(statement, meaning).privileges());
   }
 
   Answer<Submission> create(StatementRequest statement, PlanResult.Create create) {

@@ -9,6 +9,7 @@ import io.mangonel.planner.PlanResult;
 import io.mangonel.planner.database.SessionSettings;
 import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.stage.QueryPlan.ResultColumn;
+import io.mangonel.planner.text.Confidential;
 import io.mangonel.planner.text.Parameters;
 import io.mangonel.planner.text.StatementHead;
 import io.mangonel.rights.Access;
@@ -85,6 +86,7 @@ public final class Submissions {
   private final JobIds ids = new JobIds();
   private final EarlyPlans earlyPlans;
   private final TransactionStatements transactions;
+  private final AccessSubmissions rights;
 
   public Submissions(
       EventQueue events,
@@ -111,9 +113,19 @@ public final class Submissions {
     this.executorWaitMs = executorWaitMs;
     this.transactions = new TransactionStatements(catalog, reports);
     this.earlyPlans = new EarlyPlans(planning, shared, catalog);
+    this.rights =
+        new AccessSubmissions(
+            catalog,
+            transactions,
+            planning,
+            (statement, sql) -> request(statement, sql, catalog.meaning(statement)));
   }
 
   Answer<Submission.Header> describe(StatementRequest statement) {
+    return rights.describe(statement).orElseGet(() -> describePlanned(statement));
+  }
+
+  private Answer<Submission.Header> describePlanned(StatementRequest statement) {
     ClusterSize size = planning.clusterSize().orElse(new ClusterSize(1, 1));
     return request(statement)
         .then(
@@ -156,9 +168,14 @@ public final class Submissions {
     if (wrong.isPresent()) {
       return new Answer.UserFault<>(wrong.get());
     }
-    return request(statement, parameters.numbered(), catalog.meaning(statement))
-        .then(this::parameterTypes)
-        .then(types -> prepared(statement, parameters, types));
+    return rights
+        .prepare(
+            statement, described(parameters, Collections.nCopies(parameters.count(), null), null))
+        .orElseGet(
+            () ->
+                request(statement, parameters.numbered(), catalog.meaning(statement))
+                    .then(this::parameterTypes)
+                    .then(types -> prepared(statement, parameters, types)));
   }
 
   private Answer<List<@Nullable String>> parameterTypes(Planning.Statement asked) {
@@ -245,6 +262,10 @@ public final class Submissions {
   }
 
   Answer<Submission> submit(StatementRequest statement) {
+    return rights.submit(statement).orElseGet(() -> submitPlanned(statement));
+  }
+
+  private Answer<Submission> submitPlanned(StatementRequest statement) {
     return earlyPlans
         .of(statement, meaning -> request(statement, meaning))
         .map(early -> submit(statement, early.asked(), early))
@@ -412,7 +433,9 @@ public final class Submissions {
         if (before.isPresent()) {
           return attach(before.get(), request);
         }
-        recordRejected(request, message);
+        if (!Confidential.holds(request.sql())) {
+          recordRejected(request, message);
+        }
       }
       boolean query = result instanceof Answer.Ok<PlanResult>(PlanResult.Query _);
       if (!query || size.get().executors() > 0) {
@@ -462,10 +485,7 @@ public final class Submissions {
   private static Answer<PlanResult> planned(StatementRequest statement, Planning.Outcome outcome) {
     return switch (outcome) {
       case Planning.Outcome.Planned(PlanResult.Rejected(String message)) ->
-          new Answer.UserFault<>(
-              statement.values().isEmpty()
-                  ? message
-                  : Parameters.of(statement.sql()).errorAsWritten(message, statement.values()));
+          new Answer.UserFault<>(asWritten(message, statement));
       case Planning.Outcome.Planned(PlanResult.Query(var plan))
           when !statement.values().isEmpty() ->
           new Answer.Ok<>(
@@ -475,6 +495,16 @@ public final class Submissions {
       case Planning.Outcome.ParameterTypes _ -> throw new IllegalStateException("asked for a plan");
       case Planning.Outcome.Overloaded(String message) -> new Answer.Retryable<>(message);
     };
+  }
+
+  private static String asWritten(String message, StatementRequest statement) {
+    if (statement.values().isEmpty()) {
+      return Confidential.error(message, statement.sql());
+    }
+    Parameters parameters = Parameters.of(statement.sql());
+    return Confidential.error(
+        parameters.errorAsWritten(message, statement.values()),
+        parameters.bound(statement.values()));
   }
 
   private Answer<Submission> start(

@@ -4,6 +4,7 @@ import io.mangonel.catalog.CatalogOutcome;
 import io.mangonel.catalog.TransactionLog;
 import io.mangonel.core.record.JobRequest;
 import io.mangonel.core.task.JobId;
+import io.mangonel.planner.text.Confidential;
 import io.mangonel.planner.text.StatementHead;
 import io.mangonel.planner.text.TransactionStep;
 import io.mangonel.state.StateException;
@@ -90,7 +91,7 @@ final class TransactionStatements {
       case StatementHead.CreateSchema schema -> "CREATE SCHEMA " + schema.name();
       case StatementHead.Drop drop ->
           "DROP " + drop.kind().keywords() + " " + name(drop.schema(), drop.name());
-      case StatementHead _ -> sql.strip();
+      case StatementHead _ -> Confidential.redacted(sql).strip();
     };
   }
 

@@ -1,0 +1,77 @@
+package io.mangonel.planner.bind;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mangonel.planner.database.Json;
+import io.mangonel.planner.database.PlanningConnection;
+import io.mangonel.planner.database.RejectedException;
+import io.mangonel.planner.ir.Sql;
+import io.mangonel.planner.names.Definition;
+import io.mangonel.planner.names.DefinitionSet;
+import io.mangonel.planner.names.Definitions;
+import io.mangonel.planner.names.ParsedStatement;
+import io.mangonel.planner.source.DataDirectories;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Lets the check of rights parse texts and list files without binding anything. */
+public final class Inspection {
+  private final StatementBinder binder;
+  private final Workspace here;
+  private final PlanningConnection connection;
+
+  /** Work with an inspection, which ends with it. */
+  public interface Work<T> {
+    T run(Inspection inspection) throws RejectedException, SQLException;
+  }
+
+  private Inspection(StatementBinder binder, Workspace here, PlanningConnection connection) {
+    this.binder = binder;
+    this.here = here;
+    this.connection = connection;
+  }
+
+  public static <T> T run(StatementBinder binder, Work<T> work) throws RejectedException {
+    return binder.with((here, connection) -> work.run(new Inspection(binder, here, connection)));
+  }
+
+  public DataDirectories directories() {
+    return binder.directories();
+  }
+
+  public ParsedStatement parse(String sql) throws RejectedException, SQLException {
+    return here.parser.parse(connection, sql);
+  }
+
+  /** Returns DuckDB's syntax tree, or its error. */
+  public JsonNode tree(String sql) throws RejectedException, SQLException {
+    return Json.parse(connection.serializeSql(sql));
+  }
+
+  public boolean asksCatalog(String sql, Definitions definitions, String schema)
+      throws RejectedException, SQLException {
+    return new DefinitionSet(here.parser, connection, definitions, schema).asksCatalog(parse(sql));
+  }
+
+  /** Returns the text with the paths that DuckDB will get. */
+  public String withAbsolutePaths(String sql, String directory)
+      throws RejectedException, SQLException {
+    var none =
+        new DefinitionSet(here.parser, connection, Definitions.of(List.of()), Definition.MAIN);
+    return new Rewriting(directories(), here.tables, connection, none, new ArrayList<>())
+        .withAbsolutePaths(sql, parse(sql), directory)
+        .edited();
+  }
+
+  public List<String> glob(String pattern) throws SQLException {
+    return connection.rows("FROM system.main.glob(" + Sql.literal(pattern) + ")").stream()
+        .map(row -> String.valueOf(row.getFirst()))
+        .toList();
+  }
+
+  /** Returns the error for a table that is none of these views. */
+  public static String unknownTable(String name, List<Definition> views) {
+    return UnknownTable.improve(
+        "Catalog Error: Table with name " + name + " does not exist!\nDid you mean ", views);
+  }
+}

@@ -1,0 +1,49 @@
+package io.mangonel.planner.guard;
+
+import io.mangonel.planner.ir.Sql;
+import io.mangonel.planner.names.Definition;
+import io.mangonel.planner.text.DefinitionKind;
+import io.mangonel.rights.Privileges;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** The macros by which queries and policies ask who the statement's user is. */
+final class UserMacros {
+  static final String HAS_ROLE = "has_role";
+
+  private UserMacros() {}
+
+  static List<Definition> of(Privileges user, boolean question) {
+    var macros = new ArrayList<Definition>();
+    String self = Sql.literal(user.self().name());
+    for (String name : List.of("current_user", "session_user", "current_role", "user")) {
+      macros.add(macro(name, "() AS " + self));
+    }
+    String member =
+        user.isAdmin()
+            ? "true"
+            : user.roles().stream()
+                .map(Sql::literal)
+                .collect(Collectors.joining(", ", "lower(role_name) IN (", ")"));
+    macros.add(macro(HAS_ROLE, "(role_name) AS " + member));
+    if (!question && !user.isAdmin()) {
+      // DuckDB's own is always true, which would open a policy that was written for PostgreSQL.
+      macros.add(
+          macro(
+              "pg_has_role",
+              "(role_name, how) AS %s, (user_name, role_name, how) AS user_name = %s AND %1$s"
+                  .formatted(member, self)));
+    }
+    return macros;
+  }
+
+  private static Definition macro(String name, String rest) {
+    return new Definition(
+        DefinitionKind.MACRO,
+        Definition.MAIN,
+        name,
+        "CREATE MACRO " + Sql.identifier(name) + rest,
+        false);
+  }
+}

@@ -1,0 +1,104 @@
+package io.mangonel.planner.guard;
+
+import io.mangonel.planner.ir.Sql;
+import io.mangonel.planner.names.Definition;
+import io.mangonel.planner.text.DefinitionKind;
+import io.mangonel.planner.text.StatementHead;
+import io.mangonel.planner.text.TextEdits;
+import io.mangonel.planner.text.Tokens;
+import io.mangonel.rights.ViewRestriction;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+
+/**
+ * A view as one reader gets it. A statement has several versions of a view if, say, its user reads
+ * it through a row filter while another view's owner reads all of it.
+ */
+final class ViewVersion {
+  final Definition view;
+
+  /** The view's query with the reader's filters, masks and columns around it. */
+  final String query;
+
+  /** The places in the query that name other views. */
+  final Map<TextUses.Table, ViewVersion> reads = new LinkedHashMap<>();
+
+  /** Whether a text that is not rewritten names it. */
+  boolean keepsName;
+
+  /** Whether DuckDB must keep the reader's expressions away from the rows that it drops. */
+  boolean secure;
+
+  String name;
+  private final String columns;
+
+  ViewVersion(Definition view, ViewRestriction restriction) {
+    var head = (StatementHead.CreateView) StatementHead.of(view.createSql());
+    String body = view.createSql().substring(head.bodyStart());
+    String names = Objects.requireNonNullElse(head.columns(), "");
+    boolean whole = restriction.equals(ViewRestriction.NONE);
+    this.view = view;
+    this.name = view.name();
+    this.columns = whole ? names : "";
+    this.query =
+        whole
+            ? body
+            : restricted("(" + body + "\n) AS " + Sql.identifier(view.name()) + names, restriction);
+  }
+
+  private static String restricted(String table, ViewRestriction restriction) {
+    var sql = new StringBuilder("SELECT *");
+    if (!restriction.masks().isEmpty()) {
+      sql.append(
+          restriction.masks().entrySet().stream()
+              .map(
+                  mask ->
+                      "cast_to_type((%s), %2$s) AS %2$s"
+                          .formatted(mask.getValue(), Sql.identifier(mask.getKey())))
+              .collect(Collectors.joining(", ", " REPLACE (", ")")));
+    }
+    sql.append(" FROM ").append(table);
+    if (!restriction.filters().isEmpty()) {
+      sql.append(" WHERE (").append(String.join(") OR (", restriction.filters())).append(')');
+    }
+    return restriction.columns().isEmpty()
+        ? sql.toString()
+        : "SELECT COLUMNS(lambda c: lower(c) IN (%s)) FROM (%s)"
+            .formatted(
+                restriction.columns().stream().map(Sql::literal).collect(Collectors.joining(", ")),
+                sql);
+  }
+
+  /** Returns the definition that the binder gets, once all versions have their names. */
+  Definition definition() {
+    var edits = new TextEdits(query);
+    reads.forEach(
+        (table, version) -> {
+          if (!version.name.equals(version.view.name())) {
+            int end =
+                table.start()
+                    + Tokens.of(query.substring(table.start()))
+                        .get(2 * (table.path().size() - 1))
+                        .end();
+            edits.replace(
+                table.start(),
+                end,
+                Sql.identifier(version.view.schema())
+                    + "."
+                    + Sql.identifier(version.name)
+                    + (table.alias() ? "" : " AS " + Sql.identifier(table.path().getLast())));
+          }
+        });
+    String sql =
+        (secure ? Definition.SECURE : "")
+            + "CREATE VIEW "
+            + Sql.identifier(name)
+            + columns
+            + " AS "
+            + edits.edited();
+    var made = new Definition(DefinitionKind.VIEW, view.schema(), name, sql, view.temporary());
+    return view.looksAtFiles() ? made.lookingAtFiles() : made;
+  }
+}

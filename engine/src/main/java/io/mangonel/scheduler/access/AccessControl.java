@@ -1,0 +1,111 @@
+package io.mangonel.scheduler.access;
+
+import com.google.common.hash.Hashing;
+import io.mangonel.catalog.Catalog;
+import io.mangonel.catalog.Catalog.Amendment;
+import io.mangonel.catalog.CatalogOutcome;
+import io.mangonel.core.record.JobRequest;
+import io.mangonel.identity.UserStore;
+import io.mangonel.planner.database.SessionSettings;
+import io.mangonel.planner.names.Definition;
+import io.mangonel.rights.Access;
+import io.mangonel.rights.Asker;
+import io.mangonel.rights.Privileges;
+import io.mangonel.rights.RightsCodec;
+import io.mangonel.rights.sql.AccessStatement;
+import java.util.List;
+import java.util.function.BiConsumer;
+
+/**
+ * Runs the statements about users, rights, limits and secrets. Each is one transaction (rule D14).
+ * It is thread-safe.
+ */
+public final class AccessControl {
+  private static final int DIGEST_CHARACTERS = 24;
+
+  /** All users share one record, so nobody but an admin may fill it. */
+  private static final int BYTES_OF_USERS_MAX = 768 << 10;
+
+  private final Catalog catalog;
+  private final UserStore users;
+
+  public AccessControl(Catalog catalog, UserStore users) {
+    this.catalog = catalog;
+    this.users = users;
+  }
+
+  public static List<String> columns(AccessStatement statement) {
+    return statement instanceof AccessStatement.Show show
+        ? AccessListings.columns(show.topic())
+        : List.of();
+  }
+
+  public List<List<String>> rows(AccessStatement.Show show, Asker asker) {
+    var names = new AccessNames(catalog.known(), users, Definition.MAIN, "/");
+    return new AccessListings(names, Privileges.of(names.rights(), asker)).rows(show);
+  }
+
+  /**
+   * Commits a change, unless it was committed under the same idempotency key before.
+   *
+   * @param request with a text that holds no secret
+   * @param trial plans a query, and throws {@link DeniedException} if it is rejected
+   */
+  public CatalogOutcome change(
+      AccessStatement statement,
+      JobRequest request,
+      Access asked,
+      BiConsumer<String, Access> trial) {
+    boolean keyed = !request.idempotencyKey().isEmpty();
+    String digest =
+        Hashing.sha256()
+            .hashUnencodedChars(
+                String.join("\0", request.principal(), request.idempotencyKey(), request.sql()))
+            .toString()
+            .substring(0, DIGEST_CHARACTERS);
+    String schema = request.settings().getOrDefault(SessionSettings.SCHEMA, Definition.MAIN);
+    return catalog.amend(
+        known -> {
+          if (keyed && known.rights().recent().contains(digest)) {
+            return new Amendment(known.rights());
+          }
+          var names = new AccessNames(known, users, schema, request.workingDirectory());
+          var access = new Access(asked.asker(), known.rights(), asked.key());
+          Amendment next =
+              amendment(
+                  statement,
+                  new AccountChanges(names, access.privileges()),
+                  new ObjectChanges(names, access, trial));
+          int bytes = RightsCodec.encode(next.rights()).length();
+          if (bytes > BYTES_OF_USERS_MAX && bytes > RightsCodec.encode(known.rights()).length()) {
+            access
+                .privileges()
+                .requireAdmin(
+                    "add to the grants, policies and secrets, whose record is nearly full");
+          }
+          return keyed
+              ? new Amendment(next.rights().remembering(digest), next.guards(), next.operations())
+              : next;
+        });
+  }
+
+  private static Amendment amendment(
+      AccessStatement statement, AccountChanges accounts, ObjectChanges objects) {
+    return switch (statement) {
+      case AccessStatement.CreateUser create -> accounts.createUser(create);
+      case AccessStatement.AlterUser alter -> accounts.alterUser(alter);
+      case AccessStatement.DropUser drop -> accounts.dropUser(drop);
+      case AccessStatement.CreateRole create -> new Amendment(accounts.createRole(create));
+      case AccessStatement.DropRole drop -> new Amendment(accounts.dropRole(drop));
+      case AccessStatement.GrantRoles grant -> new Amendment(accounts.grantRoles(grant));
+      case AccessStatement.SetLimit set -> new Amendment(accounts.setLimit(set));
+      case AccessStatement.GrantRights grant -> new Amendment(objects.grant(grant));
+      case AccessStatement.ChangeOwner change -> new Amendment(objects.changeOwner(change));
+      case AccessStatement.CreatePolicy create -> new Amendment(objects.createPolicy(create));
+      case AccessStatement.DropPolicy drop -> new Amendment(objects.dropPolicy(drop));
+      case AccessStatement.CreateSecret create -> new Amendment(objects.createSecret(create));
+      case AccessStatement.DropSecret drop -> new Amendment(objects.dropSecret(drop));
+      case AccessStatement.Show _ -> throw new IllegalArgumentException("SHOW changes nothing");
+    };
+  }
+}

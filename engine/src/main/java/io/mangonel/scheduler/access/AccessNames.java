@@ -1,0 +1,137 @@
+package io.mangonel.scheduler.access;
+
+import io.mangonel.catalog.Catalog;
+import io.mangonel.identity.UserStore;
+import io.mangonel.objectstore.ObjectUrl;
+import io.mangonel.planner.names.Definition;
+import io.mangonel.planner.source.DataDirectories;
+import io.mangonel.planner.source.FileFormats;
+import io.mangonel.rights.DeniedException;
+import io.mangonel.rights.Grantee;
+import io.mangonel.rights.Rights;
+import io.mangonel.rights.Securable;
+import io.mangonel.rights.Securable.Kind;
+import io.mangonel.rights.StoredSecret;
+import io.mangonel.rights.sql.AccessStatement;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Finds the users, roles and objects that a statement names, or throws {@link DeniedException}.
+ *
+ * @param schema the session's
+ * @param directory the base of relative paths
+ */
+record AccessNames(Catalog.Known known, UserStore users, String schema, String directory) {
+  Rights rights() {
+    return known.rights();
+  }
+
+  boolean isRole(String name) {
+    Grantee role = Grantee.role(name);
+    return role.equals(Grantee.PUBLIC) || rights().roles().contains(role.name());
+  }
+
+  Securable role(String name) {
+    if (!rights().roles().contains(Grantee.role(name).name())) {
+      throw new DeniedException(
+          "role \""
+              + name
+              + "\" does not exist"
+              + (name.equals("admin") ? ": ALTER USER ... SUPERUSER makes an admin" : ""));
+    }
+    return Securable.of(Kind.ROLE, name);
+  }
+
+  Grantee grantee(AccessStatement.Who who) {
+    Grantee.Kind kind = who.kind();
+    if (kind == Grantee.Kind.USER || kind == Grantee.Kind.GROUP) {
+      return new Grantee(kind, who.name());
+    }
+    if (isRole(who.name())) {
+      return Grantee.role(who.name());
+    }
+    if (kind == null && users.find(who.name()).isPresent()) {
+      return Grantee.user(who.name());
+    }
+    throw new DeniedException(
+        "there is no role or user \""
+            + who.name()
+            + "\": create it, or write USER or GROUP before a name from your identity provider");
+  }
+
+  List<Grantee> grantees(List<AccessStatement.Who> all) {
+    return all.stream().map(this::grantee).toList();
+  }
+
+  Stream<Securable> objects(AccessStatement.Target target) {
+    Securable object = object(target);
+    if (target.content() && !Securable.DATABASE.contains(object)) {
+      throw new DeniedException("for an attached catalogue, grant SELECT ON SCHEMA");
+    }
+    return target.content()
+        ? defined().filter(each -> each.kind() == Kind.VIEW && object.contains(each))
+        : Stream.of(object);
+  }
+
+  Securable object(AccessStatement.Target target) {
+    Kind kind = target.kind();
+    if (kind == Kind.PATH) {
+      return path(target.name().getFirst());
+    }
+    Set<Securable> existing =
+        Stream.of(
+                defined(),
+                rights().secrets().stream().map(StoredSecret::securable),
+                Stream.of(Securable.DATABASE, Securable.schema(Definition.MAIN)))
+            .flatMap(some -> some)
+            .collect(Collectors.toSet());
+    String database = Definition.DATABASE;
+    for (List<String> prefix :
+        List.of(
+            List.of(database, schema),
+            List.of(database, Definition.MAIN),
+            List.of(database),
+            List.<String>of())) {
+      for (Kind tried : kind == Kind.MACRO ? List.of(kind, Kind.TABLE_MACRO) : List.of(kind)) {
+        var object =
+            new Securable(tried, Stream.concat(prefix.stream(), target.name().stream()).toList());
+        if (existing.contains(object)) {
+          return object;
+        }
+      }
+    }
+    var written = new Securable(kind, target.name());
+    throw new DeniedException("there is no shared " + written);
+  }
+
+  private Stream<Securable> defined() {
+    return known.definitions().stream()
+        .map(each -> Securable.defined(each.kind(), each.schema(), each.name()));
+  }
+
+  private Securable path(String written) {
+    String path = DataDirectories.resolved(written, directory);
+    if (written.isBlank()
+        || FileFormats.isGlob(path)
+        || path.contains("\0")
+        || path.contains("\\")) {
+      throw new DeniedException(
+          "a granted path is a directory, a file or a URL prefix, without wildcards");
+    }
+    if (!path.contains("://")) {
+      return Securable.of(Kind.PATH, path);
+    }
+    if (!ObjectUrl.isUrl(path)) {
+      throw new DeniedException("a URL must begin with s3://, s3a://, gs://, http:// or https://");
+    }
+    ObjectUrl url = ObjectUrl.parse(path);
+    if (!url.isSchemeOnly() && url.defect().isPresent()) {
+      throw new DeniedException(url.defect().get());
+    }
+    String text = url.isSchemeOnly() ? url.scheme() + "://" : url.text().replaceFirst("/+\\z", "");
+    return Securable.of(Kind.PATH, text.replaceFirst("^s3a:", "s3:"));
+  }
+}

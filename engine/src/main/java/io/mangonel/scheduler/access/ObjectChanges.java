@@ -1,0 +1,240 @@
+package io.mangonel.scheduler.access;
+
+import io.mangonel.identity.StoredUser;
+import io.mangonel.planner.ir.Sql;
+import io.mangonel.rights.Access;
+import io.mangonel.rights.Asker;
+import io.mangonel.rights.DeniedException;
+import io.mangonel.rights.Grant;
+import io.mangonel.rights.Grantee;
+import io.mangonel.rights.Privilege;
+import io.mangonel.rights.Privileges;
+import io.mangonel.rights.Rights;
+import io.mangonel.rights.Securable;
+import io.mangonel.rights.StoredSecret;
+import io.mangonel.rights.ViewPolicy;
+import io.mangonel.rights.sql.AccessStatement;
+import io.mangonel.rights.sql.AccessStatement.IfTaken;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Works out the rights after a statement about grants, owners, policies or secrets. Its refusals
+ * are {@link DeniedException}s.
+ *
+ * @param trial plans a query, and throws if it is rejected
+ */
+record ObjectChanges(AccessNames names, Access access, BiConsumer<String, Access> trial) {
+  /** No real user can have this name. */
+  private static final Asker READER = new Asker("(a reader)", Asker.Standing.RESTRICTED, List.of());
+
+  Rights grant(AccessStatement.GrantRights statement) {
+    Privileges user = access.privileges();
+    List<Grantee> grantees = names.grantees(statement.to());
+    var named = new LinkedHashSet<Grant>();
+    for (Securable object : statement.on().stream().flatMap(names::objects).toList()) {
+      if (object.kind() == Securable.Kind.PATH || object.kind() == Securable.Kind.SECRET) {
+        // A secret that is granted to somebody may become their identity.
+        user.requireAdmin("grant and revoke rights on paths and secrets");
+      }
+      user.requireOwner(object);
+      for (AccessStatement.Right right : statement.rights()) {
+        for (Privilege privilege : privileges(right, object)) {
+          for (String column : columns(right, object, statement.revoke())) {
+            grantees.forEach(to -> named.add(new Grant(to, privilege, object, column)));
+          }
+        }
+      }
+    }
+    if (!statement.revoke()) {
+      return names.rights().withGrants(_ -> false, List.copyOf(named));
+    }
+    Rights left =
+        names
+            .rights()
+            .withGrants(
+                grant ->
+                    named.contains(grant)
+                        || named.contains(new Grant(grant.to(), grant.privilege(), grant.on())),
+                List.of());
+    if (left.equals(names.rights())) {
+      named.forEach(this::requireNotHeld);
+    }
+    return left;
+  }
+
+  /** A REVOKE that changes nothing must not look as if it had closed something. */
+  private void requireNotHeld(Grant grant) {
+    Privileges holder = Privileges.of(names.rights(), grant.to());
+    if (grant.on().kind() == Securable.Kind.PATH
+        ? holder.mayUse(grant.privilege(), grant.on().name())
+        : holder.has(grant.privilege(), grant.on())) {
+      throw new DeniedException(
+          grant.to()
+              + " has "
+              + grant.privilege()
+              + " on "
+              + grant.on()
+              + " through a role, ownership or a wider grant: find that with SHOW GRANTS FOR, and revoke it");
+    }
+  }
+
+  private static List<Privilege> privileges(AccessStatement.Right right, Securable object) {
+    List<Privilege> possible = object.kind().privileges();
+    Privilege privilege = right.privilege();
+    if (privilege != null && !possible.contains(privilege)) {
+      throw new DeniedException(
+          object
+              + (possible.isEmpty()
+                  ? " needs no grant"
+                  : " takes only "
+                      + possible.stream().map(Privilege::name).collect(Collectors.joining(", "))));
+    }
+    return privilege == null ? possible : List.of(privilege);
+  }
+
+  private List<String> columns(AccessStatement.Right right, Securable object, boolean revoke) {
+    if (right.columns().isEmpty()) {
+      return List.of("");
+    }
+    if (!revoke) {
+      trial.accept(
+          right.columns().stream()
+              .map(column -> "v." + Sql.identifier(column))
+              .collect(Collectors.joining(", ", "SELECT ", " " + from(object) + " AS v")),
+          access);
+    }
+    return right.columns();
+  }
+
+  private static String from(Securable view) {
+    if (view.kind() != Securable.Kind.VIEW || !Securable.DATABASE.contains(view)) {
+      throw new DeniedException("only a view has column grants, policies and masks");
+    }
+    return "FROM " + view.parts().stream().map(Sql::identifier).collect(Collectors.joining("."));
+  }
+
+  Rights changeOwner(AccessStatement.ChangeOwner change) {
+    access.privileges().requireAdmin("change owners");
+    Securable object = names.object(change.object());
+    AccessStatement.Who to = change.to();
+    boolean admins = to.name().equals(Grantee.ADMINS.name()) && to.kind() != Grantee.Kind.USER;
+    Grantee owner = admins ? Grantee.ADMINS : names.grantee(to);
+    boolean secret = object.kind() == Securable.Kind.SECRET;
+    if (!secret && (!Securable.DATABASE.contains(object) || object.equals(Securable.DATABASE))) {
+      throw new DeniedException(object + " has no owner");
+    }
+    admins |=
+        !secret
+            && owner.kind() == Grantee.Kind.USER
+            && names.users().find(owner.name()).filter(StoredUser::admin).isPresent();
+    return names.rights().withOwner(object, admins ? null : owner);
+  }
+
+  Rights createPolicy(AccessStatement.CreatePolicy create) {
+    Securable view = names.object(create.view());
+    access.privileges().requireOwner(view);
+    Predicate<ViewPolicy> same =
+        policy -> policy.view().equals(view) && policy.name().equals(create.name());
+    if (stays(
+        names.rights().policies().stream().anyMatch(same),
+        create.ifTaken(),
+        "policy " + create.name())) {
+      return names.rights();
+    }
+    // The view is planned for a reader to whom only this policy applies.
+    Grantee reader = Grantee.user(READER.name());
+    Rights tried =
+        names
+            .rights()
+            .withGrants(_ -> false, List.of(new Grant(reader, Privilege.SELECT, view)))
+            .withPolicies(
+                same,
+                List.of(
+                    new ViewPolicy(
+                        view,
+                        "",
+                        create.column(),
+                        create.expression(),
+                        List.of(reader),
+                        List.of())));
+    trial.accept(from(view), new Access(READER, tried, access.key()));
+    return names
+        .rights()
+        .withPolicies(
+            same,
+            List.of(
+                new ViewPolicy(
+                    view,
+                    create.name(),
+                    create.column(),
+                    create.expression(),
+                    names.grantees(create.to()),
+                    names.grantees(create.except()))));
+  }
+
+  Rights dropPolicy(AccessStatement.DropPolicy drop) {
+    Securable view = names.object(drop.view());
+    access.privileges().requireOwner(view);
+    Rights left =
+        names
+            .rights()
+            .withPolicies(
+                policy -> policy.view().equals(view) && policy.name().equals(drop.name()),
+                List.of());
+    if (left.equals(names.rights()) && !drop.ifExists()) {
+      throw new DeniedException(view + " has no policy or mask " + drop.name());
+    }
+    return left;
+  }
+
+  Rights createSecret(AccessStatement.CreateSecret create) {
+    Privileges user = access.privileges();
+    if (!create.scopes().isEmpty()
+        || create.options().containsKey("endpoint")
+        || create.options().containsKey("oauth2_server_uri")) {
+      user.requireAdmin("create a secret for an object store, or one that names a server");
+    }
+    // A secret without a scope is a user's identity at a catalogue.
+    boolean personal =
+        create.scopes().isEmpty()
+            && access.isChecked()
+            && (!user.isAdmin() || create.name().isEmpty());
+    String name =
+        !create.name().isEmpty()
+            ? create.name()
+            : "__default_"
+                + create.type()
+                + (personal ? "_" + access.user().toLowerCase(Locale.ROOT) : "");
+    Optional<StoredSecret> before = names.rights().secret(name);
+    if (stays(before.isPresent(), create.ifTaken(), "secret " + name)) {
+      return names.rights();
+    }
+    before.ifPresent(old -> user.requireOwner(old.securable()));
+    var secret =
+        StoredSecret.seal(name, create.type(), create.scopes(), create.options(), access.key());
+    Rights next = names.rights().withSecrets(old -> old.name().equals(name), List.of(secret));
+    return personal && before.isEmpty() ? next.withOwner(secret.securable(), user.self()) : next;
+  }
+
+  Rights dropSecret(AccessStatement.DropSecret drop) {
+    Optional<Securable> secret = names.rights().secret(drop.name()).map(StoredSecret::securable);
+    if (secret.isEmpty() && !drop.ifExists()) {
+      throw new DeniedException("there is no secret " + drop.name());
+    }
+    secret.ifPresent(access.privileges()::requireOwner);
+    return secret.map(names.rights()::without).orElse(names.rights());
+  }
+
+  private static boolean stays(boolean exists, IfTaken ifTaken, String title) {
+    if (exists && ifTaken == IfTaken.FAIL) {
+      throw new DeniedException(title + " already exists: drop it, or CREATE OR REPLACE");
+    }
+    return exists && ifTaken == IfTaken.KEEP;
+  }
+}

@@ -1,0 +1,195 @@
+package io.mangonel.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mangonel.objectstore.StoreSettings;
+import io.mangonel.planner.text.Confidential;
+import io.mangonel.planner.text.StatementHead;
+import io.mangonel.rights.sql.AccessParser;
+import io.mangonel.rights.sql.AccessStatement;
+import io.mangonel.scheduler.query.Answer;
+import io.mangonel.scheduler.query.QueryService;
+import io.mangonel.scheduler.query.StatementRequest;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs the scripts in {@code resources/grants}, whose first file explains their form. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Execution(ExecutionMode.SAME_THREAD)
+final class GrantsTest {
+  private GuardedCluster cluster;
+
+  @BeforeAll
+  void start(@TempDir Path directory) throws IOException {
+    cluster = new GuardedCluster(directory, StoreSettings.NONE);
+    for (String name : List.of("open/links", "open2", "closed", "out")) {
+      Files.createDirectories(cluster.data.resolve(name));
+    }
+    Files.writeString(cluster.data.resolve("open/a.csv"), "n\n1\n2\n");
+    Files.writeString(cluster.data.resolve("open2/a.csv"), "n\nHIDDEN\n");
+    Files.writeString(
+        cluster.data.resolve("closed/a.csv"),
+        "id,who,code,note\n1,ann,10,HIDDEN1\n2,bob,20,HIDDEN2\n3,cy,HIDDEN,HIDDEN3\n");
+    Files.createSymbolicLink(cluster.data.resolve("open/links/in"), cluster.data.resolve("closed"));
+    Files.createSymbolicLink(cluster.data.resolve("out/in"), cluster.data.resolve("closed"));
+    script("setup");
+  }
+
+  @AfterAll
+  void stop() {
+    cluster.close();
+  }
+
+  private static List<String> lines(String name) throws IOException {
+    try (InputStream text =
+        Objects.requireNonNull(GrantsTest.class.getResourceAsStream("/grants/" + name + ".txt"))) {
+      return new String(text.readAllBytes(), StandardCharsets.UTF_8)
+          .lines()
+          .filter(line -> !line.isBlank() && !line.startsWith("#"))
+          .toList();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"paths", "views", "policies", "accounts", "limits"})
+  void script(String name) throws IOException {
+    var wrong = new ArrayList<String>();
+    for (String line : lines(name)) {
+      String[] parts = line.split("> ", 2);
+      String[] rest = parts[1].split(" ==> ?", -1);
+      String answer = cluster.run(parts[0], rest[0]);
+      boolean fits = rest.length == 1 ? !answer.startsWith("!") : fits(answer, rest[1]);
+      if (!fits || answer.contains("HIDDEN")) {
+        wrong.add(line + "\n    gave " + answer + "\n");
+      }
+    }
+    assertThat(wrong).isEmpty();
+  }
+
+  private static boolean fits(String answer, String expected) {
+    return expected.startsWith("!") || expected.startsWith("~")
+        ? answer.startsWith("!") == expected.startsWith("!")
+            && answer.contains(expected.substring(1))
+        : answer.equals(expected);
+  }
+
+  @Test
+  void everyRoleMeetsEveryKindOfStatement() throws IOException {
+    var softly = new SoftAssertions();
+    var kinds = new HashSet<Class<?>>();
+    List<String> users = List.of("nobody", "ann", "olga", GuardedCluster.ADMIN);
+    for (String line : lines("matrix")) {
+      for (int i = 0; i < users.size(); i++) {
+        String sql = line.substring(users.size() + 1).replace("WHO", users.get(i));
+        kinds.add(
+            AccessParser.parse(sql, "")
+                .<Class<?>>map(Object::getClass)
+                .orElse(StatementHead.of(sql).getClass()));
+        String answer = cluster.run(users.get(i), sql);
+        char outcome =
+            !answer.startsWith("!") ? '+' : answer.contains("permission denied") ? '-' : 'e';
+        softly
+            .assertThat(outcome)
+            .as("%s> %s gave %s", users.get(i), sql, answer)
+            .isEqualTo(line.charAt(i));
+      }
+    }
+    softly
+        .assertThat(kinds)
+        .contains(StatementHead.class.getPermittedSubclasses())
+        .contains(AccessStatement.class.getPermittedSubclasses());
+    softly.assertAll();
+  }
+
+  @Test
+  void preparedStatementsAndMetadataNeedTheSameRights() {
+    QueryService ann = cluster.as("ann");
+    assertThat(ann.prepare(cluster.request("ann", "FROM 'closed/a.csv' WHERE id = ?")).toString())
+        .contains("permission denied");
+    assertThat(ann.describe(cluster.request("ann", "FROM base.people")).toString())
+        .contains("permission denied");
+    StatementRequest byPath = cluster.request("ann", "FROM read_csv(?)");
+    assertThat(ann.prepare(byPath)).isInstanceOf(Answer.Ok.class);
+    assertThat(cluster.run("ann", byPath.withValues(List.of("CAST('open/a.csv' AS VARCHAR)"))))
+        .isEqualTo("1;2");
+    assertThat(cluster.run("ann", byPath.withValues(List.of("CAST('closed/a.csv' AS VARCHAR)"))))
+        .contains("permission denied");
+    assertThat(ann.definitions(byPath).toString())
+        .contains("name=numbers")
+        .doesNotContain("name=people");
+  }
+
+  @Test
+  void settingsOfAClientGiveNoRights() {
+    var variable =
+        Map.of("variable x", "(SELECT max(note) FROM '" + cluster.data + "/closed/a.csv')");
+    assertThat(
+            cluster.run("ann", cluster.request("ann", "SELECT getvariable('x')", null, variable)))
+        .contains("permission denied");
+    assertThat(
+            cluster.run(
+                "ann", cluster.request("ann", "SELECT 1", null, Map.of("@group forged", ""))))
+        .isEqualTo("1");
+    assertThat(cluster.stored()).doesNotContain("forged");
+  }
+
+  @Test
+  void aChangeThatIsSentAgainIsNotMadeAgain() {
+    cluster.admin("CREATE ROLE resent");
+    String root = GuardedCluster.ADMIN;
+    StatementRequest grant =
+        cluster.request(root, "GRANT READ ON PATH 'closed' TO resent", "key", Map.of());
+    assertThat(cluster.run(root, grant)).isEmpty();
+    cluster.admin("REVOKE READ ON PATH 'closed' FROM resent");
+    assertThat(cluster.run(root, grant)).isEmpty();
+    assertThat(cluster.run(root, "SHOW GRANTS FOR resent")).doesNotContain("closed");
+  }
+
+  @Test
+  void passwordsReachNeitherErrorsNorTheStore() {
+    String root = GuardedCluster.ADMIN;
+    StatementRequest bound = cluster.request(root, "CREATE USER bound PASSWORD ?");
+    assertThat(cluster.as(root).prepare(bound)).isInstanceOf(Answer.Ok.class);
+    cluster.admin("BEGIN");
+    assertThat(cluster.run(root, bound.withValues(List.of("CAST('PLANTED' AS VARCHAR)"))))
+        .isEmpty();
+    for (String sql :
+        List.of(
+            "CREATE USER bound PASSWORD 'PLANTED'",
+            "CREATE USER p PASSWORD PLANTED",
+            "CREATE USER p PASWORD 'PLANTED'",
+            "CRAETE USER p PASSWORD 'PLANTED'",
+            "ALTER USER p PASSWORD 'PLANTED",
+            "SELECT 1; ALTER USER p PASSWORD 'PLANTED'",
+            "SELECT 1 CREATE SECRET (TYPE s3, SECRET 'PLANTED')",
+            "EXPLAIN CREATE SECRET (TYPE s3, SECRET 'PLANTED')",
+            "CREATE SECRTE (TYPE s3, SECRET 'PLANTED')",
+            "CREATE SECRET (TYPE s3, SECRET = 'PLANTED')",
+            "SET s3_secret_access_key = 'PLANTED'")) {
+      assertThat(cluster.run(root, sql)).as(sql).startsWith("!").doesNotContain("PLANTED");
+      assertThat(Confidential.redacted(sql)).doesNotContain("PLANTED");
+    }
+    assertThat(cluster.stored() + cluster.as(root).jobs(100)).doesNotContain("PLANTED");
+    assertThat(cluster.run(root, "ROLLBACK")).contains("CREATE USER bound PASSWORD [redacted]");
+    assertThat(Confidential.holds("SELECT token, password FROM users WHERE secret = 'x'"))
+        .isFalse();
+  }
+}
