@@ -1,9 +1,9 @@
 package io.mangonel.files.look;
 
+import com.google.common.collect.EnumMultiset;
 import io.mangonel.files.table.WrittenDate;
 import io.mangonel.files.table.WrittenNumber;
 import java.util.EnumMap;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -77,25 +77,20 @@ final class ColumnTally {
   private static final Pattern MEASURE =
       Pattern.compile("-?\\d[\\d.,]*\\h?(" + TableTop.UNIT + ")|(EUR|USD|GBP|CHF)\\h-?\\d[\\d.,]*");
 
-  private final Map<CellKind, Integer> counts = new EnumMap<>(CellKind.class);
+  private final EnumMultiset<CellKind> counts = EnumMultiset.create(CellKind.class);
   private final Map<CellKind, Example> kinds = new EnumMap<>(CellKind.class);
   private final Map<Trait, Example> traits = new EnumMap<>(Trait.class);
   private final Set<String> units = new TreeSet<>();
 
-  /**
-   * The numbers and standard values that were examined. Another one of the same shape shows nothing
-   * new.
-   */
-  private final Map<Long, CellKind> shapes = new HashMap<>();
+  private final SeenCells seen = new SeenCells();
 
   void add(String file, String text) {
     if (text.isEmpty() || count(CellKind.TEXT) > TEXTS_ENOUGH + values()) {
       return;
     }
-    long shape = shape(text);
-    CellKind known = shapes.get(shape);
+    CellKind known = seen.kindOf(text);
     if (known != null) {
-      counts.merge(known, 1, Integer::sum);
+      counts.add(known);
       return;
     }
     CellKind kind =
@@ -114,36 +109,17 @@ final class ColumnTally {
           note(Trait.YEAR_FIRST, text.startsWith("/", 4) || text.startsWith(".", 4), cell);
       case EMPTY, GAP -> {}
     }
-    counts.merge(kind, 1, Integer::sum);
+    counts.add(kind);
     kinds.putIfAbsent(kind, cell);
-    if (shape != 0
-        && (kind == CellKind.STANDARD || (kind == CellKind.NUMBER && has(Trait.NO_SERIAL)))) {
-      shapes.put(shape, kind);
+    if (kind == CellKind.DATE) {
+      seen.addDate(text);
+    } else if (kind == CellKind.STANDARD || (kind == CellKind.NUMBER && has(Trait.NO_SERIAL))) {
+      seen.addShape(text, kind);
     }
-  }
-
-  /**
-   * Returns the pattern of digits, leading zeros and punctuation in three bits a character, or 0
-   * for another text.
-   */
-  private static long shape(String text) {
-    long shape = 0;
-    boolean inDigits = false;
-    for (int i = 0; i < text.length(); i++) {
-      char c = text.charAt(i);
-      boolean digit = c >= '0' && c <= '9';
-      int code = digit && (inDigits || c != '0') ? 7 : "0.,-: ".indexOf(c) + 1;
-      if (code == 0 || i == Long.SIZE / 3) {
-        return 0;
-      }
-      shape = (shape << 3) | code;
-      inDigits = digit;
-    }
-    return shape;
   }
 
   void addAll(ColumnTally other) {
-    other.counts.forEach((kind, count) -> counts.merge(kind, count, Integer::sum));
+    counts.addAll(other.counts);
     other.kinds.forEach(kinds::putIfAbsent);
     other.traits.forEach(traits::putIfAbsent);
     units.addAll(other.units);
@@ -218,7 +194,7 @@ final class ColumnTally {
   }
 
   int count(CellKind kind) {
-    return counts.getOrDefault(kind, 0);
+    return counts.count(kind);
   }
 
   int values() {

@@ -37,11 +37,11 @@ public final class CsvReadings {
   /** The files of a call share these bytes for their heads. */
   private static final int FIRST_LOOK_BYTES = 64 << 10;
 
-  /**
-   * A second look covers the 20,480 rows from which DuckDB takes types, if they have 200 bytes
-   * each.
-   */
-  private static final int SECOND_LOOK_BYTES = 4 << 20;
+  /** A second look covers the 20,480 rows from which DuckDB takes types, and a margin. */
+  private static final long SECOND_LOOK_ROWS = 24_000;
+
+  private static final int SECOND_LOOK_BYTES_MIN = 1 << 20;
+  private static final int SECOND_LOOK_BYTES_MAX = 4 << 20;
 
   /** The look at each file of a large glob still has this many bytes. */
   private static final int HEAD_BYTES_MIN = 8 << 10;
@@ -60,6 +60,8 @@ public final class CsvReadings {
    */
   private final Map<Character, Map<String, ColumnReading>> columns = new TreeMap<>();
 
+  private int lookedBytes;
+
   private CsvReadings(GivenOptions given, Sniffer sniffer) {
     this.given = given;
     this.sniffer = sniffer;
@@ -71,7 +73,7 @@ public final class CsvReadings {
     List<FileBytes> some =
         sheets ? files : files.subList(0, Math.min(files.size(), FileReading.firstLookMax(files)));
     var first = new CsvReadings(given, sniffer);
-    first.look(some, sheets ? SECOND_LOOK_BYTES : FIRST_LOOK_BYTES);
+    first.look(some, sheets ? SECOND_LOOK_BYTES_MAX : FIRST_LOOK_BYTES);
     boolean allFiles = some.size() == files.size();
     if (sheets || (allFiles && first.isAllSeen())) {
       return first.choose(files);
@@ -89,11 +91,15 @@ public final class CsvReadings {
       return FileReading.uncorrected(files, given.charset(), first.emptyFiles());
     }
     var second = new CsvReadings(given, sniffer);
-    second.look(files, SECOND_LOOK_BYTES);
+    long lineBytes = first.looks.values().stream().mapToLong(FileLook::lineBytes).sum();
+    second.look(
+        files,
+        Math.clamp(SECOND_LOOK_ROWS * lineBytes, SECOND_LOOK_BYTES_MIN, SECOND_LOOK_BYTES_MAX));
     return second.choose(files);
   }
 
   private void look(List<FileBytes> files, int bytes) throws IOException {
+    lookedBytes = bytes;
     var tallies = new TreeMap<Character, Map<String, ColumnTally>>();
     int headBytes = Math.max(HEAD_BYTES_MIN, bytes / files.size());
     var found = new ConcurrentHashMap<FileBytes, FileLook>();
@@ -188,7 +194,7 @@ public final class CsvReadings {
       return rewritten();
     }
     var judged = new CsvReadings(given.withHeader(own.header()), sniffer);
-    judged.look(files, SECOND_LOOK_BYTES);
+    judged.look(files, lookedBytes);
     return judged.choose(files);
   }
 

@@ -1,9 +1,13 @@
 package io.mangonel.files.look;
 
+import com.google.common.base.Utf8;
+import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -15,6 +19,10 @@ final class Encodings {
   static final Charset JAPANESE = Charset.forName("windows-31j");
 
   private static final int PROBE_BYTES = 512;
+
+  /** The language is judged by about this many bytes. */
+  private static final int JUDGED_BYTES = 16 << 10;
+
   private static final Pattern NOT_ASCII = Pattern.compile("[^\\x00-\\x7f]+");
   private static final Pattern KANA = Pattern.compile("[ぁ-ヺ][ぁ-ー一-龥]|[一-龥][ぁ-ヺ]");
   private static final Pattern KANJI = Pattern.compile("[一-龥]{2}");
@@ -56,10 +64,40 @@ final class Encodings {
    * Returns the encoding of whole lines, or empty if they do not show it. Any bytes are valid in
    * some code page, so the decoded text must also look like the languages that use the page.
    */
-  static Optional<Charset> narrow(byte[] lines) {
-    if (decoded(lines, StandardCharsets.UTF_8).isPresent()) {
+  static Optional<Charset> narrow(byte[] all) {
+    if (Utf8.isWellFormed(all)) {
       return Optional.of(StandardCharsets.UTF_8);
     }
+    return codePage(someBeyondAscii(all)).filter(page -> decoded(all, page).isPresent());
+  }
+
+  /** Returns lines that are not ASCII, from all over the text. */
+  private static byte[] someBeyondAscii(byte[] all) {
+    if (all.length <= JUDGED_BYTES) {
+      return all;
+    }
+    List<byte[]> lines = new ArrayList<>();
+    int start = 0;
+    int bits = 0;
+    for (int i = 0; i < all.length; i++) {
+      bits |= all[i];
+      if (all[i] == '\n' || all[i] == '\r' || i == all.length - 1) {
+        if (bits < 0) {
+          lines.add(Arrays.copyOfRange(all, start, i + 1));
+        }
+        start = i + 1;
+        bits = 0;
+      }
+    }
+    int step = 1 + lines.stream().mapToInt(line -> line.length).sum() / JUDGED_BYTES;
+    var some = new ByteArrayOutputStream();
+    for (int i = 0; i < lines.size(); i += step) {
+      some.writeBytes(lines.get(i));
+    }
+    return some.toByteArray();
+  }
+
+  private static Optional<Charset> codePage(byte[] lines) {
     String japanese = decoded(lines, JAPANESE).orElse("");
     if (isDamagedUtf8(lines)) {
       return Optional.empty();

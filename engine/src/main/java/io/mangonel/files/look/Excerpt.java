@@ -1,5 +1,6 @@
 package io.mangonel.files.look;
 
+import com.google.common.base.Utf8;
 import io.mangonel.files.table.SheetText;
 import java.io.EOFException;
 import java.io.IOException;
@@ -98,7 +99,9 @@ record Excerpt(
         given != null && !given.equals(StandardCharsets.UTF_16)
             ? given
             : Encodings.wide(parts.getFirst()).orElse(given);
-    if (charset == null) {
+    if (charset == null && parts.stream().allMatch(Utf8::isWellFormed)) {
+      charset = StandardCharsets.UTF_8;
+    } else if (charset == null) {
       String raw = String.join("", pieces(parts, ended, StandardCharsets.ISO_8859_1));
       charset = Encodings.narrow(raw.getBytes(StandardCharsets.ISO_8859_1)).orElse(null);
     }

@@ -18,14 +18,18 @@ import org.jspecify.annotations.Nullable;
  *
  * @param conversion makes UTF-8 text of the file
  * @param whole whether all of the file was seen
+ * @param lineBytes the mean size of a line, if not all of the file was seen
  * @param table null if none was recognized
  */
 record FileLook(
     Conversion conversion,
     boolean whole,
     boolean empty,
+    int lineBytes,
     @Nullable TableLook table,
     List<Remark> remarks) {
+  private static final int LINES_COUNTED_MAX = 2_048;
+
   static FileLook of(FileBytes file, GivenOptions given, int headBytes) throws IOException {
     String sheet = given.sheet();
     Excerpt excerpt;
@@ -78,6 +82,9 @@ record FileLook(
             null),
         excerpt.isWholeFile(),
         empty,
+        excerpt.isWholeFile()
+            ? 0
+            : (int) (headBytes / Math.max(1, head.lines().limit(LINES_COUNTED_MAX).count())),
         rows ? TableLook.of(file.path(), excerpt, given.header()).orElse(null) : null,
         remarks);
   }

@@ -140,7 +140,9 @@ final class TableLook {
   private Body body(SplitRows head, Excerpt excerpt) {
     var rows = new ArrayList<>(head.rows().subList(top.firstDataRow(), head.rows().size()));
     var lineEnds = new HashSet<>(head.lineEnds());
-    boolean multiline = rows.stream().flatMap(List::stream).anyMatch(cell -> cell.contains("\n"));
+    boolean multiline =
+        excerpt.pieces().getFirst().indexOf(dialect.quote()) >= 0
+            && rows.stream().flatMap(List::stream).anyMatch(cell -> cell.contains("\n"));
     boolean ended = excerpt.ended();
     for (String piece : excerpt.pieces().subList(1, excerpt.pieces().size())) {
       // A place may start inside a quoted cell. It then splits into uneven rows or stray quotes,
@@ -269,11 +271,14 @@ final class TableLook {
   /** Columns without a name, or with a repeated one, are named as DuckDB names them. */
   private void examineColumns(List<String> header, List<List<String>> data) {
     var taken = new TreeSet<String>(String.CASE_INSENSITIVE_ORDER);
-    for (int i = 0; i < width; i++) {
-      var tally = new ColumnTally();
-      for (List<String> row : data) {
-        tally.add(file, SplitRows.cell(row, i));
+    List<ColumnTally> tallies = Stream.generate(ColumnTally::new).limit(width).toList();
+    for (List<String> row : data) {
+      for (int i = 0; i < Math.min(width, row.size()); i++) {
+        tallies.get(i).add(file, row.get(i).strip());
       }
+    }
+    for (int i = 0; i < width; i++) {
+      ColumnTally tally = tallies.get(i);
       String written = top.hasHeader() ? SplitRows.cell(header, i).replace("\0", "") : "";
       if (written.isEmpty() && tally.isEmpty() && (top.isEvident() || sheet)) {
         blank.add(i);

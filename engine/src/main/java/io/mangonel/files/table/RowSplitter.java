@@ -27,6 +27,7 @@ public final class RowSplitter {
   private int position;
   private int limit;
   private int rowCharacters;
+  private int lastWidth;
   private long rows;
 
   public RowSplitter(Reader in, CsvDialect dialect) {
@@ -41,7 +42,7 @@ public final class RowSplitter {
     }
     rows++;
     rowCharacters = 0;
-    var cells = new ArrayList<String>();
+    var cells = new ArrayList<String>(lastWidth);
     while (true) {
       cells.add(cell());
       int end = take();
@@ -52,6 +53,7 @@ public final class RowSplitter {
         lineEnds.add(end == '\r' ? "\r" : "\n");
       }
       if (end != dialect.separator()) {
+        lastWidth = cells.size();
         return cells;
       }
     }
@@ -108,6 +110,14 @@ public final class RowSplitter {
   private String quoted() throws IOException {
     cell.setLength(0);
     while (true) {
+      int start = position;
+      while (position < limit
+          && buffer[position] != dialect.quote()
+          && buffer[position] != dialect.escape()) {
+        position++;
+      }
+      cell.append(buffer, start, position - start);
+      rowCharacters += position - start;
       int c = take();
       if (c < 0) {
         throw new UnfitFileException("a quote in row " + rows + " is never closed");
