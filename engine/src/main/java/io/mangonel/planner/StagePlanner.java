@@ -6,6 +6,7 @@ import io.mangonel.planner.bind.PartitionPruning;
 import io.mangonel.planner.bind.Sampling;
 import io.mangonel.planner.bind.StatementBinder;
 import io.mangonel.planner.bind.TypeText;
+import io.mangonel.planner.cost.CostModel;
 import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.cost.Tables;
 import io.mangonel.planner.database.RejectedException;
@@ -146,9 +147,7 @@ final class StagePlanner {
             SessionSettings.statements(request.settings()),
             request.slots(),
             mode,
-            request.executors() == 1
-                ? Double.POSITIVE_INFINITY
-                : DistributeRequest.ONE_STAGE_BELOW_MS,
+            CostModel.oneStageBelowMs(request.slots(), request.executors()),
             root,
             request.parted() ? DistributeRequest.PARTS_FROM_ROWS : Double.POSITIVE_INFINITY);
     return switch (QueryDistributor.distribute(wanted)) {

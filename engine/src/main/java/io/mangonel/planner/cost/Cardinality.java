@@ -9,6 +9,7 @@ import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.ir.Relation.JoinCondition;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,9 @@ public final class Cardinality {
   private static final double UNKNOWN_DISTINCT = 100;
 
   private final Tables tables;
+
+  /** The share of rows that each MARK join marks. */
+  private final IdentityHashMap<Relation, Double> marked = new IdentityHashMap<>();
 
   public Cardinality(Tables tables) {
     this.tables = tables;
@@ -54,8 +58,23 @@ public final class Cardinality {
       double all = tables.sources().get(scan.table()).statistics().rows();
       return input.withRows(all * tables.selectivity().applyAsDouble(filter));
     }
-    return input.withRows(
-        input.rows() * Math.pow(CONDITION_SELECTIVITY, filter.conditions().size()));
+    double rows = input.rows();
+    for (Expression condition : filter.conditions()) {
+      rows *= selectivity(condition, below);
+    }
+    return input.withRows(rows);
+  }
+
+  private double selectivity(Expression condition, Relation input) {
+    if (!(condition instanceof Column(int index, var _))) {
+      return CONDITION_SELECTIVITY;
+    }
+    if (input instanceof Relation.Project project) {
+      return selectivity(project.expressions().get(index), project.input());
+    }
+    return index == input.types().size() - 1
+        ? marked.getOrDefault(input, CONDITION_SELECTIVITY)
+        : CONDITION_SELECTIVITY;
   }
 
   public Estimate project(List<Expression> expressions, Estimate input) {
@@ -106,12 +125,13 @@ public final class Cardinality {
     List<ColumnStatistics> columns = new ArrayList<>();
     switch (join.joinType()) {
       case INNER, LEFT, RIGHT, FULL, SINGLE, ASOF, ASOF_LEFT, POSITIONAL -> {
-        columns.addAll(left.columns());
-        columns.addAll(right.columns());
+        columns.addAll(left.bounded());
+        columns.addAll(right.bounded());
       }
       case SEMI, ANTI -> columns.addAll(left.columns());
       case RIGHT_SEMI, RIGHT_ANTI -> columns.addAll(right.columns());
       case MARK -> {
+        marked.put(join, match(join, left, right, false));
         columns.addAll(left.columns());
         columns.add(new ColumnStatistics(2, 1));
       }
@@ -167,7 +187,7 @@ public final class Cardinality {
         : Math.max(1, Math.min(UNKNOWN_DISTINCT, estimate.rows()));
   }
 
-  private static boolean isEquality(JoinCondition condition) {
+  static boolean isEquality(JoinCondition condition) {
     return condition.operator() == ComparisonOperator.EQUAL
         || condition.operator() == ComparisonOperator.NOT_DISTINCT;
   }

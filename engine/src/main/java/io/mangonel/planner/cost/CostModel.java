@@ -1,8 +1,14 @@
 package io.mangonel.planner.cost;
 
+import io.mangonel.planner.ir.Relation;
+import io.mangonel.planner.stage.TaskSql;
+import java.util.Collections;
+import java.util.List;
+
 /**
- * What an exchange costs, in nanoseconds of CPU of all tasks together. The figures were measured on
- * TPC-H with DuckDB 2.0: moving rows between stages is writing and reading Parquet files.
+ * What exchanges and operators cost, in nanoseconds of CPU of all tasks together. The figures were
+ * measured on TPC-H with DuckDB 2.0: moving rows between stages is writing and reading Parquet
+ * files.
  *
  * @param tasks how many tasks a partitioned stage has
  */
@@ -26,8 +32,30 @@ public record CostModel(int tasks) {
 
   private static final double OPEN_NS = 200_000;
 
-  /** Binding, starting and ending a stage. */
-  private static final double STAGE_NS = 6e6;
+  /** Binding, starting and ending a task. The tasks of a stage take this time side by side. */
+  private static final double TASK_NS = 6e6;
+
+  /** One row that is looked up in a hash table. */
+  private static final double PROBE_NS = 15;
+
+  /** One pair of rows in a join without an equality. */
+  private static final double PAIR_NS = 2;
+
+  /** Parsing and optimising one operator. */
+  private static final double OPERATOR_NS = 100_000;
+
+  /** One byte of a text file, or of texts that Parquet stores without a dictionary. */
+  private static final double TEXT_BYTE_NS = 3;
+
+  private static final double DICTIONARY_VALUES_MAX = 10_000;
+
+  /**
+   * Scans of this much CPU time are always divided; cheaper ones only for their joins and groups.
+   */
+  public static final double ONE_STAGE_BELOW_MS = 150;
+
+  /** A division that is in doubt must promise to leave no more than this share of the time. */
+  private static final double DIVIDED_SHARE_MAX = 0.85;
 
   /** Beyond this many rows a hash table in every task is out of the question. */
   private static final double BROADCAST_ROWS_MAX = 40e6;
@@ -41,25 +69,82 @@ public record CostModel(int tasks) {
       return PROHIBITIVE_NS;
     }
     double columns = columns(estimate);
-    return STAGE_NS
+    return tasks * TASK_NS
         + estimate.rows() * columns * WRITE_NS
         + tasks * estimate.rows() * (columns * READ_NS + BUILD_NS);
   }
 
+  /** Every task computes the rows itself, in this time, instead of getting them from a stage. */
+  public double replicate(double ns, Estimate estimate) {
+    return (tasks - 1) * ns + buildEverywhere(estimate);
+  }
+
   /**
-   * Every task reads the input files itself instead of getting the rows from a stage.
-   *
-   * @param scannedRows rows of the files
-   * @param scannedColumns columns read of them
+   * Returns whether one task has some rows sooner by computing them, in this time, than from a
+   * stage.
    */
-  public double replicate(double scannedRows, int scannedColumns, Estimate estimate) {
-    return (tasks - 1) * scannedRows * Math.max(1, scannedColumns) * SCAN_NS
-        + tasks * estimate.rows() * BUILD_NS;
+  public boolean isQuickerAlone(double ns, Estimate estimate) {
+    return ns < elapsed(ns, estimate, true);
+  }
+
+  /** Returns the time from the start of a stage to its end. */
+  public double elapsed(double ns, Estimate output, boolean divided) {
+    return TASK_NS + (ns + output.rows() * columns(output) * WRITE_NS) / (divided ? tasks : 1);
+  }
+
+  /**
+   * Returns whether every task can take all of these rows in less time than a stage needs to start.
+   */
+  public static boolean isSmall(Estimate estimate) {
+    return estimate.rows() * (columns(estimate) * READ_NS + BUILD_NS) < TASK_NS;
+  }
+
+  /**
+   * Returns the CPU time of scans below which all threads of one executor are about as quick as the
+   * cluster.
+   */
+  public static double oneStageBelowMs(int slots, int executors) {
+    return executors == 1
+        ? Double.POSITIVE_INFINITY
+        : ONE_STAGE_BELOW_MS * Math.max(1, slots / 2.0 / Math.max(1, executors));
+  }
+
+  /**
+   * Returns whether a statement with cheap scans is worth dividing. Scans alone never are, because
+   * DuckDB may skip most row groups.
+   */
+  public static boolean isWorthStages(
+      double scansNs, double operatorsNs, double elapsedNs, double oneStageBelowMs) {
+    double aloneNs = (scansNs + operatorsNs) * ONE_STAGE_BELOW_MS / oneStageBelowMs;
+    return operatorsNs > 4 * TASK_NS && elapsedNs < (TASK_NS + aloneNs) * DIVIDED_SHARE_MAX;
+  }
+
+  /** Reading the output of a stage. */
+  public static double read(Estimate estimate) {
+    return OPEN_NS + estimate.rows() * columns(estimate) * READ_NS;
+  }
+
+  /** One operator without its inputs. */
+  public static double operator(Relation relation, List<Double> inputRows, double rows) {
+    double all = inputRows.stream().mapToDouble(Double::doubleValue).sum();
+    return OPERATOR_NS
+        + switch (relation) {
+          case Relation.Join join
+              when join.conditions().stream().noneMatch(Cardinality::isEquality) ->
+              inputRows.getFirst() * inputRows.getLast() * PAIR_NS;
+          case Relation.Join _ ->
+              Collections.min(inputRows) * BUILD_NS
+                  + Math.max(rows, Collections.max(inputRows)) * PROBE_NS;
+          case Relation.Aggregate aggregate when !aggregate.groups().isEmpty() ->
+              all * PROBE_NS + rows * BUILD_NS;
+          case Relation.Sort _, Relation.Window _, Relation.Distinct _ -> all * BUILD_NS;
+          default -> 0;
+        };
   }
 
   /** Each task gets its part of the rows. */
   public double hash(Estimate estimate) {
-    return STAGE_NS
+    return tasks * TASK_NS
         + estimate.rows()
             * (columns(estimate) * (WRITE_PARTITIONED_NS + READ_NS) + PARTITION_ROW_NS);
   }
@@ -83,7 +168,7 @@ public record CostModel(int tasks) {
 
   /** A stage that does nothing but take the rows of another one. */
   public static double handOver(Estimate estimate) {
-    return STAGE_NS + estimate.rows() * columns(estimate) * (WRITE_NS + READ_NS);
+    return TASK_NS + estimate.rows() * columns(estimate) * (WRITE_NS + READ_NS);
   }
 
   /**
@@ -100,6 +185,27 @@ public record CostModel(int tasks) {
   /** Reading input files once. */
   public static double scan(double rows, int columns) {
     return rows * Math.max(1, columns) * SCAN_NS;
+  }
+
+  /** Reading a table once, with regard to the length of its texts. */
+  public static double scan(TableSource source, Relation.Scan scan) {
+    double rows = source.statistics().rows();
+    double bytes = source.files().stream().mapToDouble(TableSource.SourceFile::bytes).sum();
+    double textBytes = 0;
+    for (int i = 0; i < scan.columns().size(); i++) {
+      String name = scan.columns().get(i);
+      if (name != null && scan.types().get(i).sql().equals("VARCHAR")) {
+        var column = source.statistics().columns().get(name);
+        if (column == null) {
+          textBytes += bytes / source.columns().size();
+        } else if (column.distinct() > DICTIONARY_VALUES_MAX) {
+          textBytes += rows * column.bytes();
+        }
+      }
+    }
+    return scan(rows, scan.columns().size())
+        + open(source.files().size())
+        + TEXT_BYTE_NS * (source.function().equals(TaskSql.READ_PARQUET) ? textBytes : bytes);
   }
 
   /** Opening the files of a table beyond the first, and reading their footers. */

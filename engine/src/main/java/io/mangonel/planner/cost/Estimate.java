@@ -3,6 +3,7 @@ package io.mangonel.planner.cost;
 import io.mangonel.planner.cost.TableSource.ColumnStatistics;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * What is guessed of a relation.
@@ -30,5 +31,15 @@ public record Estimate(double rows, List<ColumnStatistics> columns) {
     List<ColumnStatistics> all = new ArrayList<>(columns);
     all.addAll(further);
     return new Estimate(rows, all);
+  }
+
+  /**
+   * Returns the columns with no more values than rows, which still holds when a join repeats the
+   * rows.
+   */
+  List<ColumnStatistics> bounded() {
+    return IntStream.range(0, columns.size())
+        .mapToObj(i -> new ColumnStatistics(distinct(i), columns.get(i).bytes()))
+        .toList();
   }
 }

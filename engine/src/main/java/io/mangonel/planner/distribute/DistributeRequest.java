@@ -31,9 +31,6 @@ public record DistributeRequest(
   /** A smaller answer is there soon enough as a whole. */
   public static final double PARTS_FROM_ROWS = 400_000;
 
-  /** The least measured cost of exchanges and further stages. A cheaper query runs as one stage. */
-  public static final double ONE_STAGE_BELOW_MS = 150;
-
   /** A statement whose rows are its answer. */
   public DistributeRequest(
       Relation relation,
@@ -53,6 +50,11 @@ public record DistributeRequest(
         oneStageBelowMs,
         new StageOutput.Result(),
         PARTS_FROM_ROWS);
+  }
+
+  /** Whether cheap work stays in the stage that reads it. */
+  boolean savesStages() {
+    return joinMode == JoinMode.AUTO && oneStageBelowMs > 0;
   }
 
   /** Whether an answer of this many rows is to be made in parts. */

@@ -58,7 +58,7 @@ final class Distributor {
     this.tasks = cost.tasks();
   }
 
-  /** A common sub-plan. It becomes a stage when it is first read. */
+  /** A common sub-plan. It is distributed when it is first read. */
   private static final class Common {
     final Relation definition;
     @Nullable Located shared;
@@ -69,6 +69,12 @@ final class Distributor {
   }
 
   Located distribute(Relation relation) {
+    Located rows = locate(relation);
+    var _ = exchanges.effort(rows);
+    return rows;
+  }
+
+  private Located locate(Relation relation) {
     return switch (relation) {
       case Relation.Scan scan -> new Located(scan, distribution(scan), cardinality.scan(scan));
       case Relation.Values values ->

@@ -20,7 +20,16 @@ final class Exchanges {
   private final CostModel cost;
   private final List<StageDraft> drafts = new ArrayList<>();
 
-  Exchanges(Tables tables, CostModel cost) {
+  private final StageWork work;
+  private final boolean savesStages;
+  private int commons;
+
+  /**
+   * @param savesStages whether cheap work stays in the stage that reads it
+   */
+  Exchanges(Tables tables, CostModel cost, boolean savesStages) {
+    this.work = new StageWork(tables);
+    this.savesStages = savesStages;
     this.tables = tables;
     this.cost = cost;
   }
@@ -30,13 +39,24 @@ final class Exchanges {
     return List.copyOf(drafts);
   }
 
+  StageWork.Effort effort(Located rows) {
+    return work.of(rows);
+  }
+
+  /** Returns an id that no other common relation of the statement's stages has. */
+  int newCommonId() {
+    return ++commons;
+  }
+
   /** Brings all rows to one task. */
   Located gather(Located rows) {
     return switch (rows.distribution()) {
       case Distribution.Single _ -> rows;
       case Distribution.Broadcast _ -> single(rows);
       case Distribution.Random _, Distribution.Hash _ ->
-          read(cut(rows, EdgeKind.ALL), new Distribution.Single());
+          isQuickerAlone(rows)
+              ? undivided(rows, new Distribution.Single())
+              : read(cut(rows, EdgeKind.ALL), new Distribution.Single());
     };
   }
 
@@ -49,8 +69,7 @@ final class Exchanges {
       return new Located(rows.relation(), new Distribution.Broadcast(), rows.estimate());
     }
     if (replicationCost(rows) < cost.broadcast(rows.estimate())) {
-      return new Located(
-          ReplicatedScans.in(rows.relation()), new Distribution.Broadcast(), rows.estimate());
+      return undivided(rows, new Distribution.Broadcast());
     }
     return read(cut(rows, EdgeKind.ALL), new Distribution.Broadcast());
   }
@@ -79,8 +98,25 @@ final class Exchanges {
     return hash(rows, Columns.all(rows.types()));
   }
 
-  /** Computes rows once for several readers. Task p of each reader reads the output of task p. */
+  /**
+   * Computes rows for several readers. Cheap rows are computed by each task that reads them, and
+   * few rows go to all tasks. Otherwise task p of each reader reads the output of task p.
+   */
   Located share(Located rows) {
+    if (isQuickerAlone(rows) && Determinism.isDeterministic(rows.relation())) {
+      int id = newCommonId();
+      // The rows stay materialised, so that their readers' expressions see no others.
+      var common =
+          new Relation.Common(
+              id,
+              ReplicatedScans.in(rows.relation()),
+              new Relation.CommonReference(id, rows.types()));
+      work.alike(rows, common);
+      return new Located(common, new Distribution.Broadcast(), rows.estimate());
+    }
+    if (savesStages && CostModel.isSmall(rows.estimate())) {
+      return read(cut(rows, EdgeKind.ALL), new Distribution.Broadcast());
+    }
     Located source = rows.distribution() instanceof Distribution.Broadcast ? single(rows) : rows;
     EdgeKind kind = source.isPartitioned() ? EdgeKind.SAME : EdgeKind.ALL;
     return read(cut(source, kind), source.distribution());
@@ -118,6 +154,19 @@ final class Exchanges {
             .anyMatch(draft -> draft.name().equals(name) && draft.kind() == EdgeKind.ALL);
   }
 
+  private boolean isQuickerAlone(Located rows) {
+    return savesStages
+        && work.of(rows).movable()
+        && cost.isQuickerAlone(work.of(rows).ns(), rows.estimate());
+  }
+
+  /** What is right for any number of tasks is right for one that reads all files. */
+  private Located undivided(Located rows, Distribution distribution) {
+    Relation relation = ReplicatedScans.in(rows.relation());
+    work.alike(rows, relation);
+    return new Located(relation, distribution, rows.estimate());
+  }
+
   private static Located single(Located rows) {
     return new Located(rows.relation(), new Distribution.Single(), rows.estimate());
   }
@@ -133,10 +182,12 @@ final class Exchanges {
     return draft;
   }
 
-  private static Located read(StageDraft draft, Distribution distribution) {
+  private Located read(StageDraft draft, Distribution distribution) {
     Estimate estimate = draft.rows().estimate();
-    return new Located(
-        new Relation.Input(draft.name(), draft.rows().types()), distribution, estimate);
+    var rows =
+        new Located(new Relation.Input(draft.name(), draft.rows().types()), distribution, estimate);
+    work.input(rows, draft.kind() == EdgeKind.ALL);
+    return rows;
   }
 
   /**
@@ -151,12 +202,8 @@ final class Exchanges {
     if (relation instanceof Relation.Values) {
       return 0;
     }
-    if (relation instanceof Relation.Scan scan) {
-      TableSource source = tables.sources().get(scan.table());
-      if (source != null) {
-        return cost.replicate(source.statistics().rows(), scan.columns().size(), rows.estimate());
-      }
-    }
-    return Double.POSITIVE_INFINITY;
+    return work.of(rows).movable() && (savesStages || relation instanceof Relation.Scan)
+        ? cost.replicate(work.of(rows).ns(), rows.estimate())
+        : Double.POSITIVE_INFINITY;
   }
 }

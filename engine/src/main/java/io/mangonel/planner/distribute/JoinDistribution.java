@@ -24,7 +24,6 @@ final class JoinDistribution {
   private final Cardinality cardinality;
   private final CostModel cost;
   private final JoinMode mode;
-  private int reductions;
 
   JoinDistribution(Exchanges exchanges, Cardinality cardinality, CostModel cost, JoinMode mode) {
     this.exchanges = exchanges;
@@ -74,7 +73,8 @@ final class JoinDistribution {
             join.types());
     Join guarded = JoinGuard.guarded(relation, left.estimate(), right.estimate());
     Relation reduced =
-        SemiJoinReduction.reduced(guarded, left.estimate(), right.estimate(), ++reductions);
+        SemiJoinReduction.reduced(
+            guarded, left.estimate(), right.estimate(), exchanges.newCommonId());
     return new Located(reduced, distribution(join, sides), estimate);
   }
 

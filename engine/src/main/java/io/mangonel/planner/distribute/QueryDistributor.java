@@ -18,28 +18,80 @@ import io.mangonel.planner.stage.StagePlan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** A bound relation to stages: distributed bottom-up, cut at the exchanges, written as SQL. */
 public final class QueryDistributor {
   private static final double NS_PER_MS = 1e6;
 
+  /**
+   * Scans below this share of those that are always divided are not worth an estimate of the
+   * operators.
+   */
+  private static final double ESTIMATED_FROM_SHARE = 0.1;
+
   private QueryDistributor() {}
 
   public static DistributeOutcome distribute(DistributeRequest request) {
     try {
-      int tasks = tasks(request);
+      int tasksMax = tasksMax(request);
+      boolean cheap =
+          request.joinMode() == JoinMode.AUTO && scanMs(request) < request.oneStageBelowMs();
+      int tasks = cheap ? 1 : tasksMax;
       Optional<AnswerCut> cut = AnswerCut.of(request, tasks);
       if (cut.isPresent()) {
         return new DistributeOutcome.Stages(inParts(request, cut.get(), tasks));
       }
-      return new DistributeOutcome.Stages(tasks == 1 ? oneStage(request) : stages(request, tasks));
+      if (tasks > 1) {
+        return new DistributeOutcome.Stages(stages(request, cut(request, tasks), tasks));
+      }
+      return new DistributeOutcome.Stages(
+          forItsOperators(request, tasksMax).orElseGet(() -> oneStage(request)));
     } catch (Undistributable e) {
       return new DistributeOutcome.Unsupported(e.reason());
     }
   }
 
+  /** Returns stages for a statement whose scans are cheap, if its joins and groups are not. */
+  private static Optional<QueryPlan> forItsOperators(DistributeRequest request, int tasks) {
+    if (tasks == 1
+        || scanMs(request) < request.oneStageBelowMs() * ESTIMATED_FROM_SHARE
+        || !buildsTables(request.relation())) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(cut(request, tasks))
+          .filter(Distributed::worthwhile)
+          .map(cut -> stages(request, cut, tasks));
+    } catch (Undistributable onlyInOneStage) {
+      return Optional.empty();
+    }
+  }
+
+  private static boolean buildsTables(Relation relation) {
+    return relation instanceof Relation.Join
+        || (relation instanceof Relation.Aggregate aggregate && !aggregate.groups().isEmpty())
+        || relation.inputs().stream().anyMatch(QueryDistributor::buildsTables);
+  }
+
+  private static boolean isWorthwhile(
+      DistributeRequest request, CostModel cost, Exchanges exchanges, Located answer) {
+    double scansNs = 0;
+    double operatorsNs = 0;
+    double elapsedNs = 0;
+    for (Located rows :
+        Stream.concat(exchanges.drafts().stream().map(StageDraft::rows), Stream.of(answer))
+            .toList()) {
+      StageWork.Effort effort = exchanges.effort(rows);
+      scansNs += effort.scansNs();
+      operatorsNs += effort.operatorsNs();
+      elapsedNs += cost.elapsed(effort.ns(), rows.estimate(), rows.isPartitioned());
+    }
+    return CostModel.isWorthStages(scansNs, operatorsNs, elapsedNs, request.oneStageBelowMs());
+  }
+
   /** A stage has one task per slot, but no more tasks than the largest table has parts. */
-  private static int tasks(DistributeRequest request) {
+  private static int tasksMax(DistributeRequest request) {
     int parts = 1;
     for (Relation.Scan scan : request.relation().scans()) {
       TableSource source = request.tables().sources().get(scan.table());
@@ -47,8 +99,7 @@ public final class QueryDistributor {
         parts = Math.max(parts, ScanSplits.parts(source));
       }
     }
-    boolean one = scanMs(request) < request.oneStageBelowMs();
-    return request.joinMode() == JoinMode.AUTO && one ? 1 : Math.min(request.slots(), parts);
+    return Math.min(request.slots(), parts);
   }
 
   /** Estimated CPU time of all scans. */
@@ -105,8 +156,10 @@ public final class QueryDistributor {
    * @param stages the stages before the last, producers first
    * @param answer what the last stage computes
    * @param colocation how the tables that it reads are divided
+   * @param worthwhile whether these stages are estimated to be quicker than one
    */
-  record Distributed(List<StageDraft> stages, Located answer, Colocation colocation) {
+  record Distributed(
+      List<StageDraft> stages, Located answer, Colocation colocation, boolean worthwhile) {
     Distributed {
       stages = List.copyOf(stages);
     }
@@ -117,7 +170,7 @@ public final class QueryDistributor {
    */
   static Distributed cut(DistributeRequest request, int tasks) {
     CostModel cost = new CostModel(tasks);
-    Exchanges exchanges = new Exchanges(request.tables(), cost);
+    Exchanges exchanges = new Exchanges(request.tables(), cost, request.savesStages());
     Colocation colocation = Colocation.of(request.relation(), request.tables(), tasks);
     Distributor distributor =
         new Distributor(
@@ -132,11 +185,11 @@ public final class QueryDistributor {
         request.apart()
             || (request.wantsParts(rows.estimate().rows()) && tasks <= AnswerCut.PARTS_MAX);
     Located answer = apart && rows.isPartitioned() ? rows : exchanges.gather(rows);
-    return new Distributed(exchanges.drafts(), answer, colocation);
+    return new Distributed(
+        exchanges.drafts(), answer, colocation, isWorthwhile(request, cost, exchanges, answer));
   }
 
-  private static QueryPlan stages(DistributeRequest request, int tasks) {
-    Distributed distributed = cut(request, tasks);
+  private static QueryPlan stages(DistributeRequest request, Distributed distributed, int tasks) {
     List<StageDraft> drafts = distributed.stages();
     Located answer = distributed.answer();
     StageWriter writer =
@@ -178,7 +231,7 @@ public final class QueryDistributor {
           new ResultColumn(
               request.columnNames().get(i), types.get(i).sql(), ClientType.of(types.get(i)).sql()));
     }
-    boolean small = stages.size() == 1 && scanMs(request) < DistributeRequest.ONE_STAGE_BELOW_MS;
+    boolean small = stages.size() == 1 && scanMs(request) < CostModel.ONE_STAGE_BELOW_MS;
     return QueryPlan.of(stages, columns, null, small);
   }
 }

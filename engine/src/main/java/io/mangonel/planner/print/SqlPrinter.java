@@ -11,7 +11,9 @@ import io.mangonel.planner.print.Block.Order;
 import io.mangonel.planner.print.Block.Output;
 import io.mangonel.planner.print.Block.Phase;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 import java.util.stream.Gatherers;
@@ -29,6 +31,10 @@ public final class SqlPrinter {
   private static final Pattern PLAIN_COLUMN = Pattern.compile("[a-z][a-z0-9]*(_[a-z0-9]+)+");
 
   private final List<String> commons = new ArrayList<>();
+
+  /** Each reader of a common relation may bring its definition along. */
+  private final Map<Integer, Relation> defined = new HashMap<>();
+
   private final JoinPrinter joins = new JoinPrinter(this);
   private final BiConsumer<String, Expression.Origin> casts;
   private int aliases;
@@ -103,8 +109,10 @@ public final class SqlPrinter {
         yield block;
       }
       case Relation.Common(var id, var definition, var input) -> {
-        String query = block(definition).render();
-        commons.add(commonName(id) + " AS MATERIALIZED " + Layout.subquery(query));
+        if (!definition.equals(defined.put(id, definition))) {
+          String query = block(definition).render();
+          commons.add(commonName(id) + " AS MATERIALIZED " + Layout.subquery(query));
+        }
         yield block(input);
       }
       case Relation.CommonReference(var id, var types) ->

@@ -63,7 +63,7 @@ final class JoinPruning {
     if (join.joinType() == JoinType.MARK) {
       kept.add(leftWidth);
     }
-    return new Pruned(over(join, left, right, kept), kept);
+    return new Pruned(NullChecks.dropped(over(join, left, right, kept)), kept);
   }
 
   private static Join over(Join join, Pruned left, Pruned right, List<Integer> kept) {

@@ -1,6 +1,7 @@
 package io.mangonel.planner.split;
 
 import io.mangonel.planner.ir.Relation;
+import io.mangonel.planner.ir.TableNames;
 
 /** Scans that read all of their files in every task, told apart by their table's name. */
 public final class ReplicatedScans {
@@ -9,17 +10,9 @@ public final class ReplicatedScans {
 
   private ReplicatedScans() {}
 
-  /** The same filters and projections over replicated scans. */
+  /** Returns the same operators over replicated scans. */
   public static Relation in(Relation relation) {
-    return switch (relation) {
-      case Relation.Scan scan ->
-          new Relation.Scan(scan.table() + MARK, scan.columns(), scan.types(), scan.filters());
-      case Relation.Filter filter -> new Relation.Filter(in(filter.input()), filter.conditions());
-      case Relation.Project project ->
-          new Relation.Project(in(project.input()), project.expressions());
-      case Relation.Values values -> values;
-      default -> throw new IllegalStateException("not a scan: " + relation);
-    };
+    return TableNames.replaced(relation, name -> table(name) + MARK);
   }
 
   public static boolean isReplicated(String table) {

@@ -2,6 +2,8 @@ package io.mangonel.planner.distribute;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mangonel.planner.cost.TableSource;
+import io.mangonel.planner.cost.Tables;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.read.ReadOutcome;
 import io.mangonel.planner.stage.QueryPlan;
@@ -19,14 +21,17 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The statements of the dialect corpus over Parquet files of the same rows: distributed, they
@@ -154,6 +159,53 @@ class CorpusDistributedTest {
     assertThat(joinsInParts >= JOINS_IN_PARTS_MIN)
         .as("%s joins in parts", joinsInParts)
         .isEqualTo(inParts);
+  }
+
+  /** With made-up sizes the planner keeps other parts of each statement in one stage. */
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3})
+  void answersAsDuckDbWhateverTheEstimates(long seed) throws SQLException, IOException {
+    var random = new Random(seed);
+    List<String> wrong = new ArrayList<>();
+    Set<Integer> stageCounts = new TreeSet<>();
+    for (String file : List.of("aggregate", "cte", "join", "setop", "subquery", "window")) {
+      for (String sql : statements("/sql/" + file + ".sql")) {
+        if (!sql.contains("POSITIONAL")
+            && planning.read(sql) instanceof ReadOutcome.Plan(var relation)) {
+          var plain = Planning.request(relation, resized(random), 2, JoinMode.AUTO, false);
+          var request =
+              new DistributeRequest(
+                  plain.relation(),
+                  plain.columnNames(),
+                  plain.tables(),
+                  plain.prelude(),
+                  2,
+                  JoinMode.AUTO,
+                  Double.MIN_VALUE);
+          if (QueryDistributor.distribute(request) instanceof DistributeOutcome.Stages(var plan)) {
+            stageCounts.add(plan.stages().size());
+            compare(sql, plan, Files.createTempDirectory(directory, "work"), wrong);
+          }
+        }
+      }
+    }
+    assertThat(wrong).isEmpty();
+    assertThat(stageCounts).contains(1, 2, 3);
+  }
+
+  private Tables resized(Random random) {
+    Map<String, TableSource> sources = new TreeMap<>(planning.tables().sources());
+    sources.replaceAll(
+        (name, old) ->
+            new TableSource(
+                name,
+                old.function(),
+                old.options(),
+                old.columns(),
+                old.files(),
+                new TableSource.TableStatistics(
+                    Math.pow(10, random.nextInt(2, 8)), old.statistics().columns())));
+    return new Tables(sources, planning.tables().selectivity());
   }
 
   private void compare(String sql, QueryPlan plan, Path files, List<String> wrong)

@@ -2,6 +2,7 @@ package io.mangonel.planner.distribute;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mangonel.planner.cost.CostModel;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.read.ReadOutcome;
 import java.nio.file.Path;
@@ -19,11 +20,9 @@ class SmallStatementsTest {
   @Test
   void aStatementThatReadsLittleIsOneStage() throws Exception {
     try (Planning planning = SmallTables.in(directory)) {
-      assertThat(stages(planning, JoinMode.AUTO, DistributeRequest.ONE_STAGE_BELOW_MS))
-          .isEqualTo(1);
+      assertThat(stages(planning, JoinMode.AUTO, CostModel.ONE_STAGE_BELOW_MS)).isEqualTo(1);
       assertThat(stages(planning, JoinMode.AUTO, 0)).isGreaterThan(1);
-      assertThat(stages(planning, JoinMode.HASH, DistributeRequest.ONE_STAGE_BELOW_MS))
-          .isGreaterThan(1);
+      assertThat(stages(planning, JoinMode.HASH, CostModel.ONE_STAGE_BELOW_MS)).isGreaterThan(1);
     }
   }
 
