@@ -13,13 +13,16 @@ import io.mangonel.objectstore.StoreSettings;
 import io.mangonel.scheduler.warmup.WarmUp;
 import io.mangonel.tpch.GenerationResult;
 import io.mangonel.tpch.TpchGenerator;
+import io.mangonel.tpch.TpchQueries;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -45,6 +48,7 @@ final class RehearseCommand implements Callable<Integer> {
   private static final long MEMORY_BYTES = 256L << 20;
 
   private static final int SMALL_STATEMENTS = 2_000;
+  private static final int SAVED_ROWS = 10_000;
 
   /** On a slow machine they are fewer. */
   private static final Duration SMALL_MAX = Duration.ofSeconds(15);
@@ -65,26 +69,55 @@ final class RehearseCommand implements Callable<Integer> {
     ServerLogging.toFile(new LogOptions(), directory, "rehearsal");
     EndSignals.onFirst(() -> {});
     Path data = data();
-    SchedulerProcess scheduler =
-        SchedulerProcess.start(
-            SchedulerCommand.config(
-                "127.0.0.1",
-                0,
-                "rocksdb:" + directory.root().resolve("state"),
-                List.of(data),
-                new JobOptions()),
-            0);
-    try (EmbeddedCluster cluster =
-        EmbeddedCluster.start(scheduler, executors("work"), List.of(data), StoreSettings.NONE)) {
-      DemoQueries.createViews(cluster.address(), data);
-      PrintStream nowhere =
-          new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
-      new DemoQueries(cluster.address(), data, nowhere).run();
-      askOften(cluster.address(), data);
+    try (var bucket = new RehearsalBucket(data)) {
+      askCluster(data, bucket.settings());
     }
     new TakeoverRehearsal(data, executors("takeover")).run(TAKEOVERS_MAX);
     var _ = WarmUp.run();
     return 0;
+  }
+
+  private void askCluster(Path data, StoreSettings stores) throws IOException {
+    SchedulerProcess scheduler =
+        SchedulerProcess.start(
+            SchedulerCommand.config(
+                    "127.0.0.1",
+                    0,
+                    "rocksdb:" + directory.root().resolve("state"),
+                    List.of(data),
+                    new JobOptions())
+                .withStores(stores),
+            0);
+    try (EmbeddedCluster cluster =
+        EmbeddedCluster.start(scheduler, executors("work"), List.of(data), stores)) {
+      DemoQueries.createViews(cluster.address(), data);
+      PrintStream nowhere =
+          new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
+      new DemoQueries(cluster.address(), data, nowhere).run();
+      askLarge(cluster.address(), data);
+      askOften(cluster.address(), data);
+    }
+  }
+
+  /** Runs statements of several stages over objects, and one over a text that must be converted. */
+  private static void askLarge(HostAndPort address, Path data) throws IOException {
+    Files.writeString(
+        data.resolve("saved.csv"),
+        "day;price;name\n" + "13.01.2024;1.234,50;Müller\n".repeat(SAVED_ROWS),
+        StandardCharsets.ISO_8859_1);
+    var settings = new TreeMap<>(Map.of("mangonel_join_mode", "broadcast"));
+    try (var connection =
+        SchedulerConnection.forStatements(address, "large", data.toString(), settings)) {
+      connection.run("SELECT max(price) FROM 'saved.csv'");
+      for (String table : TpchGenerator.TABLES) {
+        connection.run(
+            "CREATE TEMP VIEW %s AS FROM '%s/%s/*.parquet'"
+                .formatted(table, RehearsalBucket.URL, table));
+      }
+      for (int query = 1; query <= TpchQueries.COUNT; query++) {
+        connection.run(TpchQueries.text(query));
+      }
+    }
   }
 
   private EmbeddedCluster.Executors executors(String work) {

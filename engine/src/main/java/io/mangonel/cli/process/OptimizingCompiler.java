@@ -22,8 +22,8 @@ public final class OptimizingCompiler {
   /** Linux keeps 15 characters of "C2 CompilerThread0". */
   private static final String NAME = "C2 CompilerThre";
 
-  /** As much as tasks that take long. */
-  static final int MORE_NICENESS = 10;
+  /** It gets an eighth of a core that a long task wants, too. */
+  static final int MORE_NICENESS = 19;
 
   private OptimizingCompiler() {}
 
