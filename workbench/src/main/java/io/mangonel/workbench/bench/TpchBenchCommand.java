@@ -5,8 +5,11 @@ import io.mangonel.cli.options.ExchangeOptions;
 import io.mangonel.cli.options.StoreOptions;
 import io.mangonel.objectstore.StoreSettings;
 import io.mangonel.planner.distribute.JoinMode;
+import io.mangonel.tpch.TpchGenerator;
 import io.mangonel.tpch.TpchQueries;
 import io.mangonel.workbench.contest.Resources;
+import io.mangonel.workbench.verify.Suite;
+import io.mangonel.workbench.verify.TpcdsSuite;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.List;
@@ -58,7 +61,7 @@ final class TpchBenchCommand implements Callable<Integer> {
       names = "--queries",
       split = ",",
       paramLabel = "N",
-      description = "Numbers from 1 to 22. Default: all.")
+      description = "Numbers from 1 to 22, or to 99 for TPC-DS. Default: all.")
   private List<Integer> queries = List.of();
 
   @Option(
@@ -71,21 +74,46 @@ final class TpchBenchCommand implements Callable<Integer> {
   @Option(names = "--json", paramLabel = "FILE", description = "Where to write the figures, too.")
   private @Nullable Path json;
 
+  @Option(
+      names = "--why",
+      description =
+          "Show each query's plan with its times, of plain DuckDB and of several executors.")
+  private boolean why;
+
+  @Option(names = "--tpcds", description = "Run TPC-DS in place of TPC-H.")
+  private boolean tpcds;
+
   /** Made by picocli. */
   TpchBenchCommand() {}
 
   @Override
   public Integer call() {
     PrintStream out = System.out;
+    int count = tpcds ? TpcdsSuite.QUERIES : TpchQueries.COUNT;
     List<Integer> chosen =
-        queries.isEmpty() ? IntStream.rangeClosed(1, TpchQueries.COUNT).boxed().toList() : queries;
-    chosen.forEach(query -> ClusterOptions.between("--queries", query, TpchQueries.COUNT));
+        queries.isEmpty() ? IntStream.rangeClosed(1, count).boxed().toList() : queries;
+    chosen.forEach(query -> ClusterOptions.between("--queries", query, count));
     int times = ClusterOptions.between("--runs", runs, BenchLimits.RUNS_MAX);
     StoreSettings stores = exchange.addTo(store.settings(List.of()));
-    TpchData found = TpchData.at(dataDirectory(), scaleFactor, out);
+    double scale = scaleFactor == null ? 1 : scaleFactor;
+    Path directory =
+        data == null ? cluster.root().resolve((tpcds ? "tpcds-sf" : "tpch-sf") + scale) : data;
+    Suite suite;
+    if (tpcds) {
+      suite = TpcdsSuite.make(directory.toAbsolutePath(), scale);
+    } else {
+      TpchData found = TpchData.at(directory, scaleFactor, out);
+      scale = found.scaleFactor();
+      suite =
+          new Suite(
+              found.directory(),
+              TpchGenerator.createViews(found.directory()),
+              IntStream.rangeClosed(1, count).mapToObj(TpchQueries::text).toList());
+    }
     var setup =
         new TpchReport.Setup(
-            found.scaleFactor(),
+            tpcds ? "TPC-DS" : "TPC-H",
+            scale,
             cluster.executors(),
             cluster.memoryMb(),
             times,
@@ -95,8 +123,8 @@ final class TpchBenchCommand implements Callable<Integer> {
     try (Resources resources = Resources.in(cluster.root())) {
       List<String> flags =
           setup.exchange() ? resources.add(new BenchExchange(stores)).flags() : List.of();
-      var benchmark = new TpchBenchmark(setup, found, cluster.timeLimitMs(), resources, flags);
-      report = benchmark.run(chosen, out);
+      var benchmark = new TpchBenchmark(setup, suite, cluster.timeLimitMs(), resources, flags);
+      report = benchmark.run(chosen, why, out);
     }
     if (json != null) {
       JsonFile.write(json, report.json());
@@ -106,10 +134,5 @@ final class TpchBenchCommand implements Callable<Integer> {
       throw CommandFailure.failed("not every query was answered as by plain DuckDB");
     }
     return 0;
-  }
-
-  private Path dataDirectory() {
-    double wanted = scaleFactor == null ? 1 : scaleFactor;
-    return data == null ? cluster.root().resolve("tpch-sf" + wanted) : data;
   }
 }

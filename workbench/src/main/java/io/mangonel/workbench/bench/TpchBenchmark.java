@@ -1,14 +1,13 @@
 package io.mangonel.workbench.bench;
 
 import io.mangonel.cli.demo.Host;
-import io.mangonel.tpch.TpchGenerator;
-import io.mangonel.tpch.TpchQueries;
 import io.mangonel.workbench.contest.ClusterClient;
 import io.mangonel.workbench.contest.ContestAnswer;
 import io.mangonel.workbench.contest.ContestCluster;
 import io.mangonel.workbench.contest.Contestant;
 import io.mangonel.workbench.contest.PlainDuckDb;
 import io.mangonel.workbench.contest.Resources;
+import io.mangonel.workbench.verify.Suite;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,32 +22,32 @@ final class TpchBenchmark {
   private static final String JOIN_MODE = "mangonel_join_mode";
 
   private final TpchReport.Setup setup;
-  private final TpchData data;
+  private final Suite suite;
   private final long limitMs;
   private final Resources resources;
   private final List<String> serverFlags;
 
   TpchBenchmark(
       TpchReport.Setup setup,
-      TpchData data,
+      Suite suite,
       long limitMs,
       Resources resources,
       List<String> serverFlags) {
     this.setup = setup;
-    this.data = data;
+    this.suite = suite;
     this.limitMs = limitMs;
     this.resources = resources;
     this.serverFlags = serverFlags;
   }
 
   /** Prints a line after each query, and the totals. */
-  TpchReport run(List<Integer> queries, PrintStream out) {
+  TpchReport run(List<Integer> queries, boolean why, PrintStream out) {
     int threads = setup.executors();
     out.println(setup.describe());
     PlainDuckDb plain =
         resources.add(
             PlainDuckDb.open(threads, setup.memoryMb(), resources.directory().resolve("spill")));
-    TpchGenerator.createViews(data.directory()).forEach(plain::execute);
+    suite.views().forEach(plain::execute);
     ClusterClient one = startCluster("one", 1, threads, setup.memoryMb());
     ClusterClient several = startCluster("several", threads, 1, setup.memoryMb() / threads);
     for (Contestant contestant : List.of(plain, one, several)) {
@@ -61,6 +60,10 @@ final class TpchBenchmark {
       lines.add(line);
       out.println(line.text());
       line.problems().forEach(problem -> out.println("     " + problem));
+      if (why) {
+        explain(query, plain, out);
+        explain(query, several, out);
+      }
     }
     TpchReport report = new TpchReport(setup, lines);
     out.println(report.summary());
@@ -71,13 +74,13 @@ final class TpchBenchmark {
     ContestCluster cluster =
         ContestCluster.start(
             new ContestCluster.Setup(
-                name, resources.directory(), data.directory(), executors, threads, memoryMb),
+                name, resources.directory(), suite.data(), executors, threads, memoryMb),
             Host.LOCAL,
             serverFlags,
             resources);
     String mode = setup.joinMode().toLowerCase(Locale.ROOT);
     ClusterClient client = resources.add(cluster.connect("bench", Map.of(JOIN_MODE, mode)));
-    for (String view : TpchGenerator.createViews(data.directory())) {
+    for (String view : suite.views()) {
       expectAnswer(client, view);
     }
     return client;
@@ -86,9 +89,18 @@ final class TpchBenchmark {
   private void warmUp(Contestant contestant) {
     expectAnswer(
         contestant,
-        TpchGenerator.TABLES.stream()
-            .map(table -> "SELECT count(*) FROM " + table)
+        suite.views().stream()
+            .map(view -> "SELECT count(*) FROM (" + view.split(" AS ", 2)[1] + ")")
             .collect(Collectors.joining(" UNION ALL ")));
+  }
+
+  private void explain(int query, Contestant contestant, PrintStream out) {
+    String sql = "EXPLAIN ANALYZE " + suite.statements().get(query - 1);
+    out.printf("%n-- query %s on %s%n", query, contestant.name());
+    Outcome.expectAnswer(contestant, sql, limitMs)
+        .answer()
+        .rows()
+        .forEach(row -> out.println(row.getLast()));
   }
 
   private void expectAnswer(Contestant contestant, String sql) {
@@ -100,23 +112,25 @@ final class TpchBenchmark {
     List<Outcome> byPlain = new ArrayList<>();
     List<Outcome> byOne = new ArrayList<>();
     List<Outcome> bySeveral = new ArrayList<>();
-    int stages = 0;
-    String sql = TpchQueries.text(query);
+    List<Double> schedulerMs = new ArrayList<>();
+    String sql = suite.statements().get(query - 1);
     for (int run = 0; run < setup.runs(); run++) {
       byPlain.add(Outcome.of(plain, sql, limitMs));
       byOne.add(Outcome.of(one, sql, limitMs));
+      long beforeMs = several.schedulerCpuMs();
       bySeveral.add(Outcome.of(several, sql, limitMs));
-      stages = several.stagesOfNewestJob();
+      schedulerMs.add((double) (several.schedulerCpuMs() - beforeMs));
     }
     @Nullable ContestAnswer expected = firstAnswer(byPlain).orElse(null);
     return new TpchReport.Line(
         query,
         expected == null ? 0 : expected.rows().size(),
         expected == null ? "" : expected.checksum(),
-        stages,
+        several.stagesOfNewestJob(),
         TpchReport.Cell.of(byPlain, expected),
         TpchReport.Cell.of(byOne, expected),
-        TpchReport.Cell.of(bySeveral, expected));
+        TpchReport.Cell.of(bySeveral, expected),
+        Figures.median(schedulerMs));
   }
 
   private static Optional<ContestAnswer> firstAnswer(List<Outcome> outcomes) {

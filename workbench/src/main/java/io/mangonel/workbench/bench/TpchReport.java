@@ -18,7 +18,16 @@ record TpchReport(Setup setup, List<Line> lines) {
 
   /** Above the lines: times in milliseconds. */
   static final String HEADER =
-      row("q", "rows", "plain", "one", "several", "one/p", "sev/p", "stages", "answers");
+      row(
+          "q",
+          "rows",
+          "plain",
+          "one",
+          "several",
+          "one/p",
+          "sev/p",
+          "stages",
+          cpu("cpu:plain", "exec", "sched") + "answers");
 
   TpchReport {
     lines = List.copyOf(lines);
@@ -29,6 +38,7 @@ record TpchReport(Setup setup, List<Line> lines) {
    * @param memoryMb of each contestant, all executors together
    */
   record Setup(
+      String suite,
       double scaleFactor,
       int executors,
       long memoryMb,
@@ -39,10 +49,12 @@ record TpchReport(Setup setup, List<Line> lines) {
     String describe() {
       return String.format(
           Locale.ROOT,
-          "TPC-H scale factor %s, %s, join mode %s, %d MB each%s%n"
+          "%s scale factor %s, %s, join mode %s, %d MB each%s%n"
               + "plain    one DuckDB with %d threads, in this process%n"
               + "one      a scheduler and one executor with %d threads%n"
-              + "several  a scheduler and %d executors with 1 thread each%n",
+              + "several  a scheduler and %d executors with 1 thread each%n"
+              + "cpu      of plain DuckDB, and of the executors and the scheduler of several%n",
+          suite,
           number(scaleFactor),
           runs == 1 ? "1 run" : "median of " + runs + " runs",
           joinMode.toLowerCase(Locale.ROOT),
@@ -108,9 +120,17 @@ record TpchReport(Setup setup, List<Line> lines) {
    * @param rows of the answer
    * @param checksum of its exact columns
    * @param stages on several executors
+   * @param schedulerCpuMs the scheduler's share of the processor time of {@code several}
    */
   record Line(
-      int query, int rows, String checksum, int stages, Cell plain, Cell one, Cell several) {
+      int query,
+      int rows,
+      String checksum,
+      int stages,
+      Cell plain,
+      Cell one,
+      Cell several,
+      double schedulerCpuMs) {
     boolean isComplete() {
       return plain.ms != null && one.ms != null && several.ms != null;
     }
@@ -125,7 +145,11 @@ record TpchReport(Setup setup, List<Line> lines) {
           ratio(one.ratioTo(plain)),
           ratio(several.ratioTo(plain)),
           stages,
-          isComplete() ? "same " + checksum : "NOT THE SAME");
+          cpu(
+                  Math.round(plain.cpuMs),
+                  Math.round(Math.max(0, several.cpuMs - schedulerCpuMs)),
+                  Math.round(schedulerCpuMs))
+              + (isComplete() ? "same " + checksum : "NOT THE SAME"));
     }
 
     /** One line for each contestant without right answers. */
@@ -190,8 +214,8 @@ record TpchReport(Setup setup, List<Line> lines) {
         time(Optional.of(totalCpu(complete, Line::plain))),
         time(Optional.of(totalCpu(complete, Line::one))),
         time(Optional.of(totalCpu(complete, Line::several))),
-        "",
-        "",
+        ratio(Optional.of(totalCpu(complete, Line::one) / totalCpu(complete, Line::plain))),
+        ratio(Optional.of(totalCpu(complete, Line::several) / totalCpu(complete, Line::plain))),
         "",
         "processor time of all processes");
   }
@@ -213,6 +237,7 @@ record TpchReport(Setup setup, List<Line> lines) {
   JsonNode json() {
     ObjectNode node =
         JSON.createObjectNode()
+            .put("suite", setup.suite())
             .put("scale_factor", setup.scaleFactor())
             .put("executors", setup.executors())
             .put("memory_mb", setup.memoryMb())
@@ -227,6 +252,7 @@ record TpchReport(Setup setup, List<Line> lines) {
               .put("query", line.query())
               .put("rows", line.rows())
               .put("checksum", line.checksum())
+              .put("scheduler_cpu_ms", line.schedulerCpuMs())
               .put("stages", line.stages());
       one.set("plain", json(line.plain()));
       one.set("one", json(line.one()));
@@ -261,6 +287,10 @@ record TpchReport(Setup setup, List<Line> lines) {
 
   private static String ratio(Optional<Double> ratio) {
     return ratio.map(value -> String.format(Locale.ROOT, "%.2f", value)).orElse("-");
+  }
+
+  private static String cpu(Object... cells) {
+    return String.format(Locale.ROOT, "%9s %6s %6s  ", cells);
   }
 
   private static String row(Object... cells) {

@@ -55,6 +55,11 @@ public final class ClusterClient implements Contestant {
     return cluster.cpuMs();
   }
 
+  /** Returns the schedulers' share of {@link #cpuMs}. */
+  public long schedulerCpuMs() {
+    return cluster.schedulerCpuMs();
+  }
+
   @Override
   public void close() {
     connection.close();

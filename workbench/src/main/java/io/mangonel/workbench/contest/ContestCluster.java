@@ -163,11 +163,19 @@ public final class ContestCluster implements AutoCloseable {
   }
 
   public synchronized long cpuMs() {
-    return children.stream()
+    return cpuMs(children);
+  }
+
+  private static long cpuMs(List<ChildProcess> processes) {
+    return processes.stream()
         .flatMap(child -> ProcessHandle.of(child.pid()).stream())
         .flatMap(process -> process.info().totalCpuDuration().stream())
         .mapToLong(Duration::toMillis)
         .sum();
+  }
+
+  synchronized long schedulerCpuMs() {
+    return cpuMs(children.subList(0, setup.schedulers()));
   }
 
   @Override

@@ -10,10 +10,10 @@ import java.util.List;
  * @param views {@code CREATE VIEW} statements for the tables that the statements name
  * @param statements one that begins with {@code -- ordered} gives its rows in one order
  */
-record Suite(Path data, List<String> views, List<String> statements) {
+public record Suite(Path data, List<String> views, List<String> statements) {
   private static final String ORDERED = "-- ordered";
 
-  Suite {
+  public Suite {
     views = List.copyOf(views);
     statements = List.copyOf(statements);
   }

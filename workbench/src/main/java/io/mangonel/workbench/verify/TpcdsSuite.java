@@ -15,9 +15,9 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /** The 99 queries of TPC-DS, which the jar of Trino's benchmarks has. */
-final class TpcdsSuite {
+public final class TpcdsSuite {
   static final double SCALE_FACTOR = 0.01;
-  static final int QUERIES = 99;
+  public static final int QUERIES = 99;
 
   private static final long MEMORY_MB = 1_000;
 
@@ -30,7 +30,8 @@ final class TpcdsSuite {
 
   private TpcdsSuite() {}
 
-  static Suite make(Path directory, double scaleFactor) {
+  /** Makes the tables below {@code directory}, unless they are complete. */
+  public static Suite make(Path directory, double scaleFactor) {
     Path data = directory.resolve("data");
     try (PlainDuckDb duckDb = PlainDuckDb.open(1, MEMORY_MB, directory.resolve("none"))) {
       List<String> views = TpcdsTables.write(scaleFactor, data, duckDb);

@@ -38,8 +38,15 @@ final class TpcdsTables {
   static List<String> write(double scaleFactor, Path directory, PlainDuckDb duckDb) {
     List<Table> tables =
         Table.getBaseTables().stream().filter(table -> table != Table.DBGEN_VERSION).toList();
+    List<String> views = tables.stream().map(table -> view(table, directory)).toList();
+    Path complete = directory.resolve("scale-factor");
     ExecutorService writers = Executors.newFixedThreadPool(WRITERS);
     try {
+      if (Files.exists(complete)
+          && Files.readString(complete).equals(String.valueOf(scaleFactor))) {
+        return views;
+      }
+      Files.deleteIfExists(complete);
       List<Future<?>> written = new ArrayList<>();
       for (Table table : tables) {
         Session session =
@@ -50,6 +57,7 @@ final class TpcdsTables {
       for (Future<?> table : written) {
         table.get();
       }
+      Files.writeString(complete, String.valueOf(scaleFactor));
     } catch (IOException | ExecutionException e) {
       throw CommandFailure.failed("cannot make the tables: " + e.getMessage());
     } catch (InterruptedException e) {
@@ -58,7 +66,7 @@ final class TpcdsTables {
     } finally {
       writers.shutdownNow();
     }
-    return tables.stream().map(table -> view(table, directory)).toList();
+    return views;
   }
 
   private static String view(Table table, Path directory) {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /** The arithmetic and the text of the reports; nothing is timed here. */
 class TpchReportTest {
   private static final TpchReport.Setup SETUP =
-      new TpchReport.Setup(0.1, 2, 12_000, 1, "AUTO", false);
+      new TpchReport.Setup("TPC-H", 0.1, 2, 12_000, 1, "AUTO", false);
   private static final ContestAnswer ANSWER =
       new ContestAnswer(List.of(List.of("a", new BigDecimal("1.50")), List.of("b", 2.0)));
 
@@ -78,12 +78,14 @@ class TpchReportTest {
             TpchReport.HEADER + "\n" + report.lines().getFirst().text() + "\n" + report.summary())
         .isEqualTo(
             """
-              q    rows      plain        one    several  one/p  sev/p  stages  answers
-              1       2        100        200         50   2.00   0.50       4  same c0ffee00
+              q    rows      plain        one    several  one/p  sev/p  stages \
+             cpu:plain   exec  sched  answers
+              1       2        100        200         50   2.00   0.50       4 \
+                   200     90     10  same c0ffee00
             sum                200        250        250   1.25   1.25          2 of 3 queries the same
             geo                                            1.00   1.00          geometric mean of the ratios
-            cpu                400        500        500 \
-                                   processor time of all processes""");
+            cpu                400        500        500   1.25   1.25          processor time of all processes\
+            """);
     assertThat(report.isAllRight()).isFalse();
     assertThat(report.lines().get(2).problems()).containsExactly("one: failed: no");
     assertThat(report.lines().get(2).text()).endsWith("NOT THE SAME");
@@ -119,6 +121,6 @@ class TpchReportTest {
 
   private static TpchReport.Line line(
       int query, TpchReport.Cell plain, TpchReport.Cell one, TpchReport.Cell several) {
-    return new TpchReport.Line(query, 2, "c0ffee00", 4, plain, one, several);
+    return new TpchReport.Line(query, 2, "c0ffee00", 4, plain, one, several, 10);
   }
 }
