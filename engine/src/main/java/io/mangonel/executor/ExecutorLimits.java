@@ -62,7 +62,9 @@ public record ExecutorLimits(
     return new ExecutorLimits(
         AgentLimits.DEFAULTS,
         TaskLimits.DEFAULTS,
-        (long) (freeBytes * SPILL_SHARE),
+        Math.min(
+            (long) (freeBytes * SPILL_SHARE),
+            MemoryShares.ofThisProcess().spillBytes(workDirectory)),
         Math.min(ShuffleLimits.CACHE_BYTES_DEFAULT, freeBytes / 4),
         true);
   }

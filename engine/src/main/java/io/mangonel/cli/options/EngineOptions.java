@@ -1,5 +1,6 @@
 package io.mangonel.cli.options;
 
+import io.mangonel.executor.MemoryShares;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -9,9 +10,6 @@ import picocli.CommandLine.Option;
 public final class EngineOptions {
   private static final Pattern MEMORY =
       Pattern.compile("([0-9]{1,9})\\s*([KMGT]I?B|B)?", Pattern.CASE_INSENSITIVE);
-
-  /** Parts of the machine's memory that the executors of one machine share. */
-  private static final double MEMORY_SHARE = 0.6;
 
   private static final long MEMORY_BYTES_MIN = 64L << 20;
 
@@ -48,7 +46,7 @@ public final class EngineOptions {
   /** For each of {@code executors} on this machine. */
   public long memoryBytes(int executors) {
     if (memory == null) {
-      return Math.max(MEMORY_BYTES_MIN, (long) (machineBytes() * MEMORY_SHARE / executors));
+      return Math.max(MEMORY_BYTES_MIN, MemoryShares.ofThisProcess().duckDbBytes() / executors);
     }
     return memoryBytes(memory);
   }
@@ -78,14 +76,6 @@ public final class EngineOptions {
 
   private static int cores() {
     return Runtime.getRuntime().availableProcessors();
-  }
-
-  /** What the container or the machine has. */
-  private static long machineBytes() {
-    return java.lang.management.ManagementFactory.getOperatingSystemMXBean()
-            instanceof com.sun.management.OperatingSystemMXBean machine
-        ? machine.getTotalMemorySize()
-        : Runtime.getRuntime().maxMemory();
   }
 
   private static int atLeastOne(String option, int value) {

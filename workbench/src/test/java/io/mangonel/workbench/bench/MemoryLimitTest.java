@@ -1,0 +1,98 @@
+package io.mangonel.workbench.bench;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.mangonel.cli.demo.ChildProcess;
+import io.mangonel.cli.demo.Host;
+import io.mangonel.workbench.contest.ClusterClient;
+import io.mangonel.workbench.contest.ContestCluster;
+import io.mangonel.workbench.contest.Resources;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** An executor without settings, in a cgroup of 2 GB. */
+class MemoryLimitTest {
+  private static final long LIMIT_BYTES = 2_000_000_000L;
+  private static final long ROWS = 2_400_000;
+
+  @TempDir Path directory;
+
+  @Test
+  void aSortOfMoreThanTheLimitSpillsAndTheExecutorLives() throws IOException {
+    Optional<Path> own =
+        Files.readAllLines(Path.of("/proc/self/cgroup")).stream()
+            .filter(line -> line.contains(":memory:"))
+            .map(line -> Path.of("/sys/fs/cgroup/memory", line.split(":", 3)[2]))
+            .filter(Files::isWritable)
+            .findFirst();
+    if (own.isEmpty()) {
+      assumeTrue(
+          Files.isWritable(Path.of("/run/systemd/system")),
+          "a cgroup needs root, and systemd or cgroup v1");
+      sortIn(List.of("systemd-run", "--scope", "--quiet", "-p", "MemoryMax=" + LIMIT_BYTES));
+      return;
+    }
+    Path group = Files.createTempDirectory(own.get(), "mangonel");
+    try {
+      Files.writeString(group.resolve("memory.limit_in_bytes"), Long.toString(LIMIT_BYTES));
+      sortIn(
+          List.of(
+              "sh",
+              "-c",
+              "echo $$ > \"$0\" && exec \"$@\"",
+              group.resolve("cgroup.procs").toString()));
+    } finally {
+      await().ignoreExceptions().until(() -> Files.deleteIfExists(group));
+    }
+  }
+
+  private void sortIn(List<String> limit) throws IOException {
+    try (Resources resources = Resources.in(directory)) {
+      var cluster =
+          ContestCluster.start(
+              new ContestCluster.Setup("limited", directory, directory, 0, 1, 0), resources);
+      // The options of this JVM, such as its heap, are left out.
+      List<String> command =
+          List.of(
+              Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+              "--add-opens=java.base/java.nio=ALL-UNNAMED",
+              "-XX:TieredStopAtLevel=1",
+              "-cp",
+              System.getProperty("java.class.path"),
+              "io.mangonel.cli.Main",
+              "executor",
+              "--exit-with-parent",
+              "--schedulers=" + cluster.address(),
+              "--dir=" + directory);
+      ChildProcess executor =
+          resources.add(
+              ChildProcess.startCommand(
+                  new Host("limited", Host.LOCAL.address(), limit, Map.of()),
+                  "executor",
+                  directory.resolve("executor.err"),
+                  command));
+      executor.awaitReady();
+      ClusterClient client = resources.add(cluster.connect("memory", Map.of()));
+      String sql =
+          "SELECT sum(length(text))::BIGINT FROM (SELECT repeat(md5(i::VARCHAR), 32) AS text FROM range("
+              + ROWS
+              + ") t(i) ORDER BY hash(i) OFFSET 1)";
+      Outcome outcome = Outcome.of(client, sql, 240_000);
+      assertThat(executor.isAlive()).isTrue();
+      assertThat(outcome)
+          .isInstanceOfSatisfying(
+              Outcome.Answered.class,
+              answered ->
+                  assertThat(answered.answer().rows().getFirst().getFirst())
+                      .hasToString(Long.toString((ROWS - 1) * 1_024)));
+    }
+  }
+}
