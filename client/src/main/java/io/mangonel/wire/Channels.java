@@ -103,6 +103,7 @@ public final class Channels implements AutoCloseable {
             .keepAliveWithoutCalls(true)
             .maxInboundMessageSize(WireLimits.MESSAGE_BYTES_MAX)
             .maxInboundMetadataSize(WireLimits.METADATA_BYTES_MAX)
+            .flowControlWindow(WireLimits.WINDOW_BYTES)
             .disableRetry()
             .executor(executor)
             .intercept(new ProtocolVersion(WireLimits.PROTOCOL_VERSION), unreached)

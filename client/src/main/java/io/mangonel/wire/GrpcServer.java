@@ -57,6 +57,8 @@ public final class GrpcServer implements AutoCloseable {
         NettyServerBuilder.forAddress(address)
             .directExecutor()
             .callExecutor(threads)
+            // Requests are small, so the window needs no tuning by pings.
+            .flowControlWindow(NettyServerBuilder.DEFAULT_FLOW_CONTROL_WINDOW)
             .maxInboundMessageSize(WireLimits.MESSAGE_BYTES_MAX)
             .maxInboundMetadataSize(WireLimits.METADATA_BYTES_MAX)
             .maxConcurrentCallsPerConnection(WireLimits.CALLS_PER_CONNECTION_MAX)

@@ -77,5 +77,11 @@ public final class WireLimits {
   /** Running calls get this long to end when a server closes. */
   public static final long CLOSE_GRACE_MS = 2_000;
 
+  /**
+   * The window of flow control. gRPC's own tuning ends at this size, and costs a ping for nearly
+   * every message.
+   */
+  public static final int WINDOW_BYTES = 8 << 20;
+
   private WireLimits() {}
 }

@@ -234,7 +234,8 @@ class ClusterTest {
         .containsPattern("task 1 on \\S+: 3 rows, ")
         .contains("gave 3 rows")
         .contains("GROUP BY")
-        .containsPattern("planned in [0-9,]+ ms, ran in [0-9,]+ ms");
+        .containsPattern("planned in [0-9,]+ ms, ran in [0-9,]+ ms")
+        .containsPattern("its [2-9] slots were idle for [0-9,]+ ms of [0-9,]+ ms");
   }
 
   @Test

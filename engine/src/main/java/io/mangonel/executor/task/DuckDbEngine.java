@@ -103,6 +103,8 @@ public final class DuckDbEngine implements AutoCloseable {
       // Without async threads, a pipeline that cannot be suspended, as in a recursive CTE, would
       // wait for ever for a read-ahead.
       statement.execute("SET disable_parquet_prefetching = true");
+      // It groups a large table ahead of its join, whose filter then no longer reaches the scan.
+      statement.execute("SET disabled_optimizers = 'partial_aggregate_pushdown'");
       if (config.threads() > 1) {
         startThreads(instance, config.threads());
       }

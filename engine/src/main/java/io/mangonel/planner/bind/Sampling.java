@@ -29,6 +29,9 @@ public final class Sampling {
    */
   public static Optional<Bound> improve(
       StatementBinder binder, Bound bound, Relation relation, StatementContext context) {
+    if (givesOneRow(relation)) {
+      return Optional.empty();
+    }
     // These are the columns that are read even if nobody wants a value of the answer.
     List<Relation.Scan> scans =
         ColumnPruning.prune(new Relation.Project(relation, List.of())).scans();
@@ -53,6 +56,19 @@ public final class Sampling {
             && again.columns().equals(bound.columns())
         ? Optional.of(again)
         : Optional.empty();
+  }
+
+  /** An aggregate over one table has the same plan whatever its filters keep. */
+  private static boolean givesOneRow(Relation relation) {
+    return source(relation) instanceof Relation.Aggregate all
+        && all.groups().isEmpty()
+        && source(all.input()) instanceof Relation.Scan;
+  }
+
+  private static Relation source(Relation relation) {
+    return relation instanceof Relation.Project || relation instanceof Relation.Filter
+        ? source(relation.inputs().getFirst())
+        : relation;
   }
 
   /** Returns all tables of the statement, with the samples that could be taken. */

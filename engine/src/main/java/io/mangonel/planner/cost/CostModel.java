@@ -38,6 +38,9 @@ public record CostModel(int tasks) {
   /** One row that is looked up in a hash table. */
   private static final double PROBE_NS = 15;
 
+  /** One row that a join's filter drops in the scan. */
+  private static final double FILTER_NS = 3;
+
   /** One pair of rows in a join without an equality. */
   private static final double PAIR_NS = 2;
 
@@ -133,8 +136,7 @@ public record CostModel(int tasks) {
               when join.conditions().stream().noneMatch(Cardinality::isEquality) ->
               inputRows.getFirst() * inputRows.getLast() * PAIR_NS;
           case Relation.Join _ ->
-              Collections.min(inputRows) * BUILD_NS
-                  + Math.max(rows, Collections.max(inputRows)) * PROBE_NS;
+              Collections.min(inputRows) * BUILD_NS + all * FILTER_NS + rows * PROBE_NS;
           case Relation.Aggregate aggregate when !aggregate.groups().isEmpty() ->
               all * PROBE_NS + rows * BUILD_NS;
           case Relation.Sort _, Relation.Window _, Relation.Distinct _ -> all * BUILD_NS;

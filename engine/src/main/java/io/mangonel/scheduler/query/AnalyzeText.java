@@ -2,10 +2,13 @@ package io.mangonel.scheduler.query;
 
 import io.mangonel.planner.stage.PlanText;
 import io.mangonel.planner.stage.QueryPlan;
+import io.mangonel.planner.stage.StageOutput;
+import io.mangonel.planner.stage.StagePlan;
 import io.mangonel.scheduler.insight.AttemptLine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
 
 /**
@@ -23,7 +26,45 @@ final class AnalyzeText {
 
   /** Many lines. */
   static String of(QueryPlan plan, JobDetail job) {
-    return PlanText.of(plan, stage -> stage(stage, job)) + "\n" + times(job.summary());
+    return PlanText.of(plan, stage -> stage(stage, job))
+        + "\n"
+        + times(job.summary())
+        + idle(plan, job);
+  }
+
+  /** The job's slots are as many as ran its tasks at once, or would have in its widest stage. */
+  private static String idle(QueryPlan plan, JobDetail job) {
+    var changes = new TreeMap<Long, Integer>();
+    long busyMs = 0;
+    for (AttemptLine line : job.history().attempts()) {
+      if (line.startedMs() > 0 && endedMs(line) > line.startedMs()) {
+        changes.merge(line.startedMs(), 1, Integer::sum);
+        changes.merge(endedMs(line), -1, Integer::sum);
+        busyMs += endedMs(line) - line.startedMs();
+      }
+    }
+    int slots =
+        plan.stages().stream()
+            .filter(stage -> stage.output() instanceof StageOutput.Shuffle)
+            .mapToInt(StagePlan::tasks)
+            .max()
+            .orElse(1);
+    int running = 0;
+    for (int change : changes.values()) {
+      running += change;
+      slots = Math.max(slots, running);
+    }
+    if (slots < 2 || changes.isEmpty()) {
+      return "";
+    }
+    long allMs = slots * (changes.lastKey() - changes.firstKey());
+    return "its "
+        + slots
+        + " slots were idle for "
+        + ms(allMs - busyMs)
+        + " of "
+        + ms(allMs)
+        + "\n";
   }
 
   private static String times(JobSummary summary) {
