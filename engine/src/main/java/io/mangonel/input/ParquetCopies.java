@@ -40,7 +40,7 @@ public final class ParquetCopies {
 
   private static final long REQUEST_BYTES_MAX = 8 << 20;
   private static final int BUFFER_BYTES = 128 << 10;
-  private static final int REQUESTS_PER_FILE = 16;
+  private static final int REQUESTS_PER_FILE = 8;
   private static final int SERVED_MAX = 64;
 
   /** The bytes from {@code start} up to, but without, {@code end}. */

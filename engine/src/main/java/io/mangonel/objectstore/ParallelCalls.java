@@ -49,7 +49,8 @@ public final class ParallelCalls {
     return map(items, THREADS, call);
   }
 
-  private static <T, R> List<R> map(List<T> items, int atOnce, Call<T, R> call) throws IOException {
+  /** As {@link #map(List, Call)}, with this many calls at once. */
+  public static <T, R> List<R> map(List<T> items, int atOnce, Call<T, R> call) throws IOException {
     if (items.isEmpty()) {
       return List.of();
     }

@@ -15,6 +15,7 @@ import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.regions.providers.AwsProfileRegionProvider;
 import software.amazon.awssdk.regions.providers.DefaultAwsRegionProviderChain;
@@ -29,7 +30,7 @@ final class S3Clients {
   private static final int CORRECTIONS_MAX = 3;
 
   private final StoreSettings settings;
-  private final HttpTransport transport;
+  private final SdkHttpClient transport;
   private final StoreCredentials credentials;
   private final @Nullable String endpoint;
   private final String firstRegion;
@@ -43,7 +44,7 @@ final class S3Clients {
 
   private record Site(@Nullable String endpoint, String region, @Nullable Boolean pathStyle) {}
 
-  S3Clients(StoreSettings settings, HttpTransport transport, KeyRing ring) {
+  S3Clients(StoreSettings settings, SdkHttpClient transport, KeyRing ring) {
     this.ring = ring;
     this.settings = settings;
     this.transport = transport;

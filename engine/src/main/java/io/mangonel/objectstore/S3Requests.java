@@ -35,12 +35,16 @@ final class S3Requests {
   /** Writing to a socket has no timeout, so a request that sends more slowly is given up. */
   private static final long SENT_BYTES_PER_MS_MIN = 32;
 
+  private final KeyRing ring;
+  private final SignedReads reads;
   private final S3Clients clients;
   private final Retries retries;
   private final long stallMs;
 
   S3Requests(StoreSettings settings, HttpTransport transport, Retries retries, KeyRing ring) {
-    this.clients = new S3Clients(settings, transport, ring);
+    this.ring = ring;
+    this.reads = new SignedReads(transport);
+    this.clients = new S3Clients(settings, reads, ring);
     this.retries = retries;
     this.stallMs = settings.patience().stallMs();
   }
@@ -149,19 +153,27 @@ final class S3Requests {
 
   /** Makes one try, because {@link RangeStream} does the repeating. */
   Response get(ObjectUrl url, StoredObject object, String range) throws IOException {
+    Response response =
+        reads.get(
+            new SignedReads.Reader(object, ring.find(url)), range, () -> getBySdk(url, object));
+    String answered = response.header("ETag");
+    if (!object.etag().isEmpty()
+        && !answered.isEmpty()
+        && !quoted(answered).equals(object.etag())) {
+      response.abort();
+      throw ObjectStoreException.changed(url);
+    }
+    return response;
+  }
+
+  private Response getBySdk(ObjectUrl url, StoredObject object) throws IOException {
     String etag = object.etag().isEmpty() ? null : object.etag();
     var body =
         clients.call(
             url,
             GET,
-            s3 ->
-                s3.getObject(
-                    get -> get.bucket(url.bucket()).key(url.key()).range(range).ifMatch(etag)));
-    String answered = body.response().eTag();
-    if (etag != null && answered != null && !quoted(answered).equals(etag)) {
-      body.abort();
-      throw ObjectStoreException.changed(url);
-    }
+            s3 -> s3.getObject(get -> get.bucket(url.bucket()).key(url.key()).ifMatch(etag)));
+
     return new Response(body.response().sdkHttpResponse(), body, body);
   }
 
