@@ -21,7 +21,7 @@ final class Encodings {
   private static final int PROBE_BYTES = 512;
 
   /** The language is judged by about this many bytes. */
-  private static final int JUDGED_BYTES = 16 << 10;
+  private static final int JUDGED_BYTES = 8 << 10;
 
   private static final Pattern NOT_ASCII = Pattern.compile("[^\\x00-\\x7f]+");
   private static final Pattern KANA = Pattern.compile("[ぁ-ヺ][ぁ-ー一-龥]|[一-龥][ぁ-ヺ]");

@@ -17,8 +17,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** A piece of a file, split into rows by one dialect. */
-record SplitRows(CsvDialect dialect, List<List<String>> rows, Set<String> lineEnds) {
+/**
+ * A piece of a file, split into rows by one dialect.
+ *
+ * @param lastMultiline the number of the last row with a line feed in a cell, from 1; 0 for none
+ */
+record SplitRows(
+    CsvDialect dialect, List<List<String>> rows, Set<String> lineEnds, long lastMultiline) {
   /** Excel takes the separator from a first line of this form. */
   static final Pattern SEPARATOR_LINE =
       Pattern.compile("\"?(?i:sep)=([^\"\r\n ])\"?[,;\t|]*[\r\n]");
@@ -79,7 +84,7 @@ record SplitRows(CsvDialect dialect, List<List<String>> rows, Set<String> lineEn
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    return Optional.of(new SplitRows(dialect, rows, splitter.lineEnds()));
+    return Optional.of(new SplitRows(dialect, rows, splitter.lineEnds(), splitter.lastMultiline()));
   }
 
   /** Returns the most frequent width among the first rows that have a separator. */

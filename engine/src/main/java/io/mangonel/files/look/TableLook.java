@@ -140,9 +140,7 @@ final class TableLook {
   private Body body(SplitRows head, Excerpt excerpt) {
     var rows = new ArrayList<>(head.rows().subList(top.firstDataRow(), head.rows().size()));
     var lineEnds = new HashSet<>(head.lineEnds());
-    boolean multiline =
-        excerpt.pieces().getFirst().indexOf(dialect.quote()) >= 0
-            && rows.stream().flatMap(List::stream).anyMatch(cell -> cell.contains("\n"));
+    boolean multiline = head.lastMultiline() > top.firstDataRow();
     boolean ended = excerpt.ended();
     for (String piece : excerpt.pieces().subList(1, excerpt.pieces().size())) {
       // A place may start inside a quoted cell. It then splits into uneven rows or stray quotes,

@@ -29,6 +29,7 @@ public final class RowSplitter {
   private int rowCharacters;
   private int lastWidth;
   private long rows;
+  private long lastMultiline;
 
   public RowSplitter(Reader in, CsvDialect dialect) {
     this.in = in;
@@ -62,6 +63,11 @@ public final class RowSplitter {
   /** Returns the number of the last row, from 1. */
   public long rowNumber() {
     return rows;
+  }
+
+  /** Returns the number of the last row with a line feed in a cell, or 0. */
+  public long lastMultiline() {
+    return lastMultiline;
   }
 
   public Set<String> lineEnds() {
@@ -134,6 +140,9 @@ public final class RowSplitter {
     }
     if (!endsCell(peek())) {
       throw new UnfitFileException("text follows a closing quote in row " + rows);
+    }
+    if (cell.indexOf("\n") >= 0) {
+      lastMultiline = rows;
     }
     return cell.toString();
   }

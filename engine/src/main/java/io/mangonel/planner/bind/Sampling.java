@@ -1,12 +1,16 @@
 package io.mangonel.planner.bind;
 
+import io.mangonel.objectstore.ParallelCalls;
 import io.mangonel.planner.bind.Binding.Bound;
 import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.database.RejectedException;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.prune.ColumnPruning;
 import io.mangonel.planner.source.ShadowTables.Shadow;
+import java.io.IOException;
+import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -14,12 +18,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Takes the samples that a statement's estimates need. A sample that fails never fails the
  * statement.
  */
 public final class Sampling {
+  private static final int TABLES_AT_ONCE = 4;
+
   private Sampling() {}
 
   /**
@@ -39,6 +46,12 @@ public final class Sampling {
     for (Relation.Scan scan : scans) {
       Set<String> columns = wanted.computeIfAbsent(scan.table(), _ -> new TreeSet<>());
       scan.columns().stream().filter(Objects::nonNull).forEach(columns::add);
+    }
+    for (Shadow table : bound.shadows()) {
+      wanted.computeIfPresent(
+          table.source().name(),
+          (_, columns) ->
+              table.tried() != null && table.tried().containsAll(columns) ? null : columns);
     }
     wanted
         .entrySet()
@@ -77,20 +90,30 @@ public final class Sampling {
     try {
       return binder.with(
           (here, _) -> {
-            var retired = new ArrayList<String>();
-            List<Shadow> tables = new ArrayList<>();
+            List<String> retired = Collections.synchronizedList(new ArrayList<>());
             try {
-              for (Shadow table : bound.shadows()) {
-                Set<String> columns = wanted.get(table.source().name());
-                tables.add(columns == null ? table : here.tables.sample(table, columns, retired));
-              }
+              return ParallelCalls.map(
+                  bound.shadows(),
+                  TABLES_AT_ONCE,
+                  table -> sample(here, table, wanted.get(table.source().name()), retired));
+            } catch (IOException e) {
+              throw e.getCause() instanceof SQLException failure ? failure : new SQLException(e);
             } finally {
               here.retireTables(retired);
             }
-            return tables;
           });
     } catch (RejectedException noEstimates) {
       return bound.shadows();
+    }
+  }
+
+  private static Shadow sample(
+      Workspace here, Shadow table, @Nullable Set<String> columns, List<String> retired)
+      throws IOException {
+    try {
+      return columns == null ? table : here.tables.sample(table, columns, retired);
+    } catch (SQLException e) {
+      throw new IOException(e);
     }
   }
 }

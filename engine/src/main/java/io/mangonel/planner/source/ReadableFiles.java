@@ -64,6 +64,14 @@ record ReadableFiles(FileCall call, List<Stamp> stamps) {
                         file.bytes(),
                         file.frozen() instanceof FilePin.Fixed fixed ? fixed.modifiedMs() : 0))
             .toList();
+    if (!partitioned
+        && call.options().isEmpty()
+        && ManyFiles.are(call.function(), files)
+        && files.stream().noneMatch(file -> file.path().contains("="))) {
+      // The first file gives the columns, and DuckDB need not list the others again.
+      List<String> first = files.stream().limit(SNIFFED_FILES).map(FilePin::path).toList();
+      return new ReadableFiles(new FileCall(call.function(), first, ""), stamps);
+    }
     if (listed && paths.isEmpty() && !partitioned) {
       return new ReadableFiles(call, stamps);
     }
