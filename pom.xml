@@ -34,6 +34,7 @@
     <jetcd.version>0.8.5</jetcd.version>
     <jackson.version>2.23.0</jackson.version>
     <aws.version>2.59.7</aws.version>
+    <iceberg.version>1.12.0</iceberg.version>
     <prometheus.version>1.10.0</prometheus.version>
     <errorprone.version>2.52.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>

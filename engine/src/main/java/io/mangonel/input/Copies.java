@@ -2,6 +2,7 @@ package io.mangonel.input;
 
 import io.mangonel.files.FileProblem;
 import io.mangonel.objectstore.ObjectStoreException;
+import io.mangonel.objectstore.StoredObject;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -44,6 +45,12 @@ public final class Copies implements AutoCloseable {
       case FilePin.Fixed _, FilePin.Growing _ ->
           new PinnedStream(Path.of(pin.path()), offset, length);
       case FilePin.Remote remote -> cache.stores().open(remote.object(), offset, length);
+      case FilePin.Committed file ->
+          file.needsCopy()
+              ? cache
+                  .stores()
+                  .open(new StoredObject(file.path(), file.bytes(), "", 0), offset, length)
+              : new PinnedStream(Path.of(file.path()), offset, length);
       case FilePin.Converted converted -> open(converted.original(), offset, length);
     };
   }

@@ -39,6 +39,14 @@ public sealed interface FilePin {
     }
   }
 
+  /**
+   * A file or object that the snapshot of a table names. It never changes, so it is pinned without
+   * a look.
+   *
+   * @param commit tells it from a file that another table or commit had under this name
+   */
+  record Committed(String path, long bytes, long commit) implements FilePin {}
+
   /** An input that is converted before DuckDB reads it. */
   record Converted(FilePin original, Conversion conversion) implements FilePin {
     @Override
@@ -57,6 +65,7 @@ public sealed interface FilePin {
     return switch (this) {
       case Fixed _, Growing _ -> false;
       case Remote _, Converted _ -> true;
+      case Committed file -> !file.path.startsWith("/");
     };
   }
 

@@ -108,6 +108,7 @@ public final class LocalPins {
         yield difference.isEmpty() || wasAppendedTo(log) ? "" : difference;
       }
       case FilePin.Remote _ -> ""; // The store compares the tag with every request.
+      case FilePin.Committed _ -> ""; // A new plan would read another snapshot.
       case FilePin.Converted converted -> difference(converted.original());
     };
   }

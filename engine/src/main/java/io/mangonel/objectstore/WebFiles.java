@@ -97,7 +97,7 @@ final class WebFiles {
         etag.startsWith("\"") ? Map.of("Range", range, "If-Match", etag) : Map.of("Range", range);
     Response response = successful(url, send(url, SdkHttpMethod.GET, headers));
     String version = version(response);
-    if (!version.isEmpty() && !version.equals(etag)) {
+    if (!etag.isEmpty() && !version.isEmpty() && !version.equals(etag)) {
       response.abort();
       throw ObjectStoreException.changed(url);
     }

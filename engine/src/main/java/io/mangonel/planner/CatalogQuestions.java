@@ -10,6 +10,7 @@ import io.mangonel.planner.bind.StatementBinder.Rows;
 import io.mangonel.planner.bind.StatementContext;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.names.Definition;
+import io.mangonel.planner.source.FileFormats;
 import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.text.DefinitionKind;
 import io.mangonel.planner.text.Tokens;
@@ -61,8 +62,14 @@ final class CatalogQuestions implements AutoCloseable {
    * Returns the columns of a view whose files DuckDB does not read as they are written, or none.
    */
   private List<StageInput.Column> ownColumns(Definition view, StatementContext context) {
+    boolean ofTable =
+        Tokens.of(view.createSql()).stream()
+            .anyMatch(
+                token ->
+                    FileFormats.isOfTable(token.value())
+                        || context.definitions().attached(token.value()).isPresent());
     if (view.kind() != DefinitionKind.VIEW
-        || !(view.looksAtFiles() || view.createSql().contains("://"))) {
+        || !(view.looksAtFiles() || view.createSql().contains("://") || ofTable)) {
       return List.of();
     }
     // All sessions share the answer, so no session's settings apply.
@@ -71,11 +78,12 @@ final class CatalogQuestions implements AutoCloseable {
             new TreeMap<>(),
             context.definitions(),
             context.workingDirectory(),
-            context.submittedAtMs());
+            context.submittedAtMs(),
+            context.access());
     String schema = view.temporary() ? "" : Sql.identifier(view.schema()) + ".";
     return binder.bind("FROM " + schema + Sql.identifier(view.name()), shared)
                 instanceof Binding.Bound bound
-            && !bound.files().get().views().isEmpty()
+            && (ofTable || !bound.files().get().views().isEmpty())
         ? bound.columns()
         : List.of();
   }

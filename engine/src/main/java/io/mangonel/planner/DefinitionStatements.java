@@ -231,15 +231,20 @@ final class DefinitionStatements {
       return Optional.of(Definition.MAIN);
     }
     return request.definitions().stream()
-        .filter(each -> each.isNamed(DefinitionKind.SCHEMA, wanted, wanted))
+        .filter(each -> each.isNamed(DefinitionKind.SCHEMA, wanted, wanted) && !each.isAttached())
         .map(Definition::name)
         .findFirst();
   }
 
   private PlanResult noSchema(String name) {
+    if (request.definitions().attached(name).isPresent()) {
+      return new PlanResult.Rejected(
+          "\"%s\" is a read-only catalogue, not a schema: name its tables as %s.namespace.table"
+              .formatted(name, name));
+    }
     List<String> names = new ArrayList<>(List.of(Definition.MAIN));
     request.definitions().stream()
-        .filter(each -> each.kind() == DefinitionKind.SCHEMA)
+        .filter(each -> each.kind() == DefinitionKind.SCHEMA && !each.isAttached())
         .forEach(each -> names.add(each.name()));
     return new PlanResult.Rejected(
         "there is no schema named \"" + name + "\"; there are: " + String.join(", ", names));

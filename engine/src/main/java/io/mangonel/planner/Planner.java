@@ -22,6 +22,7 @@ import io.mangonel.planner.stage.PlanText;
 import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.stage.SourceMap;
 import io.mangonel.planner.stage.StageOutput;
+import io.mangonel.planner.table.TableException;
 import io.mangonel.planner.text.ErrorText;
 import io.mangonel.planner.text.StatementHead;
 import io.mangonel.planner.text.TextEdits;
@@ -52,7 +53,7 @@ public final class Planner implements AutoCloseable {
       Set.of("INSERT", "UPDATE", "DELETE", "MERGE", "TRUNCATE", "ALTER", "COPY ... FROM");
 
   private static final String INSTEAD_OF_TABLES =
-      "There are no tables, only files and views: COPY (SELECT ...) TO 'name.parquet' writes a"
+      "Tables are read-only. COPY (SELECT ...) TO 'name.parquet' writes a"
           + " file, and FROM 'name.parquet' reads it; CREATE VIEW gives a query, or files, a name.";
 
   private final StatementBinder binder;
@@ -124,6 +125,8 @@ public final class Planner implements AutoCloseable {
           : result;
     } catch (DeniedException refused) {
       return new PlanResult.Rejected(refused.text());
+    } catch (TableException unreadable) {
+      return new PlanResult.Rejected(unreadable.getMessage());
     } catch (StackOverflowError e) {
       return new PlanResult.Rejected("the statement nests too deeply to be planned");
     }
@@ -137,9 +140,11 @@ public final class Planner implements AutoCloseable {
    *     the statement with values explains
    */
   public List<@Nullable String> parameterTypes(PlanRequest request) {
-    return request.access().isOpen()
-        ? typesOf(request)
-        : guarded.get().parameterTypes(request, this::typesOf);
+    try (var _ = binder.directories().stores().using(List.of())) {
+      return request.access().isOpen()
+          ? typesOf(request)
+          : guarded.get().parameterTypes(request, this::typesOf);
+    }
   }
 
   private List<@Nullable String> typesOf(PlanRequest request) {
@@ -295,6 +300,9 @@ public final class Planner implements AutoCloseable {
   }
 
   private PlanResult other(PlanRequest request, StatementHead.Other other) {
+    if (List.of("ATTACH", "DETACH").contains(other.keyword())) {
+      return AttachStatements.plan(binder, request);
+    }
     Optional<Invalid> wrong = binder.syntaxError(request.sql());
     return wrong.isPresent()
         ? rejected(request, wrong.get(), 0)
@@ -313,7 +321,8 @@ public final class Planner implements AutoCloseable {
         request.settings(),
         Definitions.of(definitions),
         request.workingDirectory(),
-        request.submittedAtMs());
+        request.submittedAtMs(),
+        request.access());
   }
 
   /** Returns the text from {@code start} to the last token, without the semicolon. */

@@ -30,6 +30,8 @@ import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.stage.SourceMap;
 import io.mangonel.planner.stage.StageInput.Column;
 import io.mangonel.planner.stage.StageOutput;
+import io.mangonel.planner.table.TableException;
+import io.mangonel.rights.DeniedException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -97,6 +99,8 @@ final class StagePlanner {
             whole(request, bound, unsupported.reason(), root);
         case ReadOutcome.NoPlan none -> whole(request, bound, none.message(), root);
       };
+    } catch (TableException | DeniedException ofUser) {
+      throw ofUser;
     } catch (RuntimeException | StackOverflowError e) {
       // A bug of ours must not cost the user the answer, which the whole statement still gives.
       // The statement may hold what is not for a log.
@@ -133,7 +137,10 @@ final class StagePlanner {
     try {
       tables =
           new PartitionPruning(
-                  binder, request.settings(), table -> PartitionFilter.of(relation, table))
+                  binder,
+                  request.settings(),
+                  table -> PartitionFilter.of(relation, table),
+                  () -> Optional.of(relation))
               .tables(bound);
     } catch (RejectedException unreadable) {
       // The task names the file if it cannot read it either.
@@ -182,7 +189,8 @@ final class StagePlanner {
             new PartitionPruning(
                     binder,
                     request.settings(),
-                    table -> relation.get().map(all -> PartitionFilter.of(all, table)).orElse(""))
+                    table -> relation.get().map(all -> PartitionFilter.of(all, table)).orElse(""),
+                    relation)
                 .files(
                     bound,
                     table ->

@@ -74,15 +74,23 @@ final class ObjectDemands {
 
   /** Returns the demands of this round. An object that has none is fetched whole. */
   List<Demand> current() {
+    return plan.inputs().stream()
+        .flatMap(input -> of(input).stream())
+        .filter(demand -> demand.file() instanceof FilePin.Remote)
+        .toList();
+  }
+
+  /** Returns this round's demands for one input, in which columns have the names of its table. */
+  List<Demand> of(StageInput input) {
     List<Demand> demands = new ArrayList<>();
-    for (StageInput input : reach == Reach.WHOLE_FILES ? List.<StageInput>of() : plan.inputs()) {
+    if (reach != Reach.WHOLE_FILES) {
       switch (input) {
         case StageInput.Scan scan -> addScan(scan, demands);
         case StageInput.Files files -> files.views().forEach(view -> addView(view, demands));
         case StageInput.Exchange _ -> {}
       }
     }
-    demands.removeIf(demand -> !(demand.file() instanceof FilePin.Remote));
+    demands.removeIf(demand -> !demand.file().needsCopy());
     return demands;
   }
 

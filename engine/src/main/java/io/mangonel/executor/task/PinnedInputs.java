@@ -14,6 +14,7 @@ import io.mangonel.planner.stage.FilePlaces;
 import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.stage.StagePlan;
 import io.mangonel.planner.stage.TaskSql;
+import io.mangonel.planner.table.TableCache;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -38,6 +39,7 @@ final class PinnedInputs implements AutoCloseable {
   private final Copies copies;
   private final StagePlan plan;
   private final ObjectDemands objects;
+  private final @Nullable TableInputs tables;
   private Set<FilePin> sparse = Set.of();
   private final Set<FilePin> streamable = new HashSet<>();
   private @Nullable TextPipes pipes;
@@ -45,7 +47,7 @@ final class PinnedInputs implements AutoCloseable {
   private int rounds;
   private boolean placed;
 
-  PinnedInputs(StagePlan plan, int task, CopyCache cache) {
+  PinnedInputs(StagePlan plan, int task, CopyCache cache, TableCache known) {
     this.plan = plan;
     this.cache = cache;
     this.objects = new ObjectDemands(plan, task);
@@ -63,6 +65,13 @@ final class PinnedInputs implements AutoCloseable {
             whole.files().forEach(pin -> files.add(whole.grown() == null ? pin.frozen() : pin));
         case StageInput.Exchange _ -> {}
       }
+    }
+    this.tables =
+        plan.inputs().stream().allMatch(input -> input.tables().isEmpty())
+            ? null
+            : new TableInputs(plan, task, known);
+    if (tables != null) {
+      files.removeIf(FilePin.Committed.class::isInstance);
     }
     if (files.stream().anyMatch(FilePin::needsCopy)) {
       findStreamable(task);
@@ -126,7 +135,10 @@ final class PinnedInputs implements AutoCloseable {
         return Optional.of(new Failure.InputChanged(file.path(), change.get()));
       }
     }
-    return Optional.ofNullable(pipes).flatMap(TextPipes::failure).map(FailureClassifier::ofInput);
+    return Optional.ofNullable(pipes)
+        .flatMap(TextPipes::failure)
+        .map(FailureClassifier::ofInput)
+        .or(() -> tables != null && placed ? tables.expired() : Optional.empty());
   }
 
   /**
@@ -158,7 +170,9 @@ final class PinnedInputs implements AutoCloseable {
     }
     ParallelCalls.each(whole, file -> paths.put(file, copies.of(file, Copies.Extent.WHOLE)));
     placed = true;
-    return paths.isEmpty() ? FilePlaces.IN_PLACE : new FilePlaces(paths, cache.prefixPattern());
+    var places =
+        paths.isEmpty() ? FilePlaces.IN_PLACE : new FilePlaces(paths, cache.prefixPattern());
+    return tables == null ? places : tables.place(places, objects, copies, engine, stop);
   }
 
   /** Returns the stage in the form that reads the copies made so far. */
@@ -174,7 +188,8 @@ final class PinnedInputs implements AutoCloseable {
    */
   boolean mustRepeat(TaskOutcome outcome) {
     if (outcome instanceof TaskOutcome.Failed(Failure failure)) {
-      if (!sparse.isEmpty() && ObjectDemands.mayBeHole(failure)) {
+      if ((!sparse.isEmpty() || (tables != null && tables.isSparse()))
+          && ObjectDemands.mayBeHole(failure)) {
         objects.widen();
         return true;
       }

@@ -62,6 +62,7 @@ final class RepeatedScans {
     Hasher digest = Hashing.sha256().newHasher();
     for (StageInput input : plan.inputs()) {
       if (!(input instanceof StageInput.Scan scan)
+          || scan.table() != null
           || !scan.files().stream().allMatch(FilePin.Fixed.class::isInstance)
           || !scan.splits().get(task).stream()
               .allMatch(slice -> addVersion(slice.path(), digest))) {

@@ -15,6 +15,7 @@ import io.mangonel.executor.write.Uploader;
 import io.mangonel.files.FileProblem;
 import io.mangonel.input.CopyCache;
 import io.mangonel.planner.database.DuckDbError;
+import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.source.DataDirectories;
 import io.mangonel.planner.stage.FilePlaces;
 import io.mangonel.planner.stage.StageOutput;
@@ -23,6 +24,8 @@ import io.mangonel.planner.stage.TaskSql;
 import io.mangonel.planner.stage.TaskSql.LocalFile;
 import io.mangonel.planner.stage.TaskTerms;
 import io.mangonel.planner.stage.WriteTarget;
+import io.mangonel.planner.table.TableCache;
+import io.mangonel.planner.table.TableException;
 import io.mangonel.planner.text.Advice;
 import io.mangonel.planner.text.UserNames;
 import io.mangonel.shuffle.ShuffleDirectory;
@@ -57,6 +60,7 @@ public final class TaskRunner {
   private final DataDirectories directories;
   private final CopyCache copies;
   private final RepeatedScans repeated;
+  private final TableCache tables = new TableCache();
   private final TimeLimit timeLimit;
   private final long publishMs;
   private final FileThreads files = new FileThreads();
@@ -229,7 +233,7 @@ public final class TaskRunner {
   private TaskOutcome runPinned(
       TaskAttemptId id, StagePlan plan, List<LocalInput> inputs, TaskStop stop, boolean nullable)
       throws IOException {
-    try (var pinned = new PinnedInputs(plan, id.partition(), copies)) {
+    try (var pinned = new PinnedInputs(plan, id.partition(), copies, tables)) {
       var key = RepeatedScans.key(plan, id.partition());
       Optional<Failure> failure = pinned.changed();
       Optional<TaskOutput> known =
@@ -264,6 +268,8 @@ public final class TaskRunner {
     stop.waits();
     try {
       places = pinned.place(engine, stop);
+    } catch (TableException unreadable) {
+      return failed(new Failure.UserError(unreadable.getMessage()));
     } catch (IOException failed) {
       return failed(FailureClassifier.ofInput(failed));
     } catch (SQLException failed) {
@@ -334,6 +340,7 @@ public final class TaskRunner {
               new LocalFile(
                   input.path().toString(), input.file().partition() == OutputFile.ALL_PARTITIONS));
     }
+    new PlanningConnection(session.connection()).setBits(places.masks());
     for (String view : places.views(plan)) {
       stop.execute(session.connection(), view);
     }

@@ -68,7 +68,12 @@ public final class DefinitionBinder {
                     here.parser, connection, context.definitions(), context.currentSchema());
             var rewriting =
                 new Rewriting(
-                    binder.directories(), here.tables, connection, definitions, new ArrayList<>());
+                    binder.directories(),
+                    here,
+                    connection,
+                    definitions,
+                    context,
+                    new ArrayList<>());
             return new Absolute(
                 rewriting.withAbsolutePaths(sql, parsed, context.workingDirectory()).edited(),
                 null);

@@ -10,9 +10,11 @@ import io.mangonel.planner.names.DefinitionSet;
 import io.mangonel.planner.names.Definitions;
 import io.mangonel.planner.names.ParsedStatement;
 import io.mangonel.planner.source.DataDirectories;
+import io.mangonel.rights.Access;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 
 /** Lets the check of rights parse texts and list files without binding anything. */
 public final class Inspection {
@@ -58,7 +60,10 @@ public final class Inspection {
       throws RejectedException, SQLException {
     var none =
         new DefinitionSet(here.parser, connection, Definitions.of(List.of()), Definition.MAIN);
-    return new Rewriting(directories(), here.tables, connection, none, new ArrayList<>())
+    // This rewriting opens no table, so it needs neither catalogues nor rights.
+    var context =
+        new StatementContext(new TreeMap<>(), Definitions.of(List.of()), "/", 0, Access.OPEN);
+    return new Rewriting(directories(), here, connection, none, context, new ArrayList<>())
         .withAbsolutePaths(sql, parse(sql), directory)
         .edited();
   }

@@ -3,35 +3,43 @@ package io.mangonel.planner.bind;
 import io.mangonel.input.FilePin;
 import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.database.RejectedException;
+import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.source.HivePartitions;
 import io.mangonel.planner.source.ManyFiles;
+import io.mangonel.planner.source.ShadowTables;
 import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.stage.StagePlan;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * Leaves out the partitions that a statement's filters exclude.
+ * Leaves out the partitions, and the files of Iceberg and Delta tables, that a statement's filters
+ * exclude.
  *
  * @param conditions gives the statement's condition on a table's partition columns
+ * @param statement gives what is understood of the statement
  */
 public record PartitionPruning(
     StatementBinder binder,
     SortedMap<String, String> settings,
-    Function<TableSource, String> conditions) {
+    Function<TableSource, String> conditions,
+    Supplier<Optional<Relation>> statement) {
   /** Returns the tables for a plan in stages, which knows all their files from inside. */
   public Map<String, TableSource> tables(Binding.Bound bound) throws RejectedException {
-    Map<String, TableSource> tables = new TreeMap<>(bound.tables());
+    Map<String, TableSource> tables = withSnapshots(bound, true);
     for (TableSource table : bound.tables().values()) {
       if (!table.partitions().isEmpty()) {
         List<FilePin> kept = kept(table, false);
@@ -43,6 +51,18 @@ public record PartitionPruning(
                   connection.apply(new TreeMap<>());
                   return here.tables.narrowed(connection, table, kept);
                 }));
+      }
+    }
+    return tables;
+  }
+
+  private Map<String, TableSource> withSnapshots(Binding.Bound bound, boolean divided) {
+    Map<String, TableSource> tables = new TreeMap<>(bound.tables());
+    for (ShadowTables.Shadow shadow : bound.shadows()) {
+      if (shadow.reading().snapshot() != null) {
+        tables.put(
+            shadow.source().name(),
+            binder.opener().shadows.listed(shadow, statement.get().orElse(null), divided));
       }
     }
     return tables;
@@ -79,26 +99,32 @@ public record PartitionPruning(
     StageInput.Files all = bound.files().get();
     Map<String, StageInput.FileView> narrowed = new HashMap<>();
     Set<FilePin> pins = new HashSet<>();
+    Map<String, TableSource> tables = withSnapshots(bound, false);
+    List<FilePin> known = new ArrayList<>(all.files());
     for (StageInput.FileView view : all.views()) {
-      TableSource table = Objects.requireNonNull(bound.tables().get(view.name()));
+      TableSource table = Objects.requireNonNull(tables.get(view.name()));
+      if (table.table() != null) {
+        known.addAll(table.pins());
+      }
       boolean plain = table.partitions().isEmpty();
-      List<FilePin> files = plain ? view.files() : kept(table, true);
+      List<FilePin> files = plain ? table.pins() : kept(table, true);
       narrowed.put(
           view.name(),
           new StageInput.FileView(
               view.name(),
-              view.function(),
+              table.function(),
               plain ? view.options() : table.options(),
               view.nameColumn(),
               files,
-              once.test(view.name())));
+              once.test(view.name()),
+              table.table()));
       pins.addAll(files);
     }
     UnaryOperator<List<StageInput.FileView>> narrow =
         views -> views.stream().map(view -> narrowed.getOrDefault(view.name(), view)).toList();
     StageInput.OverLogs grown = all.grown();
     return new StageInput.Files(
-        all.files().stream().filter(pin -> !pin.needsCopy() || pins.contains(pin)).toList(),
+        known.stream().filter(pin -> !pin.needsCopy() || pins.contains(pin)).toList(),
         narrow.apply(all.views()),
         grown == null
             ? null

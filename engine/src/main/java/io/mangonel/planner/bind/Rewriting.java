@@ -9,19 +9,22 @@ import io.mangonel.planner.names.FileReference;
 import io.mangonel.planner.names.ParsedStatement;
 import io.mangonel.planner.names.ParsedStatement.NestedQuery;
 import io.mangonel.planner.names.ParsedStatement.Qualifier;
+import io.mangonel.planner.names.TableName;
 import io.mangonel.planner.source.DataDirectories;
 import io.mangonel.planner.source.FileCall;
 import io.mangonel.planner.source.FileFormats;
 import io.mangonel.planner.source.FileListing;
-import io.mangonel.planner.source.ShadowTables;
 import io.mangonel.planner.source.ShadowTables.Shadow;
+import io.mangonel.planner.table.TableException;
 import io.mangonel.planner.text.TextEdits;
 import io.mangonel.planner.text.TextEdits.Range;
+import io.mangonel.planner.text.Tokens;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -33,7 +36,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Rewriting {
   private final DataDirectories directories;
-  private final ShadowTables tables;
+  private final Workspace here;
+  private final StatementContext context;
   private final PlanningConnection connection;
   private final DefinitionSet definitions;
   private final List<String> retired;
@@ -42,19 +46,23 @@ final class Rewriting {
   private final Map<FileCall, Shadow> resolved;
 
   private final Map<String, Shadow> used;
+  private final Map<FileCall, String> reports;
   private final boolean looks;
 
   Rewriting(
       DataDirectories directories,
-      ShadowTables tables,
+      Workspace here,
       PlanningConnection connection,
       DefinitionSet definitions,
+      StatementContext context,
       List<String> retired) {
     this.resolved = new HashMap<>();
     this.used = new LinkedHashMap<>();
     this.looks = true;
     this.directories = directories;
-    this.tables = tables;
+    this.here = here;
+    this.context = context;
+    this.reports = new HashMap<>();
     this.connection = connection;
     this.definitions = definitions;
     this.retired = retired;
@@ -62,7 +70,9 @@ final class Rewriting {
 
   private Rewriting(Rewriting shared, boolean looks) {
     this.directories = shared.directories;
-    this.tables = shared.tables;
+    this.here = shared.here;
+    this.context = shared.context;
+    this.reports = shared.reports;
     this.connection = shared.connection;
     this.definitions = shared.definitions;
     this.retired = shared.retired;
@@ -131,6 +141,10 @@ final class Rewriting {
       if (isView(file)) {
         continue;
       }
+      if (FileFormats.isOfTable(file.function())) {
+        replaceTableCall(edits, file, workingDirectory, naming);
+        continue;
+      }
       List<String> patterns = absolute(file, workingDirectory);
       if (naming == null
           || patterns.stream().anyMatch(FileListing::isDirectory)
@@ -144,11 +158,92 @@ final class Rewriting {
       String alias = file.alias() ? "" : " AS " + Sql.identifier(file.defaultAlias());
       edits.replace(file.start(), file.end(), file.argument() ? Sql.literal(table) : table + alias);
     }
+    if (naming != null && !parsed.names().isEmpty()) {
+      replaceAttached(edits, parsed, naming);
+    }
     for (NestedQuery query : parsed.queries()) {
       String text = rewritten(query.text(), query.parsed(), workingDirectory, naming).edited();
       edits.replace(query.start(), query.end(), Sql.literal(text));
     }
     return edits;
+  }
+
+  private void replaceTableCall(
+      TextEdits edits,
+      FileReference file,
+      String workingDirectory,
+      @Nullable Function<Shadow, String> naming)
+      throws RejectedException, SQLException {
+    var range = new Range(file.start(), file.end());
+    if (file.patterns().size() > 1) {
+      throw new RejectedException(file.function() + " reads one table, not a list", range);
+    }
+    List<String> attached = file.attachedName(context.definitions());
+    List<String> table = attached.isEmpty() ? absolute(file, workingDirectory) : attached;
+    if (naming != null) {
+      var call = new FileCall(file.function().toLowerCase(Locale.ROOT), table, file.options());
+      edits.replace(
+          file.start(),
+          file.end(),
+          table(call, range, naming) + (file.alias() ? "" : " AS " + call.function()));
+    } else if (attached.isEmpty()) {
+      replacePaths(edits, file, table);
+    }
+  }
+
+  private void replaceAttached(
+      TextEdits edits, ParsedStatement parsed, Function<Shadow, String> naming)
+      throws RejectedException, SQLException {
+    List<Range> qualifiers = new ArrayList<>();
+    for (TableName name : parsed.names()) {
+      if (context.definitions().attached(name.parts().getFirst()).isEmpty()) {
+        continue;
+      }
+      String options = "";
+      Range at = name.at();
+      if (at != null) {
+        options = TableOptions.ofClause(edits.original().substring(at.start(), at.end()));
+        edits.replace(at.start(), at.end(), "");
+      }
+      String table =
+          table(
+              new FileCall(TableOpener.ICEBERG, TableName.inThreeParts(name.parts()), options),
+              name.range(),
+              naming);
+      edits.replace(
+          name.range().start(),
+          name.range().end(),
+          table + (name.alias() ? "" : " AS " + Sql.identifier(name.parts().getLast())));
+      if (!name.alias()) {
+        qualifiers.addAll(name.qualifiers(Tokens.of(edits.original())));
+      }
+    }
+    for (Range range : qualifiers) {
+      if (edits.edits().stream()
+          .noneMatch(edit -> edit.start() < range.end() && range.start() < edit.end())) {
+        edits.replace(range.start(), range.end(), "");
+      }
+    }
+  }
+
+  /** Returns what stands for an Iceberg or Delta table, or for a report on its metadata. */
+  private String table(FileCall call, Range range, Function<Shadow, String> naming)
+      throws RejectedException, SQLException {
+    TableOpener opener = here.opener.get();
+    try {
+      if (!call.function().endsWith("_scan")) {
+        return "(" + reports.computeIfAbsent(call, _ -> opener.report(call, context)) + ")";
+      }
+      Shadow shadow = resolved.get(call);
+      if (shadow == null) {
+        shadow = opener.shadows.resolve(call, opener.snapshot(call, context), retired);
+        resolved.put(call, shadow);
+      }
+      used.put(shadow.source().name(), shadow);
+      return naming.apply(shadow);
+    } catch (TableException unreadable) {
+      throw new RejectedException(unreadable.getMessage(), range);
+    }
   }
 
   private boolean isView(FileReference file) {
@@ -231,7 +326,7 @@ final class Rewriting {
               looks && FileFormats.isText(function));
       Shadow shadow = resolved.get(call);
       if (shadow == null) {
-        shadow = tables.resolve(connection, call, retired);
+        shadow = here.tables.resolve(connection, call, retired);
         resolved.put(call, shadow);
       }
       return shadow;

@@ -7,6 +7,7 @@ import io.mangonel.planner.database.RejectedException;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.prune.ColumnPruning;
 import io.mangonel.planner.source.ShadowTables.Shadow;
+import io.mangonel.planner.table.TableException;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -63,7 +64,7 @@ public final class Sampling {
                       ? scans.size() == 1
                       : source.statistics().columns().keySet().containsAll(table.getValue()));
             });
-    List<Shadow> tables = wanted.isEmpty() ? List.of() : sample(binder, bound, wanted);
+    List<Shadow> tables = wanted.isEmpty() ? List.of() : sample(binder, bound, wanted, relation);
     return tables.stream().anyMatch(table -> !bound.tables().containsKey(table.source().name()))
             && binder.bind(bound.planned().original(), context.over(tables)) instanceof Bound again
             && again.columns().equals(bound.columns())
@@ -86,7 +87,7 @@ public final class Sampling {
 
   /** Returns all tables of the statement, with the samples that could be taken. */
   private static List<Shadow> sample(
-      StatementBinder binder, Bound bound, Map<String, Set<String>> wanted) {
+      StatementBinder binder, Bound bound, Map<String, Set<String>> wanted, Relation relation) {
     try {
       return binder.with(
           (here, _) -> {
@@ -95,7 +96,8 @@ public final class Sampling {
               return ParallelCalls.map(
                   bound.shadows(),
                   TABLES_AT_ONCE,
-                  table -> sample(here, table, wanted.get(table.source().name()), retired));
+                  table ->
+                      sample(here, table, wanted.get(table.source().name()), relation, retired));
             } catch (IOException e) {
               throw e.getCause() instanceof SQLException failure ? failure : new SQLException(e);
             } finally {
@@ -108,10 +110,19 @@ public final class Sampling {
   }
 
   private static Shadow sample(
-      Workspace here, Shadow table, @Nullable Set<String> columns, List<String> retired)
+      Workspace here,
+      Shadow table,
+      @Nullable Set<String> columns,
+      Relation relation,
+      List<String> retired)
       throws IOException {
     try {
+      if (columns != null && table.reading().snapshot() != null) {
+        return here.opener.get().shadows.sample(table, columns, relation, retired);
+      }
       return columns == null ? table : here.tables.sample(table, columns, retired);
+    } catch (TableException reportedWhenItsFilesAreListed) {
+      return table;
     } catch (SQLException e) {
       throw new IOException(e);
     }

@@ -74,6 +74,11 @@ public final class StatementBinder implements AutoCloseable {
     return directories;
   }
 
+  /** Returns what opens Iceberg and Delta tables. */
+  public TableOpener opener() {
+    return workspace.opener.get();
+  }
+
   /** Work on a connection, during which no table or scope is dropped. */
   interface Step<T> {
     T run(Workspace here, PlanningConnection connection) throws RejectedException, SQLException;
@@ -377,7 +382,7 @@ public final class StatementBinder implements AutoCloseable {
     var names = context.names(definitions, definitions.needed(parsed));
     var retired = new ArrayList<String>();
     var rewriting =
-        new Rewriting(directories, here.tables, connection, definitions, retired)
+        new Rewriting(directories, here, connection, definitions, context, retired)
             .looking(SessionSettings.looksAtFiles(context.settings()));
     rewriting.reuse(context.tables());
     try {
@@ -537,13 +542,16 @@ public final class StatementBinder implements AutoCloseable {
       prepared.apply(own, context.settings());
       // These views hide the shadow tables of the same names.
       for (var shadow : prepared.used()) {
-        if (Rewriting.needsView(shadow, true)) {
+        if (Rewriting.needsView(shadow, true) && shadow.reading().snapshot() == null) {
           own.execute(
               "CREATE TEMP VIEW "
                   + Sql.identifier(shadow.source().name())
                   + " AS "
                   + here.tables.allRows(shadow, copies));
         }
+      }
+      if (prepared.used().stream().anyMatch(shadow -> shadow.reading().snapshot() != null)) {
+        here.opener.get().createViews(prepared.used(), own, copies);
       }
       own.searchIn(enter(here, form.scope()) + "," + PlanningDatabase.FILES);
       return columns(own, form.text().edited());

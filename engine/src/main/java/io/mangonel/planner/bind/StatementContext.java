@@ -6,6 +6,7 @@ import io.mangonel.planner.names.DefinitionSet;
 import io.mangonel.planner.names.Definitions;
 import io.mangonel.planner.names.NeededDefinition;
 import io.mangonel.planner.source.ShadowTables.Shadow;
+import io.mangonel.rights.Access;
 import java.util.List;
 import java.util.SortedMap;
 
@@ -23,17 +24,20 @@ public record StatementContext(
     Definitions definitions,
     String workingDirectory,
     long submittedAtMs,
+    Access access,
     List<Shadow> tables) {
   public StatementContext(
       SortedMap<String, String> settings,
       Definitions definitions,
       String workingDirectory,
-      long submittedAtMs) {
-    this(settings, definitions, workingDirectory, submittedAtMs, List.of());
+      long submittedAtMs,
+      Access access) {
+    this(settings, definitions, workingDirectory, submittedAtMs, access, List.of());
   }
 
   StatementContext over(List<Shadow> found) {
-    return new StatementContext(settings, definitions, workingDirectory, submittedAtMs, found);
+    return new StatementContext(
+        settings, definitions, workingDirectory, submittedAtMs, access, found);
   }
 
   /** Where names without a schema are looked up. */

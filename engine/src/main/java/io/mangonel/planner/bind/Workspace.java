@@ -1,5 +1,6 @@
 package io.mangonel.planner.bind;
 
+import com.google.common.base.Suppliers;
 import io.mangonel.input.CopyCache;
 import io.mangonel.planner.database.LruCache;
 import io.mangonel.planner.database.PlannerLimits;
@@ -14,6 +15,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.function.Supplier;
 
 /** A planning database with what was made in it; thrown away as one when DuckDB fails. */
 final class Workspace implements AutoCloseable {
@@ -24,6 +26,7 @@ final class Workspace implements AutoCloseable {
   final ShadowTables tables;
   final CopyCache copies;
   final Scopes scopes;
+  final Supplier<TableOpener> opener;
   final StatementParser parser = new StatementParser();
   final LruCache<DescribeKey, List<Column>> columns =
       new LruCache<>(PlannerLimits.CACHE_ENTRIES_MAX);
@@ -37,6 +40,7 @@ final class Workspace implements AutoCloseable {
     this.database = database;
     this.tables = new ShadowTables(database, copies, directories);
     this.scopes = new Scopes(database);
+    this.opener = Suppliers.memoize(() -> new TableOpener(this, directories));
   }
 
   static Workspace open(DataDirectories directories) throws SQLException {

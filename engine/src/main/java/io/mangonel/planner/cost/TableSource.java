@@ -2,10 +2,12 @@ package io.mangonel.planner.cost;
 
 import io.mangonel.input.FilePin;
 import io.mangonel.planner.stage.StageInput.Column;
+import io.mangonel.planner.stage.TableRead;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A table of the planning database: the files it stands for and what is known of its rows.
@@ -23,6 +25,7 @@ import java.util.TreeMap;
  *     by the first file, so only a task that has all files reads them right
  * @param partitions the columns by which files are left out before they are opened. If there are
  *     any, only the first file is known from inside
+ * @param table the snapshot of an Iceberg or Delta table that the files belong to, or null
  */
 public record TableSource(
     String name,
@@ -32,7 +35,8 @@ public record TableSource(
     List<SourceFile> files,
     TableStatistics statistics,
     Set<String> irregular,
-    Set<String> partitions) {
+    Set<String> partitions,
+    @Nullable TableRead table) {
   /** A table whose files all have the same columns. */
   public TableSource(
       String name,
@@ -41,7 +45,7 @@ public record TableSource(
       List<Column> columns,
       List<SourceFile> files,
       TableStatistics statistics) {
-    this(name, function, options, columns, files, statistics, Set.of(), Set.of());
+    this(name, function, options, columns, files, statistics, Set.of(), Set.of(), null);
   }
 
   public TableSource {

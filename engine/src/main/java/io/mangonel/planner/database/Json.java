@@ -38,6 +38,15 @@ public final class Json {
 
   private Json() {}
 
+  /** Reads what DuckDB's {@code to_json} wrote. */
+  public static JsonNode parseValid(String json) {
+    try {
+      return parse(json);
+    } catch (RejectedException tooLarge) {
+      throw new IllegalStateException(tooLarge);
+    }
+  }
+
   /**
    * @throws RejectedException when it is too big to be read
    */

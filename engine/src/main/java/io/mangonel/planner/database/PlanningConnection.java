@@ -10,9 +10,11 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A connection to the planning database. Used by one thread at a time. */
@@ -100,6 +102,25 @@ public final class PlanningConnection implements AutoCloseable {
         types.add(UNDECIDED_TYPES.contains(type) ? null : type);
       }
       return types;
+    }
+  }
+
+  /** Returns a statement with the time limit of planning. The caller closes it. */
+  public Statement statement() throws SQLException {
+    Statement statement = connection.createStatement();
+    statement.setQueryTimeout(PlannerLimits.STATEMENT_TIMEOUT_SECONDS);
+    return statement;
+  }
+
+  /** Sets variables to strings of bits, which would take long to parse as literals. */
+  public void setBits(Map<String, Supplier<byte[]>> variables) throws SQLException {
+    for (var variable : variables.entrySet()) {
+      try (PreparedStatement set =
+          connection.prepareStatement(
+              "SET VARIABLE " + variable.getKey() + " = CAST(CAST(? AS BLOB) AS BIT)")) {
+        set.setBytes(1, variable.getValue().get());
+        set.execute();
+      }
     }
   }
 

@@ -205,13 +205,14 @@ final class StageWriter {
             ? ScanSplits.replicated(source, stageTasks)
             : ranges.map(RangeSplit::slices).orElseGet(() -> divided.apply(source, stageTasks));
     return new StageInput.Scan(
-        names.name(table),
-        source.function(),
-        source.options(),
-        read,
-        splits,
-        source.pins(),
-        ranges.map(split -> new KeyCut(split.column(), split.ranges())).orElse(null));
+            names.name(table),
+            source.function(),
+            source.options(),
+            read,
+            splits,
+            source.pins(),
+            ranges.map(split -> new KeyCut(split.column(), split.ranges())).orElse(null))
+        .withTable(source.table());
   }
 
   private TableSource source(String table) {

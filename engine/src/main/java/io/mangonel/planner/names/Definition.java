@@ -44,6 +44,11 @@ public record Definition(
     return createSql.startsWith(SECURE, looksAtFiles() ? LOOKS.length() : 0);
   }
 
+  /** Returns whether this is an Iceberg catalogue. Versions without them see an empty schema. */
+  public boolean isAttached() {
+    return kind == DefinitionKind.SCHEMA && createSql.startsWith("ATTACH ");
+  }
+
   public boolean looksAtFiles() {
     return createSql.startsWith(LOOKS);
   }

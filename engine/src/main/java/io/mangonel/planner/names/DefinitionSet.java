@@ -94,6 +94,9 @@ public final class DefinitionSet {
 
   /** The first thing outside the catalogue that a statement reads rows of, or null. */
   public @Nullable String rowsOf(ParsedStatement statement) throws RejectedException, SQLException {
+    if (readsAttached(statement)) {
+      return "tables";
+    }
     if (!statement.files().isEmpty()
         || statement.queries().stream().anyMatch(query -> !query.parsed().files().isEmpty())) {
       return "files";
@@ -106,6 +109,15 @@ public final class DefinitionSet {
       }
     }
     return null;
+  }
+
+  private boolean readsAttached(ParsedStatement statement) {
+    return statement.names().stream()
+            .anyMatch(
+                name ->
+                    definitions.attached(name.parts().getFirst()).isPresent()
+                        && !CatalogNames.isSchema(name.parts().get(1)))
+        || statement.queries().stream().anyMatch(query -> readsAttached(query.parsed()));
   }
 
   /** The schema of this name. */

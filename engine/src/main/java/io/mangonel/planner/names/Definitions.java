@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.RandomAccess;
 
 /**
@@ -52,6 +53,11 @@ public final class Definitions extends AbstractList<Definition> implements Rando
 
   private static String key(String name) {
     return name.toLowerCase(Locale.ROOT);
+  }
+
+  /** Returns the Iceberg catalogue of this name. */
+  public Optional<Definition> attached(String name) {
+    return named(name).stream().filter(Definition::isAttached).findFirst();
   }
 
   /** Those of this name, in any case, in order of creation. */

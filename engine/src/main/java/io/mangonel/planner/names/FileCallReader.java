@@ -4,7 +4,9 @@ import io.mangonel.planner.text.Token;
 import io.mangonel.planner.text.Token.Kind;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Reads a call of a function that reads files: {@code read_csv('a.csv', delim = '|')}. */
 final class FileCallReader {
@@ -35,6 +37,12 @@ final class FileCallReader {
     }
     List<Token> argument = tokens.subList(first + 2, argumentTokenEnd);
     List<String> patterns = patterns(argument);
+    if (tokens.get(first).value().toLowerCase(Locale.ROOT).startsWith("iceberg_")
+        && TableName.read(argument, 0, false)
+            .filter(name -> name.range().end() == argument.getLast().end())
+            .isPresent()) {
+      patterns = List.of(argument.stream().map(Token::value).collect(Collectors.joining()));
+    }
     if (patterns.isEmpty()) {
       return Optional.empty();
     }

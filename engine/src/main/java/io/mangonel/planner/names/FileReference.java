@@ -2,6 +2,7 @@ package io.mangonel.planner.names;
 
 import io.mangonel.planner.source.FileFormats;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * A place in a statement that names input files: {@code FROM 'x.parquet'} or {@code
@@ -67,6 +68,18 @@ public record FileReference(
         alias,
         argument,
         columns);
+  }
+
+  /**
+   * Returns the table of a catalogue in {@code iceberg_snapshots(lake.sales.orders)}, or no parts.
+   */
+  public List<String> attachedName(Definitions definitions) {
+    List<String> parts = List.of(patterns.getFirst().split("\\.", -1));
+    return function.toLowerCase(Locale.ROOT).startsWith("iceberg_")
+            && parts.size() > 2
+            && definitions.attached(parts.getFirst()).isPresent()
+        ? TableName.inThreeParts(parts)
+        : List.of();
   }
 
   /** The alias DuckDB gives it when the user gives none. */

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  *     cannot
  * @param statements how many statements the text has
  * @param files the places that name files
+ * @param names the places that may name tables of an attached catalogue
  * @param qualifiers positions of the database's name before other names: it is not the name of the
  *     database in which the statement is bound
  * @param tables tables named anywhere, CTEs among them
@@ -38,6 +39,7 @@ public record ParsedStatement(
     boolean serializable,
     int statements,
     List<FileReference> files,
+    List<TableName> names,
     List<Qualifier> qualifiers,
     SortedSet<Reference> tables,
     SortedSet<Reference> functions,
@@ -71,6 +73,7 @@ public record ParsedStatement(
         serializable,
         statements,
         files,
+        names,
         qualifiers,
         definition.kind() == DefinitionKind.VIEW ? named : none,
         macro ? named : none,
@@ -122,6 +125,7 @@ public record ParsedStatement(
         serializable,
         statements,
         files,
+        names,
         qualifiers,
         allTables,
         allFunctions,

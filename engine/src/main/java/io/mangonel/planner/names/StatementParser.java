@@ -24,8 +24,10 @@ import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -117,6 +119,7 @@ public final class StatementParser {
     private final boolean namesHidden;
     private final List<Token> tokens;
     private final List<FileReference> files = new ArrayList<>();
+    private final Map<Integer, TableName> qualified = new TreeMap<>();
     private final List<Qualifier> qualifiers = new ArrayList<>();
     private final SortedSet<Reference> tables = new TreeSet<>();
     private final SortedSet<Reference> functions = new TreeSet<>();
@@ -163,6 +166,7 @@ public final class StatementParser {
           serializable,
           statements,
           files,
+          List.copyOf(qualified.values()),
           qualifiers,
           tables,
           functions,
@@ -332,7 +336,10 @@ public final class StatementParser {
       String name = node.path("table_name").asText();
       String schema = node.path("schema_name").asText();
       Reference table = reference(node.path("schema_name"), node.path("table_name"));
-      if (!common || !CatalogNames.isTable(table)) {
+      String database = node.path("catalog_name").asText().toLowerCase(Locale.ROOT);
+      // A table of an attached catalogue is not the view that has its namespace and name.
+      boolean own = List.of("", Definition.DATABASE, "temp", "system", "memory").contains(database);
+      if (own && (!common || !CatalogNames.isTable(table))) {
         tables.add(table);
       }
       asksCatalog |= CatalogNames.isSchema(schema);
@@ -341,6 +348,13 @@ public final class StatementParser {
       if (!schema.isEmpty()) {
         for (int start : first >= 0 ? List.of(first) : startsOf(node.at("/qualified_name/path"))) {
           unqualifyTable(node, start);
+          if (node.at("/qualified_name/path").size() > 2) {
+            // An alias may stand in front, with a colon.
+            int at = tokens.get(start + 1).isSymbol(':') ? start + 2 : start;
+            if (first >= 0 || !qualified.containsKey(at)) {
+              qualifiedName(at, alias || first < 0);
+            }
+          }
         }
       }
       boolean plain = schema.isEmpty() && !common;
@@ -397,6 +411,10 @@ public final class StatementParser {
             new Qualifier(
                 range, NeededDefinition.TEMPORARY_SCHEMA, table.path("table_name").asText()));
       }
+    }
+
+    private void qualifiedName(int first, boolean alias) {
+      TableName.read(tokens, first, alias).ifPresent(name -> qualified.put(first, name));
     }
 
     private boolean isKnown(Token token) {
@@ -475,6 +493,9 @@ public final class StatementParser {
           name(i);
           var function = FileFormats.functionOf(token.value());
           boolean named = i > 0 && BEFORE_A_NAME.contains(upper(tokens.get(i - 1)));
+          if (named) {
+            qualifiedName(i, true);
+          }
           if (named && function.isPresent()) {
             files.add(fileName(token, function.get(), true));
           }

@@ -29,13 +29,13 @@ final class ScanReader {
     }
     String table = table(fields.get("function_data"));
     List<String> names = fields.map("names", JsonNode::asText);
-    List<DataType> allTypes = fields.map("returned_types", TypeReader::read);
+    List<JsonNode> allTypes = fields.elements("returned_types");
     List<@Nullable String> columns = new ArrayList<>();
     List<DataType> types = new ArrayList<>();
     for (JsonNode json : fields.elements("column_indexes")) {
       int index = columnIndex(json);
       columns.add(index < 0 ? null : JsonObject.name(names.get(index)));
-      types.add(index < 0 ? PSEUDO : allTypes.get(index));
+      types.add(index < 0 ? PSEUDO : TypeReader.read(allTypes.get(index)));
     }
     if (columns.isEmpty()) {
       columns.add(null);

@@ -12,7 +12,8 @@ import java.util.stream.Collectors;
  * Files as a statement asks for them.
  *
  * @param function the table function that reads them
- * @param patterns absolute paths and globs
+ * @param patterns absolute paths and globs; or the catalogue, namespace and name of an Iceberg
+ *     table
  * @param options what follows them inside the call, with its leading comma; empty for none
  * @param looked whether a look at the files decides how they are read, and not DuckDB alone
  */
@@ -51,7 +52,15 @@ public record FileCall(String function, List<String> patterns, String options, b
 
   /** A name that says what it is: a path, or the call. */
   String displayName() {
+    if (FileFormats.isOfTable(function)) {
+      return String.join("/", patterns);
+    }
     return patterns.size() == 1 && options.isEmpty() ? patterns.getFirst() : sql();
+  }
+
+  /** Returns each option as it was written, with its leading comma. */
+  public List<String> writtenOptions() {
+    return CallOptions.of(options).all().stream().map(CallOptions.Written::sql).toList();
   }
 
   /** Whether tasks may read parts of the files with these options. */

@@ -34,13 +34,22 @@ public final class FileFormats {
           "parquet", PARQUET, "csv", CSV, "tsv", CSV, "json", JSON, "jsonl", JSON, "ndjson", JSON,
           "xlsx", XLSX);
 
+  /** DuckDB has none of these here. The planner reads the table's metadata in their place. */
+  private static final List<String> OF_TABLES =
+      List.of("iceberg_scan", "iceberg_snapshots", "iceberg_metadata", "delta_scan");
+
   private static final List<String> COMPRESSIONS = List.of(".gz", ".zst");
 
   private FileFormats() {}
 
+  /** Returns whether a function of this name reads an Iceberg or Delta table. */
+  public static boolean isOfTable(String name) {
+    return OF_TABLES.contains(name.toLowerCase(Locale.ROOT));
+  }
+
   public static Optional<String> canonicalFunction(String name) {
-    return name.equalsIgnoreCase(XLSX)
-        ? Optional.of(XLSX)
+    return name.equalsIgnoreCase(XLSX) || isOfTable(name)
+        ? Optional.of(name.toLowerCase(Locale.ROOT))
         : Optional.ofNullable(FUNCTIONS.get(name.toLowerCase(Locale.ROOT)));
   }
 
@@ -60,7 +69,7 @@ public final class FileFormats {
   public static boolean isText(String name) {
     return canonicalFunction(name)
         .or(() -> functionOf(name))
-        .filter(function -> !function.equals(PARQUET))
+        .filter(function -> !function.equals(PARQUET) && !isOfTable(function))
         .isPresent();
   }
 

@@ -19,6 +19,7 @@ import io.mangonel.planner.source.ParquetFooters.Footer;
 import io.mangonel.planner.stage.FilePlaces;
 import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.stage.StageInput.Column;
+import io.mangonel.planner.table.TableSnapshot;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -82,7 +83,8 @@ public final class ShadowTables {
           options,
           FilePlaces.nameColumn(options, source.columns()),
           source.pins(),
-          false);
+          false,
+          source.table());
     }
   }
 
@@ -91,15 +93,22 @@ public final class ShadowTables {
    * @param asWritten whether DuckDB can run the user's own call
    * @param logs whether any of the files may grow
    * @param notices what an answer says about the reading
+   * @param snapshot the Iceberg or Delta table whose files are listed once the filters are known,
+   *     or null
    */
-  public record Reading(FileCall call, boolean asWritten, boolean logs, List<String> notices) {}
+  public record Reading(
+      FileCall call,
+      boolean asWritten,
+      boolean logs,
+      List<String> notices,
+      @Nullable TableSnapshot snapshot) {}
 
   private final PlanningDatabase database;
 
   private final CopyCache cache;
   private final DataDirectories directories;
   private final FileListing listing = new FileListing();
-  private final ParquetFooters footers = new ParquetFooters();
+  final ParquetFooters footers = new ParquetFooters();
   private final ParquetSchemas schemas = new ParquetSchemas();
   private final LruCache<FileCall, Shadow> shadows =
       new LruCache<>(
@@ -142,7 +151,8 @@ public final class ShadowTables {
                   && files.equals(pins)
                   && files.stream().noneMatch(FilePin::needsCopy),
               files.stream().anyMatch(FilePin.Growing.class::isInstance),
-              Remark.notices(decision.remarks()));
+              Remark.notices(decision.remarks()),
+              null);
       // Each round copies at least one more of the logs.
       while (true) {
         var readable = ReadableFiles.of(reading.call, files, reading.asWritten, copies);
@@ -237,14 +247,7 @@ public final class ShadowTables {
     try (PlanningConnection builder = database.connect();
         var copies = new Copies(cache)) {
       Shadow sampled = sampled(builder, old, columns, copies);
-      synchronized (shadows) {
-        // The files may have changed meanwhile, and the old table may be retired.
-        if (shadows.get(old.call).filter(now -> now.source.name().equals(table)).isPresent()) {
-          keep(sampled, retired);
-        } else {
-          retired.add(sampled.qualifiedName());
-        }
-      }
+      replace(old, sampled, retired);
       return sampled;
     } catch (IOException e) {
       LOG.debug("{} is planned without a sample: {}", table, e.getMessage());
@@ -254,7 +257,22 @@ public final class ShadowTables {
     }
   }
 
-  private Shadow keep(Shadow shadow, List<String> retired) {
+  Optional<Shadow> known(FileCall call) {
+    return shadows.get(call);
+  }
+
+  /** Replaces a table, unless its files have changed meanwhile and it is retired. */
+  void replace(Shadow old, Shadow sampled, List<String> retired) {
+    synchronized (shadows) {
+      if (known(old.call).filter(now -> now.source.name().equals(old.source.name())).isPresent()) {
+        keep(sampled, retired);
+      } else {
+        retired.add(sampled.qualifiedName());
+      }
+    }
+  }
+
+  Shadow keep(Shadow shadow, List<String> retired) {
     shadows.put(shadow.call, shadow).stream()
         .map(Shadow::qualifiedName)
         .filter(name -> !name.equals(shadow.qualifiedName()))
@@ -309,7 +327,8 @@ public final class ShadowTables {
               sourceFiles(pins, many ? List.of() : read),
               new TableStatistics(rows, new TreeMap<>()),
               irregular,
-              columns.stream().map(Column::name).toList().containsAll(keys) ? keys : Set.of());
+              columns.stream().map(Column::name).toList().containsAll(keys) ? keys : Set.of(),
+              null);
       String whole = split.whole() == null ? null : shortName(asked) + ": " + split.whole();
       return new Shadow(
           asked,
@@ -376,7 +395,8 @@ public final class ShadowTables {
               source.files(),
               statistics,
               source.irregular(),
-              source.partitions()),
+              source.partitions(),
+              null),
           old.listed,
           old.reading,
           old.whole,
@@ -435,7 +455,8 @@ public final class ShadowTables {
           sourceFiles(kept, read),
           statistics,
           schemas.irregular(connection, stamps, table.columns()),
-          Set.of());
+          Set.of(),
+          null);
     } catch (IOException e) {
       throw new RejectedException("IO Error: " + e.getMessage());
     }
@@ -460,8 +481,7 @@ public final class ShadowTables {
   }
 
   /** Names are never used twice, because a plan in the making may still read the old table. */
-  private String createEmpty(PlanningConnection builder, FileCall call, String like)
-      throws SQLException {
+  String createEmpty(PlanningConnection builder, FileCall call, String like) throws SQLException {
     String name = shortName(call) + "#" + versions.incrementAndGet();
     builder.execute(
         "CREATE TABLE " + qualified(name) + " AS SELECT * FROM " + like + " WHERE false");
@@ -475,7 +495,7 @@ public final class ShadowTables {
         : name;
   }
 
-  private static String qualified(String name) {
+  static String qualified(String name) {
     return PlanningDatabase.FILES + "." + Sql.identifier(name);
   }
 }

@@ -69,15 +69,7 @@ final class TableSample {
    */
   boolean fill(FileCall call, TableSource source, List<Column> sampled, Copies copies)
       throws SQLException {
-    long textBytes =
-        sampled.stream().filter(TableSample::isText).count()
-            * PlannerLimits.SAMPLE_TEXT_CHARACTERS_MAX
-            * PlannerLimits.SAMPLE_ROWS_MAX;
-    boolean fits =
-        bytes(source.columns().size(), PlannerLimits.SAMPLE_ROWS_MAX)
-                <= PlannerLimits.SAMPLE_BYTES_MAX
-            && textBytes <= PlannerLimits.SAMPLES_BYTES_MAX / 2;
-    long rowsMax = fits ? PlannerLimits.SAMPLE_ROWS_MAX : VECTOR_ROWS;
+    long rowsMax = rowsMax(source, sampled);
     String select = "SELECT " + values(source, sampled) + " FROM ";
     if (call.function().equals(FileFormats.PARQUET)
         && source.files().stream().anyMatch(file -> file.pin().needsCopy())) {
@@ -90,7 +82,7 @@ final class TableSample {
     }
     boolean many = ManyFiles.are(source.function(), source.pins());
     boolean inPlaces =
-        fits
+        rowsMax == PlannerLimits.SAMPLE_ROWS_MAX
             && !many
             && call.function().equals(FileFormats.PARQUET)
             && call.options().isEmpty()
@@ -105,7 +97,20 @@ final class TableSample {
     return !inPlaces && !many && rows() < rowsMax;
   }
 
-  private static String values(TableSource source, List<Column> sampled) {
+  /** Returns how many rows a sample of these columns may have. */
+  static long rowsMax(TableSource source, List<Column> sampled) {
+    long textBytes =
+        sampled.stream().filter(TableSample::isText).count()
+            * PlannerLimits.SAMPLE_TEXT_CHARACTERS_MAX
+            * PlannerLimits.SAMPLE_ROWS_MAX;
+    boolean fits =
+        bytes(source.columns().size(), PlannerLimits.SAMPLE_ROWS_MAX)
+                <= PlannerLimits.SAMPLE_BYTES_MAX
+            && textBytes <= PlannerLimits.SAMPLES_BYTES_MAX / 2;
+    return fits ? PlannerLimits.SAMPLE_ROWS_MAX : VECTOR_ROWS;
+  }
+
+  static String values(TableSource source, List<Column> sampled) {
     List<String> values = new ArrayList<>();
     for (Column column : sampled) {
       String name = Sql.identifier(column.name());

@@ -7,6 +7,8 @@ import io.mangonel.planner.text.Tokens;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -16,9 +18,23 @@ import org.jspecify.annotations.Nullable;
  *
  * @param copies the paths of the inputs that are not read in place
  * @param prefixPattern matches what such a path has in front of the input's own
+ * @param tables the queries for the scans and views of Iceberg and Delta tables, by their names
+ * @param masks the bits that those queries expect in variables
  */
-public record FilePlaces(Map<FilePin, String> copies, String prefixPattern) {
+public record FilePlaces(
+    Map<FilePin, String> copies,
+    String prefixPattern,
+    Map<String, String> tables,
+    Map<String, Supplier<byte[]>> masks) {
   public static final FilePlaces IN_PLACE = new FilePlaces(Map.of(), "");
+
+  public FilePlaces(Map<FilePin, String> copies, String prefixPattern) {
+    this(copies, prefixPattern, Map.of(), Map.of());
+  }
+
+  String table(String name) {
+    return Objects.requireNonNull(tables.get(name), "the files of a table are not opened");
+  }
 
   /** Returns the column that these options of a reader fill with the file's name, or null. */
   public static @Nullable String nameColumn(String options, List<StageInput.Column> columns) {
@@ -65,6 +81,9 @@ public record FilePlaces(Map<FilePin, String> copies, String prefixPattern) {
 
   /** Returns the query that a view stands for. */
   public String select(StageInput.FileView view) {
+    if (view.table() != null) {
+      return table(view.name());
+    }
     String column = view.nameColumn();
     String replaced =
         column == null

@@ -69,6 +69,7 @@ public final class PlanText {
               + scan.columns().stream().map(Column::name).collect(Collectors.joining(", "))
               + " of "
               + count(scan.files().size(), "file")
+              + (scan.table() == null ? "" : " of " + scan.table().title())
               + (isReplicated(scan)
                   ? ", all in each task"
                   : scan.splits().size() > 1 ? " in " + splits(scan) : "");
@@ -106,6 +107,7 @@ public final class PlanText {
   private static boolean isReplicated(Scan scan) {
     List<FileSlice> first = scan.splits().getFirst();
     return scan.splits().size() > 1
+        && scan.cut() == null
         && !first.isEmpty()
         && scan.splits().stream().allMatch(first::equals);
   }

@@ -1,8 +1,12 @@
 package io.mangonel.planner.stage;
 
 import io.mangonel.planner.ir.Sql;
+import io.mangonel.planner.text.TextEdits;
+import io.mangonel.planner.text.Token;
+import io.mangonel.planner.text.Tokens;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /**
  * What a stage reads of a table in an object store. A task fetches this before DuckDB starts.
@@ -40,6 +44,19 @@ public record ScanDemand(List<String> columns, String skipped, boolean firstRows
 
   private static String field(StageInput.Column column, String name) {
     return "any_value(" + name + ") FILTER (path_in_schema = " + Sql.literal(column.name()) + ")";
+  }
+
+  /** Returns a condition like {@link #skipped} for a file in which the columns have other names. */
+  public static String renamed(String skipped, Map<String, String> names) {
+    var edits = new TextEdits(skipped);
+    List<Token> tokens = Tokens.of(skipped);
+    for (int i = 2; i < tokens.size(); i++) {
+      if (tokens.get(i - 2).is("PATH_IN_SCHEMA")) {
+        Token name = tokens.get(i);
+        edits.replace(name.start(), name.end(), Sql.literal(names.getOrDefault(name.value(), "")));
+      }
+    }
+    return edits.edited();
   }
 
   /** Returns {@link #skipped}, extended by the row groups outside a task's range of keys. */

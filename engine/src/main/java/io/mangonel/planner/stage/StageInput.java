@@ -18,6 +18,16 @@ public sealed interface StageInput {
     };
   }
 
+  /** Returns the Iceberg and Delta tables that the files belong to. */
+  default List<TableRead> tables() {
+    return switch (this) {
+      case Scan scan -> scan.table == null ? List.of() : List.of(scan.table);
+      case Files whole ->
+          whole.views.stream().map(FileView::table).filter(Objects::nonNull).toList();
+      case Exchange _ -> List.of();
+    };
+  }
+
   /** A relation that the stage's SQL reads by its name; the executor makes it for each task. */
   sealed interface Named extends StageInput {
     /** The identifier by which the SQL reads it, unquoted and unique in its stage. */
@@ -59,6 +69,7 @@ public sealed interface StageInput {
    * @param files every file read, as the plan saw it
    * @param cut the key by whose ranges the rows are divided, or null when they are divided by bytes
    * @param demand what is fetched of objects, or null for files
+   * @param table the snapshot that the files belong to, or null
    */
   record Scan(
       String name,
@@ -68,7 +79,8 @@ public sealed interface StageInput {
       List<List<FileSlice>> splits,
       List<FilePin> files,
       @Nullable KeyCut cut,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ScanDemand demand)
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ScanDemand demand,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable TableRead table)
       implements Named {
     public Scan {
       columns = List.copyOf(columns);
@@ -85,15 +97,19 @@ public sealed interface StageInput {
         List<List<FileSlice>> splits,
         List<FilePin> files,
         @Nullable KeyCut cut) {
-      this(name, function, options, columns, splits, files, cut, null);
+      this(name, function, options, columns, splits, files, cut, null, null);
     }
 
     Scan withFiles(List<FilePin> others) {
-      return new Scan(name, function, options, columns, splits, others, cut, demand);
+      return new Scan(name, function, options, columns, splits, others, cut, demand, table);
     }
 
     public Scan withDemand(ScanDemand other) {
-      return new Scan(name, function, options, columns, splits, files, cut, other);
+      return new Scan(name, function, options, columns, splits, files, cut, other, table);
+    }
+
+    public Scan withTable(@Nullable TableRead other) {
+      return new Scan(name, function, options, columns, splits, files, cut, demand, other);
     }
   }
 
@@ -157,6 +173,7 @@ public sealed interface StageInput {
    * @param name the temporary view by which the statement reads it
    * @param nameColumn the column that holds each row's file name, or null
    * @param once whether DuckDB is known to have one reader for it
+   * @param table the snapshot that the files belong to, or null
    */
   record FileView(
       String name,
@@ -164,7 +181,8 @@ public sealed interface StageInput {
       String options,
       @Nullable String nameColumn,
       List<FilePin> files,
-      boolean once) {
+      boolean once,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable TableRead table) {
     public FileView {
       files = List.copyOf(files);
     }

@@ -34,8 +34,8 @@ public final class StagePlanCodec {
   /**
    * The newest version; this code reads it and all before it. 2 has files as inputs, 3 cuts scans
    * by keys, 4 has the catalogue of a stage, 5 says whether a plan is small, 6 writes files, 7
-   * gives an answer of several parts. 8 reads copies of files or writes to an object store. A plan
-   * has the oldest version from 6 on that can run it.
+   * gives an answer of several parts. 8 reads tables or copies of files, or writes to an object
+   * store. A plan has the oldest version from 6 on that can run it.
    */
   public static final int FORMAT = 8;
 
@@ -147,6 +147,7 @@ public final class StagePlanCodec {
         .anyMatch(
             input ->
                 input.pins().stream().anyMatch(FilePin::needsCopy)
+                    || !input.tables().isEmpty()
                     || (input instanceof StageInput.Files files && !files.views().isEmpty()));
   }
 
@@ -236,6 +237,7 @@ public final class StagePlanCodec {
       long modifiedMs,
       @Nullable String etag,
       @Nullable Long inode,
+      @Nullable Long commit,
       long checksum,
       @Nullable PinFields original,
       Conversion conversion) {}
@@ -245,6 +247,9 @@ public final class StagePlanCodec {
     public FilePin convert(PinFields pin) {
       if (pin.original != null) {
         return new FilePin.Converted(convert(pin.original), pin.conversion);
+      }
+      if (pin.commit != null) {
+        return new FilePin.Committed(pin.path, pin.bytes, pin.commit);
       }
       if (pin.etag != null) {
         return new FilePin.Remote(pin.path, pin.bytes, pin.etag, pin.modifiedMs);

@@ -100,7 +100,8 @@ public final class TaskSql {
    */
   private static String wholeFile(Scan scan, int task) {
     List<FileSlice> slices = scan.splits().get(task);
-    return hasFileTypes(scan)
+    return scan.table() == null
+            && hasFileTypes(scan)
             && slices.size() == 1
             && slices.getFirst().range() == null
             && !slices.getFirst().cut()
@@ -214,7 +215,7 @@ public final class TaskSql {
   private static String rows(
       Named input, int task, Map<Integer, List<LocalFile>> exchanged, FilePlaces places) {
     return switch (input) {
-      case Scan scan -> scan(scan, task, places);
+      case Scan scan -> scan.table() == null ? scan(scan, task, places) : places.table(scan.name());
       case Exchange exchange ->
           exchange(exchange, task, exchanged.getOrDefault(exchange.stage(), List.of()));
     };

@@ -1,28 +1,38 @@
 package io.mangonel.scheduler.job;
 
+import com.google.common.base.Suppliers;
 import io.mangonel.core.Bytes;
 import io.mangonel.core.record.JobRequest;
 import io.mangonel.objectstore.ScopedKeys;
 import io.mangonel.planner.stage.KeyedStage;
+import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.stage.StagePlan;
+import io.mangonel.planner.stage.TableRead;
 import io.mangonel.planner.stage.TaskTerms;
 import io.mangonel.rights.Access;
 import io.mangonel.rights.DeniedException;
 import io.mangonel.state.StateException;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Finds the credentials of a task at its launch, so that no stored job holds any. */
 public final class TaskKeys {
   private final Function<JobRequest, Planning.Statement> statements;
 
+  private final Supplier<VendedKeys> vended = Suppliers.memoize(VendedKeys::new);
+
   public TaskKeys(Function<JobRequest, Planning.Statement> statements) {
     this.statements = statements;
   }
 
-  /** Returns a stage as its executor gets it. It is empty while the state store does not answer. */
+  /**
+   * Returns a stage as its executor gets it. It is empty while the state store or a catalogue does
+   * not answer.
+   */
   public Optional<Bytes> keyed(JobRequest request, PlannedQuery plan, int stage) {
     Bytes encoded = plan.stageBytes().get(stage);
     try {
@@ -30,13 +40,21 @@ public final class TaskKeys {
           new KeyedStage(encoded, of(request, plan.plan().stages().get(stage)), "").encode());
     } catch (DeniedException refused) {
       return Optional.of(new KeyedStage(encoded, List.of(), refused.text()).encode());
-    } catch (StateException unanswered) {
+    } catch (StateException | IOException unanswered) {
       return Optional.empty(); // The core repeats a launch that has no answer.
     }
   }
 
-  private List<ScopedKeys> of(JobRequest request, StagePlan stage) {
+  private List<ScopedKeys> of(JobRequest request, StagePlan stage) throws IOException {
     List<ScopedKeys> keys = new ArrayList<>();
+    for (StageInput input : stage.inputs()) {
+      for (TableRead table : input.tables()) {
+        if (table.vending() != null) {
+          keys.addAll(
+              vended.get().of(request, table.vending(), () -> statements.apply(request).access()));
+        }
+      }
+    }
     List<String> secrets = TaskTerms.of(stage).secrets();
     if (!secrets.isEmpty()) {
       Access access = statements.apply(request).access();

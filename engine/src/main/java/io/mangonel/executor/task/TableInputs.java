@@ -1,0 +1,212 @@
+package io.mangonel.executor.task;
+
+import io.mangonel.core.task.Failure;
+import io.mangonel.input.Copies;
+import io.mangonel.input.FilePin;
+import io.mangonel.objectstore.ObjectStoreException;
+import io.mangonel.objectstore.ParallelCalls;
+import io.mangonel.planner.database.PlanningConnection;
+import io.mangonel.planner.ir.Sql;
+import io.mangonel.planner.source.ColumnChunks;
+import io.mangonel.planner.source.ColumnChunks.Demand;
+import io.mangonel.planner.source.SnapshotShadows;
+import io.mangonel.planner.stage.FilePlaces;
+import io.mangonel.planner.stage.ScanDemand;
+import io.mangonel.planner.stage.StageInput;
+import io.mangonel.planner.stage.StagePlan;
+import io.mangonel.planner.stage.TableField;
+import io.mangonel.planner.stage.TableRead;
+import io.mangonel.planner.table.TableCache;
+import io.mangonel.planner.table.TableException;
+import io.mangonel.planner.table.TableFiles;
+import io.mangonel.planner.table.TableSql;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The Iceberg and Delta tables of one attempt: it fetches their files, and writes the queries for
+ * them.
+ */
+final class TableInputs {
+  private record Input(
+      String name,
+      TableRead table,
+      List<TableField> fields,
+      List<TableSql.Piece> pieces,
+      StageInput source) {
+    List<FilePin> files() {
+      return pieces.stream().map(TableSql.Piece::file).distinct().toList();
+    }
+  }
+
+  private final List<Input> inputs = new ArrayList<>();
+  private final TableCache cache;
+  private boolean sparse;
+
+  TableInputs(StagePlan plan, int task, TableCache cache) {
+    this.cache = cache;
+    for (StageInput input : plan.inputs()) {
+      if (input instanceof StageInput.Scan scan && scan.table() != null) {
+        add(scan, scan.table(), task);
+      } else if (input instanceof StageInput.Files whole) {
+        for (StageInput.FileView view : whole.views()) {
+          if (view.table() != null) {
+            inputs.add(
+                new Input(
+                    view.name(),
+                    view.table(),
+                    view.table().fields(),
+                    view.files().stream().map(file -> new TableSql.Piece(file, null, "")).toList(),
+                    new StageInput.Files(List.of(), List.of(view), null)));
+          }
+        }
+      }
+    }
+  }
+
+  private void add(StageInput.Scan scan, TableRead table, int task) {
+    Map<String, FilePin> pins = new HashMap<>();
+    scan.files().forEach(pin -> pins.put(pin.path(), pin));
+    Set<String> columns =
+        new HashSet<>(scan.columns().stream().map(StageInput.Column::name).toList());
+    StageInput.KeyCut cut = scan.cut();
+    if (cut != null) {
+      columns.add(cut.column());
+    }
+    inputs.add(
+        new Input(
+            scan.name(),
+            table,
+            table.fields().stream().filter(field -> columns.contains(field.name())).toList(),
+            scan.splits().get(task).stream()
+                .map(
+                    slice ->
+                        new TableSql.Piece(
+                            Objects.requireNonNull(pins.get(slice.path())),
+                            slice.range(),
+                            slice.cut() && cut != null
+                                ? cut.ranges().condition(Sql.identifier(cut.column()), task)
+                                : ""))
+                .toList(),
+            scan));
+  }
+
+  /** Returns whether DuckDB reads copies that have holes. */
+  boolean isSparse() {
+    return sparse;
+  }
+
+  /** Returns the places of the other inputs together with those of the tables. */
+  FilePlaces place(
+      FilePlaces others, ObjectDemands demands, Copies copies, DuckDbEngine engine, TaskStop stop)
+      throws IOException, SQLException {
+    Map<String, String> selects = new HashMap<>();
+    sparse = false;
+    try (Connection connection = engine.connectUnmeasured()) {
+      var duckDb = new PlanningConnection(connection);
+      var files =
+          new TableFiles(
+              () -> stop.statement(connection),
+              SnapshotShadows.fetcher(duckDb, copies),
+              copies,
+              cache);
+      var sql = new TableSql(files);
+      for (Input input : inputs) {
+        try {
+          files.open(input.files());
+          fetch(input, demands.of(input.source), files, duckDb, copies);
+          selects.put(input.name, sql.select(input.table, input.fields, input.pieces));
+        } catch (IOException failed) {
+          throw explained(input.table, failed);
+        }
+      }
+      return new FilePlaces(others.copies(), others.prefixPattern(), selects, sql.masks());
+    } finally {
+      stop.runs(null);
+    }
+  }
+
+  private void fetch(
+      Input input, List<Demand> demands, TableFiles files, PlanningConnection duckDb, Copies copies)
+      throws IOException, SQLException {
+    if (demands.isEmpty()) {
+      Map<FilePin, String> whole = new ConcurrentHashMap<>();
+      ParallelCalls.each(
+          input.files().stream().filter(FilePin::needsCopy).toList(),
+          file -> whole.put(file, copies.of(file, Copies.Extent.WHOLE)));
+      files.use(whole);
+      return;
+    }
+    List<Demand> stored = new ArrayList<>();
+    for (Demand demand : demands) {
+      List<TableField> fields =
+          input.fields.stream()
+              .filter(field -> demand.columns().contains(field.name().toLowerCase(Locale.ROOT)))
+              .toList();
+      String skipped =
+          ScanDemand.renamed(
+              demand.skipped(), files.storedNames(input.table, demand.file(), fields));
+      stored.add(
+          new Demand(
+              demand.file(),
+              files.storedColumns(input.table, demand.file(), fields),
+              demand.rows(),
+              skipped));
+    }
+    ColumnChunks.fetch(duckDb, copies, stored, Long.MAX_VALUE);
+    sparse = true;
+  }
+
+  /** A file that is gone must not lead to a new plan, which would read another snapshot. */
+  private static IOException explained(TableRead table, IOException failed) {
+    ObjectStoreException.Kind kind =
+        failed instanceof ObjectStoreException store ? store.kind() : null;
+    if (TableException.isMissing(failed)) {
+      throw TableException.of(table.title(), failed);
+    }
+    if (kind == ObjectStoreException.Kind.CHANGED) {
+      throw new TableException(
+          "a file of "
+              + table.title()
+              + " has another size than its metadata says: "
+              + failed.getMessage());
+    }
+    // Vended credentials may expire while a task fetches. Its next attempt gets new ones.
+    return kind == ObjectStoreException.Kind.DENIED && table.vending() != null
+        ? new ObjectStoreException(
+            ObjectStoreException.Kind.UNAVAILABLE,
+            "the store refuses the credentials that were vended for "
+                + table.title()
+                + ": "
+                + failed.getMessage())
+        : failed;
+  }
+
+  /** Returns the failure for a local file that was removed while DuckDB ran. */
+  Optional<Failure> expired() {
+    return inputs.stream()
+        .flatMap(
+            input ->
+                input.files().stream()
+                    .filter(file -> !file.needsCopy() && Files.notExists(Path.of(file.path())))
+                    .map(
+                        file ->
+                            TableRead.expired(
+                                input.table.title(), file.path() + " does not exist")))
+        .findFirst()
+        .map(Failure.UserError::new);
+  }
+}

@@ -1,0 +1,175 @@
+package io.mangonel.planner.bind;
+
+import io.mangonel.input.Copies;
+import io.mangonel.planner.database.PlanningConnection;
+import io.mangonel.planner.database.RejectedException;
+import io.mangonel.planner.delta.CheckpointReader;
+import io.mangonel.planner.delta.DeltaSnapshot;
+import io.mangonel.planner.iceberg.Attachment;
+import io.mangonel.planner.iceberg.IcebergPaths;
+import io.mangonel.planner.iceberg.IcebergSnapshot;
+import io.mangonel.planner.iceberg.IcebergTable;
+import io.mangonel.planner.iceberg.LoadedTable;
+import io.mangonel.planner.iceberg.RestCatalogs;
+import io.mangonel.planner.ir.Sql;
+import io.mangonel.planner.source.DataDirectories;
+import io.mangonel.planner.source.FileCall;
+import io.mangonel.planner.source.FileFormats;
+import io.mangonel.planner.source.ShadowTables;
+import io.mangonel.planner.source.SnapshotShadows;
+import io.mangonel.planner.table.TableException;
+import io.mangonel.planner.table.TableFiles;
+import io.mangonel.planner.table.TableSnapshot;
+import io.mangonel.planner.table.TableSql;
+import io.mangonel.planner.table.TableStorage;
+import io.mangonel.planner.table.TableValues;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Finds the snapshot that a statement means by a path or a name. It is thread-safe. */
+public final class TableOpener {
+  static final String ICEBERG = "iceberg_scan";
+
+  private static final List<String> OF_SNAPSHOT =
+      List.of(TableOptions.SNAPSHOT, TableOptions.TIME, "ref");
+
+  /** The codec is accepted for DuckDB's sake; a file's name tells it. */
+  private static final List<String> OF_PATH =
+      List.of(
+          TableOptions.SNAPSHOT,
+          TableOptions.TIME,
+          "ref",
+          "version",
+          "allow_moved_paths",
+          "metadata_compression_codec");
+
+  final SnapshotShadows shadows;
+  private final Workspace here;
+  private final DataDirectories directories;
+  private final IcebergPaths paths = new IcebergPaths();
+  private final RestCatalogs catalogs = new RestCatalogs();
+
+  TableOpener(Workspace here, DataDirectories directories) {
+    this.here = here;
+    this.directories = directories;
+    this.shadows = new SnapshotShadows(here.tables, here.database, here.copies);
+  }
+
+  public RestCatalogs catalogs() {
+    return catalogs;
+  }
+
+  TableSnapshot snapshot(FileCall call, StatementContext context) {
+    try {
+      if (call.function().equals(ICEBERG)) {
+        TableOptions options = icebergOptions(call, context);
+        return chosen(iceberg(call, options, context), options);
+      }
+      var options = TableOptions.of(call, List.of("version", "timestamp"), here.database, context);
+      options.requireAtMostOne("version", "timestamp");
+      if (!options.get("version").orElse("0").matches("\\d{1,18}")) {
+        throw new TableException("the version of a Delta table is a number from 0 on");
+      }
+      return DeltaSnapshot.open(
+          storage(call.patterns().getFirst(), context, context.access()::requireRead),
+          new CheckpointReader(here.database, here.copies),
+          options.get("version").map(Long::valueOf).orElse(null),
+          options.get("timestamp").map(TableValues::instant).orElse(null));
+    } catch (IOException | RuntimeException failed) {
+      throw TableException.of(String.join(".", call.patterns()), failed);
+    }
+  }
+
+  /** Returns the query for a call of {@code iceberg_snapshots} or {@code iceberg_metadata}. */
+  String report(FileCall call, StatementContext context) {
+    try {
+      TableOptions options = icebergOptions(call, context);
+      IcebergTable table = iceberg(call, options, context);
+      return call.function().equals("iceberg_snapshots")
+          ? table.snapshotsSql()
+          : chosen(table, options).entriesSql();
+    } catch (IOException | RuntimeException failed) {
+      throw TableException.of(String.join(".", call.patterns()), failed);
+    }
+  }
+
+  private TableOptions icebergOptions(FileCall call, StatementContext context) {
+    return TableOptions.of(
+        call, call.patterns().size() > 1 ? OF_SNAPSHOT : OF_PATH, here.database, context);
+  }
+
+  private static IcebergSnapshot chosen(IcebergTable table, TableOptions options) {
+    options.requireAtMostOne(TableOptions.SNAPSHOT, TableOptions.TIME, "ref");
+    return options
+        .get(TableOptions.SNAPSHOT)
+        .or(() -> options.get("ref"))
+        .map(table::atVersion)
+        .or(() -> options.get(TableOptions.TIME).map(TableValues::instant).map(table::atTime))
+        .orElseGet(table::current);
+  }
+
+  private IcebergTable iceberg(FileCall call, TableOptions options, StatementContext context)
+      throws IOException {
+    List<String> name = call.patterns();
+    String path = name.getFirst();
+    if (name.size() > 1) {
+      var attachment =
+          Attachment.parse(context.definitions().attached(path).orElseThrow().createSql());
+      LoadedTable table = catalogs.of(attachment, context.access()).find(name.get(1), name.get(2));
+      directories.stores().add(table.keys());
+      return table.open(
+          storage(
+              allowed(table.location(), context),
+              context,
+              table.keys().isEmpty() ? context.access()::requireRead : table::requireVended));
+    }
+    // The statement's right to a file of metadata says nothing about the files around it.
+    boolean file = IcebergPaths.isMetadata(path);
+    String root = file ? path.replaceFirst("(/metadata)?/[^/]*$", "") : path;
+    if (file) {
+      context.access().requireRead(root);
+    }
+    return paths.open(
+        path,
+        storage(root, context, context.access()::requireRead),
+        options.get("version").orElse(""),
+        options.get("allow_moved_paths").filter(List.of("true", "1")::contains).isPresent());
+  }
+
+  private TableStorage storage(String root, StatementContext context, Consumer<String> outside) {
+    return new TableStorage(
+        root, directories.stores(), location -> allowed(location, context), outside);
+  }
+
+  private String allowed(String location, StatementContext context) {
+    try {
+      String path = directories.absolute(location, context.workingDirectory());
+      if (path.startsWith("/") && FileFormats.isGlob(path)) {
+        directories.requireInside(Path.of(path));
+      }
+      return path;
+    } catch (RejectedException outside) {
+      throw new TableException(outside.text());
+    }
+  }
+
+  /** Hides the shadow tables of snapshots behind views of all their rows. */
+  void createViews(List<ShadowTables.Shadow> used, PlanningConnection connection, Copies copies)
+      throws SQLException {
+    TableFiles files = shadows.files(connection, copies);
+    var sql = new TableSql(files);
+    for (var shadow : used) {
+      if (shadow.reading().snapshot() != null) {
+        connection.execute(
+            "CREATE TEMP VIEW "
+                + Sql.identifier(shadow.source().name())
+                + " AS "
+                + shadows.allRows(shadow, files, sql));
+      }
+    }
+    connection.setBits(sql.masks());
+  }
+}

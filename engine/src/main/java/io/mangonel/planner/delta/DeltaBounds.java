@@ -1,0 +1,112 @@
+package io.mangonel.planner.delta;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mangonel.planner.stage.TableField;
+import io.mangonel.planner.table.RowFilter;
+import io.mangonel.planner.table.TableValues;
+import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** What the log says of the values in one data file: its partition values, and its statistics. */
+record DeltaBounds(Map<Integer, @Nullable String> constants, JsonNode statistics) {
+  /** Some writers pass decimals through doubles, and others let NaN into the bounds of doubles. */
+  private static final Pattern INEXACT = Pattern.compile("DOUBLE|DECIMAL\\((1[6-9]|[23]\\d),.*");
+
+  /** The statistics have timestamps in milliseconds. */
+  private static final long TRUNCATED_MICROS = 1_000;
+
+  boolean mayMatch(RowFilter filter) {
+    return switch (filter) {
+      case RowFilter.All(var filters) -> filters.stream().allMatch(this::mayMatch);
+      case RowFilter.Any(var filters) -> filters.stream().anyMatch(this::mayMatch);
+      case RowFilter.Check check ->
+          constants.containsKey(check.path().getLast().id())
+              ? byPartition(check)
+              : byStatistics(check);
+    };
+  }
+
+  private boolean byPartition(RowFilter.Check check) {
+    TableField field = check.path().getLast();
+    String text = constants.get(field.id());
+    if (text == null || check.kind() == RowFilter.Kind.NULL) {
+      return text == null && check.kind() == RowFilter.Kind.NULL;
+    }
+    Object value = TableValues.parse(field.type(), text);
+    return value == null || overlaps(check, value, value);
+  }
+
+  private boolean byStatistics(RowFilter.Check check) {
+    if (check.kind() == RowFilter.Kind.NULL) {
+      return check.path().size() > 1 || statistic("nullCount", check).asLong(-1) != 0;
+    }
+    String type = check.path().getLast().type();
+    Object low = bound("minValues", check);
+    Object high = bound("maxValues", check);
+    if (low == null || high == null || INEXACT.matcher(type).matches()) {
+      return true;
+    }
+    if (type.startsWith("TIMESTAMP")) {
+      return overlaps(check, (Long) low - TRUNCATED_MICROS, (Long) high + TRUNCATED_MICROS);
+    }
+    if (high instanceof String text) {
+      // The largest text may be cut off, and may end with a mark that is not above every character.
+      String kept = text.replaceFirst("[\\x{FFFD}\\x{7F}]+$", "");
+      return overlaps(
+          check,
+          low,
+          kept
+              + Character.toString(Character.MAX_CODE_POINT)
+                  .repeat(check.value().toString().length() + 1));
+    }
+    return overlaps(check, low, high);
+  }
+
+  private @Nullable Object bound(String name, RowFilter.Check check) {
+    JsonNode value = statistic(name, check);
+    return value.isValueNode() && !value.isNull()
+        ? TableValues.parse(check.path().getLast().type(), value.asText())
+        : null;
+  }
+
+  private JsonNode statistic(String name, RowFilter.Check check) {
+    JsonNode value = statistics.path(name);
+    for (TableField field : check.path()) {
+      value = value.path(field.storedNames().getFirst());
+    }
+    return value;
+  }
+
+  private static boolean overlaps(RowFilter.Check check, Object low, Object high) {
+    Object value = check.value();
+    return switch (check.kind()) {
+      case EQUAL -> compare(low, value) <= 0 && compare(high, value) >= 0;
+      case NOT_EQUAL -> compare(low, value) != 0 || compare(high, value) != 0;
+      case LESS -> compare(low, value) < 0;
+      case AT_MOST -> compare(low, value) <= 0;
+      case GREATER -> compare(high, value) > 0;
+      case AT_LEAST -> compare(high, value) >= 0;
+      case PREFIX ->
+          compare(high, value) >= 0
+              && (compare(low, value) <= 0 || low.toString().startsWith(value.toString()));
+      case NULL, NOT_NULL -> true;
+    };
+  }
+
+  private static int compare(Object left, Object right) {
+    return switch (left) {
+      case Long number -> number.compareTo((Long) right);
+      case Double number -> number.compareTo((Double) right);
+      case BigDecimal number -> number.compareTo((BigDecimal) right);
+      case Boolean truth -> truth.compareTo((Boolean) right);
+      default ->
+          Arrays.compareUnsigned(
+              left.toString().getBytes(StandardCharsets.UTF_8),
+              right.toString().getBytes(StandardCharsets.UTF_8));
+    };
+  }
+}

@@ -1,0 +1,198 @@
+package io.mangonel.planner.iceberg;
+
+import io.mangonel.input.FilePin;
+import io.mangonel.planner.stage.TableField;
+import io.mangonel.planner.stage.TableRead;
+import io.mangonel.planner.table.TableException;
+import io.mangonel.planner.table.TableSnapshot;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import org.apache.iceberg.ContentFile;
+import org.apache.iceberg.DataFile;
+import org.apache.iceberg.DeleteFile;
+import org.apache.iceberg.FileContent;
+import org.apache.iceberg.FileFormat;
+import org.apache.iceberg.FileScanTask;
+import org.apache.iceberg.PartitionField;
+import org.apache.iceberg.PartitionSpec;
+import org.apache.iceberg.Schema;
+import org.apache.iceberg.TableMetadata;
+import org.apache.iceberg.types.Type;
+import org.apache.iceberg.types.TypeUtil;
+import org.apache.iceberg.util.PartitionMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects the data files of a scan, with their partition values and the deletes that apply to
+ * them.
+ */
+final class IcebergListing {
+  private final String title;
+  private final TableMetadata metadata;
+  private final IcebergIo io;
+  private final IcebergFields fields;
+  private final List<FilePin> files = new ArrayList<>();
+  private final Map<String, TableRead.Rules> rules = new HashMap<>();
+  private final Map<FilePin, Integer> positions = new LinkedHashMap<>();
+  private final Map<List<Integer>, Map<FilePin, TableRead.KeyFile>> keys = new LinkedHashMap<>();
+  private final Map<DeleteFile, FilePin> deletePins = new IdentityHashMap<>();
+  private final PartitionMap<Integer> partitions;
+  private int partitionCount;
+  private double rows;
+
+  IcebergListing(String title, TableMetadata metadata, IcebergIo io, IcebergFields fields) {
+    this.title = title;
+    this.metadata = metadata;
+    this.io = io;
+    this.fields = fields;
+    this.partitions = PartitionMap.create(metadata.specsById());
+  }
+
+  int size() {
+    return files.size();
+  }
+
+  void add(FileScanTask task) {
+    DataFile data = task.file();
+    List<Integer> byPosition = new ArrayList<>();
+    TableRead.Bitmap vector = null;
+    boolean byKey = false;
+    for (DeleteFile delete : task.deletes()) {
+      FilePin pin = deletePins.computeIfAbsent(delete, this::register);
+      if (delete.content() == FileContent.EQUALITY_DELETES) {
+        byKey = true;
+      } else if (delete.format() == FileFormat.PUFFIN) {
+        vector =
+            new TableRead.Bitmap(
+                pin,
+                delete.contentOffset(),
+                Math.toIntExact(delete.contentSizeInBytes()),
+                "",
+                delete.recordCount());
+      } else {
+        byPosition.add(positions.computeIfAbsent(pin, _ -> positions.size()));
+      }
+    }
+    if (vector != null && vector.rows() == data.recordCount()) {
+      return;
+    }
+    FilePin pin = pin(data);
+    var own =
+        new TableRead.Rules(
+            constants(task),
+            byPosition.isEmpty() ? "" : data.location(),
+            byPosition,
+            vector,
+            byKey ? scope(data) : null);
+    TableRead.Rules before = rules.put(pin.path(), own);
+    if (before != null && !before.equals(own)) {
+      throw TableException.unsupported(
+          title, pin.path() + " twice, with different deletes or partitions");
+    }
+    files.add(pin);
+    rows += (double) data.recordCount();
+  }
+
+  private FilePin register(DeleteFile delete) {
+    FilePin pin = pin(delete);
+    if (delete.content() == FileContent.EQUALITY_DELETES) {
+      var file = new TableRead.KeyFile(pin, scope(delete));
+      var before =
+          keys.computeIfAbsent(delete.equalityFieldIds(), _ -> new LinkedHashMap<>())
+              .put(pin, file);
+      if (before != null && !before.equals(file)) {
+        throw TableException.unsupported(title, pin.path() + " in two partitions");
+      }
+    }
+    return pin;
+  }
+
+  private FilePin pin(ContentFile<?> file) {
+    boolean vector =
+        file.format() == FileFormat.PUFFIN && file.content() == FileContent.POSITION_DELETES;
+    if (file.format() != FileFormat.PARQUET && !vector) {
+      throw TableException.unsupported(title, "the " + file.format() + " file " + file.location());
+    }
+    if (file.keyMetadata() != null && file.keyMetadata().hasRemaining()) {
+      throw TableException.unsupported(title, "the encrypted file " + file.location());
+    }
+    String location = io.moved(file.location());
+    return new FilePin.Committed(
+        vector ? io.storage().locate(location) : io.storage().locateParquet(location),
+        file.fileSizeInBytes(),
+        Objects.hash(metadata.uuid(), file.dataSequenceNumber()));
+  }
+
+  private TableRead.KeyScope scope(ContentFile<?> file) {
+    return new TableRead.KeyScope(
+        file.dataSequenceNumber(),
+        metadata.spec(file.specId()).isUnpartitioned()
+            ? TableRead.KeyScope.EVERYWHERE
+            : partitions.computeIfAbsent(file.specId(), file.partition(), () -> partitionCount++));
+  }
+
+  private Map<Integer, @Nullable String> constants(FileScanTask task) {
+    Map<Integer, @Nullable String> constants = new TreeMap<>();
+    PartitionSpec spec = metadata.spec(task.file().specId());
+    for (int i = 0; i < spec.fields().size(); i++) {
+      PartitionField field = spec.fields().get(i);
+      Type type = metadata.schema().findType(field.sourceId());
+      if (field.transform().isIdentity() && type != null) {
+        constants.put(
+            field.sourceId(), fields.text(type, task.file().partition().get(i, Object.class)));
+      }
+    }
+    return constants;
+  }
+
+  /**
+   * Returns a key of equality deletes by the newest schema that has it, which has its widest type.
+   */
+  private TableField key(int id) {
+    Schema schema =
+        metadata.schemas().stream()
+            .filter(each -> each.findField(id) != null)
+            .max(Comparator.comparingInt(Schema::schemaId))
+            .filter(
+                each -> each.findType(id).isPrimitiveType() && each.accessorForField(id) != null)
+            .orElseThrow(
+                () ->
+                    TableException.unsupported(
+                        title, "equality deletes by the unknown or nested field " + id));
+    return fields.field(TypeUtil.select(schema, Set.of(id)).columns().getFirst());
+  }
+
+  TableSnapshot.Listing finish(TableSnapshot snapshot, TableRead.@Nullable Vending vending) {
+    // Manifests are read in parallel, and the order of rows should not depend on that.
+    files.sort(Comparator.comparing(FilePin::path));
+    rules.values().removeIf(TableRead.Rules.NONE::equals);
+    List<TableRead.DeletedKeys> byKey =
+        keys.entrySet().stream()
+            .map(
+                set ->
+                    new TableRead.DeletedKeys(
+                        set.getKey().stream().map(this::key).toList(),
+                        List.copyOf(set.getValue().values())))
+            .toList();
+    return new TableSnapshot.Listing(
+        files,
+        rows,
+        rows < snapshot.rows(),
+        new TableRead(
+            title,
+            snapshot.identity(),
+            snapshot.fields(),
+            rules,
+            List.copyOf(positions.keySet()),
+            byKey,
+            vending));
+  }
+}

@@ -1,0 +1,120 @@
+package io.mangonel.planner.iceberg;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.mangonel.planner.stage.TableRead;
+import io.mangonel.planner.table.TableException;
+import io.mangonel.planner.table.TableValues;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.TreeSet;
+import org.apache.iceberg.Snapshot;
+import org.apache.iceberg.SnapshotRef;
+import org.apache.iceberg.TableMetadata;
+import org.apache.iceberg.TableMetadataParser;
+import org.apache.iceberg.util.JsonUtil;
+import org.jspecify.annotations.Nullable;
+
+/** One version of the metadata of an Iceberg table, from which a statement chooses its snapshot. */
+public final class IcebergTable {
+  private static final int FORMAT_MAX = 3;
+
+  final String name;
+  final TableMetadata metadata;
+  final IcebergIo io;
+  final TableRead.@Nullable Vending vending;
+
+  IcebergTable(
+      String name, TableMetadata metadata, IcebergIo io, TableRead.@Nullable Vending vending) {
+    if (metadata.formatVersion() > FORMAT_MAX) {
+      throw TableException.unsupported(name, "format version " + metadata.formatVersion());
+    }
+    this.name = name;
+    this.metadata = metadata;
+    this.io = io;
+    this.vending = vending;
+  }
+
+  public IcebergSnapshot current() {
+    return new IcebergSnapshot(this, metadata.currentSnapshot());
+  }
+
+  /**
+   * Returns a branch, which has the current schema, or a tag or a snapshot by id, which have their
+   * own.
+   */
+  public IcebergSnapshot atVersion(String version) {
+    SnapshotRef ref = metadata.ref(version);
+    if (ref != null) {
+      return ref.isBranch()
+          ? new IcebergSnapshot(this, metadata.snapshot(ref.snapshotId()))
+          : byId(ref.snapshotId());
+    }
+    if (version.equals(SnapshotRef.MAIN_BRANCH)) {
+      return current();
+    }
+    if (TableValues.parse("BIGINT", version) instanceof Long id) {
+      return byId(id);
+    }
+    throw new TableException(
+        name
+            + " has no branch or tag '"
+            + version
+            + "'; it has: "
+            + String.join(", ", new TreeSet<>(metadata.refs().keySet())));
+  }
+
+  /** Returns the snapshot that was current at a time. */
+  public IcebergSnapshot atTime(Instant time) {
+    return byId(
+        metadata.snapshotLog().reversed().stream()
+            .filter(entry -> entry.timestampMillis() <= time.toEpochMilli())
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    new TableException(
+                        name
+                            + " has no snapshot for "
+                            + time
+                            + ": the table is younger, or that snapshot has expired"))
+            .snapshotId());
+  }
+
+  private IcebergSnapshot byId(long id) {
+    Snapshot snapshot = metadata.snapshot(id);
+    if (snapshot == null) {
+      throw new TableException(
+          name
+              + " has no snapshot "
+              + id
+              + ": it has expired, or never existed; iceberg_snapshots lists them");
+    }
+    Integer schema = snapshot.schemaId();
+    return new IcebergSnapshot(
+        schema == null || schema == metadata.currentSchemaId() ? this : withSchema(schema),
+        snapshot);
+  }
+
+  /**
+   * Returns the table with an older schema as its current one, to which the partition specs are
+   * then bound. The default spec and sort order may name newer columns, and a reader needs neither.
+   */
+  private IcebergTable withSchema(int schema) {
+    var json = JsonUtil.parse(TableMetadataParser.toJson(metadata), ObjectNode.class::cast);
+    int unpartitioned = Collections.max(metadata.specsById().keySet()) + 1;
+    json.put("current-schema-id", schema)
+        .put("default-spec-id", unpartitioned)
+        .put("default-sort-order-id", 0);
+    json.withArrayProperty("partition-specs")
+        .addObject()
+        .put("spec-id", unpartitioned)
+        .putArray("fields");
+    json.putArray("sort-orders").addObject().put("order-id", 0).putArray("fields");
+    return new IcebergTable(
+        name, TableMetadataParser.fromJson(metadata.metadataFileLocation(), json), io, vending);
+  }
+
+  /** Returns the query that {@code iceberg_snapshots} stands for. */
+  public String snapshotsSql() {
+    return IcebergReports.snapshots(metadata.snapshots());
+  }
+}

@@ -1,0 +1,429 @@
+package io.mangonel.planner.source;
+
+import com.google.common.base.Ascii;
+import io.mangonel.input.Copies;
+import io.mangonel.input.CopyCache;
+import io.mangonel.input.FilePin;
+import io.mangonel.planner.cost.TableSource;
+import io.mangonel.planner.cost.TableSource.SourceFile;
+import io.mangonel.planner.cost.TableSource.TableStatistics;
+import io.mangonel.planner.database.LruCache;
+import io.mangonel.planner.database.PlannerLimits;
+import io.mangonel.planner.database.PlanningConnection;
+import io.mangonel.planner.database.PlanningDatabase;
+import io.mangonel.planner.ir.Relation;
+import io.mangonel.planner.source.ParquetFooters.Footer;
+import io.mangonel.planner.source.ShadowTables.Shadow;
+import io.mangonel.planner.stage.StageInput;
+import io.mangonel.planner.stage.StageInput.Column;
+import io.mangonel.planner.stage.TableField;
+import io.mangonel.planner.stage.TableRead;
+import io.mangonel.planner.table.RowFilter;
+import io.mangonel.planner.table.RowFilters;
+import io.mangonel.planner.table.TableCache;
+import io.mangonel.planner.table.TableException;
+import io.mangonel.planner.table.TableFiles;
+import io.mangonel.planner.table.TableSnapshot;
+import io.mangonel.planner.table.TableSnapshot.Listing;
+import io.mangonel.planner.table.TableSql;
+import io.mangonel.rights.DeniedException;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The shadow tables of Iceberg and Delta snapshots. Such a table has its columns from the metadata,
+ * and no files until a statement's filters are known. This class is thread-safe.
+ */
+public final class SnapshotShadows {
+  private static final Logger LOG = LoggerFactory.getLogger(SnapshotShadows.class);
+
+  /** Of more files than this, only those are opened that are large enough to be worth dividing. */
+  private static final int OPENED_FILES_MAX = 256;
+
+  private static final double LARGE_SHARE = 1.0 / 64;
+  private static final long SAMPLED_BYTES_MAX = 32 << 20;
+
+  private record Question(String snapshot, RowFilter filter) {}
+
+  private final ShadowTables shadows;
+  private final PlanningDatabase database;
+  private final CopyCache cache;
+  private final TableCache layouts = new TableCache();
+  private final LruCache<Question, Listing> listings =
+      new LruCache<>(
+          PlannerLimits.CACHE_ENTRIES_MAX,
+          2L * PlannerLimits.TABLE_FILES_MAX,
+          listing -> (long) listing.files().size() + listing.read().fields().size());
+
+  public SnapshotShadows(ShadowTables shadows, PlanningDatabase database, CopyCache cache) {
+    this.shadows = shadows;
+    this.database = database;
+    this.cache = cache;
+  }
+
+  /**
+   * Returns the table for a snapshot, and adds the names of those that it replaces to {@code
+   * retired}.
+   */
+  public Shadow resolve(FileCall call, TableSnapshot snapshot, List<String> retired)
+      throws SQLException {
+    var version = new FileCall(call.function(), List.of(snapshot.identity()), "");
+    Optional<Shadow> known =
+        shadows.known(call).filter(shadow -> shadow.reading().call().equals(version));
+    if (known.isPresent()) {
+      return with(known.get(), snapshot);
+    }
+    if (snapshot.fields().isEmpty()) {
+      throw TableException.unsupported(call.displayName(), "no columns");
+    }
+    requireDistinct(call, snapshot.fields());
+    var statistics = new TableStatistics(snapshot.rows(), new TreeMap<>());
+    try (PlanningConnection builder = database.connect()) {
+      String name =
+          shadows.createEmpty(builder, call, "(" + TableSql.empty(snapshot.fields()) + ")");
+      List<Column> columns = builder.describe(ShadowTables.qualified(name));
+      // DuckDB lacks this function, so a task would fail if the files were never listed.
+      var source = new TableSource(name, call.function(), "", columns, List.of(), statistics);
+      var reading = new ShadowTables.Reading(version, false, false, List.of(), null);
+      return with(
+          shadows.keep(
+              new Shadow(
+                  call,
+                  source,
+                  List.of(),
+                  reading,
+                  null,
+                  null,
+                  Set.of(),
+                  TableSample.bytes(columns.size(), 0)),
+              retired),
+          snapshot);
+    }
+  }
+
+  private static void requireDistinct(FileCall call, List<TableField> fields) {
+    Set<String> names = new HashSet<>();
+    for (TableField field : fields) {
+      if (!names.add(Ascii.toLowerCase(field.name()))) {
+        throw TableException.unsupported(
+            call.displayName(), "columns named \"" + field.name() + "\" that differ only in case");
+      }
+    }
+  }
+
+  /** A snapshot carries the rights of one statement, so the tables that are kept have none. */
+  private static Shadow with(Shadow shadow, @Nullable TableSnapshot snapshot) {
+    return new Shadow(
+        shadow.call(),
+        shadow.source(),
+        List.of(),
+        new ShadowTables.Reading(shadow.reading().call(), false, false, List.of(), snapshot),
+        null,
+        shadow.tried(),
+        shadow.failed(),
+        shadow.sampleBytes());
+  }
+
+  private static TableSnapshot snapshot(Shadow shadow) {
+    return Objects.requireNonNull(shadow.reading().snapshot());
+  }
+
+  private static RowFilter filter(Shadow shadow, @Nullable Relation statement) {
+    return statement == null
+        ? RowFilter.EVERYTHING
+        : RowFilters.of(statement, shadow.source().name(), snapshot(shadow).fields());
+  }
+
+  private Listing listing(TableSnapshot snapshot, RowFilter filter) {
+    var question = new Question(snapshot.identity(), filter);
+    Listing listing =
+        listings
+            .get(question)
+            .orElseGet(() -> snapshot.list(filter, PlannerLimits.TABLE_FILES_MAX + 1));
+    if (listing.files().size() > PlannerLimits.TABLE_FILES_MAX) {
+      throw new TableException(
+          "the statement reads more than %s files of %s: filter by its partitions, or compact it"
+              .formatted(PlannerLimits.TABLE_FILES_MAX, listing.read().title()));
+    }
+    if (!snapshot.storage().leftRoot()) {
+      listings.put(question, listing);
+    }
+    return listing;
+  }
+
+  /**
+   * Returns a table with the files that a statement has to read.
+   *
+   * @param statement null if its filters are unknown
+   * @param divided whether tasks share the files, for which their row groups are looked up
+   */
+  public TableSource listed(Shadow shadow, @Nullable Relation statement, boolean divided) {
+    RowFilter filter = filter(shadow, statement);
+    Listing listing = listing(snapshot(shadow), filter);
+    boolean all = listing.files().size() <= OPENED_FILES_MAX;
+    double largeBytes = ManyFiles.bytes(listing.files()) * LARGE_SHARE;
+    Map<FilePin, Footer> footers;
+    try (PlanningConnection builder = database.connect();
+        var copies = new Copies(cache)) {
+      footers =
+          footers(
+              builder,
+              files(builder, copies),
+              listing.read(),
+              listing.files().stream()
+                  .filter(file -> divided && (all || (double) file.bytes() > largeBytes))
+                  .toList());
+    } catch (IOException | SQLException failed) {
+      throw unreadable(listing, failed);
+    }
+    List<SourceFile> files = new ArrayList<>();
+    for (FilePin file : listing.files()) {
+      Footer footer = footers.get(file);
+      // A table is cut by ranges of a key only if the bounds of all its files are known.
+      files.add(
+          footer == null
+              ? new SourceFile(file, List.of())
+              : new SourceFile(file, footer.rowGroups(), all ? footer.keys() : new TreeMap<>()));
+    }
+    TableSource source = shadow.source();
+    var columns = new TreeMap<>(source.statistics().columns());
+    if (listing.pruned()) {
+      // The sample is of the whole table, and would count these filters a second time.
+      filter.columns().forEach(columns::remove);
+    }
+    return new TableSource(
+        source.name(),
+        FileFormats.PARQUET,
+        "",
+        source.columns(),
+        files,
+        new TableStatistics(listing.rows(), columns),
+        Set.of(),
+        Set.of(),
+        listing.read());
+  }
+
+  private TableException unreadable(Listing listing, Exception failed) {
+    return new TableException(
+        cache.withOriginalNames(TableException.of(listing.read().title(), failed).getMessage()));
+  }
+
+  /** Returns what fetches whole columns of objects into these copies. */
+  public static TableFiles.Fetcher fetcher(PlanningConnection duckDb, Copies copies) {
+    return columns ->
+        ColumnChunks.fetch(
+            duckDb,
+            copies,
+            columns.entrySet().stream()
+                .map(file -> new ColumnChunks.Demand(file.getKey(), file.getValue(), null, ""))
+                .toList(),
+            Long.MAX_VALUE);
+  }
+
+  /** Returns a reader of tables' files on a connection of the planning database. */
+  public TableFiles files(PlanningConnection connection, Copies copies) {
+    return new TableFiles(connection::statement, fetcher(connection, copies), copies, layouts);
+  }
+
+  /** Returns footers in which columns have the table's names. */
+  private Map<FilePin, Footer> footers(
+      PlanningConnection builder, TableFiles files, TableRead table, List<FilePin> pins)
+      throws IOException, SQLException {
+    files.open(pins);
+    // DuckDB would take such a name for a pattern, and might answer for other files.
+    if (pins.stream().anyMatch(pin -> FileFormats.isGlob(pin.path()))) {
+      return Map.of();
+    }
+    List<Footer> read =
+        shadows.footers.read(
+            builder,
+            pins.stream()
+                .map(
+                    pin ->
+                        new FileListing.Stamp(
+                            files.path(pin), pin.bytes(), ((FilePin.Committed) pin).commit()))
+                .toList());
+    Map<FilePin, Footer> footers = new LinkedHashMap<>();
+    for (int i = 0; i < pins.size(); i++) {
+      Footer stored = read.get(i);
+      var footer =
+          new Footer(stored.rowGroups(), new HashMap<>(), new TreeMap<>(), new HashSet<>());
+      files
+          .storedNames(table, pins.get(i), table.fields())
+          .forEach(
+              (name, inFile) -> {
+                Optional.ofNullable(stored.ranges().get(inFile))
+                    .ifPresent(range -> footer.ranges().put(name, range));
+                Optional.ofNullable(stored.keys().get(inFile))
+                    .ifPresent(keys -> footer.keys().put(name, keys));
+                if (stored.heavy().contains(inFile)) {
+                  footer.heavy().add(name);
+                }
+              });
+      footers.put(pins.get(i), footer);
+    }
+    return footers;
+  }
+
+  /** Returns a query over all rows, for a statement whose columns depend on them. */
+  public String allRows(Shadow shadow, TableFiles files, TableSql sql) {
+    Listing listing = listing(snapshot(shadow), RowFilter.EVERYTHING);
+    TableRead table = listing.read();
+    try {
+      files.open(listing.files());
+      files.fetch(table, listing.files(), table.fields());
+      return sql.select(
+          table,
+          table.fields(),
+          listing.files().stream().map(file -> new TableSql.Piece(file, null, "")).toList());
+    } catch (IOException | SQLException failed) {
+      throw unreadable(listing, failed);
+    }
+  }
+
+  /** As {@link ShadowTables#sample}. A statement of one scan opens no file that it has pruned. */
+  public Shadow sample(Shadow old, Set<String> needed, Relation statement, List<String> retired)
+      throws SQLException {
+    if (old.tried() != null && old.tried().containsAll(needed)) {
+      return old;
+    }
+    TableSnapshot snapshot = snapshot(old);
+    Listing listing = listing(snapshot, filter(old, statement));
+    if (listing.files().isEmpty() || (listing.pruned() && statement.scans().size() == 1)) {
+      return old;
+    }
+    Set<String> wanted = new HashSet<>(needed);
+    if (old.tried() != null
+        && old.tried().size() + needed.size() <= PlannerLimits.SAMPLE_COLUMNS_MAX) {
+      wanted.addAll(old.tried());
+    }
+    TableSource source = old.source();
+    try (PlanningConnection builder = database.connect();
+        var copies = new Copies(cache)) {
+      String name = shadows.createEmpty(builder, old.call(), old.qualifiedName());
+      var sample = new TableSample(builder, ShadowTables.qualified(name));
+      double rows = Math.max(source.statistics().rows(), listing.rows());
+      var statistics = new TableStatistics(rows, new TreeMap<>());
+      try {
+        Listing whole =
+            listing.pruned() ? snapshot.list(RowFilter.EVERYTHING, OPENED_FILES_MAX) : listing;
+        TableFiles files = files(builder, copies);
+        Map<FilePin, Footer> footers = footers(builder, files, whole.read(), spread(whole.files()));
+        List<Column> columns =
+            source.columns().stream()
+                .filter(column -> wanted.contains(column.name()) && TableSample.canHold(column))
+                .filter(
+                    column ->
+                        footers.values().stream()
+                            .noneMatch(footer -> footer.heavy().contains(column.name())))
+                .limit(PlannerLimits.SAMPLE_COLUMNS_MAX)
+                .toList();
+        List<TableSql.Piece> pieces = places(footers, TableSample.rowsMax(source, columns));
+        List<TableField> fields =
+            snapshot.fields().stream()
+                .filter(
+                    field ->
+                        columns.stream().anyMatch(column -> column.name().equals(field.name())))
+                .toList();
+        ColumnChunks.fetch(
+            builder,
+            copies,
+            pieces.stream()
+                .filter(piece -> piece.file().needsCopy())
+                .map(
+                    piece ->
+                        new ColumnChunks.Demand(
+                            piece.file(),
+                            files.storedColumns(whole.read(), piece.file(), fields),
+                            piece.rows(),
+                            ""))
+                .toList(),
+            SAMPLED_BYTES_MAX);
+        builder.execute(
+            "INSERT INTO %s BY NAME SELECT %s FROM (%s)"
+                .formatted(
+                    ShadowTables.qualified(name),
+                    TableSample.values(source, columns),
+                    new TableSql(files)
+                        .sample(
+                            whole.read(),
+                            fields.isEmpty() ? snapshot.fields().subList(0, 1) : fields,
+                            pieces)),
+            PlannerLimits.SAMPLE_TIMEOUT_SECONDS);
+        // The ranges of some files are no bounds of the table.
+        statistics =
+            new TableStatistics(
+                rows,
+                sample.statistics(
+                    columns,
+                    footers.size() == whole.files().size()
+                        ? List.copyOf(footers.values())
+                        : List.of(),
+                    rows));
+      } catch (IOException | SQLException | TableException | DeniedException failed) {
+        LOG.debug("{} is planned without a sample: {}", name, failed.getMessage());
+      }
+      long held = sample.rows();
+      double valueBytes =
+          statistics.columns().values().stream()
+              .mapToDouble(TableSource.ColumnStatistics::bytes)
+              .sum();
+      var sampled =
+          new Shadow(
+              old.call(),
+              new TableSource(name, source.function(), "", source.columns(), List.of(), statistics),
+              List.of(),
+              old.reading(),
+              null,
+              wanted,
+              Set.of(),
+              TableSample.bytes(source.columns().size(), held) + (long) (held * valueBytes));
+      shadows.replace(old, with(sampled, null), retired);
+      return sampled;
+    }
+  }
+
+  /** Returns all rows of small files, or else the heads of row groups from all over them. */
+  private static List<TableSql.Piece> places(Map<FilePin, Footer> footers, long rowsMax) {
+    if (footers.values().stream().mapToLong(Footer::rows).sum() <= rowsMax) {
+      return footers.keySet().stream().map(file -> new TableSql.Piece(file, null, "")).toList();
+    }
+    List<Map.Entry<FilePin, Long>> starts = new ArrayList<>();
+    footers.forEach(
+        (file, footer) -> {
+          long first = 0;
+          for (long rows : footer.rowGroups()) {
+            starts.add(Map.entry(file, first));
+            first += rows;
+          }
+        });
+    long rows = rowsMax / PlannerLimits.SAMPLE_CHUNKS;
+    return spread(starts).stream()
+        .map(
+            start ->
+                new TableSql.Piece(
+                    start.getKey(),
+                    new StageInput.RowRange(start.getValue(), start.getValue() + rows - 1),
+                    ""))
+        .toList();
+  }
+
+  private static <T> List<T> spread(List<T> all) {
+    int count = Math.min(PlannerLimits.SAMPLE_CHUNKS, all.size());
+    return IntStream.range(0, count).mapToObj(i -> all.get(i * all.size() / count)).toList();
+  }
+}

@@ -1,0 +1,95 @@
+package io.mangonel.planner.stage;
+
+import io.mangonel.input.FilePin;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How data files become the rows of one snapshot. A task needs no metadata of the table but this.
+ *
+ * @param title names the snapshot in messages
+ * @param identity differs between any two snapshots
+ * @param rules by the path of a data file; one that is missing has {@link Rules#NONE}
+ * @param positions the files that list deleted rows by data file and position
+ * @param vending the catalogue that gives out the credentials for the files, or null
+ */
+public record TableRead(
+    String title,
+    String identity,
+    List<TableField> fields,
+    Map<String, Rules> rules,
+    List<FilePin> positions,
+    List<DeletedKeys> keys,
+    @Nullable Vending vending) {
+
+  /**
+   * What the metadata says of one data file.
+   *
+   * @param constants its partition values as text, by field id
+   * @param location its name in position delete files; empty if none applies
+   * @param positions indexes into {@link TableRead#positions}
+   * @param scope null if no equality deletes apply
+   */
+  public record Rules(
+      Map<Integer, @Nullable String> constants,
+      String location,
+      List<Integer> positions,
+      @Nullable Bitmap bitmap,
+      @Nullable KeyScope scope) {
+    public static final Rules NONE = new Rules(new TreeMap<>(), "", List.of(), null, null);
+
+    public boolean deletesRows() {
+      return !positions.isEmpty() || bitmap != null || scope != null;
+    }
+  }
+
+  /**
+   * A deletion vector. Both formats store its length, a magic number, Roaring bitmaps and a
+   * checksum.
+   *
+   * @param file null if it is inline
+   * @param inline the magic number and the bitmaps in Base64
+   */
+  public record Bitmap(@Nullable FilePin file, long offset, int bytes, String inline, long rows) {}
+
+  /**
+   * Equality deletes apply to the data files of their partition that have a lower sequence number.
+   *
+   * @param partition a number for the partition and its spec, or {@link #EVERYWHERE}
+   */
+  public record KeyScope(long sequence, int partition) {
+    public static final int EVERYWHERE = -1;
+
+    public boolean covers(KeyScope data) {
+      return sequence > data.sequence && (partition == EVERYWHERE || partition == data.partition);
+    }
+  }
+
+  /**
+   * The equality delete files with one set of key columns.
+   *
+   * @param fields the keys, which the table may have dropped. A STRUCT has only the key in it
+   */
+  public record DeletedKeys(List<TableField> fields, List<KeyFile> files) {}
+
+  /** An equality delete file. */
+  public record KeyFile(FilePin file, KeyScope scope) {}
+
+  /**
+   * @param attach the catalogue's ATTACH statement, which holds no secret
+   * @param name the table's namespace and name
+   * @param scopes the prefixes for which it gave credentials when the plan was made
+   */
+  public record Vending(String attach, List<String> name, List<String> scopes) {}
+
+  public Rules rulesOf(FilePin file) {
+    return rules.getOrDefault(file.path(), Rules.NONE);
+  }
+
+  /** Returns the message for a file of the snapshot that does not exist. */
+  public static String expired(String title, String problem) {
+    return title + " has expired, or its files were removed: " + problem;
+  }
+}

@@ -1,0 +1,46 @@
+package io.mangonel.planner.table;
+
+import io.mangonel.planner.stage.TableField;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * A condition that all rows meet which a statement uses of a table. It only ever excludes files.
+ */
+public sealed interface RowFilter {
+  RowFilter EVERYTHING = new All(List.of());
+
+  /** All of these hold. */
+  record All(List<RowFilter> filters) implements RowFilter {}
+
+  /** At least one of these holds. */
+  record Any(List<RowFilter> filters) implements RowFilter {}
+
+  /**
+   * @param path the column, and the fields in it that lead to the value
+   * @param value as {@link TableValues#parse} gives it; tests for NULL ignore it
+   */
+  record Check(List<TableField> path, Kind kind, Object value) implements RowFilter {}
+
+  /** How a column is compared with a value. */
+  enum Kind {
+    EQUAL,
+    NOT_EQUAL,
+    LESS,
+    AT_MOST,
+    GREATER,
+    AT_LEAST,
+    PREFIX,
+    NULL,
+    NOT_NULL
+  }
+
+  /** Returns the names of the columns that it looks at. */
+  default Stream<String> columns() {
+    return switch (this) {
+      case All(var filters) -> filters.stream().flatMap(RowFilter::columns);
+      case Any(var filters) -> filters.stream().flatMap(RowFilter::columns);
+      case Check check -> Stream.of(check.path.getFirst().name());
+    };
+  }
+}

@@ -1,0 +1,26 @@
+package io.mangonel.planner.table;
+
+import io.mangonel.input.FilePin;
+import io.mangonel.planner.database.LruCache;
+import java.util.List;
+import org.roaringbitmap.RoaringBitmap;
+
+/**
+ * Remembers the layouts and the deleted rows of data files, which never change. It is thread-safe.
+ */
+public final class TableCache {
+  private static final int FILES_MAX = 100_000;
+  private static final long FIELDS_MAX = 2_000_000;
+  private static final long DELETED_BYTES_MAX = 64L << 20;
+
+  /** A data file in one snapshot. */
+  record Version(String snapshot, FilePin file) {}
+
+  /** The positions that are deleted among a file's rows. */
+  record Deleted(RoaringBitmap positions, int rows) {}
+
+  final LruCache<FilePin, List<StoredField>> layouts =
+      new LruCache<>(FILES_MAX, FIELDS_MAX, List::size);
+  final LruCache<Version, Deleted> deleted =
+      new LruCache<>(FILES_MAX, DELETED_BYTES_MAX, file -> file.positions.getLongSizeInBytes());
+}

@@ -1,0 +1,190 @@
+package io.mangonel.planner.table;
+
+import com.google.common.collect.Lists;
+import io.mangonel.input.Copies;
+import io.mangonel.input.FilePin;
+import io.mangonel.input.ParquetCopies;
+import io.mangonel.planner.ir.Sql;
+import io.mangonel.planner.stage.FilePlaces;
+import io.mangonel.planner.stage.TableField;
+import io.mangonel.planner.stage.TableRead;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** The data and delete files of tables that one task, or one look of the planner, has opened. */
+public final class TableFiles {
+  private static final int FILES_AT_ONCE = 256;
+
+  /** Runs queries on DuckDB. */
+  public interface Queries {
+    Statement statement() throws SQLException;
+
+    default void forEachRow(String sql, RowConsumer consumer) throws SQLException {
+      try (Statement statement = statement();
+          ResultSet rows = statement.executeQuery(sql)) {
+        while (rows.next()) {
+          consumer.accept(rows);
+        }
+      }
+    }
+  }
+
+  /** Takes the current row of an answer. */
+  public interface RowConsumer {
+    void accept(ResultSet row) throws SQLException;
+  }
+
+  /** Adds whole columns, named in lower case, to the sparse copies of objects. */
+  public interface Fetcher {
+    void fetch(Map<FilePin, Set<String>> columns) throws IOException, SQLException;
+  }
+
+  final Queries queries;
+  final Copies copies;
+  final TableCache cache;
+  private final Fetcher fetcher;
+  private final Map<FilePin, String> paths = new HashMap<>();
+  private final Map<FilePin, List<StoredField>> layouts = new HashMap<>();
+
+  public TableFiles(Queries queries, Fetcher fetcher, Copies copies, TableCache cache) {
+    this.queries = queries;
+    this.fetcher = fetcher;
+    this.copies = copies;
+    this.cache = cache;
+  }
+
+  /** Makes the footers of files readable, and finds their layouts. */
+  public void open(Collection<FilePin> files) throws IOException, SQLException {
+    paths.putAll(
+        new ParquetCopies(copies).withFooters(files.stream().filter(FilePin::needsCopy).toList()));
+    List<FilePin> unknown = new ArrayList<>();
+    for (FilePin file : files) {
+      if (!file.needsCopy() && Files.notExists(Path.of(file.path()))) {
+        throw new NoSuchFileException(file.path(), null, "it does not exist");
+      }
+      cache
+          .layouts
+          .get(file)
+          .ifPresentOrElse(layout -> layouts.put(file, layout), () -> unknown.add(file));
+    }
+    Map<String, List<StoredField>> shared = new HashMap<>();
+    for (List<FilePin> batch : Lists.partition(unknown, FILES_AT_ONCE)) {
+      ask(batch, "parquet_schema", StoredField.SCHEMA)
+          .forEach(
+              (file, schema) -> {
+                List<StoredField> layout = shared.computeIfAbsent(schema, StoredField::columns);
+                layouts.put(file, layout);
+                cache.layouts.put(file, layout);
+              });
+    }
+  }
+
+  /** Returns for each file an aggregate over what a function tells of its footer. */
+  Map<FilePin, String> ask(List<FilePin> files, String function, String aggregate)
+      throws SQLException {
+    Map<Path, String> byPath = new HashMap<>();
+    queries.forEachRow(
+        "SELECT file_name, %s FROM %s(%s) GROUP BY 1"
+            .formatted(aggregate, function, list(files.stream().map(this::path).distinct())),
+        row -> byPath.put(Path.of(row.getString(1)), row.getString(2)));
+    Map<FilePin, String> answers = new HashMap<>();
+    files.forEach(
+        file ->
+            answers.put(
+                file, Objects.requireNonNull(byPath.get(Path.of(path(file))), file.path())));
+    return answers;
+  }
+
+  /** Returns where DuckDB finds an opened file. */
+  public String path(FilePin file) {
+    return paths.getOrDefault(file, file.path());
+  }
+
+  /** Has DuckDB read these copies of files. */
+  public void use(Map<FilePin, String> others) {
+    paths.putAll(others);
+  }
+
+  List<StoredField> layout(FilePin file) {
+    return Objects.requireNonNull(layouts.get(file));
+  }
+
+  /** Returns a value that is equal for the files that one call can read. */
+  Object kind(TableRead table, FilePin file) {
+    return List.of(layout(file), table.rulesOf(file).constants().keySet());
+  }
+
+  FieldMapping mapping(TableRead table, List<FilePin> alike) {
+    return new FieldMapping(
+        alike.getFirst().path(),
+        layout(alike.getFirst()),
+        alike.stream().map(file -> table.rulesOf(file).constants()).toList());
+  }
+
+  /** Returns the names that columns have in an opened file, by their names in the table. */
+  public Map<String, String> storedNames(TableRead table, FilePin file, List<TableField> fields) {
+    FieldMapping mapping = mapping(table, List.of(file));
+    Map<String, String> names = new HashMap<>();
+    for (TableField field : fields) {
+      int index = mapping.find(field, mapping.layout());
+      if (index >= 0) {
+        names.put(field.name(), mapping.layout().get(index).name());
+      }
+    }
+    return names;
+  }
+
+  /** Returns the columns of an opened file that have these fields, in lower case. */
+  public Set<String> storedColumns(TableRead table, FilePin file, List<TableField> fields) {
+    return storedNames(table, file, fields).values().stream()
+        .map(name -> name.toLowerCase(Locale.ROOT))
+        .collect(Collectors.toSet());
+  }
+
+  /** Makes all values of some fields of opened files readable. */
+  public void fetch(TableRead table, List<FilePin> files, List<TableField> fields)
+      throws IOException, SQLException {
+    Map<FilePin, Set<String>> columns = new HashMap<>();
+    files.stream()
+        .filter(FilePin::needsCopy)
+        .forEach(file -> columns.put(file, storedColumns(table, file, fields)));
+    if (!columns.isEmpty()) {
+      fetcher.fetch(columns);
+    }
+  }
+
+  /**
+   * Returns the call that reads files of one layout. Its aliases keep DuckDB's own columns visible.
+   */
+  String from(List<FilePin> alike) {
+    return "system.main.read_parquet(%s, hive_partitioning = false, can_have_nan = true) AS f(%s)"
+        .formatted(
+            list(alike.stream().map(this::path)),
+            IntStream.range(0, layout(alike.getFirst()).size())
+                .mapToObj(i -> "c" + i)
+                .collect(Collectors.joining(", ")));
+  }
+
+  private static String list(Stream<String> paths) {
+    return paths
+        .map(FilePlaces::withoutWildcards)
+        .map(Sql::literal)
+        .collect(Collectors.joining(", ", "system.main.list_value(", ")"));
+  }
+}

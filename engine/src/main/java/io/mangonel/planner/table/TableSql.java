@@ -1,0 +1,154 @@
+package io.mangonel.planner.table;
+
+import io.mangonel.input.FilePin;
+import io.mangonel.planner.ir.Sql;
+import io.mangonel.planner.stage.StageInput;
+import io.mangonel.planner.stage.TableField;
+import io.mangonel.planner.stage.TableRead;
+import io.mangonel.planner.table.TableCache.Deleted;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes the queries that read data files as rows of their tables. Deleted rows are left out by
+ * masks of one bit a row, which the queries find in variables of their connection.
+ */
+public final class TableSql {
+  /** Files share a call, and so a mask, up to this many rows. */
+  private static final long MASK_ROWS = 1L << 28;
+
+  /**
+   * What is read of an opened file.
+   *
+   * @param rows null for all
+   * @param condition on the table's columns; empty for none
+   */
+  public record Piece(FilePin file, StageInput.@Nullable RowRange rows, String condition) {}
+
+  private record Branch(
+      Object kind, StageInput.@Nullable RowRange rows, String condition, long mask) {}
+
+  private final TableFiles files;
+  private final Map<String, Supplier<byte[]>> masks = new LinkedHashMap<>();
+
+  public TableSql(TableFiles files) {
+    this.files = files;
+  }
+
+  /** Returns the bits that the queries need, by the names of their variables. */
+  public Map<String, Supplier<byte[]>> masks() {
+    return masks;
+  }
+
+  /** Returns the query for some columns of the rows that are not deleted. */
+  public String select(TableRead table, List<TableField> fields, List<Piece> pieces)
+      throws IOException, SQLException {
+    return select(
+        table,
+        fields,
+        pieces,
+        new DeletedRows(files, table).of(pieces.stream().map(Piece::file).toList()));
+  }
+
+  /** Returns a query that includes deleted rows, which is enough for estimates. */
+  public String sample(TableRead table, List<TableField> fields, List<Piece> pieces) {
+    return select(table, fields, pieces, Map.of());
+  }
+
+  private String select(
+      TableRead table, List<TableField> fields, List<Piece> pieces, Map<FilePin, Deleted> deleted) {
+    if (pieces.isEmpty()) {
+      return empty(fields);
+    }
+    Map<Branch, List<FilePin>> branches = new LinkedHashMap<>();
+    long masked = 0;
+    for (Piece piece : pieces) {
+      Deleted rows = deleted.get(piece.file);
+      masked += rows == null ? 0 : rows.rows();
+      branches
+          .computeIfAbsent(
+              new Branch(
+                  files.kind(table, piece.file),
+                  piece.rows,
+                  piece.condition,
+                  rows == null ? -1 : masked / MASK_ROWS),
+              _ -> new ArrayList<>())
+          .add(piece.file);
+    }
+    List<String> selects = new ArrayList<>();
+    branches.forEach(
+        (branch, alike) -> {
+          FieldMapping mapping = files.mapping(table, alike);
+          mapping.requireIdentified(table.fields(), mapping.layout());
+          List<String> conditions = new ArrayList<>();
+          if (branch.rows != null) {
+            conditions.add(
+                "file_row_number BETWEEN " + branch.rows.first() + " AND " + branch.rows.last());
+          }
+          if (branch.mask >= 0) {
+            conditions.add(
+                isKept(
+                    alike.stream()
+                        .map(file -> Objects.requireNonNull(deleted.get(file)))
+                        .toList()));
+          }
+          // The table's names are given outside, where they cannot be taken for the file's columns.
+          selects.add(
+              "FROM (SELECT %s FROM %s%s) AS r(%s)%s"
+                  .formatted(
+                      fields.stream().map(mapping::column).collect(Collectors.joining(", ")),
+                      files.from(alike),
+                      conditions.isEmpty() ? "" : " WHERE " + String.join(" AND ", conditions),
+                      fields.stream()
+                          .map(field -> Sql.identifier(field.name()))
+                          .collect(Collectors.joining(", ")),
+                      branch.condition.isEmpty() ? "" : " WHERE " + branch.condition));
+        });
+    return String.join("\n  UNION ALL ", selects);
+  }
+
+  /** Returns a query with these columns and no rows. */
+  public static String empty(List<TableField> fields) {
+    return fields.stream()
+        .map(field -> "CAST(NULL AS " + field.typeSql() + ") AS " + Sql.identifier(field.name()))
+        .collect(Collectors.joining(", ", "SELECT ", " WHERE false"));
+  }
+
+  private String isKept(List<Deleted> deleted) {
+    int[] starts = new int[deleted.size() + 1];
+    for (int i = 0; i < deleted.size(); i++) {
+      starts[i + 1] = Math.addExact(starts[i], deleted.get(i).rows());
+    }
+    String variable = "mangonel_deleted_" + masks.size();
+    masks.put(variable, () -> bits(deleted, starts));
+    String start =
+        deleted.size() == 1
+            ? ""
+            : " + "
+                + FieldMapping.byFile(
+                    IntStream.of(starts).limit(deleted.size()).mapToObj(Integer::toString).toList(),
+                    "BIGINT");
+    return "system.main.get_bit(system.main.getvariable('%s'), CAST(file_row_number%s AS INTEGER)) = 0"
+        .formatted(variable, start);
+  }
+
+  private static byte[] bits(List<Deleted> deleted, int[] starts) {
+    byte[] bits = new byte[Math.ceilDiv(starts[deleted.size()], Byte.SIZE)];
+    for (int i = 0; i < deleted.size(); i++) {
+      for (var positions = deleted.get(i).positions().getIntIterator(); positions.hasNext(); ) {
+        int bit = starts[i] + positions.next();
+        bits[bit / Byte.SIZE] |= (byte) (0x80 >> (bit % Byte.SIZE));
+      }
+    }
+    return bits;
+  }
+}

@@ -1,0 +1,139 @@
+package io.mangonel.planner.table;
+
+import io.mangonel.objectstore.ObjectStores;
+import io.mangonel.objectstore.StoredObject;
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/** The files of one table, as far as one statement may read them. */
+public final class TableStorage {
+  private static final long FILE_BYTES_MAX = 1L << 30;
+
+  private final String root;
+  private final ObjectStores stores;
+  private final UnaryOperator<String> allowed;
+  private final Consumer<String> outside;
+  private volatile boolean leftRoot;
+
+  /**
+   * @param root the table's directory, which the statement may read
+   * @param allowed makes a location absolute, and throws if it is not in the data directories
+   * @param outside throws unless the statement may read this file outside the root
+   */
+  public TableStorage(
+      String root, ObjectStores stores, UnaryOperator<String> allowed, Consumer<String> outside) {
+    this.root = root.replaceFirst("/+$", "") + "/";
+    this.stores = stores;
+    this.allowed = allowed;
+    this.outside = outside;
+  }
+
+  /** Returns the table's directory with a final slash. */
+  public String root() {
+    return root;
+  }
+
+  /** Returns whether anything was read that another reader of the table may have no right to. */
+  public boolean leftRoot() {
+    return leftRoot;
+  }
+
+  /** Returns the path of a location in the metadata, if the statement may read it. */
+  public String locate(String location) {
+    String path = allowed.apply(plain(location));
+    if (!path.startsWith(root)) {
+      leftRoot = true;
+      outside.accept(path);
+    }
+    return path;
+  }
+
+  /**
+   * As {@link #locate}, for a file that only DuckDB opens, which checks symbolic links by itself.
+   */
+  public String locateParquet(String location) {
+    String path = plain(location);
+    return path.startsWith(root) && !path.contains("/..") ? path : locate(location);
+  }
+
+  private String plain(String location) {
+    if (location.startsWith("file:")) {
+      return location.substring(
+          location.startsWith("file://") ? "file://".length() : "file:".length());
+    }
+    // Hadoop has several names for S3.
+    return location.startsWith("s3a://")
+            || location.startsWith("s3n://")
+            || location.startsWith("s3://")
+        ? (root.startsWith("s3a:") ? "s3a" : "s3") + location.substring(location.indexOf(':'))
+        : location;
+  }
+
+  /** Returns a file's size and version, or is empty if it does not exist. */
+  public Optional<StoredObject> find(String location) throws IOException {
+    String path = locate(location);
+    return path.startsWith("/") ? local(Path.of(path)) : stores.head(path);
+  }
+
+  public StoredObject require(String location) throws IOException {
+    return find(location)
+        .orElseThrow(() -> new FileNotFoundException(location + " does not exist"));
+  }
+
+  private static Optional<StoredObject> local(Path path) throws IOException {
+    try {
+      var file = Files.readAttributes(path, BasicFileAttributes.class);
+      return file.isRegularFile()
+          ? Optional.of(
+              new StoredObject(
+                  path.toString(),
+                  file.size(),
+                  file.lastModifiedTime().toString(),
+                  file.lastModifiedTime().toMillis()))
+          : Optional.empty();
+    } catch (NoSuchFileException missing) {
+      return Optional.empty();
+    }
+  }
+
+  /** Returns the files in a directory, which ends with a slash, in the order of their names. */
+  public List<StoredObject> list(String directory) throws IOException {
+    String path = allowed.apply(directory);
+    List<StoredObject> found = new ArrayList<>();
+    if (!path.startsWith("/")) {
+      stores.list(directory, false, found::add);
+    } else if (Files.isDirectory(Path.of(path))) {
+      try (Stream<Path> entries = Files.list(Path.of(path))) {
+        for (Path entry : entries.sorted().toList()) {
+          local(entry).ifPresent(found::add);
+        }
+      }
+    }
+    return found;
+  }
+
+  /** Returns the content of a file of metadata. */
+  public byte[] read(String location) throws IOException {
+    StoredObject file = require(location);
+    if (file.bytes() > FILE_BYTES_MAX) {
+      throw TableException.unsupported(location, "more than 1 GiB of metadata");
+    }
+    try (InputStream in =
+        file.url().startsWith("/")
+            ? Files.newInputStream(Path.of(file.url()))
+            : stores.open(file, 0, file.bytes())) {
+      return in.readAllBytes();
+    }
+  }
+}

@@ -1,0 +1,103 @@
+package io.mangonel.scheduler.job;
+
+import com.google.common.base.Throwables;
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import io.mangonel.core.record.JobRequest;
+import io.mangonel.objectstore.ScopedKeys;
+import io.mangonel.objectstore.StoreSettings;
+import io.mangonel.planner.iceberg.RestCatalogs;
+import io.mangonel.planner.stage.TableRead;
+import io.mangonel.rights.Access;
+import io.mangonel.rights.DeniedException;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+
+/**
+ * Gets the credentials that catalogues vend for a job's tables, in the name of the job's user. A
+ * slow catalogue is asked in the background, because the launches of other jobs wait behind this
+ * one.
+ */
+final class VendedKeys {
+  /**
+   * Launches share an answer this long after its first use. Credentials last minutes at the least.
+   */
+  private static final Duration SHARED = Duration.ofSeconds(2);
+
+  private static final Duration LAUNCH_WAIT = Duration.ofSeconds(1);
+
+  /** A catalogue is waited for as long as an object store. */
+  private static final Duration PATIENCE =
+      Duration.ofMillis(StoreSettings.Patience.DEFAULTS.retryMs());
+
+  private record Key(JobRequest job, TableRead.Vending table) {}
+
+  private record Request(Future<List<ScopedKeys>> answer, long sinceNs) {}
+
+  private final RestCatalogs catalogs = new RestCatalogs();
+  private final Cache<Key, List<ScopedKeys>> recent =
+      CacheBuilder.newBuilder().expireAfterWrite(SHARED).build();
+  private final Cache<Key, Request> pending =
+      CacheBuilder.newBuilder().expireAfterAccess(PATIENCE).build();
+
+  /**
+   * @throws IOException while the catalogue has not answered
+   * @throws DeniedException if the job has to end
+   */
+  List<ScopedKeys> of(JobRequest job, TableRead.Vending table, Supplier<Access> access)
+      throws IOException {
+    var key = new Key(job, table);
+    List<ScopedKeys> keys = recent.getIfPresent(key);
+    if (keys != null) {
+      return keys;
+    }
+    Access user = access.get();
+    Request request =
+        pending
+            .asMap()
+            .computeIfAbsent(
+                key,
+                _ -> {
+                  var answer = new FutureTask<>(() -> renew(table, user));
+                  Thread.startVirtualThread(answer);
+                  return new Request(answer, System.nanoTime());
+                });
+    try {
+      keys =
+          request.answer.get(
+              request.sinceNs + LAUNCH_WAIT.toNanos() - System.nanoTime(), TimeUnit.NANOSECONDS);
+      recent.put(key, keys);
+      pending.invalidate(key);
+      return keys;
+    } catch (ExecutionException refused) {
+      throw new DeniedException(String.valueOf(Throwables.getRootCause(refused).getMessage()));
+    } catch (TimeoutException slow) {
+      throw new IOException("the catalogue has not answered yet", slow);
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("the scheduler stops");
+    }
+  }
+
+  /** Each try has its own pauses. */
+  private List<ScopedKeys> renew(TableRead.Vending table, Access user) throws IOException {
+    long startNs = System.nanoTime();
+    while (true) {
+      try {
+        return catalogs.renew(table, user);
+      } catch (IOException silent) {
+        if (System.nanoTime() - startNs > PATIENCE.toNanos()) {
+          throw silent;
+        }
+      }
+    }
+  }
+}

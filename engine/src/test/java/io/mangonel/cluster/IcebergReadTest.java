@@ -1,0 +1,356 @@
+package io.mangonel.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mangonel.planner.iceberg.IcebergWriter;
+import io.mangonel.planner.iceberg.RandomIceberg;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.apache.iceberg.DataFile;
+import org.apache.iceberg.DataFiles;
+import org.apache.iceberg.DeleteFile;
+import org.apache.iceberg.PartitionSpec;
+import org.apache.iceberg.Snapshot;
+import org.apache.iceberg.TableProperties;
+import org.apache.iceberg.expressions.Expressions;
+import org.apache.iceberg.expressions.Literal;
+import org.apache.iceberg.mapping.MappingUtil;
+import org.apache.iceberg.mapping.NameMappingParser;
+import org.apache.iceberg.types.Type;
+import org.apache.iceberg.types.Types;
+import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Iceberg tables, read by path, have the rows that were written and not deleted. */
+class IcebergReadTest {
+  @TempDir static Path directory;
+  private static TableCluster lake;
+
+  @BeforeAll
+  static void start() throws Exception {
+    lake = new TableCluster(directory);
+  }
+
+  @AfterAll
+  static void stop() throws Exception {
+    lake.close();
+  }
+
+  private static IcebergWriter create(String name, int format, String... columns)
+      throws IOException {
+    Path path = lake.data.resolve(name);
+    return new IcebergWriter(
+        path, "file:" + path, IcebergWriter.schema(columns), format, lake.duckDb);
+  }
+
+  static IntStream seeds() {
+    return IntStream.range(0, Integer.getInteger("mangonel.tables.seeds", 6));
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void randomHistoriesHaveTheRowsOfTheirModel(int seed) throws Exception {
+    String name = "random" + seed;
+    Path path = lake.data.resolve(name);
+    boolean remote = seed % 5 >= 3;
+    var table =
+        new RandomIceberg(
+            path, remote ? lake.bucket.url(name) : path.toString(), seed, lake.duckDb);
+    String digest = "SELECT count(*), sum(hash(t::VARCHAR)) FROM $t t";
+    Map<String, List<String>> history = new LinkedHashMap<>();
+    for (int step = 0; step < 30; step++) {
+      long before = table.writer.current().currentSnapshot().snapshotId();
+      table.step();
+      long id = table.writer.current().currentSnapshot().snapshotId();
+      if (id != before && step % 4 == 0) {
+        String query = digest + " WHERE " + table.name(2) + " < 2";
+        history.put(
+            query.replace("$t", table.writer.scan(", snapshot_from_id = " + id)),
+            lake.plain(query.replace("$t", "(" + table.expected() + ")")));
+      }
+    }
+    if (remote) {
+      lake.bucket.put(name, path);
+    }
+    String scan = table.writer.scan("");
+    Object[] names = {table.name(1), table.name(2), table.name(3), table.name(4)};
+    for (String condition :
+        List.of(
+            "true",
+            "%2$s = 1",
+            "%2$s IS NULL",
+            "%2$s <> 0",
+            "%3$s < DATE '1970-01-20'",
+            "%4$s LIKE '1%%'",
+            "%4$s IN ('12', '20', '31') OR %1$s BETWEEN 50 AND 5100",
+            "%1$s < 0")) {
+      lake.assertSame(digest + " WHERE " + condition.formatted(names), scan, table.expected());
+    }
+    lake.assertSame("SELECT count(*) FROM $t", scan, table.expected());
+    lake.assertSame(digest + ", range(1)", scan, table.expected());
+    String join =
+        "SELECT a.%2$s, count(*), max(b.%4$s) FROM $t a JOIN $t b USING (%1$s) WHERE a.%3$s > '1969-12-10' AND b.%2$s > 0 GROUP BY 1"
+            .formatted(names);
+    for (String mode : List.of("auto", "hash", "broadcast")) {
+      assertThat(lake.rows(join.replace("$t", scan), mode))
+          .as(mode)
+          .isEqualTo(lake.plain(join.replace("$t", "(" + table.expected() + ")")));
+    }
+    for (var past : history.entrySet()) {
+      assertThat(lake.rows(past.getKey())).as(past.getKey()).isEqualTo(past.getValue());
+    }
+  }
+
+  @Test
+  void everyTypeIsReadFromFilesPartitionsAndDefaults() throws Exception {
+    record Sample(String type, String sql, Literal<?> value) {}
+    String time = "1969-12-31T23:59:58.123456";
+    String uuid = "f79c3e09-677c-4bbd-a479-3f349cb785e7";
+    List<Sample> samples =
+        List.of(
+            new Sample("boolean", "true", Literal.of(true)),
+            new Sample("float", "0.1::FLOAT", Literal.of(0.1f)),
+            new Sample("double", "-1e300", Literal.of(-1e300)),
+            new Sample(
+                "decimal(30,2)", "-1.50::DECIMAL(30,2)", Literal.of(new BigDecimal("-1.50"))),
+            new Sample("date", "DATE '0001-01-01'", Literal.of("0001-01-01")),
+            new Sample("time", "TIME '10:00:00'", Literal.of("10:00")),
+            new Sample("timestamp", "TIMESTAMP '" + time + "'", Literal.of(time)),
+            new Sample("timestamptz", "TIMESTAMPTZ '" + time + "Z'", Literal.of(time + "Z")),
+            new Sample("timestamp_ns", "'" + time + "789'::TIMESTAMP_NS", Literal.of(time + "789")),
+            new Sample(
+                "timestamptz_ns", "'" + time + "789Z'::TIMESTAMPTZ_NS", Literal.of(time + "789Z")),
+            new Sample("string", "'it''s \\ ü'", Literal.of("it's \\ ü")),
+            new Sample("uuid", "UUID '" + uuid + "'", Literal.of(uuid)),
+            new Sample(
+                "binary", "'\\x00\\xFF'::BLOB", Literal.of(ByteBuffer.wrap(new byte[] {0, -1}))));
+    var softly = new SoftAssertions();
+    for (Sample sample : samples) {
+      softly
+          .assertThatCode(
+              () -> {
+                var writer = create("of " + sample.type, 3, "id int");
+                Type type = Types.fromPrimitiveString(sample.type);
+                writer.append("SELECT 1 AS id");
+                writer.table().updateSchema().addColumn("v", type, sample.value).commit();
+                writer.append("SELECT 2 AS id, " + sample.sql + " AS v");
+                writer.table().updateSpec().addField("v").commit();
+                var id = writer.current().schema().columns().subList(0, 1);
+                writer
+                    .table()
+                    .newAppend()
+                    .appendFile(
+                        writer.data("SELECT 3 AS id", id, sample.value.<Object>to(type).value()))
+                    .appendFile(writer.data("SELECT 4 AS id", id))
+                    .commit();
+                String expected =
+                    "SELECT id, if(id < 4, " + sample.sql + ", NULL) AS v FROM range(1, 5) t(id)";
+                lake.assertSame("SELECT *, typeof(v) FROM $t", writer.scan(""), expected);
+                lake.assertSame("FROM $t WHERE v = " + sample.sql, writer.scan(""), expected);
+              })
+          .as(sample.type)
+          .doesNotThrowAnyException();
+    }
+    softly.assertAll();
+  }
+
+  @Test
+  void variantsAreReadAndDoNotKeepOtherColumnsFromBeingDistributed() throws Exception {
+    var writer = create("variant", 3, "id int", "v variant");
+    String rows =
+        "SELECT 1 AS id, {a: [1, 2], b: 'x'}::VARIANT AS v UNION ALL SELECT 2, 7::VARIANT";
+    writer.append(rows);
+    lake.assertSame("SELECT *, v.b FROM $t", writer.scan(""), rows);
+    assertThat(lake.explain("SELECT id FROM " + writer.scan("")))
+        .contains("1 file")
+        .doesNotContain("whole");
+  }
+
+  @Test
+  void filesWithoutIdsNeedANameMapping() throws Exception {
+    var writer = create("it's [a] k=1 *", 1, "k int", "t timestamptz");
+    writer
+        .table()
+        .updateSchema()
+        .addColumn("s", IcebergWriter.schema("a long", "b string").asStruct())
+        .commit();
+    writer
+        .table()
+        .newAppend()
+        .appendFile(
+            writer.data(
+                "SELECT {b: 'x'::BLOB, a: 2} AS s, 5::TINYINT AS k, TIMESTAMP '2020-01-01' AS t",
+                List.of()))
+        .commit();
+    lake.assertRefused("FROM " + writer.scan(""), "no name mapping");
+    writer
+        .table()
+        .updateProperties()
+        .set(
+            TableProperties.DEFAULT_NAME_MAPPING,
+            NameMappingParser.toJson(MappingUtil.create(writer.current().schema())))
+        .commit();
+    writer.table().updateSchema().renameColumn("k", "key").renameColumn("s.a", "z").commit();
+    assertThat(lake.rows("FROM " + writer.scan("")))
+        .containsExactly("[5, 2020-01-01 09:00:00+09, {'z': 2, 'b': x}]");
+  }
+
+  @Test
+  void aLargeFileIsSplitAlsoAfterItsColumnsSwappedNames() throws Exception {
+    var writer = create("split", 2, "a long", "b long", "file_row_number long", "file_index long");
+    DataFile file =
+        writer.append(
+            "SELECT i AS a, -i AS b, i % 5 AS file_row_number, i AS file_index FROM range(40000)"
+                + " t(i)");
+    writer.delete(writer.positions(file, "FROM range(0, 40000, 3)"));
+    writer.table().updateSchema().renameColumn("a", "b").renameColumn("b", "a").commit();
+    String expected =
+        "SELECT i AS b, -i AS a, i % 5 AS file_row_number FROM range(40000) t(i) WHERE i % 3 > 0";
+    String sum = "SELECT sum(a), sum(file_row_number) FROM $t";
+    String join = "SELECT count(*), sum(x.b) FROM $t x JOIN $t y USING (a)";
+    assertThat(lake.explain(sum.replace("$t", writer.scan("")))).contains("4 parts by row groups");
+    assertThat(lake.explain(join.replace("$t", writer.scan("")))).contains("ranges of a");
+    for (String query :
+        List.of(
+            sum,
+            join,
+            "SELECT a FROM $t LIMIT 3 OFFSET 20000",
+            "PIVOT (SELECT b FROM $t WHERE b < 5) ON b")) {
+      lake.assertSame(query, writer.scan(""), expected);
+    }
+  }
+
+  @Test
+  void expressionsNeverSeeDeletedRows() throws Exception {
+    var writer = create("unseen", 2, "s string");
+    for (int files = 1; files <= 2; files++) {
+      writer.append("SELECT if(i % 100 = 0, 'bad', i::TEXT) AS s FROM range(100000) t(i)");
+      writer.delete(writer.keys(null, "SELECT 'bad' AS s", writer.current().schema().columns(), 1));
+      for (String mode : List.of("auto", "hash")) {
+        assertThat(lake.rows("SELECT count(*) FROM " + writer.scan("") + " WHERE s::INT = 7", mode))
+            .containsExactly("[" + files + "]");
+      }
+    }
+  }
+
+  @Test
+  void prunedFilesAreNeverOpened() throws Exception {
+    var writer = create("pruned", 3, "id long", "t timestamptz");
+    writer.table().updateSpec().addField(Expressions.day("t")).commit();
+    String row = "SELECT %s::BIGINT AS id, TIMESTAMPTZ '1970-01-0%s 12:00:00Z' AS t";
+    DataFile emptied = writer.append(row.formatted(1, 1), 0);
+    writer.delete(writer.positions(emptied, "SELECT 0"));
+    writer.deleteFile(emptied.location());
+    writer.append(row.formatted(2, 1), 0);
+    writer.deleteFile(writer.append(row.formatted(9, 3), 2).location());
+    for (String condition :
+        List.of(
+            "id < 5",
+            "id IN (1, 2, 4)",
+            "id = 2 OR id > 10",
+            "t < '1970-01-02 12:00:00'",
+            "t < DATE '1970-01-02'")) {
+      assertThat(lake.rows("SELECT id FROM " + writer.scan("") + " WHERE " + condition))
+          .containsExactly("[2]");
+    }
+    lake.assertRefused("FROM " + writer.scan(""), "has expired");
+  }
+
+  @Test
+  void snapshotsAreChosenByTimeBranchAndTag() throws Exception {
+    var writer = create("time", 2, "id int");
+    assertThat(lake.rows("FROM " + writer.scan(""))).isEmpty();
+    lake.cluster.execute("CREATE VIEW latest AS FROM iceberg_scan('time')");
+    writer.append("SELECT 1 AS id");
+    Snapshot first = writer.current().currentSnapshot();
+    assertThat(lake.rows("FROM latest")).containsExactly("[1]");
+    writer
+        .table()
+        .manageSnapshots()
+        .createTag("v1", first.snapshotId())
+        .createBranch("audit")
+        .commit();
+    writer.table().updateSchema().addColumn("more", Types.IntegerType.get()).commit();
+    writer.append("SELECT 2 AS id, 3 AS more");
+    Files.writeString(lake.data.resolve("time/metadata/version-hint.text"), "2\n");
+    assertThat(lake.rows("FROM latest")).containsExactly("[1, null]", "[2, 3]");
+    assertThat(lake.rows("FROM " + writer.scan(", ref = 'audit'"))).containsExactly("[1, null]");
+    for (String option :
+        List.of(
+            "ref := 'v1'",
+            "version = '2'",
+            "snapshot_from_timestamp => epoch_ms(" + first.timestampMillis() + ")")) {
+      assertThat(lake.rows("FROM " + writer.scan(", " + option))).containsExactly("[1]");
+    }
+    assertThat(lake.rows("SELECT sequence_number, operation FROM iceberg_snapshots('time')"))
+        .containsExactly("[1, append]", "[2, append]");
+    assertThat(
+            lake.rows("SELECT status, sum(record_count) FROM iceberg_metadata('time') GROUP BY 1"))
+        .containsExactly("[ADDED, 2]");
+    assertThat(
+            lake.rows(
+                "SELECT column_name FROM information_schema.columns WHERE table_name = 'latest'"))
+        .containsExactly("[id]", "[more]");
+    lake.assertRefused("FROM " + writer.scan(", snapshot_from_id = 5"), "has no snapshot 5");
+    lake.assertRefused("FROM " + writer.scan(", ref = 'v2'"), "audit, main, v1");
+    lake.assertRefused(
+        "FROM " + writer.scan(", snapshot_from_timestamp = DATE '2001-01-01'"),
+        "no snapshot for 2001");
+    lake.assertRefused("FROM " + writer.scan(", ref = (SELECT 'v1')"), "not by a subquery");
+    lake.assertRefused("FROM " + writer.scan(", filename = true"), "does not take filename");
+  }
+
+  @Test
+  void whatIsNotUnderstoodIsRefusedByName() throws Exception {
+    lake.assertRefused("FROM iceberg_scan('nowhere')", "there is no Iceberg table");
+    lake.assertRefused("FROM " + create("shapes", 3, "g geometry").scan(""), "the geometry");
+    lake.assertRefused(
+        "FROM " + create("cases", 2, "a int", "A int").scan(""), "differ only in case");
+    for (var file :
+        Map.of(
+                lake.data.resolve("a.orc"),
+                "the ORC file",
+                directory.resolve("a.parquet"),
+                "outside the data directories")
+            .entrySet()) {
+      var writer = create("of " + file.getKey().getFileName(), 2, "id int");
+      writer
+          .table()
+          .newAppend()
+          .appendFile(
+              DataFiles.builder(PartitionSpec.unpartitioned())
+                  .withPath(file.getKey().toString())
+                  .withFileSizeInBytes(9)
+                  .withRecordCount(1)
+                  .build())
+          .commit();
+      lake.assertRefused("FROM " + writer.scan(""), file.getValue());
+    }
+    var narrowed = create("narrowed", 2, "x float");
+    narrowed.append("SELECT 0.1::DOUBLE AS x");
+    lake.assertRefused("FROM " + narrowed.scan(""), "stored as DOUBLE");
+    Files.copy(
+        lake.data.resolve("narrowed/metadata/v1.metadata.json"),
+        lake.data.resolve("narrowed/metadata/00007-abc.metadata.json"));
+    lake.assertRefused("FROM " + narrowed.scan(""), "only its catalogue knows");
+    var damaged = create("damaged", 3, "id long");
+    DeleteFile vector = damaged.positions(damaged.append("FROM range(9) t(id)"), "SELECT 2");
+    damaged.delete(vector);
+    byte[] bytes = Files.readAllBytes(damaged.local(vector.location()));
+    bytes[(int) (vector.contentOffset() + vector.contentSizeInBytes()) - 6]++;
+    Files.write(damaged.local(vector.location()), bytes);
+    lake.assertRefused("FROM " + damaged.scan(""), "wrong checksum");
+  }
+}
