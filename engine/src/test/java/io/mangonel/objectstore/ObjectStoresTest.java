@@ -254,4 +254,29 @@ class ObjectStoresTest {
     assertThat(StoreSettings.ofArgument(settings.toArgument())).isEqualTo(settings.withKeys(null));
     assertThat(settings.toString()).doesNotContain(TestBucket.KEYS.secret());
   }
+
+  @Test
+  void rangesOfAnObjectShareASignatureUntilItIsRefused() throws IOException {
+    StoredObject object = stores.head(url).orElseThrow();
+    for (int offset = 0; offset < 3; offset++) {
+      if (offset == 2) {
+        assertThat(
+                relay.requests().stream()
+                    .filter(Relay.Request::readsRange)
+                    .map(request -> request.header("Authorization"))
+                    .distinct())
+            .hasSize(1);
+        relay.disturb(1, Relay.Request::readsRange, new Relay.Refuse(400, "ExpiredToken"));
+      }
+      try (InputStream in = stores.open(object, offset, 1)) {
+        assertThat(in.readAllBytes()).containsExactly(content[offset]);
+      }
+    }
+    try (var _ =
+        stores.using(
+            List.of(
+                new ScopedKeys(bucket.url("data"), "nobody", "wrong", null, null, null, null)))) {
+      assertThatThrownBy(() -> read(object)).isInstanceOf(ObjectStoreException.class);
+    }
+  }
 }

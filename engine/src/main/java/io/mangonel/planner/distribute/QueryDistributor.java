@@ -15,6 +15,7 @@ import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.stage.QueryPlan.ResultColumn;
 import io.mangonel.planner.stage.StageOutput;
 import io.mangonel.planner.stage.StagePlan;
+import io.mangonel.planner.stage.TaskSql;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -23,6 +24,7 @@ import java.util.stream.Stream;
 /** A bound relation to stages: distributed bottom-up, cut at the exchanges, written as SQL. */
 public final class QueryDistributor {
   private static final double NS_PER_MS = 1e6;
+  private static final double FETCHED_BYTES_PER_TASK = 2e9;
 
   /**
    * Scans below this share of those that are always divided are not worth an estimate of the
@@ -36,7 +38,9 @@ public final class QueryDistributor {
     try {
       int tasksMax = tasksMax(request);
       boolean cheap =
-          request.joinMode() == JoinMode.AUTO && scanMs(request) < request.oneStageBelowMs();
+          request.joinMode() == JoinMode.AUTO
+              && scanMs(request) < request.oneStageBelowMs()
+              && tasksToFetch(request) <= 1;
       int tasks = cheap ? 1 : tasksMax;
       Optional<AnswerCut> cut = AnswerCut.of(request, tasks);
       if (cut.isPresent()) {
@@ -90,7 +94,10 @@ public final class QueryDistributor {
     return CostModel.isWorthStages(scansNs, operatorsNs, elapsedNs, request.oneStageBelowMs());
   }
 
-  /** A stage has one task per slot, but no more tasks than the largest table has parts. */
+  /**
+   * A stage has the same number of tasks for each slot, but no more tasks than the largest table
+   * has parts.
+   */
   private static int tasksMax(DistributeRequest request) {
     int parts = 1;
     for (Relation.Scan scan : request.relation().scans()) {
@@ -99,7 +106,29 @@ public final class QueryDistributor {
         parts = Math.max(parts, ScanSplits.parts(source));
       }
     }
-    return Math.min(request.slots(), parts);
+    int rounds = Math.max(1, Math.ceilDiv(tasksToFetch(request), request.slots()));
+    return Math.min(rounds * request.slots(), parts);
+  }
+
+  /**
+   * A task holds the chunks of its objects on disk while it runs, so very large tables need more
+   * tasks.
+   */
+  private static int tasksToFetch(DistributeRequest request) {
+    double bytes = 0;
+    for (Relation.Scan scan : request.relation().scans()) {
+      TableSource source = request.tables().sources().get(scan.table());
+      if (source != null && source.function().equals(TaskSql.READ_PARQUET)) {
+        bytes +=
+            source.files().stream()
+                    .filter(file -> file.pin().needsCopy())
+                    .mapToDouble(TableSource.SourceFile::bytes)
+                    .sum()
+                * scan.columns().size()
+                / source.columns().size();
+      }
+    }
+    return (int) Math.min(AnswerCut.PARTS_MAX, Math.ceil(bytes / FETCHED_BYTES_PER_TASK));
   }
 
   /** Estimated CPU time of all scans. */

@@ -2,12 +2,18 @@ package io.mangonel.planner.distribute;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mangonel.input.FilePin;
 import io.mangonel.planner.cost.CostModel;
+import io.mangonel.planner.cost.TableSource;
+import io.mangonel.planner.cost.Tables;
 import io.mangonel.planner.ir.Relation;
+import io.mangonel.planner.prune.ColumnPruning;
 import io.mangonel.planner.read.ReadOutcome;
+import io.mangonel.planner.stage.StagePlan;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,6 +30,74 @@ class SmallStatementsTest {
       assertThat(stages(planning, JoinMode.AUTO, 0)).isGreaterThan(1);
       assertThat(stages(planning, JoinMode.HASH, CostModel.ONE_STAGE_BELOW_MS)).isGreaterThan(1);
     }
+  }
+
+  @Test
+  void cheapScansAreDividedOnlyUnderALargeJoin() throws Exception {
+    try (Planning planning = SmallTables.in(directory)) {
+      assertThat(tasks(planning, "SELECT sum(k) FROM facts", 5e6, 0, 2)).containsExactly(1);
+      assertThat(tasks(planning, "SELECT count(*) FROM facts JOIN dims ON g = id", 5e6, 0, 2))
+          .containsExactly(2, 1);
+    }
+  }
+
+  @Test
+  void aJoinOfSmallTablesNeedsNoStageOfItsOwn() throws Exception {
+    try (Planning planning = SmallTables.in(directory)) {
+      String sql =
+          "WITH d AS MATERIALIZED (SELECT a.id FROM dims a JOIN dims b USING (name)) SELECT"
+              + " count(*) FROM facts WHERE g IN (FROM d) OR k IN (FROM d)";
+      assertThat(tasks(planning, sql, 1e9, 0, 2)).containsExactly(2, 1);
+    }
+  }
+
+  @Test
+  void objectsThatWouldFillADiskAreReadByMoreTasksThanSlots() throws Exception {
+    try (Planning planning = SmallTables.in(directory)) {
+      assertThat(tasks(planning, "SELECT sum(k) FROM facts", 1e9, 1L << 20, 1)).containsExactly(1);
+      assertThat(tasks(planning, "SELECT sum(k) FROM facts", 1e9, 1L << 40, 1).getFirst())
+          .isGreaterThan(2);
+    }
+  }
+
+  /**
+   * Returns the tasks of each stage if the facts had this size.
+   *
+   * @param objectBytes of each of their files; 0 leaves them local
+   */
+  private static List<Integer> tasks(
+      Planning planning, String sql, double rows, long objectBytes, int executors)
+      throws SQLException {
+    var sources = new TreeMap<>(planning.tables().sources());
+    sources.computeIfPresent(
+        "facts",
+        (name, old) ->
+            new TableSource(
+                name,
+                old.function(),
+                old.options(),
+                old.columns(),
+                objectBytes == 0
+                    ? old.files()
+                    : old.files().stream()
+                        .map(
+                            file ->
+                                new TableSource.SourceFile(
+                                    new FilePin.Remote("s3:/" + file.path(), objectBytes, "1", 0),
+                                    file.rowGroups()))
+                        .toList(),
+                new TableSource.TableStatistics(rows, old.statistics().columns())));
+    var request =
+        new DistributeRequest(
+            ColumnPruning.prune(((ReadOutcome.Plan) planning.read(sql)).relation()),
+            List.of("n"),
+            new Tables(sources, _ -> 1),
+            List.of(),
+            executors,
+            JoinMode.AUTO,
+            CostModel.oneStageBelowMs(executors, executors));
+    return ((DistributeOutcome.Stages) QueryDistributor.distribute(request))
+        .plan().stages().stream().map(StagePlan::tasks).toList();
   }
 
   private static int stages(Planning planning, JoinMode mode, double oneStageBelowMs)
