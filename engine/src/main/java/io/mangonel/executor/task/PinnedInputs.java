@@ -11,6 +11,7 @@ import io.mangonel.objectstore.ParallelCalls;
 import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.source.ColumnChunks;
 import io.mangonel.planner.stage.FilePlaces;
+import io.mangonel.planner.stage.LeadingFiles;
 import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.stage.StagePlan;
 import io.mangonel.planner.stage.TaskSql;
@@ -60,6 +61,7 @@ final class PinnedInputs implements AutoCloseable {
                   .map(StageInput.FileSlice::path)
                   .collect(Collectors.toSet());
           scan.files().stream().filter(file -> read.contains(file.path())).forEach(files::add);
+          files.addAll(LeadingFiles.of(scan));
         }
         case StageInput.Files whole ->
             whole.files().forEach(pin -> files.add(whole.grown() == null ? pin.frozen() : pin));

@@ -12,6 +12,7 @@ import io.mangonel.planner.database.LruCache;
 import io.mangonel.planner.database.PlannerLimits;
 import io.mangonel.planner.source.ManyFiles;
 import io.mangonel.planner.stage.EngineSettings;
+import io.mangonel.planner.stage.LeadingFiles;
 import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.stage.StageOutput;
 import io.mangonel.planner.stage.StagePlan;
@@ -63,7 +64,8 @@ final class RepeatedScans {
     for (StageInput input : plan.inputs()) {
       if (!(input instanceof StageInput.Scan scan)
           || scan.table() != null
-          || !scan.files().stream().allMatch(FilePin.Fixed.class::isInstance)
+          || !scan.files().stream().allMatch(file -> addLength(file, digest))
+          || !LeadingFiles.of(scan).stream().allMatch(file -> addVersion(file.path(), digest))
           || !scan.splits().get(task).stream()
               .allMatch(slice -> addVersion(slice.path(), digest))) {
         return Optional.empty();
@@ -71,6 +73,14 @@ final class RepeatedScans {
     }
     digest.putInt(plan.tasks()).putUnencodedChars(plan.prelude() + " " + plan.output());
     return Optional.of(digest.putUnencodedChars(TaskSql.select(plan, task, Map.of())).hash());
+  }
+
+  /** Two plans may pin different lengths of one version of a log. */
+  private static boolean addLength(FilePin file, Hasher digest) {
+    if (file instanceof FilePin.Growing) {
+      digest.putLong(file.bytes());
+    }
+    return file instanceof FilePin.Fixed || file instanceof FilePin.Growing;
   }
 
   /**

@@ -84,7 +84,10 @@ public final class PlannerLimits {
   public static final int CATALOG_CHARACTERS_MAX = 8_000_000;
 
   /** Memory of the planning database, and of the catalogue's. */
-  public static final String MEMORY_MAX = "1GB";
+  public static final long MEMORY_BYTES_MAX = 1_000_000_000;
+
+  /** The same as DuckDB's setting. */
+  public static final String MEMORY_MAX = MEMORY_BYTES_MAX + "B";
 
   /** A directory that changed this recently may change again without a new modification time. */
   public static final long LISTING_SETTLED_MS = 2_000;

@@ -45,11 +45,14 @@ public final class PlanningDatabase implements AutoCloseable {
           "cte_filter_pusher",
           "outer_join_simplification");
 
+  private static final long JSON_BUFFER_BYTES = 32L << 20;
+
   private final Connection root;
   private final List<PlanningConnection> all = new ArrayList<>();
   private final BlockingQueue<PlanningConnection> free =
       new ArrayBlockingQueue<>(PlannerLimits.CONNECTIONS + PlannerLimits.SLOW_STATEMENTS_MAX);
   private int added;
+  private long bufferBytes;
 
   private final PlanningConnection builder;
   private final PlanningConnection viewBuilder;
@@ -107,6 +110,18 @@ public final class PlanningDatabase implements AutoCloseable {
   /** Opens a connection without any session's settings and macros. The caller closes it. */
   public PlanningConnection connect() throws SQLException {
     return new PlanningConnection(((DuckDBConnection) root).duplicate());
+  }
+
+  /**
+   * Raises the memory limit for a table of JSON files. DuckDB holds a buffer for each file that it
+   * samples, and counts it in full however small the file is.
+   */
+  public synchronized void allowJsonFiles(int sampled) throws SQLException {
+    long wanted = (sampled - 1) * JSON_BUFFER_BYTES * PlannerLimits.CONNECTIONS;
+    if (wanted > bufferBytes) {
+      builder.execute("SET memory_limit = '" + (PlannerLimits.MEMORY_BYTES_MAX + wanted) + "B'");
+      bufferBytes = wanted;
+    }
   }
 
   /** Makes views; one thread at a time, under a lock of the views' owner. */

@@ -201,7 +201,14 @@ public final class ShadowTables {
    * DuckDB refuses a link that leaves the data directories, but text files are also opened without
    * it.
    */
-  private List<FilePin> pins(FileCall call, List<FilePin> listed) throws RejectedException {
+  private List<FilePin> pins(FileCall call, List<FilePin> listed)
+      throws RejectedException, SQLException {
+    if (call.function().contains("json")) {
+      database.allowJsonFiles(
+          ReadableFiles.sniffsAllFiles(call)
+              ? listed.size()
+              : Math.min(listed.size(), ReadableFiles.SNIFFED_FILES));
+    }
     if (FileFormats.isText(call.function())) {
       for (FilePin file : listed) {
         if (file instanceof FilePin.Fixed) {
@@ -313,6 +320,9 @@ public final class ShadowTables {
           keys.isEmpty()
               ? SplitOptions.of(builder, call, stamps, columns)
               : SplitOptions.ofPartitions(call, stamps, columns);
+      if (split.whole() != null && asked.looked()) {
+        split = split.orLed(builder, call, pins, columns);
+      }
       Set<String> irregular =
           parquet && split.whole() == null ? schemas.irregular(builder, opened, columns) : Set.of();
       var source =

@@ -1,9 +1,11 @@
 package io.mangonel.planner.source;
 
+import io.mangonel.input.FilePin;
 import io.mangonel.planner.database.PlannerLimits;
 import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.source.FileListing.Stamp;
+import io.mangonel.planner.stage.LeadingFiles;
 import io.mangonel.planner.stage.StageInput.Column;
 import io.mangonel.planner.text.Token;
 import io.mangonel.planner.text.Tokens;
@@ -66,6 +68,34 @@ record SplitOptions(String options, @Nullable String whole) {
         call.function().equals(FileFormats.PARQUET)
             ? parquet(call, examples, columns).whole
             : "its columns are found in its first files");
+  }
+
+  /**
+   * Returns the options of {@link LeadingFiles} if they give the columns of all files, and else
+   * these.
+   */
+  SplitOptions orLed(
+      PlanningConnection connection, FileCall call, List<FilePin> files, List<Column> columns) {
+    Optional<String> led = LeadingFiles.options(call.function(), files);
+    if (led.isEmpty()
+        || !call.options().isEmpty()
+        || hasNul(columns)
+        || columns.stream()
+            .anyMatch(column -> column.name().equalsIgnoreCase(LeadingFiles.INDEX))) {
+      return this;
+    }
+    var first =
+        new FileCall(
+            call.function(),
+            LeadingFiles.first(files).stream().map(FilePin::path).toList(),
+            led.get());
+    try {
+      return connection.describe("FROM " + first.sql()).equals(columns)
+          ? new SplitOptions(led.get(), null)
+          : this;
+    } catch (SQLException onlyWithAllFiles) {
+      return this;
+    }
   }
 
   private static boolean hasNul(List<Column> columns) {

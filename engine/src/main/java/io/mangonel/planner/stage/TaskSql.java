@@ -1,6 +1,7 @@
 package io.mangonel.planner.stage;
 
 import io.mangonel.core.graph.EdgeKind;
+import io.mangonel.input.FilePin;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.stage.StageInput.Column;
 import io.mangonel.planner.stage.StageInput.Exchange;
@@ -278,9 +279,27 @@ public final class TaskSql {
                       : "CAST(" + name + " AS " + column.type() + ") AS " + name;
                 })
             .collect(Collectors.joining(", "));
-    String select = "SELECT " + columns + " FROM " + call(scan, files) + where;
+    String select = "SELECT " + columns + " FROM " + ledCall(scan, files, places) + where;
     // Without parentheses a LIMIT would apply to all of a UNION.
     return where.isEmpty() || scan.function().equals(READ_PARQUET) ? select : "(" + select + ")";
+  }
+
+  private static String ledCall(Scan scan, List<String> files, FilePlaces places) {
+    List<FilePin> leading = LeadingFiles.of(scan);
+    if (leading.isEmpty()) {
+      return call(scan, files);
+    }
+    List<String> all = new ArrayList<>();
+    leading.forEach(file -> all.add(places.copies().getOrDefault(file, file.path())));
+    // DuckDB reads a call's first file with the dialect that it bound, and sniffs each later one.
+    boolean hasFirst = files.getFirst().equals(all.getFirst());
+    all.addAll(files.subList(hasFirst ? 1 : 0, files.size()));
+    return call(scan, all)
+        + " WHERE "
+        + LeadingFiles.INDEX
+        + " >= "
+        + leading.size()
+        + (hasFirst ? " OR " + LeadingFiles.INDEX + " = 0" : "");
   }
 
   private static String call(Scan scan, List<String> files) {

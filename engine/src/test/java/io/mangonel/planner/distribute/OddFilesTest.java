@@ -27,6 +27,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Files that differ, have odd names, or are large and many are planned, and answer as in plain
@@ -374,5 +376,24 @@ class OddFilesTest {
         assertThat(plan(sql).columns().getFirst().name()).as(sql).isEqualTo(name);
       }
     }
+  }
+
+  /** A task that sniffed only its own files would take the codes for numbers. */
+  @ParameterizedTest
+  @ValueSource(strings = {"csv", "json"})
+  void tasksShareManyTextFilesAndReadThemByTheFirstOnes(String ending) throws Exception {
+    for (int i = 1_000; i < 2_050; i++) {
+      String code = i == 1_001 ? "\"none\"" : "1.50";
+      Files.writeString(
+          directory.resolve(i + "." + ending),
+          ending.equals("json")
+              ? "{\"id\": " + i + ", \"code\": " + code + "}\n"
+              : i == 2_000 ? "code,id\n7,7\n" : "id,code\n" + i + "," + code + "\n");
+    }
+    assertThat(
+            answersAsDuckDb(
+                "SELECT code::VARCHAR, count(*), sum(id) FROM '{dir}/*." + ending + "' GROUP BY 1"))
+        .isTrue();
+    answersAsDuckDb("SELECT id FROM '{dir}/*." + ending + "' LIMIT 600 OFFSET 3");
   }
 }
