@@ -196,6 +196,11 @@ public final class Browser implements AutoCloseable {
     }
   }
 
+  /** Lets it open a server whose authority the test has made. */
+  public void acceptAnyCertificate() {
+    call("Security.setIgnoreCertificateErrors", JSON.createObjectNode().put("ignore", true));
+  }
+
   /** Opens an address; does not wait for what it shows. */
   public void open(String address) {
     call("Page.navigate", JSON.createObjectNode().put("url", address));

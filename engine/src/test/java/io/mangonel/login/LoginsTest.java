@@ -1,0 +1,361 @@
+package io.mangonel.login;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.crypto.RSASSASigner;
+import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.jwk.RSAKey;
+import com.nimbusds.jose.jwk.gen.RSAKeyGenerator;
+import com.nimbusds.jwt.JWTClaimsSet;
+import com.nimbusds.jwt.PlainJWT;
+import com.nimbusds.jwt.SignedJWT;
+import com.sun.net.httpserver.HttpServer;
+import io.mangonel.client.ClientLogin;
+import io.mangonel.client.QueryResult;
+import io.mangonel.identity.ScramVerifier;
+import io.mangonel.web.Browser;
+import io.mangonel.web.JdkServers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Date;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Passwords, tokens, OIDC and the audit log, on a running cluster. */
+@SuppressWarnings("NullAway.Init") // Set before all tests.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class LoginsTest {
+  @TempDir static Path directory;
+  private SecureCluster cluster;
+  private HttpServer provider;
+  private String issuer;
+  private volatile RSAKey providerKey;
+
+  @BeforeAll
+  void start() throws Exception {
+    providerKey = newKey("first");
+    provider = HttpServer.create(JdkServers.freeAddress(), 0);
+    issuer = "http://127.0.0.1:" + provider.getAddress().getPort();
+    serve(
+        "/.well-known/openid-configuration",
+        () -> "{\"issuer\": \"%s\", \"jwks_uri\": \"%s/keys\"}".formatted(issuer, issuer));
+    serve("/keys", () -> new JWKSet(providerKey).toString());
+    provider.start();
+    cluster = new SecureCluster(directory, LoginSettings.TOKEN_LIFETIME_MS, oidc(issuer));
+  }
+
+  private static LoginSettings.Oidc oidc(String issuer) {
+    return new LoginSettings.Oidc(issuer, "mangonel", null, "email", "groups", "operators");
+  }
+
+  private void serve(String path, Supplier<String> body) {
+    provider.createContext(
+        path,
+        exchange -> {
+          try (exchange) {
+            exchange.sendResponseHeaders(200, 0);
+            exchange.getResponseBody().write(body.get().getBytes(UTF_8));
+          }
+        });
+  }
+
+  @AfterAll
+  void stop() {
+    cluster.close();
+    provider.stop(0);
+  }
+
+  private static RSAKey newKey(String id) throws JOSEException {
+    return new RSAKeyGenerator(2048).keyID(id).generate();
+  }
+
+  private String signed(RSAKey key, String claim, @Nullable Object value) throws JOSEException {
+    var claims =
+        new JWTClaimsSet.Builder()
+            .issuer(issuer)
+            .audience("mangonel")
+            .claim("email", "eve@example.com")
+            .expirationTime(Date.from(Instant.now().plusSeconds(3_600)))
+            .claim(claim, value);
+    var token =
+        new SignedJWT(
+            new JWSHeader.Builder(JWSAlgorithm.RS256).keyID(key.getKeyID()).build(),
+            claims.build());
+    token.sign(new RSASSASigner(key));
+    return token.serialize();
+  }
+
+  private String who(String token) throws Exception {
+    var answer = cluster.send("Bearer " + token, "/api/user", "");
+    return answer.statusCode() + " " + answer.body().replace("\"", "");
+  }
+
+  @Test
+  void aProvidersTokenNamesItsUserAndGroups() throws Exception {
+    String token = signed(providerKey, "groups", List.of("sales"));
+    assertThat(who(token)).isEqualTo("200 {name:eve@example.com,admin:false,groups:[sales]}");
+    assertThat(who(signed(providerKey, "groups", "operators"))).contains("admin:true");
+    for (ClientLogin login :
+        List.of(
+            cluster.tls().withToken(() -> token),
+            cluster.tls().withPassword("eve@example.com", token))) {
+      try (var client = cluster.client(0, login);
+          QueryResult result = client.execute("SELECT 1")) {
+        assertThat(result.readAll()).hasSize(1);
+      }
+    }
+    assertThat(cluster.send(SecureCluster.basic("root", token), "/api/user", "").statusCode())
+        .isEqualTo(401);
+  }
+
+  @Test
+  void aProvidersTokenIsRefusedForAnyFlaw() throws Exception {
+    for (String token :
+        List.of(
+            signed(providerKey, "aud", "wiki"),
+            signed(providerKey, "aud", null),
+            signed(providerKey, "iss", issuer + "/other"),
+            signed(providerKey, "exp", 1_000),
+            signed(providerKey, "exp", null),
+            signed(providerKey, "nbf", 9_000_000_000L),
+            signed(providerKey, "email", null),
+            signed(providerKey, "email", 7),
+            signed(providerKey, "email", "root"),
+            signed(providerKey, "email", "anonymous"),
+            signed(providerKey, "email", "node"),
+            signed(providerKey, "email_verified", false),
+            signed(newKey(providerKey.getKeyID()), "groups", null),
+            new PlainJWT(SignedJWT.parse(signed(providerKey, "groups", null)).getJWTClaimsSet())
+                .serialize())) {
+      assertThat(who(token)).as(token).startsWith("401");
+    }
+  }
+
+  @Test
+  void aProviderMayChangeItsKeyOrBeAway() throws Exception {
+    assertThat(who(signed(providerKey, "groups", null))).startsWith("200");
+    providerKey = newKey("second");
+    String token = signed(providerKey, "groups", null);
+    await().atMost(SecureCluster.WAIT).until(() -> who(token).startsWith("200"));
+    assertThat(new OidcTokens(oidc(issuer + "/away")).verify(token, origin("a")))
+        .isInstanceOf(LoginOutcome.Unavailable.class);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "Bearer",
+        "Bearer a.b.c",
+        "Bearer ey.ey.",
+        "Bearer bnVsbA.bnVsbA.YQ",
+        "Bearer eyJhbGciOiJFUzI1NiJ9.bnVsbA.YQ",
+        "Bearer eyJhbGciOm51bGx9.eyB9.YQ",
+        "Basic",
+        "Basic !",
+        "Basic YWRh",
+        "Basic Og==",
+        "Basic YTrCrQ==",
+        "Basic YjoA",
+        "Digest x"
+      })
+  void malformedCredentialsAreRefused(String authorization) throws Exception {
+    assertThat(cluster.send(authorization, "/api/user", "").statusCode()).isEqualTo(401);
+  }
+
+  @Test
+  void aNewPasswordEndsTokensAndOpenConnections() throws Exception {
+    cluster.addUser("cy");
+    String token = cluster.token("cy", Duration.ZERO);
+    assertThat(who(token)).contains("admin:false");
+    cluster.commit(cluster.users.alter("cy", user -> user.withAdmin(true)));
+    assertThat(who(token)).contains("admin:true");
+    try (var client = cluster.client(1, cluster.as("cy"))) {
+      client.execute("SELECT 1").readAll();
+      cluster.commit(cluster.users.alter("cy", user -> user.withVerifier(ScramVerifier.of("new"))));
+      assertThatThrownBy(() -> client.execute("SELECT 1"))
+          .hasMessage("wrong user name or password");
+    }
+    assertThat(who(token)).startsWith("401");
+    cluster.commit(cluster.users.drop("cy"));
+    cluster.addUser("cy");
+    assertThat(who(token)).startsWith("401");
+  }
+
+  @Test
+  void rotationKeepsTokensAndRevocationEndsThem() throws Exception {
+    String first = cluster.token("ada", Duration.ZERO);
+    new TokenKeys(cluster.store).rotate(false);
+    String second = cluster.token("ada", Duration.ZERO);
+    assertThat(SignedJWT.parse(second).getHeader().getKeyID())
+        .isNotEqualTo(SignedJWT.parse(first).getHeader().getKeyID());
+    assertThat(List.of(who(first), who(second))).allMatch(answer -> answer.startsWith("200"));
+    new TokenKeys(cluster.store).rotate(true);
+    assertThat(List.of(who(first), who(second))).allMatch(answer -> answer.startsWith("401"));
+    assertThat(who(cluster.token("ada", Duration.ZERO))).startsWith("200");
+  }
+
+  @Test
+  void renewalEndsAWeekAfterTheLogin() {
+    long nowMs = System.currentTimeMillis();
+    LoginTokens tokens = cluster.logins().tokens();
+    assertThat(
+            tokens.renew(
+                new LoginTokens.Claims("ada", "", "", nowMs - 3_600_000, nowMs + 1), nowMs))
+        .isPresent();
+    assertThat(
+            tokens.renew(
+                new LoginTokens.Claims(
+                    "ada", "", "", nowMs - LoginSettings.LOGIN_MAX_MS, nowMs + 1),
+                nowMs))
+        .isEmpty();
+  }
+
+  private static ClientOrigin origin(String address) {
+    return new ClientOrigin("test", address, "");
+  }
+
+  @Test
+  void failedLoginsSlowDownAlsoInParallel() throws Exception {
+    Logins logins = cluster.logins();
+    List<Long> checkedNs = new CopyOnWriteArrayList<>();
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (int i = 0; i < 6; i++) {
+        threads.execute(
+            () -> logins.proof("bob", _ -> !checkedNs.add(System.nanoTime()), origin("guesser")));
+      }
+    }
+    assertThat(Duration.ofNanos(checkedNs.getLast() - checkedNs.getFirst()))
+        .isGreaterThan(Duration.ofMillis(1_750));
+    assertThat(logins.password("bob", SecureCluster.password("bob"), origin("elsewhere")))
+        .isInstanceOf(LoginOutcome.Accepted.class);
+    assertThat(cluster.audited("login_failed", "guesser").path("user").asText()).isEqualTo("bob");
+  }
+
+  @Test
+  void anUnknownUserLooksLikeAKnownOne() {
+    Logins logins = cluster.logins();
+    assertThat(logins.password("nobody", "x", origin("b")))
+        .isEqualTo(logins.password("ada", "x", origin("b")));
+    assertThat(logins.verifier("nobody").salt())
+        .isEqualTo(cluster.users.decoy("nobody").salt())
+        .isNotEqualTo(logins.verifier("another").salt());
+  }
+
+  /** The password, salt and count are those of the example in RFC 7677. */
+  @Test
+  void verifiersAreThoseOfScram() {
+    String text =
+        "SCRAM-SHA-256$4096:W22ZaJ0SNY7soEsUEjb6gQ==$"
+            + "WG5d8oPm3OtcPnkdi4Uo7BkeZkBFzpcXkuLmtbsT4qY=:"
+            + "wfPLwcE6nTWhTAmQ7tl2KeoiWGPlZqQxSrmfPwDl2dU=";
+    assertThat(ScramVerifier.of(text).text()).isEqualTo(text);
+    assertThat(ScramVerifier.of(text).matches("pencil")).isTrue();
+    assertThat(ScramVerifier.of(text).matches(text)).isFalse();
+    assertThat(ScramVerifier.of("\u2168").matches("IX")).as("SASLprep").isTrue();
+  }
+
+  @Test
+  void theAuditLogTellsWhoReadAndWroteWhat() throws Exception {
+    Path source = cluster.data.resolve("in.parquet");
+    cluster.run("root", "COPY (FROM range(1000)) TO 'in.parquet'");
+    cluster.run("root", "CREATE VIEW base AS FROM 'in.parquet'");
+    cluster.run("root", "CREATE VIEW top AS FROM base");
+    String copy = cluster.run("root", "COPY top\nTO 'out.csv'");
+    JsonNode asked = cluster.audited("statement", copy);
+    assertThat(asked.toString())
+        .contains(
+            "\"user\":\"root\"",
+            "\"address\":\"127.0.0.1\"",
+            "\"program\":\"mangonel-client",
+            "\"tables\":[\"main.base\",\"main.top\"]");
+    assertThat(asked.path("sql").asText()).isEqualTo("COPY top\nTO 'out.csv'");
+    assertThat(cluster.audited("job", copy).path("written_to").asText())
+        .isEqualTo(cluster.data.resolve("out.csv").toString());
+    String read = cluster.run("root", "SELECT sum(range) FROM top;");
+    assertThat(cluster.audited("statement", read).path("tables")).hasSize(2);
+    for (String job : List.of(copy, read)) {
+      JsonNode ended = cluster.audited("job", job);
+      assertThat(ended.path("result").asText()).isEqualTo("done");
+      assertThat(ended.at("/files_read/0").asText()).isEqualTo(source.toString());
+      assertThat(ended.path("file_bytes").asLong()).isEqualTo(Files.size(source));
+      assertThat(ended.path("cpu_ms").asDouble()).as(ended.toString()).isPositive();
+    }
+    assertThat(cluster.audited("login", "flight").has("method")).isTrue();
+  }
+
+  @Test
+  void ourClientSaysWhatIsWrongWithTls() throws Exception {
+    SecureCluster.authorityIn(directory.resolve("foreign"));
+    Map<ClientLogin, String> expected =
+        Map.of(
+            ClientLogin.NONE,
+            "it requires TLS and a login",
+            ClientLogin.trusting(cluster.file("foreign/ca.crt")),
+            "its certificate is not trusted",
+            ClientLogin.trusting(cluster.file("ca.key")),
+            "cannot set up TLS",
+            cluster.tls(),
+            "log in with");
+    expected.forEach(
+        (login, message) -> {
+          try (var client = cluster.client(0, login)) {
+            assertThatThrownBy(() -> client.execute("SELECT 1")).hasMessageContaining(message);
+          }
+        });
+  }
+
+  @Test
+  void aBrowserLogsInAndOut() throws Exception {
+    try (Browser browser = Browser.start(directory.resolve("profile"))) {
+      browser.acceptAnyCertificate();
+      browser.open(cluster.page() + "/#/sql");
+      browser.click("#login-user");
+      browser.type("ada");
+      browser.click("#login-password");
+      browser.type("wrong");
+      browser.press("Enter", 0);
+      browser.awaitText("#login-problem", "wrong user name or password");
+      browser.screenshot(Path.of("target/login.png"));
+      browser.type(SecureCluster.password("ada"));
+      browser.press("Enter", 0);
+      await()
+          .atMost(SecureCluster.WAIT)
+          .untilAsserted(() -> assertThat(browser.text("#logout")).isEqualTo("Log out ada"));
+      browser.click("textarea");
+      browser.type("SELECT 6 * 7 AS hers");
+      browser.press("Enter", 2);
+      browser.awaitText(".grid", "42");
+      browser.type("; ALTER USER ada PASSWORD 'typed'");
+      String stored = "document.cookie + JSON.stringify([localStorage, sessionStorage])";
+      assertThat(browser.evaluate(stored).asText()).contains("hers").doesNotContain("typed", "eyJ");
+      browser.click("#logout");
+      await()
+          .atMost(SecureCluster.WAIT)
+          .untilAsserted(() -> assertThat(browser.count("#login[open]")).isOne());
+      assertThat(browser.evaluate(stored).asText()).doesNotContain("hers");
+      assertThat(browser.requests())
+          .noneMatch(url -> url.contains("eyJ") || url.contains("-of-ada"));
+      assertThat(browser.complaints()).isEmpty();
+    }
+  }
+}
