@@ -6,12 +6,15 @@ import com.ongres.scram.common.ScramFunctions;
 import com.ongres.scram.common.ScramMechanism;
 import com.ongres.scram.common.StringPreparation;
 import io.mangonel.core.Bytes;
+import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.crypto.SecretKeyFactory;
+import javax.crypto.spec.PBEKeySpec;
 
 /** What the store keeps of a password: a SCRAM-SHA-256 verifier (RFC 7677), as in PostgreSQL. */
 public record ScramVerifier(int iterations, Bytes salt, Bytes storedKey, Bytes serverKey) {
@@ -83,18 +86,31 @@ public record ScramVerifier(int iterations, Bytes salt, Bytes storedKey, Bytes s
   }
 
   private static ScramVerifier derive(String password, byte[] salt, int iterations) {
-    byte[] salted =
-        ScramFunctions.saltedPassword(
-            MECHANISM,
-            StringPreparation.POSTGRESQL_PREPARATION,
-            password.toCharArray(),
-            salt,
-            iterations);
+    byte[] salted = salted(password.toCharArray(), salt, iterations);
     return new ScramVerifier(
         iterations,
         Bytes.of(salt),
         Bytes.of(ScramFunctions.storedKey(MECHANISM, ScramFunctions.clientKey(MECHANISM, salted))),
         Bytes.of(ScramFunctions.serverKey(MECHANISM, salted)));
+  }
+
+  private static byte[] salted(char[] password, byte[] salt, int iterations) {
+    try {
+      return SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256")
+          .generateSecret(new PBEKeySpec(prepared(password), salt, iterations, 256))
+          .getEncoded();
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("this Java lacks PBKDF2", e);
+    }
+  }
+
+  /** The library throws if SASLprep leaves nothing of a password. It is then used as it is. */
+  private static char[] prepared(char[] password) {
+    try {
+      return StringPreparation.POSTGRESQL_PREPARATION.normalize(password);
+    } catch (IllegalArgumentException | IndexOutOfBoundsException _) {
+      return password;
+    }
   }
 
   private static Bytes decode(String text) {

@@ -81,7 +81,7 @@ final class LoginTokens {
    */
   static Optional<String> claimedSession(String text) {
     try {
-      JWTClaimsSet claims = SignedJWT.parse(text).getJWTClaimsSet();
+      JWTClaimsSet claims = parse(text).getJWTClaimsSet();
       return ISSUER.equals(claims.getIssuer())
           ? Optional.ofNullable(claims.getStringClaim("sid"))
           : Optional.empty();
@@ -93,7 +93,7 @@ final class LoginTokens {
   /** Returns the claims of a token that a stored key has signed. The caller checks the expiry. */
   Optional<Claims> verify(String text) {
     try {
-      SignedJWT token = SignedJWT.parse(text);
+      SignedJWT token = parse(text);
       Optional<String> key = keys.verifying(token.getHeader().getKeyID());
       if (key.isEmpty()
           || (verified.getIfPresent(text) == null
@@ -111,6 +111,18 @@ final class LoginTokens {
               claims.getExpirationTime().toInstant().toEpochMilli()));
     } catch (ParseException | JOSEException _) {
       return Optional.empty();
+    }
+  }
+
+  /**
+   * Parses a client's text. The library throws unchecked exceptions for some, such as a header of
+   * {@code null}.
+   */
+  static SignedJWT parse(String text) throws ParseException {
+    try {
+      return SignedJWT.parse(text);
+    } catch (RuntimeException _) {
+      throw new ParseException("not a signed JWT", 0);
     }
   }
 }

@@ -63,10 +63,14 @@ public final class Logins {
    */
   public static @Nullable Logins open(
       StateBackend backend, LoginSettings settings, String bind, String state) throws IOException {
-    if (settings.tls() == null) {
-      return null;
-    }
     try {
+      if (settings.tls() == null) {
+        if (!new UserStore(backend).list().isEmpty()) {
+          LoggerFactory.getLogger(Logins.class)
+              .warn("the store has users, but without --tls-cert every client is an admin");
+        }
+        return null;
+      }
       if (settings.oidc() == null && new UserStore(backend).list().isEmpty()) {
         String message =
             "there is no user yet: make the first with `mangonel users add NAME --admin --state "

@@ -57,7 +57,7 @@ final class OidcTokens {
 
   LoginOutcome verify(String token, ClientOrigin origin) {
     try {
-      JWTClaimsSet claims = processor().process(token, null);
+      JWTClaimsSet claims = processor().process(LoginTokens.parse(token), null);
       String name = Objects.requireNonNullElse(claims.getStringClaim(provider.userClaim()), "");
       Optional<String> problem = UserStore.nameProblem(name);
       if (problem.isPresent()) {

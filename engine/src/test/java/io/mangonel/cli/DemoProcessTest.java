@@ -52,6 +52,24 @@ class DemoProcessTest {
   }
 
   @Test
+  void showsLoginsGrantsAndTheAuditLog() throws Exception {
+    MangonelProcess demo = demo("--secure", "--exit");
+    assertThat(demo.process().waitFor(DEMO_MAX.toSeconds(), TimeUnit.SECONDS)).isTrue();
+    assertThat(demo.process().exitValue()).as(demo.errors()).isZero();
+    assertThat(demo.output())
+        .containsSubsequence(
+            "PASSWORD [redacted]",
+            "it requires TLS",
+            "refused: log in",
+            "refused: wrong user name",
+            "refused: permission denied",
+            "600572",
+            "TRUCK",
+            "\"result\":\"denied\"");
+    assertNothingRuns();
+  }
+
+  @Test
   void aKilledOwnerIsSucceededByAnotherSchedulerAndNothingRunsTwice() throws Exception {
     if (LocalEtcd.executable().isEmpty()) {
       String message = "no etcd on the PATH (Debian: etcd-server)";

@@ -300,6 +300,10 @@ class LoginsTest {
       assertThat(ended.path("file_bytes").asLong()).isEqualTo(Files.size(source));
       assertThat(ended.path("cpu_ms").asDouble()).as(ended.toString()).isPositive();
     }
+    assertThatThrownBy(() -> cluster.run("bob", "FROM top -- denied"))
+        .hasMessageContaining("permission denied");
+    assertThat(cluster.audited("statement", "-- denied").path("result").asText())
+        .isEqualTo("denied");
     assertThat(cluster.audited("login", "flight").has("method")).isTrue();
   }
 
@@ -335,7 +339,7 @@ class LoginsTest {
       browser.type("wrong");
       browser.press("Enter", 0);
       browser.awaitText("#login-problem", "wrong user name or password");
-      browser.screenshot(Path.of("target/login.png"));
+
       browser.type(SecureCluster.password("ada"));
       browser.press("Enter", 0);
       await()
