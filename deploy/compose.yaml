@@ -1,6 +1,6 @@
 # A scheduler on RocksDB and two executors. From this folder, after `mvn package`:
 #     docker compose up --build
-# There is no authentication: ports are published on this machine's loopback only. Put tables into ./data.
+# It has no login (see docs/security.md), so ports are published on loopback only. Put tables into ./data.
 # COPY can always write to /output, a volume that all three share: docker compose cp scheduler:/output .
 # It can write to /data when the containers' user may write to ./data: setfacl -m u:10001:rwx data
 name: mangonel
@@ -16,6 +16,7 @@ x-server: &server
   security_opt: ["no-new-privileges:true"]
   ulimits:
     nofile: 65536
+    core: 0
 
 x-probe: &probe
   # Bash is in the image, curl is not.

@@ -1,8 +1,15 @@
 package io.mangonel.client;
 
 import com.google.common.base.Throwables;
+import com.google.protobuf.Empty;
+import io.grpc.CallOptions;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.protobuf.ProtoUtils;
+import io.grpc.stub.ClientCalls;
 import io.netty.channel.ChannelOption;
 import io.netty.handler.ssl.NotSslRecordException;
 import java.net.ConnectException;
@@ -44,6 +51,34 @@ final class LinkChannel {
 
   ManagedChannel grpc() {
     return channel;
+  }
+
+  boolean usesTls() {
+    return tls;
+  }
+
+  /**
+   * Returns whether the server answers in time. It asks for a method that does not exist, because a
+   * login waits for the state store, and a scheduler whose store is down is still there.
+   */
+  boolean answersWithoutLogin() {
+    var empty = ProtoUtils.marshaller(Empty.getDefaultInstance());
+    var method =
+        MethodDescriptor.newBuilder(empty, empty)
+            .setType(MethodDescriptor.MethodType.UNARY)
+            .setFullMethodName("mangonel.Presence/Probe")
+            .build();
+    try {
+      ClientCalls.blockingUnaryCall(
+          channel,
+          method,
+          CallOptions.DEFAULT.withDeadlineAfter(
+              ClientLimits.PRESENCE_TIMEOUT_MS, TimeUnit.MILLISECONDS),
+          Empty.getDefaultInstance());
+      return true;
+    } catch (StatusRuntimeException e) {
+      return e.getStatus().getCode() != Status.Code.DEADLINE_EXCEEDED;
+    }
   }
 
   void connectWithin(long timeoutMs) {

@@ -184,6 +184,9 @@ public final class SchedulerLink implements AutoCloseable {
 
   /** Whether the scheduler says anything at all, within a short time; from any thread. */
   boolean isPresent() {
+    if (channel.usesTls()) {
+      return channel.answersWithoutLogin();
+    }
     try {
       flight
           .listActions(CallOptions.timeout(ClientLimits.PRESENCE_TIMEOUT_MS, TimeUnit.MILLISECONDS))

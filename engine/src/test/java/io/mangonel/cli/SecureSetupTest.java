@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Secures a server with the commands of the manual. */
 class SecureSetupTest {
-  private static final Duration WAIT = Duration.ofSeconds(120);
+  private static final Duration WAIT = Duration.ofMinutes(2);
   private static final String NODE =
       " --tls-ca ~/certs/ca.crt --tls-cert ~/certs/node.crt --tls-key ~/certs/node.key";
   private static final String SERVER =

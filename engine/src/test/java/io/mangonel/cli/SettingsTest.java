@@ -25,6 +25,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SettingsTest {
   private static final Set<String> WITHOUT_DEFAULT =
       Set.of(
+          "audit-log",
+          "oidc-admin-group",
+          "oidc-audience",
+          "oidc-issuer",
+          "oidc-jwks",
+          "secret-key-file",
+          "tls-ca",
+          "tls-cert",
+          "tls-key",
           "state",
           "schedulers",
           "data-dirs",

@@ -18,10 +18,16 @@ import com.nimbusds.jwt.PlainJWT;
 import com.nimbusds.jwt.SignedJWT;
 import com.sun.net.httpserver.HttpServer;
 import io.mangonel.client.ClientLogin;
+import io.mangonel.client.MangonelClient;
 import io.mangonel.client.QueryResult;
 import io.mangonel.identity.ScramVerifier;
+import io.mangonel.tls.NodeGate;
+import io.mangonel.tls.NodeTls;
+import io.mangonel.tls.TlsFiles;
 import io.mangonel.web.Browser;
 import io.mangonel.web.JdkServers;
+import io.mangonel.wire.GrpcServer;
+import io.mangonel.wire.HostPort;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -326,6 +332,26 @@ class LoginsTest {
             assertThatThrownBy(() -> client.execute("SELECT 1")).hasMessageContaining(message);
           }
         });
+  }
+
+  @Test
+  void ourClientRefusesACertificateForAnotherHost() throws Exception {
+    Path files = directory.resolve("elsewhere");
+    SecureCluster.authorityIn(files).createNode(List.of("db1.example.com"), SecureCluster.DAY);
+    var start =
+        GrpcServer.start(
+            new HostPort("127.0.0.1", 0),
+            List.of(),
+            NodeGate.guard(new NodeTls(TlsFiles.in(files))));
+    try (GrpcServer server = ((GrpcServer.Start.Running) start).server();
+        var client =
+            MangonelClient.connect(
+                "127.0.0.1:" + server.port(),
+                MangonelClient.Options.DEFAULTS,
+                ClientLogin.trusting(files.resolve("ca.crt")))) {
+      assertThatThrownBy(() -> client.execute("SELECT 1"))
+          .hasMessageContaining("is for another host");
+    }
   }
 
   @Test

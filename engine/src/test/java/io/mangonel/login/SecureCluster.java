@@ -152,6 +152,11 @@ public final class SecureCluster implements AutoCloseable {
         .isInstanceOf(StateBackend.CommitOutcome.Done.class);
   }
 
+  /** Stops the second scheduler, which hands its jobs over. */
+  public void stopSecond() {
+    schedulers.removeLast().close();
+  }
+
   public Path file(String name) {
     return root.resolve(name);
   }
@@ -186,7 +191,7 @@ public final class SecureCluster implements AutoCloseable {
     return ClientLogin.trusting(file("ca.crt"));
   }
 
-  ClientLogin as(String user) {
+  public ClientLogin as(String user) {
     return tls().withPassword(user, password(user));
   }
 
@@ -269,7 +274,7 @@ public final class SecureCluster implements AutoCloseable {
   }
 
   /** Waits for a line of the audit log that has this event and contains this text. */
-  JsonNode audited(String event, String text) throws IOException {
+  public JsonNode audited(String event, String text) throws IOException {
     return JSON.readTree(
         await(event + " " + text)
             .atMost(WAIT)

@@ -21,7 +21,8 @@ import picocli.CommandLine.ParseResult;
 
 /** All settings with their values and where these come from. */
 public final class SettingsReport {
-  private static final Pattern SECRET = Pattern.compile("password|secret|token|credential");
+  private static final Pattern SECRET =
+      Pattern.compile("password|secret|token(?!-lifetime)|credential");
   private static final Pattern USER_INFORMATION = Pattern.compile("(://)[^/@,\\s]+@");
   private static final JsonMapper JSON = new JsonMapper();
 

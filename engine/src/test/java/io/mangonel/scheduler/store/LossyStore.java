@@ -1,5 +1,8 @@
 package io.mangonel.scheduler.store;
 
+import io.etcd.jetcd.Watch;
+import io.mangonel.cli.demo.Guard;
+import io.mangonel.core.record.Change;
 import io.mangonel.state.Keyspace;
 import io.mangonel.state.StateBackend;
 import java.util.ArrayList;
@@ -8,15 +11,15 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Does what it is told, and does not always say so. */
-final class LossyStore implements StateBackend {
+public final class LossyStore implements StateBackend {
   private final StateBackend store;
-  int loseAnswers;
+  public int loseAnswers;
   int lost;
 
   /** Calls that read values, not only keys. */
   int reads;
 
-  LossyStore(StateBackend store) {
+  public LossyStore(StateBackend store) {
     this.store = store;
   }
 

@@ -1,0 +1,50 @@
+package io.mangonel.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.mangonel.login.SecureCluster;
+import io.mangonel.wire.HostPort;
+import java.nio.file.Path;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Our client outlives schedulers behind a login, too. */
+class SecureFailoverTest {
+  @TempDir Path directory;
+
+  @Test
+  void aJobIsTakenOverAndAuditedUnderItsUser() throws Exception {
+    try (var cluster = new SecureCluster(directory);
+        var client =
+            MangonelClient.connect(
+                cluster.address(1) + "," + cluster.address(0),
+                MangonelClient.Options.DEFAULTS,
+                cluster.as("ada"));
+        QueryResult result = client.execute("SELECT sum(range) FROM range(100000000000)")) {
+      cluster.stopSecond();
+      result.cancel();
+      assertThatThrownBy(result::readAll).hasMessageContaining("cancelled on request");
+      assertThat(cluster.audited("job", result.jobId()).path("user").asText()).isEqualTo("ada");
+      // So many rows are a file, which the scheduler fetches from its executor.
+      assertThat(client.execute("FROM range(100000)").readAll()).hasSize(100_000);
+    }
+  }
+
+  @Test
+  void askingWhetherASchedulerIsThereNeedsNoLogin() throws Exception {
+    try (var cluster = new SecureCluster(directory);
+        var link =
+            SchedulerLink.forStatements(
+                new HostPort("127.0.0.1", cluster.port(0)),
+                "s",
+                "/",
+                new TreeMap<>(),
+                cluster.as("ada"))) {
+      await().atMost(SecureCluster.WAIT).until(link::isPresent);
+      assertThat(cluster.file("audit.jsonl")).isEmptyFile();
+    }
+  }
+}
