@@ -116,7 +116,7 @@ export function open(main, id) {
     text(facts.Planning.value, job.started_ms === null ? '–' : duration(job.started_ms - job.submitted_ms));
     text(facts.Tasks.value, job.tasks > 0 ? `${job.done_tasks} of ${job.tasks}` : stageTasks());
     text(facts.Rows.value, job.state === 'COMPLETED' ? count(job.rows) : '–');
-    text(facts.User.value, job.principal);
+    text(facts.User.value, job.application ? `${job.principal} (${job.application})` : job.principal);
     const owner = job.owners.at(-1);
     const takeovers = job.epoch > 1 ? `, after ${counted(job.epoch - 1, 'takeover')}` : '';
     text(facts.Scheduler.value, (owner ? shortId(owner.scheduler) : 'unknown') + takeovers);

@@ -3,11 +3,18 @@ package io.mangonel.catalog;
 import io.mangonel.core.Bytes;
 import io.mangonel.core.RecordReader;
 import io.mangonel.core.RecordWriter;
+import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.names.Definition;
 import io.mangonel.planner.names.Definitions;
 import io.mangonel.planner.text.DefinitionKind;
+import io.mangonel.planner.text.Token;
+import io.mangonel.planner.text.Tokens;
 import io.mangonel.rights.Asker;
+import io.mangonel.rights.DeniedException;
+import io.mangonel.rights.Privilege;
+import io.mangonel.rights.Privileges;
 import io.mangonel.rights.Rights;
+import io.mangonel.rights.Securable;
 import io.mangonel.state.Keyspace;
 import io.mangonel.state.StateBackend;
 import io.mangonel.state.StateBackend.Entry;
@@ -132,6 +139,50 @@ public final class Catalog {
           change.rights(RightsRecord.read(backend), amendment.rights());
           return CatalogOutcome.of(backend.commit(change.guards, change.operations));
         });
+  }
+
+  /**
+   * Returns the amendment that gives a view another name in its schema, with its owner, grants and
+   * policies.
+   *
+   * @throws DeniedException if the user lacks a right, or the name is taken
+   */
+  public Amendment renaming(Known seen, Securable view, String name, Asker by) {
+    Privileges user = Privileges.of(seen.rights, by);
+    user.requireOwner(view);
+    Definition old =
+        seen.definitions.stream()
+            .filter(each -> each.isNamed(DefinitionKind.VIEW, view.parts().get(1), view.name()))
+            .findFirst()
+            .orElseThrow(() -> new DeniedException("only a view can be renamed"));
+    user.require(Privilege.CREATE, Securable.schema(old.schema()));
+    if (name.isEmpty()) {
+      throw new DeniedException("the name of a view cannot be empty");
+    }
+    if (seen.definitions.stream()
+        .anyMatch(each -> each.isNamed(DefinitionKind.VIEW, old.schema(), name))) {
+      throw new DeniedException("a view named \"" + name + "\" exists already: drop it first");
+    }
+    Token written = Tokens.of(old.createSql()).get(2); // It follows CREATE VIEW.
+    String sql =
+        old.createSql().substring(0, written.start())
+            + Sql.identifier(name)
+            + old.createSql().substring(written.end());
+    var renamed = new Definition(old.kind(), old.schema(), name, sql, false);
+    var change = new Change();
+    change.operations.clear(); // The amendment's own transaction marks the change.
+    change.operations.add(new Operation.Delete(Keyspace.CATALOG, CatalogKeys.of(old)));
+    change.operations.add(
+        new Operation.Put(
+            Keyspace.CATALOG,
+            CatalogKeys.of(renamed),
+            encode(new Stored(renamed, by.name(), engine, ""))));
+    // If the schema has gone meanwhile, the amendment's guard fails.
+    var _ = touchSchema(old.kind(), old.schema(), change);
+    return new Amendment(
+        seen.rights.moved(view, Securable.defined(old.kind(), old.schema(), name)),
+        change.guards,
+        change.operations);
   }
 
   /** What {@link #definitions()} gave last; empty before its first answer. */

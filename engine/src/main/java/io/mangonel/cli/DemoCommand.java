@@ -100,7 +100,7 @@ final class DemoCommand implements Callable<Integer> {
       throw CommandFailure.usage(
           "--lights-off needs minio on the PATH; get it with 'conda install conda-forge::minio-server'");
     }
-    try (Demo demo = Demo.in(directory.root(), out, ports.port(), ports.httpPort())) {
+    try (Demo demo = Demo.in(directory.root(), out, ports)) {
       if (clean) {
         demo.clean();
         return 0;

@@ -79,7 +79,7 @@ final class SchedulerCommand implements Callable<Integer> {
     Optional<String> cold = state.startsWith(ETCD) ? warmUp() : Optional.empty();
     ServerLogging.toFile(logs, directory, "scheduler");
     cold.ifPresent(why -> LOG.warn("the first takeover may be slower than others: {}", why));
-    SchedulerProcess process = SchedulerProcess.start(config, ports.httpPort());
+    SchedulerProcess process = SchedulerProcess.start(config, ports);
     System.out.println(process.readyLine());
     lifetime.await(process);
     return 0;

@@ -1,8 +1,11 @@
 package io.mangonel.cli;
 
 import io.mangonel.cli.options.CommandFailure;
+import io.mangonel.cli.options.PortOptions;
 import io.mangonel.flightsql.FlightSqlService;
 import io.mangonel.login.Logins;
+import io.mangonel.postgres.PgServer;
+import io.mangonel.postgres.frame.PgLimits;
 import io.mangonel.scheduler.SchedulerConfig;
 import io.mangonel.scheduler.SchedulerServer;
 import io.mangonel.tls.NodeTls;
@@ -14,6 +17,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /** A scheduler with its services, put together. */
@@ -22,6 +26,7 @@ final class SchedulerProcess implements AutoCloseable {
   private final SchedulerServer server;
   private final FlightSqlService service;
   private final @Nullable WebServer http;
+  private @Nullable PgServer postgres;
 
   private SchedulerProcess(
       String bind, SchedulerServer server, FlightSqlService service, @Nullable WebServer http) {
@@ -56,6 +61,41 @@ final class SchedulerProcess implements AutoCloseable {
     return config.dataDirectories().isEmpty()
         ? Path.of("").toAbsolutePath()
         : config.dataDirectories().getFirst();
+  }
+
+  static SchedulerProcess start(SchedulerConfig config, PortOptions ports) {
+    OptionalInt pgPort = ports.pgPort();
+    SchedulerProcess process = start(config, ports.httpPort());
+    try {
+      if (pgPort.isPresent()) {
+        process.servePostgres(config, pgPort.getAsInt());
+      }
+      return process;
+    } catch (IOException e) {
+      process.close();
+      throw CommandFailure.failed(
+          "cannot serve PostgreSQL's clients on port "
+              + pgPort.getAsInt()
+              + " ("
+              + e.getMessage()
+              + "): choose another with --pg-port, or 0 for any free port");
+    }
+  }
+
+  /** Opens the PostgreSQL port, and returns its URL. */
+  String servePostgres(SchedulerConfig config, int port) throws IOException {
+    postgres =
+        PgServer.start(
+            new InetSocketAddress(bind, port), server, directory(config), PgLimits.DEFAULTS);
+    return url(postgres);
+  }
+
+  private String url(PgServer open) {
+    return "postgresql://" + host() + ":" + open.port() + "/mangonel";
+  }
+
+  private String host() {
+    return bind.contains(":") ? "[" + bind + "]" : bind;
   }
 
   static SchedulerProcess start(SchedulerConfig config, int httpPort) {
@@ -98,17 +138,21 @@ final class SchedulerProcess implements AutoCloseable {
 
   /** What scripts wait for. */
   String readyLine() {
-    String host = bind.contains(":") ? "[" + bind + "]" : bind;
+    String host = host();
     String line =
         "ready flight=" + (tls() == null ? "grpc://" : "grpc+tls://") + host + ":" + port();
-    return http == null
-        ? line
-        : line + (tls() == null ? " http=http://" : " http=https://") + host + ":" + http.port();
+    if (http != null) {
+      line += (tls() == null ? " http=http://" : " http=https://") + host + ":" + http.port();
+    }
+    return postgres == null ? line : line + " postgres=" + url(postgres);
   }
 
   @Override
   public void close() {
     server.close(); // First: others take its jobs over.
+    if (postgres != null) {
+      postgres.close();
+    }
     if (http != null) {
       http.close();
     }

@@ -16,6 +16,7 @@ import io.mangonel.cli.options.TimeZoneOptions;
 import io.mangonel.cli.process.Lifetime;
 import io.mangonel.objectstore.StoreSettings;
 import io.mangonel.scheduler.SchedulerConfig;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -110,9 +111,18 @@ final class StandaloneCommand implements Callable<Integer> {
         each.threads(),
         each.memoryBytes() >> 20,
         dataDirectories);
-    SchedulerProcess scheduler = SchedulerProcess.start(config, ports.httpPort());
+    SchedulerProcess scheduler = SchedulerProcess.start(config, ports);
     EmbeddedCluster cluster = EmbeddedCluster.start(scheduler, each, dataDirectories, stores);
-    System.out.println(scheduler.readyLine());
+    // Scripts read this line, so it names only the ports that they know of.
+    String ready = scheduler.readyLine();
+    if (ports.offersPostgres()) {
+      try {
+        System.err.println("psql " + scheduler.servePostgres(config, PortOptions.POSTGRES));
+      } catch (IOException e) {
+        System.err.println("port 5432 is in use: give --pg-port to serve PostgreSQL's clients");
+      }
+    }
+    System.out.println(ready);
     lifetime.await(cluster);
     return 0;
   }

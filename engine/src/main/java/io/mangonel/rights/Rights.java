@@ -87,6 +87,26 @@ public record Rights(
     return secrets.stream().filter(secret -> secret.name().equalsIgnoreCase(name)).findAny();
   }
 
+  /** Moves the grants and policies of a view to its new name. */
+  public Rights moved(Securable from, Securable to) {
+    return without(to)
+        .withGrants(
+            grant -> grant.on().equals(from),
+            grants.stream()
+                .filter(grant -> grant.on().equals(from))
+                .map(grant -> new Grant(grant.to(), grant.privilege(), to, grant.column()))
+                .toList())
+        .withPolicies(
+            policy -> policy.view().equals(from),
+            policies.stream()
+                .filter(policy -> policy.view().equals(from))
+                .map(
+                    old ->
+                        new ViewPolicy(
+                            to, old.name(), old.column(), old.expression(), old.to(), old.except()))
+                .toList());
+  }
+
   /** Forgets an object and what is in it, so that a later one of its name inherits nothing. */
   public Rights without(Securable object) {
     return withGrants(grant -> object.contains(grant.on()), List.of())

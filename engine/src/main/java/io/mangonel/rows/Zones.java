@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 
 /** Time zones by the names that DuckDB has for them. */
-final class Zones {
+public final class Zones {
   private static final int SECONDS_PER_HOUR = 3_600;
   private static final int SECONDS_PER_MINUTE = 60;
   private static final int MINUTES_PER_HOUR = 60;
@@ -30,8 +30,13 @@ final class Zones {
 
   /** The zone's offset from UTC at a moment; none for a zone that nobody here knows. */
   static ZoneOffset offset(String zone, long epochSecond) {
+    return of(zone).getRules().getOffset(Instant.ofEpochSecond(epochSecond));
+  }
+
+  /** Returns the zone of this name, or UTC if Java does not know it. */
+  public static ZoneId of(String zone) {
     try {
-      return ZoneId.of(zone, OTHER_NAMES).getRules().getOffset(Instant.ofEpochSecond(epochSecond));
+      return ZoneId.of(zone, OTHER_NAMES);
     } catch (DateTimeException e) {
       return ZoneOffset.UTC;
     }

@@ -19,6 +19,7 @@ import io.mangonel.scheduler.exchange.ClusterExchange;
 import io.mangonel.scheduler.job.PlanRehearsal;
 import io.mangonel.scheduler.limits.ShellLimits;
 import io.mangonel.scheduler.loop.Clock;
+import io.mangonel.scheduler.query.CancelKeys;
 import io.mangonel.scheduler.query.CatalogStatements;
 import io.mangonel.scheduler.query.QueryService;
 import io.mangonel.scheduler.run.SchedulerRun;
@@ -30,6 +31,7 @@ import io.mangonel.tls.NodeTls;
 import io.mangonel.wire.Channels;
 import io.mangonel.wire.GrpcServer;
 import io.mangonel.wire.HostPort;
+import io.mangonel.wire.peer.PeerClient;
 import io.mangonel.wire.peer.PeerService;
 import io.mangonel.wire.scheduler.SchedulerPeerService;
 import java.io.IOException;
@@ -51,6 +53,7 @@ public final class SchedulerServer implements AutoCloseable {
   private final ClusterExchange exchange;
   private final Incarnations incarnations;
   private final QueryService queries;
+  private final CancelKeys cancelKeys;
   private final GrpcServer server;
 
   private SchedulerServer(
@@ -58,7 +61,9 @@ public final class SchedulerServer implements AutoCloseable {
       ClusterExchange exchange,
       Incarnations incarnations,
       QueryService queries,
+      CancelKeys cancelKeys,
       GrpcServer server) {
+    this.cancelKeys = cancelKeys;
     this.parts = parts;
     this.exchange = exchange;
     this.incarnations = incarnations;
@@ -221,7 +226,9 @@ public final class SchedulerServer implements AutoCloseable {
             serving.apply(incarnations.present()), catalog, logins, config.login().audit());
     List<ServerServiceDefinition> services = new ArrayList<>();
     services.add(SchedulerPeerService.of(() -> incarnations.present().service()));
-    services.add(PeerService.of(() -> incarnations.present().peerService()));
+    var cancelKeys = new CancelKeys(queries, new PeerClient(parts.channels));
+    services.add(
+        PeerService.of(() -> incarnations.present().peerService(), cancelKeys::cancelHere));
     clientServices.apply(queries).forEach(service -> services.add(service.bindService()));
     var bind = new HostPort(config.bind(), config.port());
     return switch (GrpcServer.start(
@@ -240,7 +247,7 @@ public final class SchedulerServer implements AutoCloseable {
           incarnations.close();
           throw new IOException("cannot start on its store: " + e.getMessage(), e);
         }
-        yield new SchedulerServer(parts, exchange, incarnations, queries, server);
+        yield new SchedulerServer(parts, exchange, incarnations, queries, cancelKeys, server);
       }
     };
   }
@@ -315,6 +322,10 @@ public final class SchedulerServer implements AutoCloseable {
 
   public QueryService queries() {
     return queries;
+  }
+
+  public CancelKeys cancelKeys() {
+    return cancelKeys;
   }
 
   /** The port it listens on. */

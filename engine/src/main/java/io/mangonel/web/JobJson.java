@@ -39,6 +39,7 @@ final class JobJson {
         .put("id", job.id().value())
         .put("state", job.state().name())
         .put("principal", job.principal())
+        .put("application", job.application())
         .put("submitted_ms", job.submittedMs())
         .put("started_ms", job.startedMs())
         .put("ended_ms", job.endedMs())

@@ -117,6 +117,7 @@ final class Layout {
               "executor.work", List.of("core", "core.agent", "core.task", "shuffle", "files")),
           Map.entry("flightsql.*", plus(SHELL, "flightsql.*", "scheduler.*", "web")),
           Map.entry("web.*", plus(SHELL, "web.*", "scheduler.*", "files")),
+          Map.entry("postgres.*", plus(SHELL, "postgres.*", "scheduler.*")),
           Map.entry("client", List.of("planner.text", "wire")),
           Map.entry("planner.text", List.of()),
           Map.entry("cli.*", List.of("*")),

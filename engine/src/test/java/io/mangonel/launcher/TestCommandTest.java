@@ -39,9 +39,12 @@ class TestCommandTest {
     String tools =
         "apt-get shellcheck npm etcd chromium flock python3 prometheus promtool curl script ps ip nft";
     for (String tool :
-        List.of((tools + " systemd-analyze mkfs.ext4 etcdctl faketime").split(" ", -1))) {
+        List.of(
+            (tools + " systemd-analyze mkfs.ext4 etcdctl faketime psql isql odbcinst")
+                .split(" ", -1))) {
       program("bin/" + tool, "echo " + tool + " \"$@\"");
     }
+    program("scripts/postgres-clients", "true");
     program("bin/id", "echo 0");
     program("bin/mvn", "echo \"$@\"; " + REPORT);
     program("mangonel", "echo 2 of 2 mutants caught");

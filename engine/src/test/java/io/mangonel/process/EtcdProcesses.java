@@ -24,6 +24,7 @@ final class EtcdProcesses implements AutoCloseable {
 
   private final Path directory;
   private final Path data;
+  private final List<String> schedulerOptions;
   private final LocalEtcd etcd;
   private final List<ServerProcess> schedulers = new ArrayList<>();
   private final List<ServerProcess> executors = new ArrayList<>();
@@ -40,8 +41,15 @@ final class EtcdProcesses implements AutoCloseable {
     this(directory, data, schedulerCount, executorCount, Build.current());
   }
 
-  EtcdProcesses(Path directory, Path data, int schedulerCount, int executorCount, Build build)
+  EtcdProcesses(
+      Path directory,
+      Path data,
+      int schedulerCount,
+      int executorCount,
+      Build build,
+      String... schedulerOptions)
       throws IOException {
+    this.schedulerOptions = List.of(schedulerOptions);
     this.directory = directory;
     this.data = data;
     this.etcd = LocalEtcd.start(executable(), directory.resolve("etcd"));
@@ -83,6 +91,7 @@ final class EtcdProcesses implements AutoCloseable {
 
   private List<String> scheduler(String port, String httpPort) {
     List<String> arguments = new ArrayList<>(List.of("scheduler", "--http-port", httpPort));
+    arguments.addAll(schedulerOptions);
     arguments.addAll(List.of("--port", port, "--state", "etcd:" + etcd.endpoint()));
     arguments.addAll(List.of("--data-dirs", data.toString(), "--dir", directory.toString()));
     return arguments;

@@ -2,6 +2,7 @@ package io.mangonel.planner.text;
 
 import io.mangonel.planner.text.TextEdits.Range;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -50,11 +51,22 @@ public final class ErrorText {
    * @param edits that made the text
    */
   public static String aboutOriginal(String message, TextEdits edits) {
+    return place(message, edits.edited())
+        .map(range -> of(withoutPlace(message), edits.original(), edits.originalOf(range)))
+        .orElse(withoutPlace(message));
+  }
+
+  /** Returns a message of {@link #of} without the line of the statement. */
+  public static String withoutPlace(String message) {
+    return PLACE.matcher(message).replaceFirst("");
+  }
+
+  /** Returns the range of the statement that a message of {@link #of} marks. */
+  public static Optional<Range> place(String message, String sql) {
     Matcher place = PLACE.matcher(message);
     if (!place.find()) {
-      return message;
+      return Optional.empty();
     }
-    String sql = edits.edited();
     int line = 0;
     for (int i = 1; i < Integer.parseInt(place.group(1)); i++) {
       line = sql.indexOf('\n', line) + 1;
@@ -65,12 +77,11 @@ public final class ErrorText {
     int from = sql.replace('\t', ' ').indexOf(text.substring(cut.length()), line);
     int column = place.group(3).length() - ("LINE " + place.group(1) + ": " + cut).length();
     if (from < 0 || column < 0 || column > sql.codePointCount(from, sql.length())) {
-      return message.substring(0, place.start());
+      return Optional.empty();
     }
     int start = sql.offsetByCodePoints(from, column);
     int marks = Math.min(place.group(4).length(), sql.codePointCount(start, sql.length()));
-    Range range = new Range(start, sql.offsetByCodePoints(start, marks));
-    return of(message.substring(0, place.start()), edits.original(), edits.originalOf(range));
+    return Optional.of(new Range(start, sql.offsetByCodePoints(start, marks)));
   }
 
   /** DuckDB counts bytes of UTF-8; an offset beyond the text is its end. */

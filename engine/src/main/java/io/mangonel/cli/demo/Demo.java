@@ -2,6 +2,7 @@ package io.mangonel.cli.demo;
 
 import io.mangonel.cli.options.ClientOptions.HostAndPort;
 import io.mangonel.cli.options.CommandFailure;
+import io.mangonel.cli.options.PortOptions;
 import io.mangonel.tpch.GenerationResult;
 import io.mangonel.tpch.TpchGenerator;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -32,6 +34,7 @@ public final class Demo implements AutoCloseable {
   private final PrintStream out;
   private final int port;
   private final int httpPort;
+  private final OptionalInt pgPort;
   private final AtomicReference<@Nullable LocalCluster> cluster = new AtomicReference<>();
   private volatile @Nullable Server victim;
   private volatile @Nullable LocalMinio minio;
@@ -39,16 +42,20 @@ public final class Demo implements AutoCloseable {
   private final CountDownLatch closing = new CountDownLatch(1);
   private final CountDownLatch closed = new CountDownLatch(1);
 
-  private Demo(DemoDirectory directory, PrintStream out, int port, int httpPort) {
+  private Demo(DemoDirectory directory, PrintStream out, PortOptions ports) {
     this.directory = directory;
     this.out = out;
-    this.port = port;
-    this.httpPort = httpPort;
+    this.port = ports.port();
+    this.httpPort = ports.httpPort();
+    this.pgPort =
+        ports.offersPostgres() && FreePorts.isFree(PortOptions.POSTGRES)
+            ? OptionalInt.of(PortOptions.POSTGRES)
+            : ports.pgPort();
   }
 
   /** Takes the directory; nothing runs yet. */
-  public static Demo in(Path root, PrintStream out, int port, int httpPort) {
-    return new Demo(DemoDirectory.take(root.resolve("demo")), out, port, httpPort);
+  public static Demo in(Path root, PrintStream out, PortOptions ports) {
+    return new Demo(DemoDirectory.take(root.resolve("demo")), out, ports);
   }
 
   /** Removes data, state and logs. */
@@ -182,6 +189,10 @@ public final class Demo implements AutoCloseable {
   private void startCluster(Path data, Optional<Path> etcd) {
     int firstPort = FreePorts.claim("--port", port);
     int http = FreePorts.claim("--http-port", httpPort);
+    List<String> postgres =
+        pgPort.isEmpty()
+            ? List.of()
+            : List.of("--pg-port=" + FreePorts.claim("--pg-port", pgPort.getAsInt()));
     Path root = directory.resolve("");
     int schedulers = etcd.isPresent() ? SCHEDULERS : 1;
     LocalCluster.Setup setup =
@@ -198,7 +209,7 @@ public final class Demo implements AutoCloseable {
                 program ->
                     LocalEtcd.of(program, root.resolve("etcd"), List.of(Host.LOCAL), List.of()))
             .orElse(null);
-    LocalCluster started = new LocalCluster(setup, store, firstPort, http);
+    LocalCluster started = new LocalCluster(setup, store, firstPort, http, postgres);
     cluster.set(started);
     if (closing.getCount() == 0) {
       // Asked to end meanwhile: what was not known then is ended here.
@@ -228,6 +239,9 @@ public final class Demo implements AutoCloseable {
         "process " + ProcessHandle.current().pid() + ", serving at grpc://" + address());
     String ready = started.schedulers().getFirst().process().awaitReady();
     line("http", "%s", Server.part(ready, "http="));
+    if (pgPort.isPresent()) {
+      line("psql", "%s", Server.part(ready, "postgres="));
+    }
   }
 
   private static long pid(LocalEtcd etcd) {

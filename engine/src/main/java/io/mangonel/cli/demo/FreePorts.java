@@ -51,7 +51,7 @@ final class FreePorts {
         "no port from " + FIRST + " to " + (FIRST + COUNT - 1) + " can be used on " + LOOPBACK);
   }
 
-  private static boolean isFree(int port) {
+  static boolean isFree(int port) {
     try (ServerSocket socket = new ServerSocket()) {
       // As servers do: connections of an earlier run that linger do not count.
       socket.setReuseAddress(true);

@@ -90,6 +90,14 @@ public final class LocalCluster implements AutoCloseable {
    * @param httpPort of the first scheduler; 0 for any
    */
   public LocalCluster(Setup setup, @Nullable LocalEtcd etcd, int port, int httpPort) {
+    this(setup, etcd, port, httpPort, List.of());
+  }
+
+  /**
+   * @param ofFirst further arguments of the first scheduler
+   */
+  LocalCluster(
+      Setup setup, @Nullable LocalEtcd etcd, int port, int httpPort, List<String> ofFirst) {
     this.setup = setup;
     this.etcd = etcd;
     for (Host host : setup.schedulers()) {
@@ -104,7 +112,7 @@ public final class LocalCluster implements AutoCloseable {
               name,
               logs(),
               setup.compilation(),
-              schedulerArguments(address, first ? httpPort : 0)));
+              schedulerArguments(address, first ? httpPort : 0, first ? ofFirst : List.of())));
     }
     for (Host host : setup.executors()) {
       String name = name("executor", executors);
@@ -121,11 +129,12 @@ public final class LocalCluster implements AutoCloseable {
     return setup.directory().resolve("logs");
   }
 
-  private List<String> schedulerArguments(HostAndPort address, int httpPort) {
+  private List<String> schedulerArguments(HostAndPort address, int httpPort, List<String> more) {
     List<String> arguments = new ArrayList<>(List.of("scheduler"));
     arguments.addAll(List.of("--bind", address.host()));
     arguments.addAll(List.of("--port", String.valueOf(address.port())));
     arguments.addAll(List.of("--http-port", String.valueOf(httpPort)));
+    arguments.addAll(more);
     String state =
         etcd == null ? "rocksdb:" + setup.directory().resolve("state") : "etcd:" + etcd.endpoint();
     arguments.addAll(List.of("--state", state));

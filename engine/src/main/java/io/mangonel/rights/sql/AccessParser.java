@@ -155,6 +155,14 @@ public final class AccessParser {
   }
 
   private @Nullable AccessStatement alter() {
+    if (in.contains("RENAME")
+        && !in.contains("OWNER")
+        && (in.accept("VIEW") || in.accept("TABLE"))) {
+      boolean ifExists = in.accept("IF", "EXISTS");
+      Target view = target(Kind.VIEW, false);
+      in.expect("RENAME", "TO");
+      return new AccessStatement.RenameView(view, ifExists, in.name());
+    }
     if (in.accept("ROLE") || in.sees("USER")) {
       Who who = who();
       if (in.accept("RESET")) {

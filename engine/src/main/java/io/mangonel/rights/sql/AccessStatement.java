@@ -72,6 +72,9 @@ public sealed interface AccessStatement {
   record GrantRights(boolean revoke, List<Right> rights, List<Target> on, List<Who> to)
       implements AccessStatement {}
 
+  /** It is among these statements because the view's rights move with it. */
+  record RenameView(Target view, boolean ifExists, String name) implements AccessStatement {}
+
   record ChangeOwner(Target object, Who to) implements AccessStatement {}
 
   /**

@@ -10,8 +10,10 @@ import io.mangonel.planner.database.SessionSettings;
 import io.mangonel.planner.names.Definition;
 import io.mangonel.rights.Access;
 import io.mangonel.rights.Asker;
+import io.mangonel.rights.DeniedException;
 import io.mangonel.rights.Privileges;
 import io.mangonel.rights.RightsCodec;
+import io.mangonel.rights.Securable;
 import io.mangonel.rights.sql.AccessStatement;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -89,7 +91,20 @@ public final class AccessControl {
         });
   }
 
-  private static Amendment amendment(
+  private Amendment rename(AccessStatement.RenameView rename, AccessNames names, Asker by) {
+    Securable view;
+    try {
+      view = names.object(rename.view());
+    } catch (DeniedException missing) {
+      if (!rename.ifExists()) {
+        throw missing;
+      }
+      return new Amendment(names.rights());
+    }
+    return catalog.renaming(names.known(), view, rename.name(), by);
+  }
+
+  private Amendment amendment(
       AccessStatement statement, AccountChanges accounts, ObjectChanges objects) {
     return switch (statement) {
       case AccessStatement.CreateUser create -> accounts.createUser(create);
@@ -101,6 +116,8 @@ public final class AccessControl {
       case AccessStatement.SetLimit set -> new Amendment(accounts.setLimit(set));
       case AccessStatement.GrantRights grant -> new Amendment(objects.grant(grant));
       case AccessStatement.ChangeOwner change -> new Amendment(objects.changeOwner(change));
+      case AccessStatement.RenameView rename ->
+          rename(rename, objects.names(), objects.access().asker());
       case AccessStatement.CreatePolicy create -> new Amendment(objects.createPolicy(create));
       case AccessStatement.DropPolicy drop -> new Amendment(objects.dropPolicy(drop));
       case AccessStatement.CreateSecret create -> new Amendment(objects.createSecret(create));

@@ -167,8 +167,12 @@ public final class Reattachment {
    * start new jobs.
    */
   public void moveOn(JobRequest request) {
-    var session = new Session(request.principal(), request.session());
-    if (request.session().isEmpty() || settled.containsKey(session)) {
+    moveOn(request.principal(), request.session());
+  }
+
+  public void moveOn(String principal, String id) {
+    var session = new Session(principal, id);
+    if (id.isEmpty() || settled.getOrDefault(session, -1L) == members.gone()) {
       return;
     }
     lost.moveOn(session.principal, session.id);

@@ -108,10 +108,25 @@ final class AccessSubmissions {
               parsed ->
                   requests
                       .apply(statement, Confidential.redacted(sql))
-                      .then(asked -> work.apply(parsed, asked)));
+                      .then(
+                          asked ->
+                              renamesTemporary(parsed, asked)
+                                  ? new Answer.UserFault<T>(
+                                      "a temporary view cannot be renamed: create it under the other name")
+                                  : work.apply(parsed, asked)));
     } catch (DeniedException refused) {
       return Optional.of(new Answer.UserFault<>(refused.text()));
     }
+  }
+
+  private static boolean renamesTemporary(AccessStatement parsed, Planning.Statement asked) {
+    return parsed instanceof AccessStatement.RenameView rename
+        && asked.definitions().stream()
+            .anyMatch(
+                each ->
+                    each.temporary()
+                        && each.kind() == DefinitionKind.VIEW
+                        && each.name().equalsIgnoreCase(String.join(".", rename.view().name())));
   }
 
   /** Without a login, {@code SHOW users} describes a view of that name, as in DuckDB. */

@@ -68,6 +68,10 @@ public final class JobAccess {
     clientJobs.foreign().follow(job);
   }
 
+  void moveOn(String principal, String session) {
+    clientJobs.reattachment().moveOn(principal, session);
+  }
+
   ClientWatch watch() {
     return clientJobs.watch();
   }

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One line of a list of jobs. Times are milliseconds since 1970.
  *
+ * @param application what the client calls itself, or an empty text
  * @param startedMs when the plan was ready, or null
  * @param endedMs null while it runs
  * @param epoch how often it was claimed
@@ -22,6 +23,7 @@ public record JobSummary(
     JobState state,
     String sql,
     String principal,
+    String application,
     long submittedMs,
     @Nullable Long startedMs,
     @Nullable Long endedMs,
@@ -32,6 +34,9 @@ public record JobSummary(
     @Nullable String error,
     int stoppingTasks,
     @Nullable String notice) {
+  /** The setting in which a statement carries what its client calls itself. */
+  public static final String APPLICATION = "application_name";
+
   /** Whether nobody knows yet how it ends. */
   public boolean isOpen() {
     return switch (state) {
@@ -47,6 +52,7 @@ public record JobSummary(
         state,
         sql,
         principal,
+        application,
         submittedMs,
         started,
         endedMs,

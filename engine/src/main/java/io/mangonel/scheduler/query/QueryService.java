@@ -9,6 +9,7 @@ import io.mangonel.login.Logins;
 import io.mangonel.login.TokenKeys;
 import io.mangonel.planner.database.SessionSettings;
 import io.mangonel.planner.names.Definition;
+import io.mangonel.rights.Access;
 import io.mangonel.scheduler.cluster.ClientCall;
 import io.mangonel.scheduler.job.TrackedJob;
 import io.mangonel.scheduler.limits.ShellLimits;
@@ -353,6 +354,14 @@ public final class QueryService {
         });
   }
 
+  /**
+   * Has the later statements of one of the user's sessions start new jobs, because something is
+   * about to change.
+   */
+  public void moveOn(String session) {
+    serving().jobs.moveOn(asker.name(), session);
+  }
+
   /** Forgets the request's session: a statement in it begins a new one. */
   public Answer<Submission> closeSession(StatementRequest request) {
     return whenStarted(_ -> catalog.closeSession(request));
@@ -361,6 +370,11 @@ public final class QueryService {
   /** Schemas, views and macros: the catalogue's and those of the request's session. */
   public Answer<List<Definition>> definitions(StatementRequest request) {
     return whenStarted(_ -> new Answer.Ok<>(catalog.definitions(request)));
+  }
+
+  /** Returns the present rights of the request's user. */
+  public Answer<Access> access(StatementRequest request) {
+    return whenStarted(_ -> new Answer.Ok<>(catalog.access(request, catalog.meaning(request))));
   }
 
   /** Whether the request's session has ever set anything that is still kept. */

@@ -10,6 +10,7 @@ import io.mangonel.wire.peer.PeerEndpoint.JobProgress;
 import io.mangonel.wire.peer.PeerEndpoint.Reattached;
 import io.mangonel.wire.peer.PeerEndpoint.Resent;
 import io.mangonel.wire.proto.AwaitJobRequest;
+import io.mangonel.wire.proto.CancelByKeyRequest;
 import io.mangonel.wire.proto.MoveOnRequest;
 import io.mangonel.wire.proto.PeerServiceGrpc;
 import io.mangonel.wire.proto.PeerServiceGrpc.PeerServiceBlockingStub;
@@ -78,6 +79,11 @@ public final class PeerClient {
   public Reply<Received> moveOn(HostPort peer, String principal, String session) {
     var request = MoveOnRequest.newBuilder().setPrincipal(principal).setSession(session).build();
     return Calls.ask(peer, () -> stub(peer, WireLimits.CONTROL_DEADLINE_MS).moveOn(request));
+  }
+
+  public Reply<Received> cancelByKey(HostPort peer, long key) {
+    var request = CancelByKeyRequest.newBuilder().setKey(key).build();
+    return Calls.ask(peer, () -> stub(peer, WireLimits.CONTROL_DEADLINE_MS).cancelByKey(request));
   }
 
   private PeerServiceBlockingStub stub(HostPort peer, long deadlineMs) {

@@ -10,6 +10,7 @@ import io.mangonel.wire.peer.PeerEndpoint.Reattached;
 import io.mangonel.wire.peer.PeerEndpoint.Resent;
 import io.mangonel.wire.proto.AwaitJobRequest;
 import io.mangonel.wire.proto.AwaitJobResponse;
+import io.mangonel.wire.proto.CancelByKeyRequest;
 import io.mangonel.wire.proto.MoveOnRequest;
 import io.mangonel.wire.proto.PeerServiceGrpc;
 import io.mangonel.wire.proto.ReadResultRequest;
@@ -17,22 +18,27 @@ import io.mangonel.wire.proto.ReattachRequest;
 import io.mangonel.wire.proto.ReattachResponse;
 import io.mangonel.wire.proto.Received;
 import io.mangonel.wire.server.Calls;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /** Puts a {@link PeerEndpoint} behind gRPC. */
 public final class PeerService implements PeerServiceGrpc.AsyncService {
   private final Supplier<PeerEndpoint> endpoint;
 
-  private PeerService(Supplier<PeerEndpoint> endpoint) {
+  private final LongConsumer cancel;
+
+  private PeerService(Supplier<PeerEndpoint> endpoint, LongConsumer cancel) {
+    this.cancel = cancel;
     this.endpoint = endpoint;
   }
 
   /**
    * @param present supplies the current endpoint for each call
+   * @param cancel takes the key of a PostgreSQL connection
    */
-  public static ServerServiceDefinition of(Supplier<PeerEndpoint> present) {
+  public static ServerServiceDefinition of(Supplier<PeerEndpoint> present, LongConsumer cancel) {
     return ServerInterceptors.intercept(
-        PeerServiceGrpc.bindService(new PeerService(present)), new ClientsHeader());
+        PeerServiceGrpc.bindService(new PeerService(present, cancel)), new ClientsHeader());
   }
 
   @Override
@@ -85,5 +91,10 @@ public final class PeerService implements PeerServiceGrpc.AsyncService {
         "MoveOn",
         observer,
         () -> endpoint.get().moveOn().accept(request.getPrincipal(), request.getSession()));
+  }
+
+  @Override
+  public void cancelByKey(CancelByKeyRequest request, StreamObserver<Received> observer) {
+    Calls.receive("CancelByKey", observer, () -> cancel.accept(request.getKey()));
   }
 }

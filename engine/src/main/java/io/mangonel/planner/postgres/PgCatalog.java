@@ -1,0 +1,286 @@
+package io.mangonel.planner.postgres;
+
+import static java.util.Objects.requireNonNull;
+
+import io.mangonel.planner.database.Errors;
+import io.mangonel.planner.database.LruCache;
+import io.mangonel.planner.names.Definition;
+import io.mangonel.planner.stage.EngineSettings;
+import io.mangonel.planner.text.TextEdits;
+import io.mangonel.rights.Access;
+import java.io.IOException;
+import java.sql.PreparedStatement;
+import java.sql.ResultSetMetaData;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Answers questions about PostgreSQL's catalogue, one at a time. It opens at the first, and is
+ * thread-safe.
+ */
+public final class PgCatalog implements AutoCloseable {
+  private static final int TIMEOUT_SECONDS = 10;
+  private static final long CHECK_EVERY_MS = 50;
+  private static final Set<String> OTHER_NAMES =
+      PgTokens.words(
+          "format_type current_schemas obj_description col_description shobj_description"
+              + " parse_ident txid_current getdatabaseencoding");
+
+  private final boolean readsAhead;
+  private final ViewColumns columns = new ViewColumns();
+  private final LruCache<String, Optional<Set<String>>> parsed = new LruCache<>(256);
+  private final ExecutorService thread =
+      Executors.newSingleThreadExecutor(
+          Thread.ofPlatform()
+              .name("pg-catalog")
+              .daemon()
+              .stackSize(EngineSettings.STACK_BYTES)
+              .factory());
+  private @Nullable PgDatabase database;
+
+  /**
+   * The user and the session behind a question.
+   *
+   * @param schema where names are looked up before main
+   * @param definitions those that the user may see
+   * @param columns gives the columns of a query, and none if it is wrong
+   * @param check throws if the answer is no longer wanted
+   */
+  public record Asker(
+      PgDialect.Surroundings surroundings,
+      SortedMap<String, String> settings,
+      String schema,
+      List<Definition> definitions,
+      Access access,
+      Function<String, List<PgColumn>> columns,
+      Runnable check) {}
+
+  /** Reads the answer, or only its description, from the prepared question. */
+  @FunctionalInterface
+  public interface Reading<T> {
+    T read(PreparedStatement question) throws SQLException, IOException;
+  }
+
+  /**
+   * @param readsAhead whether {@link Asker#columns} may be called later, on another thread
+   */
+  public PgCatalog(boolean readsAhead) {
+    this.readsAhead = readsAhead;
+  }
+
+  /** Tells quickly whether a statement may be a question about the catalogue. */
+  public static boolean isNamedIn(PgTokens tokens) {
+    return IntStream.range(0, tokens.size())
+            .anyMatch(i -> tokens.name(i).equals("information_schema"))
+        || isOnlyPostgres(tokens);
+  }
+
+  /** Whether a statement names a relation, function or type of pg_catalog. */
+  public static boolean isOnlyPostgres(PgTokens tokens) {
+    for (int i = 0; i < tokens.size(); i++) {
+      String name = tokens.name(i);
+      boolean likely =
+          name.startsWith("pg_")
+              || name.endsWith("_privilege")
+              || name.startsWith("to_reg")
+              || OTHER_NAMES.contains(name);
+      if (PgCasts.OBJECT_TYPES.contains(name)
+          || (likely && PgFacts.knows(tokens.at(i + 1, "(") ? name + "(" : name))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Answers a question. The result is empty if the statement does not parse or uses anything but
+   * the catalogue.
+   *
+   * @throws PgException if the question is wrong
+   */
+  public <T> Optional<T> ask(PgTokens tokens, Asker asker, Reading<T> reading) {
+    TextEdits edits = PgDialect.translate(tokens, asker.surroundings, true).edits();
+    String sql = edits.edited();
+    var running = new AtomicReference<@Nullable Statement>();
+    Optional<Set<String>> names =
+        parsed.get(sql).orElseGet(() -> await(() -> database().names(sql), asker, running, edits));
+    if (sql.length() < 32_768) {
+      parsed.put(sql, names);
+    }
+    if (names.isEmpty()
+        || asker.definitions.stream().anyMatch(each -> hides(each, names.get(), tokens, asker))) {
+      return Optional.empty();
+    }
+    Set<String> needed = PgDatabase.needed(names.get());
+    var contents = new PgContents(asker, tokens, columns);
+    Map<String, PgDatabase.Source> sources =
+        needed.stream()
+            .filter(PgContents.SOURCES::contains)
+            .collect(Collectors.toMap(name -> name, contents::source));
+    T answer =
+        await(
+            () -> {
+              database().provide(needed, sources, asker.settings);
+              try (PreparedStatement question = database().connection().prepareStatement(sql)) {
+                question.setQueryTimeout(TIMEOUT_SECONDS);
+                running.set(question);
+                return reading.read(question);
+              }
+            },
+            asker,
+            running,
+            edits);
+    if (readsAhead && needed.contains("pg_class")) {
+      columns.refreshLater(asker, needed.contains("pg_attribute"));
+    }
+    return Optional.of(answer);
+  }
+
+  /** Whether the statement means a user's view or macro, which this database does not have. */
+  private static boolean hides(
+      Definition definition, Set<String> names, PgTokens tokens, Asker asker) {
+    String name = definition.name().toLowerCase(Locale.ROOT);
+    boolean used =
+        switch (definition.kind()) {
+          case VIEW -> names.contains(name) && PgFacts.knows(name);
+          case MACRO, TABLE_MACRO -> names.contains(name + "(");
+          default -> false;
+        };
+    return used
+        && (definition.schema().equalsIgnoreCase(asker.schema)
+            || definition.schema().equals(Definition.MAIN))
+        && IntStream.range(0, tokens.size())
+            .anyMatch(i -> tokens.name(i).equals(name) && !tokens.name(i - 2).equals("pg_catalog"));
+  }
+
+  /**
+   * Returns the type of an answer's column or of a parameter. An unsigned integer is an oid here.
+   */
+  public static PgType type(String duckDbType) {
+    return duckDbType.startsWith("UINTEGER")
+        ? new PgType(PgType.Scalar.OID, duckDbType.endsWith("]"), -1)
+        : PgType.of(duckDbType);
+  }
+
+  /**
+   * Returns the columns of an answer. Drivers rely on "char" and the vectors, which are known by
+   * their source column.
+   */
+  public static List<PgColumn> columns(PgTokens tokens, ResultSetMetaData meta)
+      throws SQLException {
+    var columns = new ArrayList<PgColumn>();
+    for (int n = 1; n <= meta.getColumnCount(); n++) {
+      String name = meta.getColumnName(n);
+      String source = name;
+      for (int i = 1; i < tokens.size(); i++) {
+        if (tokens.at(i, "as")
+            && tokens.name(i + 1).equalsIgnoreCase(name)
+            && !tokens.name(i - 1).equalsIgnoreCase(name)) {
+          source = tokens.startsItem(tokens.nameStart(i - 1), "select") ? tokens.name(i - 1) : "";
+        }
+      }
+      PgType special = PgFacts.SPECIAL_TYPES.get(source);
+      String type = meta.getColumnTypeName(n);
+      columns.add(
+          new PgColumn(name, special != null && special.sql().equals(type) ? special : type(type)));
+    }
+    return PgColumnNames.of(tokens, columns);
+  }
+
+  private PgDatabase database() throws SQLException {
+    if (database == null) {
+      database = new PgDatabase();
+    }
+    return database;
+  }
+
+  private <T> T await(
+      Callable<T> work,
+      Asker asker,
+      AtomicReference<@Nullable Statement> running,
+      TextEdits edits) {
+    Future<T> result = thread.submit(work);
+    try {
+      while (true) {
+        try {
+          return result.get(CHECK_EVERY_MS, TimeUnit.MILLISECONDS);
+        } catch (TimeoutException _) {
+          asker.check.run();
+        }
+      }
+    } catch (ExecutionException e) {
+      throw failure(requireNonNull(e.getCause()), edits);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw PgException.shutdown();
+    } finally {
+      if (result.cancel(false)) {
+        cancel(running.get());
+      }
+    }
+  }
+
+  private static void cancel(@Nullable Statement question) {
+    try {
+      if (question != null) {
+        question.cancel();
+      }
+    } catch (SQLException _) {
+      // It has ended meanwhile.
+    }
+  }
+
+  private RuntimeException failure(Throwable cause, TextEdits edits) {
+    if (cause instanceof SQLException error) {
+      String message = String.valueOf(error.getMessage());
+      if (Errors.isFatal(error) || message.contains("INTERNAL Error")) {
+        thread.execute(this::discard);
+      }
+      return message.contains("INTERRUPT Error")
+          ? new PgException(
+              SqlState.QUERY_CANCELED,
+              "a question about the catalogue has at most " + TIMEOUT_SECONDS + " s")
+          : PgException.of(message.stripTrailing(), edits.edited()).before(edits);
+    }
+    return cause instanceof PgException known ? known : new IllegalStateException(cause);
+  }
+
+  private void discard() {
+    PgDatabase open = database;
+    database = null;
+    try {
+      if (open != null) {
+        open.close();
+      }
+    } catch (SQLException e) {
+      throw new IllegalStateException("the catalogue's database does not close", e);
+    }
+  }
+
+  @Override
+  public synchronized void close() {
+    if (!thread.isShutdown()) {
+      thread.execute(this::discard);
+      thread.close();
+    }
+  }
+}

@@ -1,0 +1,452 @@
+package io.mangonel.planner.postgres;
+
+import io.mangonel.planner.names.Definition;
+import io.mangonel.planner.postgres.PgTokens.Part;
+import io.mangonel.planner.text.DefinitionKind;
+import io.mangonel.planner.text.Parameters;
+import io.mangonel.planner.text.TextEdits;
+import io.mangonel.planner.text.Token.Kind;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Rewrites what PostgreSQL's clients write and DuckDB does not take. All other text stays as it is.
+ */
+public final class PgDialect {
+  /** The schema of the catalogue's database that stands for information_schema. */
+  static final String INFORMATION = "info";
+
+  private static final int DEPTH_MAX = 100;
+  private static final int CHARACTERS_MAX = 2 << 20;
+  private static final Set<String> USER = PgTokens.words("current_user session_user current_role");
+  private static final Set<String> SET_FUNCTIONS =
+      PgTokens.words("generate_series pg_partition_ancestors");
+
+  private final PgTokens tokens;
+  private final Surroundings surroundings;
+  private final boolean catalog;
+  private final PgFunctions functions;
+  private final List<Assignment> assignments = new ArrayList<>();
+  private int depth;
+
+  /**
+   * What a statement may ask about its session.
+   *
+   * @param setting gives the value of a setting that the connection keeps
+   * @param publicIsMain is false if somebody has created a schema named public
+   */
+  public record Surroundings(
+      String user,
+      int processId,
+      Function<String, Optional<String>> setting,
+      BooleanSupplier publicIsMain) {}
+
+  /** A call of set_config, which the connection carries out. */
+  public record Assignment(String name, String value, boolean local) {}
+
+  /** A statement in DuckDB's SQL. */
+  public record Translation(TextEdits edits, List<Assignment> assignments) {}
+
+  /** The text that takes the place of the tokens up to {@code end}. */
+  private record Replacement(int end, String text) {}
+
+  private PgDialect(PgTokens tokens, Surroundings surroundings, boolean catalog) {
+    this.tokens = tokens;
+    this.surroundings = surroundings;
+    this.catalog = catalog;
+    this.functions = new PgFunctions(tokens, this::translated);
+  }
+
+  /**
+   * @param catalog whether the statement is for the catalogue's database
+   */
+  public static Translation translate(PgTokens tokens, Surroundings surroundings, boolean catalog) {
+    var dialect = new PgDialect(tokens, surroundings, catalog);
+    return new Translation(
+        dialect.edits(new Part(0, tokens.size()), tokens.sql(), 0), dialect.assignments);
+  }
+
+  /** Whether public is another name for main, which it is unless a schema has that name. */
+  public static boolean publicIsMain(List<Definition> definitions) {
+    return definitions.stream()
+        .noneMatch(each -> each.isNamed(DefinitionKind.SCHEMA, "public", "public"));
+  }
+
+  private String translated(Part part) {
+    return edits(part, tokens.text(part), tokens.get(part.from()).start()).edited();
+  }
+
+  private TextEdits edits(Part part, String text, int offset) {
+    var edits = new TextEdits(text);
+    int characters = 0;
+    int i = part.from();
+    depth++;
+    while (i < part.to() && depth <= DEPTH_MAX && characters <= CHARACTERS_MAX) {
+      Replacement replacement = replacement(i, part.to());
+      if (replacement == null || replacement.end > part.to()) {
+        i++;
+      } else {
+        int start = tokens.get(i).start();
+        boolean joined =
+            i > part.from() && tokens.get(i - 1).end() == start && tokens.get(i - 1).isName();
+        edits.replace(
+            start - offset,
+            tokens.get(replacement.end - 1).end() - offset,
+            (joined ? " " : "") + replacement.text);
+        characters += replacement.text.length();
+        i = replacement.end;
+      }
+    }
+    if (depth-- > DEPTH_MAX || characters > CHARACTERS_MAX) {
+      throw new PgException(
+          SqlState.LIMIT_EXCEEDED,
+          "the statement's casts and calls are too large or nest too deeply");
+    }
+    return edits;
+  }
+
+  private @Nullable Replacement replacement(int i, int limit) {
+    if (tokens.at(i - 1, ".") || tokens.at(i - 1, "$")) {
+      return null;
+    }
+    if (tokens.at(i - 2, ":", ":")) {
+      int end = tokens.typeEnd(i);
+      String type = PgCasts.renamed(tokens.text(new Part(i, end)), catalog);
+      return tokens.name(i).equals("public") ? qualifier(i) : new Replacement(end, type);
+    }
+    Replacement found = casts(i, limit);
+    found = found == null ? call(i) : found;
+    found = found == null ? qualifier(i) : found;
+    return found == null ? syntax(i) : found;
+  }
+
+  /**
+   * Translates an operand with the {@code ::} casts behind it, if the cast depends on the operand.
+   */
+  private @Nullable Replacement casts(int i, int limit) {
+    int end = tokens.operandEnd(i);
+    if (end == i || end + 2 >= limit || !tokens.at(end, ":", ":")) {
+      return null;
+    }
+    boolean continues =
+        tokens.at(i, "over")
+            || tokens.at(i, "filter")
+            || tokens.at(i, "end")
+            || (tokens.at(i, "(")
+                && !tokens.name(i - 1).isEmpty()
+                && tokens.operandEnd(i - 1) >= i);
+    if (continues) {
+      return null;
+    }
+    int typeEnd = tokens.typeEnd(end + 2);
+    String next = tokens.at(typeEnd, ":", ":") ? tokens.name(tokens.typeEnd(typeEnd + 2) - 1) : "";
+    return cast(new Part(i, end), new Part(end + 2, typeEnd), new Part(i, typeEnd), next);
+  }
+
+  /**
+   * @param next the type to which the result is cast in turn, or an empty text
+   */
+  private @Nullable Replacement cast(Part operand, Part type, Part whole, String next) {
+    String name = PgCasts.plain(tokens.text(type));
+    if (catalog && PgCasts.OBJECT_TYPES.contains(name)) {
+      String number = name + "_in(" + translated(operand) + ")";
+      return new Replacement(
+          whole.to(), isShown(whole, next) ? name + "_out(" + number + ")" : number);
+    }
+    return PgCasts.ofConstant(
+            tokens.text(operand), tokens.constant(operand), tokens.text(type), catalog)
+        .map(text -> new Replacement(whole.to(), text))
+        .orElse(null);
+  }
+
+  /**
+   * An object is shown by its name if it is cast to text or selected. Elsewhere it is its number.
+   */
+  private boolean isShown(Part whole, String next) {
+    if (!next.isEmpty()) {
+      return next.equals("text") || next.equals("varchar") || next.equals("name");
+    }
+    int end = whole.to();
+    return tokens.startsItem(whole.from(), "select")
+        && (end == tokens.size()
+            || tokens.at(end, ",")
+            || tokens.at(end, "as")
+            || tokens.at(end, "from"));
+  }
+
+  private @Nullable Replacement call(int start) {
+    int i = tokens.at(start, "pg_catalog", ".") ? start + 2 : start;
+    String name = tokens.word(i);
+    int end = tokens.next(i + 1);
+    if (!tokens.at(i + 1, "(")
+        || end == i + 2
+        || tokens.at(start - 1, "macro")
+        || tokens.at(start - 1, "function")) {
+      return null;
+    }
+    Part inside = tokens.inside(i + 1);
+    if (name.equals("cast")) {
+      int as = tokens.find(inside, "as");
+      String next =
+          tokens.at(start - 2, "cast", "(") && tokens.at(end, "as")
+              ? tokens.name(end + 1)
+              : tokens.at(end, ":", ":") ? tokens.name(end + 2) : "";
+      return cast(
+          new Part(inside.from(), as), new Part(as + 1, inside.to()), new Part(start, end), next);
+    }
+    if (name.equals("json_agg") || name.equals("jsonb_agg")) {
+      while (tokens.at(end, "filter", "(") || tokens.at(end, "over")) {
+        end = tokens.next(end + 1);
+      }
+      return new Replacement(
+          end, "to_json(list" + translated(new Part(i + 1, Math.min(end, tokens.size()))) + ")");
+    }
+    if (catalog
+        && SET_FUNCTIONS.contains(name)
+        && (!name.equals("generate_series") || !tokens.startsItem(start, "from"))) {
+      return new Replacement(end, "unnest(" + name + "(" + translated(inside) + "))");
+    }
+    if (catalog && name.equals("string_to_array") && tokens.startsItem(start, "from")) {
+      return new Replacement(end, "unnest([" + name + "(" + translated(inside) + ")])");
+    }
+    if (catalog
+        && name.startsWith("to_reg")
+        && isShown(new Part(start, end), tokens.at(end, ":", ":") ? tokens.name(end + 2) : "")) {
+      return new Replacement(
+          end, name.substring(3) + "_out(" + name + "(" + translated(inside) + "))");
+    }
+    String renamed = PgFunctions.RENAMED.get(name);
+    if (renamed != null) {
+      return new Replacement(i + 1, renamed);
+    }
+    String text = ofSession(name, inside).or(() -> functions.call(name, inside)).orElse(null);
+    return text == null ? null : new Replacement(end, text);
+  }
+
+  /** A view or macro outlives the session, so it must not keep the session's values. */
+  private boolean defines() {
+    return tokens.at(0, "create")
+        || tokens.at(0, "alter")
+        || tokens.at(0, "grant")
+        || tokens.at(0, "revoke");
+  }
+
+  private Optional<String> ofSession(String function, Part inside) {
+    return switch (defines() ? "" : function) {
+      case "version" ->
+          Optional.of(
+              PgLiterals.of(
+                  "PostgreSQL " + PgDefaults.VERSION + " (Mangonel), 64-bit", PgType.TEXT));
+      case "pg_backend_pid" -> Optional.of("CAST(" + surroundings.processId + " AS INTEGER)");
+      case "current_setting" -> setting(tokens.items(inside));
+      case "set_config" -> assignment(tokens.items(inside));
+      default -> Optional.empty();
+    };
+  }
+
+  private Optional<String> setting(List<Part> arguments) {
+    if (arguments.isEmpty()) {
+      return Optional.empty();
+    }
+    return tokens
+        .constant(arguments.getFirst())
+        .flatMap(surroundings.setting)
+        .map(value -> PgLiterals.of(value, PgType.TEXT))
+        .or(() -> described(arguments))
+        .or(
+            () ->
+                Optional.of(PgLiterals.of(null, PgType.TEXT))
+                    .filter(
+                        _ ->
+                            tokens.constant(arguments.getFirst()).isPresent()
+                                && tokens.at(arguments.getLast().from(), "true")));
+  }
+
+  private Optional<String> assignment(List<Part> arguments) {
+    if (arguments.size() != 3) {
+      return Optional.empty();
+    }
+    Optional<String> name = tokens.constant(arguments.get(0));
+    Optional<String> value = tokens.constant(arguments.get(1));
+    Optional<String> described = described(arguments);
+    if (described.isPresent() || name.isEmpty() || value.isEmpty()) {
+      return described;
+    }
+    String local = tokens.constant(arguments.get(2)).orElse(tokens.text(arguments.get(2)));
+    assignments.add(new Assignment(name.get(), value.get(), PgLiterals.bool(local)));
+    return Optional.of(PgLiterals.of(value.get(), PgType.TEXT));
+  }
+
+  /**
+   * Stands for a call about a setting while its parameters are open. Such a statement is only
+   * described.
+   */
+  private Optional<String> described(List<Part> arguments) {
+    var call = new StringJoiner(", ", "concat(", ")");
+    for (int i = 0; i < arguments.size(); i++) {
+      boolean flag = i > 0 && i == arguments.size() - 1;
+      call.add("CAST(" + tokens.text(arguments.get(i)) + (flag ? " AS BOOLEAN)" : " AS VARCHAR)"));
+    }
+    return Optional.of(call.toString()).filter(text -> Parameters.of(text).count() > 0);
+  }
+
+  private @Nullable Replacement qualifier(int start) {
+    int i =
+        tokens.name(start).equals(Definition.DATABASE) && tokens.at(start + 1, ".")
+            ? start + 2
+            : start;
+    boolean qualifies = tokens.at(i + 1, ".");
+    return switch (tokens.name(i)) {
+      case "pg_catalog" ->
+          qualifies && (catalog || tokens.at(i + 3, "(")) ? new Replacement(i + 2, "") : null;
+      case "information_schema" ->
+          qualifies && catalog ? new Replacement(i + 1, INFORMATION) : null;
+      case "public" ->
+          isSchema(i) && surroundings.publicIsMain.getAsBoolean()
+              ? new Replacement(i + 1, Definition.MAIN)
+              : null;
+      default -> null;
+    };
+  }
+
+  /** Tells the schema public from an alias, a column or the role of that name. */
+  private boolean isSchema(int i) {
+    if (!tokens.at(i + 1, ".")) {
+      return tokens.at(i - 1, "schema") || (tokens.at(1, "schema") && tokens.at(i - 1, "exists"));
+    }
+    return tokens.startsItem(i, "from")
+        || tokens.at(i + 3, ".")
+        || tokens.at(i - 1, ".")
+        || tokens.at(i - 1, "view")
+        || tokens.at(0, "grant")
+        || tokens.at(0, "revoke")
+        || IntStream.range(0, tokens.size())
+            .noneMatch(n -> tokens.name(n).equals("public") && !tokens.at(n + 1, "."));
+  }
+
+  private @Nullable Replacement syntax(int i) {
+    String word = tokens.word(i);
+    if ((USER.contains(word) || (word.equals("user") && (catalog || tokens.size() == 2)))
+        && !defines()
+        && !tokens.at(i - 1, "as")
+        && !tokens.at(i + 1, ".")) {
+      return new Replacement(
+          tokens.at(i + 1, "(", ")") ? i + 3 : i + 1,
+          PgLiterals.of(surroundings.user, PgType.TEXT));
+    }
+    return switch (word) {
+      case "as" -> castType(i);
+      case "operator" ->
+          tokens.at(i + 1, "(", "pg_catalog", ".")
+              ? new Replacement(
+                  tokens.next(i + 1),
+                  " " + tokens.text(new Part(i + 4, tokens.next(i + 1) - 1)) + " ")
+              : null;
+      case "collate" -> {
+        int name = tokens.at(i + 1, "pg_catalog", ".") ? i + 3 : i + 1;
+        yield tokens.name(name).equals("default") || (name > i + 1 && tokens.name(name).equals("C"))
+            ? new Replacement(name + 1, "")
+            : null;
+      }
+      case "like", "ilike" -> like(i);
+      case "=", "<", "!" -> membership(i);
+      case "for" -> lock(i);
+      case "tablesample" ->
+          (tokens.at(i + 1, "bernoulli", "(") || tokens.at(i + 1, "system", "("))
+                  && tokens.text(tokens.inside(i + 2)).matches("[\\d.]+")
+              ? new Replacement(
+                  tokens.next(i + 2) - 1,
+                  tokens.text(new Part(i, tokens.next(i + 2) - 1)) + " PERCENT")
+              : null;
+      default -> catalog ? ofCatalog(i) : null;
+    };
+  }
+
+  private @Nullable Replacement castType(int as) {
+    if (!tokens.at(tokens.enclosing(as) - 1, "cast") || tokens.name(as + 1).equals("public")) {
+      return null;
+    }
+    int end = tokens.typeEnd(as + 1);
+    String type = tokens.text(new Part(as + 1, end));
+    String renamed = PgCasts.renamed(type, catalog);
+    return renamed.equals(type) ? null : new Replacement(end, "AS " + renamed);
+  }
+
+  /** A backslash escapes in PostgreSQL's patterns, and not in DuckDB's. */
+  private @Nullable Replacement like(int i) {
+    int end = i - 1;
+    do {
+      end = tokens.operandEnd(end + 2);
+      while (tokens.at(end, ":", ":")) {
+        end = tokens.typeEnd(end + 2);
+      }
+    } while (tokens.at(end, "|", "|"));
+    var pattern = new Part(i + 1, Math.min(end, tokens.size()));
+    return !tokens.at(end, "escape")
+            && !tokens.at(i + 1, "any")
+            && tokens.text(pattern).contains("\\")
+        ? new Replacement(end, tokens.word(i) + " " + translated(pattern) + " ESCAPE '\\'")
+        : null;
+  }
+
+  /**
+   * Turns {@code = ANY} and {@code <> ALL} of an array's text into IN, whose strings take the other
+   * side's type.
+   */
+  private @Nullable Replacement membership(int i) {
+    boolean any =
+        tokens.at(i, "=", "any", "(") && !Set.of("<", ">", "!").contains(tokens.word(i - 1));
+    if (!any && !tokens.at(i, "<", ">", "all", "(") && !tokens.at(i, "!", "=", "all", "(")) {
+      return null;
+    }
+    int open = i + (any ? 2 : 3);
+    return tokens
+        .constant(tokens.inside(open))
+        .map(PgCasts::elements)
+        .map(
+            list ->
+                new Replacement(
+                    tokens.next(open),
+                    (any ? " IN (" : " NOT IN (")
+                        + (list.isEmpty() ? "SELECT NULL WHERE false" : list)
+                        + ")"))
+        .orElse(null);
+  }
+
+  /** No statement changes a row, so there is nothing to lock. */
+  private @Nullable Replacement lock(int i) {
+    int end =
+        i
+            + (tokens.at(i + 1, "no", "key")
+                ? 4
+                : tokens.at(i + 1, "key") || tokens.at(i + 1, "read") ? 3 : 2);
+    boolean locks = Set.of("update", "share", "only").contains(tokens.word(end - 1));
+    end += tokens.at(end, "nowait") ? 1 : tokens.at(end, "skip", "locked") ? 2 : 0;
+    boolean ofQuery =
+        end == tokens.size()
+            || (tokens.at(end, ")") && tokens.at(tokens.enclosing(i) + 1, "select"));
+    return locks && ofQuery ? new Replacement(end, "") : null;
+  }
+
+  private @Nullable Replacement ofCatalog(int i) {
+    if (tokens.get(i).kind() == Kind.STRING && tokens.string(i).matches("\\{[\\d,]*}")) {
+      return new Replacement(
+          i + 1, PgLiterals.quoted(tokens.string(i).replace('{', '[').replace('}', ']')));
+    }
+    if (tokens.at(i + 1, ".", "xmin")) {
+      // Tools skip a refresh if this is unchanged, and there are no transaction numbers.
+      return new Replacement(i + 3, "txid_current()");
+    }
+    boolean bare = !tokens.at(i + 1, "(") && !tokens.at(i - 1, "as");
+    return bare && (tokens.at(i, "current_schema") || tokens.at(i, "current_catalog"))
+        ? new Replacement(i + 1, tokens.word(i) + "()")
+        : null;
+  }
+}

@@ -1,0 +1,183 @@
+package io.mangonel.planner.postgres;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.math.BigDecimal;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Turns values in PostgreSQL's text format into DuckDB's literals. */
+public final class PgLiterals {
+  private static final int DECIMAL_DIGITS_MAX = 38;
+  private static final Pattern DATE = Pattern.compile("(\\d{4,}-\\d\\d?-\\d\\d?)(.*)");
+  private static final Pattern INTEGER = Pattern.compile("[+-]?\\d+");
+  private static final Set<String> TRUE = PgTokens.words("t true y yes on 1");
+  private static final Set<String> FALSE = PgTokens.words("f false n no off 0");
+
+  private PgLiterals() {}
+
+  /** Returns a string literal, which takes the type that its place needs. */
+  public static String quoted(@Nullable String text) {
+    return text == null ? "NULL" : "'" + text.replace("'", "''") + "'";
+  }
+
+  public static String of(@Nullable String text, PgType type) {
+    if (text == null) {
+      return "CAST(NULL AS " + type.sql() + ")";
+    }
+    if (type.array()) {
+      return list(elements(text), type);
+    }
+    String value = text.strip();
+    return switch (type.scalar()) {
+      case BOOL -> String.valueOf(bool(value));
+      case NUMERIC -> numeric(value);
+      case BYTEA -> "from_hex('" + hex(text) + "')";
+      case DATE, TIMESTAMP, TIMESTAMPTZ -> cast(temporal(value, type), type.sql());
+      case INT2, INT4, INT8, OID -> {
+        if (!INTEGER.matcher(value).matches()) { // DuckDB would round a fraction.
+          throw invalid("integer", text);
+        }
+        yield cast(value, type.sql());
+      }
+      default -> cast(text, type.sql());
+    };
+  }
+
+  /** Returns a list of an array type from the texts of its elements. */
+  public static String list(List<@Nullable String> elements, PgType type) {
+    var list = new StringJoiner(", ", "[", "]");
+    for (String element : elements) {
+      list.add(element == null ? "NULL" : of(element, type.scalar().type()));
+    }
+    return elements.stream().allMatch(Objects::isNull)
+        ? "CAST(" + list + " AS " + type.sql() + ")"
+        : "(" + list + ")";
+  }
+
+  public static boolean bool(String text) {
+    String word = text.toLowerCase(Locale.ROOT);
+    if (!TRUE.contains(word) && !FALSE.contains(word)) {
+      throw invalid("boolean", text);
+    }
+    return TRUE.contains(word);
+  }
+
+  private static String cast(String text, String type) {
+    return "CAST(" + quoted(text) + " AS " + type + ")";
+  }
+
+  private static String numeric(String text) {
+    BigDecimal number;
+    try {
+      number = new BigDecimal(text.length() > 1_000 ? "1e1000" : text);
+    } catch (NumberFormatException e) {
+      throw invalid("numeric", text);
+    }
+    long scale = Math.max(0, number.scale());
+    long digits = Math.max(0, (long) number.precision() - number.scale()) + scale;
+    if (digits > DECIMAL_DIGITS_MAX) {
+      throw new PgException(
+          SqlState.OUT_OF_RANGE, "a numeric has at most 38 digits: round it, or send a double");
+    }
+    return cast(number.toPlainString(), "DECIMAL(" + Math.max(digits, 18) + "," + scale + ")");
+  }
+
+  /** JDBC sends a date with an offset and no time, and DuckDB expects the era behind the day. */
+  private static String temporal(String text, PgType type) {
+    Matcher date = DATE.matcher(text.replace(" BC", ""));
+    if (!date.matches()) {
+      return text;
+    }
+    String rest = date.group(2);
+    if (rest.matches(" ?[+-][\\d:]+")) {
+      rest = type.scalar() == PgType.Scalar.DATE ? "" : " 00:00:00" + rest.strip();
+    }
+    return date.group(1) + (text.contains(" BC") ? " (BC)" : "") + rest;
+  }
+
+  private static String hex(String text) {
+    try {
+      if (text.startsWith("\\x")) {
+        return HexFormat.of().formatHex(HexFormat.of().parseHex(text.substring(2)));
+      }
+      var hex = new StringBuilder();
+      ByteBuffer bytes = UTF_8.encode(text);
+      while (bytes.hasRemaining()) {
+        byte next = bytes.get();
+        if (next == '\\') {
+          byte first = bytes.get();
+          next =
+              first == '\\'
+                  ? first
+                  : (byte)
+                      Integer.parseInt(
+                          new String(new byte[] {first, bytes.get(), bytes.get()}, UTF_8), 8);
+        }
+        HexFormat.of().toHexDigits(hex, next);
+      }
+      return hex.toString();
+    } catch (IllegalArgumentException | BufferUnderflowException e) {
+      throw invalid("bytea", text);
+    }
+  }
+
+  /** Reads an array of one dimension, such as <code>{a,"b c",NULL}</code>. */
+  static List<@Nullable String> elements(String array) {
+    String text = array.strip();
+    if (!text.startsWith("{") || !text.endsWith("}")) {
+      throw invalid("array", array);
+    }
+    var elements = new ArrayList<@Nullable String>();
+    var element = new StringBuilder();
+    boolean inQuotes = false;
+    int protectedLength = -1;
+    int i = text.substring(1, text.length() - 1).isBlank() ? text.length() : 1;
+    while (i < text.length()) {
+      char c = text.charAt(i++);
+      if (c == '\\' && i < text.length() - 1) {
+        protectedLength = element.append(text.charAt(i++)).length();
+      } else if (c == '"') {
+        inQuotes = !inQuotes;
+        protectedLength = element.length();
+      } else if (inQuotes) {
+        element.append(c);
+      } else if (c == '{') {
+        throw severalDimensions();
+      } else if (c == ',' || i == text.length()) {
+        String value =
+            element.substring(
+                0, Math.max(protectedLength, element.toString().stripTrailing().length()));
+        elements.add(protectedLength < 0 && value.equalsIgnoreCase("NULL") ? null : value);
+        element.setLength(0);
+        protectedLength = -1;
+      } else if (!element.isEmpty() || !Character.isWhitespace(c)) {
+        element.append(c);
+      }
+    }
+    if (inQuotes) {
+      throw invalid("array", array);
+    }
+    return elements;
+  }
+
+  public static PgException severalDimensions() {
+    return new PgException(
+        SqlState.NOT_SUPPORTED, "an array has one dimension here: send JSON, or write [[1], [2]]");
+  }
+
+  private static PgException invalid(String type, String text) {
+    return new PgException(
+        SqlState.INVALID_TEXT, "invalid input syntax for type " + type + ": \"" + text + "\"");
+  }
+}

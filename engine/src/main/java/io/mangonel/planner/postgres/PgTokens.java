@@ -1,0 +1,238 @@
+package io.mangonel.planner.postgres;
+
+import io.mangonel.planner.text.Token;
+import io.mangonel.planner.text.Token.Kind;
+import io.mangonel.planner.text.Tokens;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The tokens of a statement, with its brackets matched. An index outside the statement matches
+ * nothing.
+ */
+public final class PgTokens {
+  private static final Token NOTHING = new Token(Kind.SYMBOL, 0, 0, " ");
+  private static final Pattern ESCAPE =
+      Pattern.compile(
+          "\\\\(?:([0-7]{1,3})|x(\\p{XDigit}{1,2})|u(\\p{XDigit}{4})|(.))", Pattern.DOTALL);
+  private static final Set<String> KEYWORDS =
+      words(
+          "select from where and or not on when then else in by as having distinct like ilike"
+              + " between join values is case union all limit offset using");
+
+  private final String sql;
+  private final List<Token> tokens;
+  private final String[] words;
+  private final int[] partner;
+  private final int[] parent;
+
+  /** The tokens from one index up to another, which is not included. */
+  public record Part(int from, int to) {}
+
+  public PgTokens(String sql) {
+    this.sql = sql;
+    this.tokens = Tokens.of(sql);
+    this.words = new String[tokens.size()];
+    this.partner = new int[tokens.size()];
+    this.parent = new int[tokens.size()];
+    int open = -1;
+    for (int i = 0; i < words.length; i++) {
+      Token token = tokens.get(i);
+      words[i] =
+          token.kind() == Kind.WORD || token.kind() == Kind.SYMBOL
+              ? token.value().toLowerCase(Locale.ROOT)
+              : "";
+      partner[i] = i;
+      parent[i] = open;
+      if (token.opens()) {
+        open = i;
+      } else if (token.closes() && open >= 0) {
+        partner[open] = i;
+        open = parent[open];
+      }
+    }
+  }
+
+  /** Splits a list of words at its spaces. */
+  public static Set<String> words(String list) {
+    return Set.of(list.split(" ", -1));
+  }
+
+  public String sql() {
+    return sql;
+  }
+
+  public int size() {
+    return words.length;
+  }
+
+  public Token get(int i) {
+    return i >= 0 && i < size() ? tokens.get(i) : NOTHING;
+  }
+
+  /** Returns a keyword or symbol in lower case, and an empty text for other tokens. */
+  public String word(int i) {
+    return i >= 0 && i < size() ? words[i] : "";
+  }
+
+  /** Returns an identifier as PostgreSQL folds it, and an empty text for other tokens. */
+  public String name(int i) {
+    return switch (get(i).kind()) {
+      case WORD -> word(i);
+      case QUOTED_IDENTIFIER -> get(i).value();
+      case STRING, NUMBER, SYMBOL -> "";
+    };
+  }
+
+  /** Whether these keywords and symbols start at the index. */
+  public boolean at(int i, String... sequence) {
+    for (int n = 0; n < sequence.length; n++) {
+      if (!word(i + n).equals(sequence[n])) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Returns the index behind a token, or behind the brackets that it opens. */
+  public int next(int i) {
+    return (i < size() ? partner[i] : i) + 1;
+  }
+
+  /** Returns the first index of a sequence outside brackets, or the end of the part. */
+  public int find(Part part, String... sequence) {
+    int i = part.from;
+    while (i < part.to && !at(i, sequence)) {
+      i = next(i);
+    }
+    return Math.min(i, part.to);
+  }
+
+  /** Returns what stands in the brackets that open at the index. */
+  public Part inside(int open) {
+    return new Part(open + 1, next(open) - 1);
+  }
+
+  /** Cuts a part at its commas. */
+  public List<Part> items(Part part) {
+    var items = new ArrayList<Part>();
+    for (int i = part.from; i < part.to; i = items.getLast().to + 1) {
+      items.add(new Part(i, find(new Part(i, part.to), ",")));
+    }
+    return items;
+  }
+
+  public String text(Part part) {
+    return part.from >= part.to
+        ? ""
+        : sql.substring(get(part.from).start(), get(part.to - 1).end());
+  }
+
+  /** Returns the value of a string token. */
+  public String string(int i) {
+    Token token = get(i);
+    return token.kind() == Kind.STRING && Character.isLetter(sql.charAt(token.start()))
+        ? ESCAPE
+            .matcher(token.value())
+            .replaceAll(match -> Matcher.quoteReplacement(unescaped(match)))
+        : token.value();
+  }
+
+  private static String unescaped(MatchResult match) {
+    for (int group = 1; group <= 3; group++) {
+      if (match.group(group) != null) {
+        return Character.toString(Integer.parseInt(match.group(group), group == 1 ? 8 : 16));
+      }
+    }
+    int control = "bfnrt".indexOf(match.group(4));
+    return control < 0 ? match.group(4) : "\b\f\n\r\t".substring(control, control + 1);
+  }
+
+  /** Returns the value of a part that is one string, perhaps in parentheses or cast to text. */
+  Optional<String> constant(Part part) {
+    int from = part.from;
+    int to = part.to;
+    while (to - from > 1) {
+      boolean text = at(to - 1, "text") || at(to - 1, "varchar");
+      if (text && at(to - 3, ":", ":")) {
+        to -= 3;
+      } else if (text && at(to - 2, "as")) {
+        to -= 2;
+      } else if (at(from, "cast")) {
+        from++;
+      } else if (at(from, "(") && next(from) == to) {
+        from++;
+        to--;
+      } else {
+        return Optional.empty();
+      }
+    }
+    return get(from).kind() == Kind.STRING ? Optional.of(string(from)) : Optional.empty();
+  }
+
+  /**
+   * Returns the end of the name, call, constant or brackets at the index, or the index if there is
+   * none.
+   */
+  int operandEnd(int i) {
+    if (at(i, "$")) {
+      return i + 2;
+    }
+    if (KEYWORDS.contains(word(i)) || (get(i).kind() == Kind.SYMBOL && !at(i, "("))) {
+      return i;
+    }
+    int end = next(i);
+    while (at(end, ".") || at(end, "[") || (at(end, "(") && !name(end - 1).isEmpty())) {
+      end = at(end, ".") ? end + 2 : next(end);
+    }
+    return Math.min(end, size());
+  }
+
+  /** Returns the end of the type name that starts at the index. */
+  int typeEnd(int i) {
+    int end = i + (at(i + 1, ".") ? 3 : 1);
+    while (true) {
+      if (at(end, "(") || at(end, "[") || at(end, "precision") || at(end, "varying")) {
+        end = next(end);
+      } else if (word(end).startsWith("with") && at(end + 1, "time", "zone")) {
+        end += 3;
+      } else {
+        return Math.min(end, size());
+      }
+    }
+  }
+
+  /** Returns where the qualified name starts whose last part is at the index. */
+  int nameStart(int last) {
+    int start = last;
+    while (at(start - 1, ".")) {
+      start -= 2;
+    }
+    return Math.max(0, start);
+  }
+
+  /** Returns the index of the bracket around a token, or -1. */
+  int enclosing(int i) {
+    return parent[i];
+  }
+
+  /** Whether the token starts an item of a clause, which is {@code select} or {@code from}. */
+  boolean startsItem(int i, String clause) {
+    int before = i - 1;
+    if (at(before, ",") || at(before, "distinct")) {
+      while (before > parent[i]
+          && !(parent[before] == parent[i]
+              && (at(before, "from") || at(before, "select") || at(before, "by")))) {
+        before--;
+      }
+    }
+    return at(before, clause)
+        || (clause.equals("from") && (at(before, "join") || at(before, "lateral")));
+  }
+}

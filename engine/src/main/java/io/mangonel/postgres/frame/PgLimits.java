@@ -1,0 +1,43 @@
+package io.mangonel.postgres.frame;
+
+import io.mangonel.planner.postgres.PgException;
+import io.mangonel.planner.postgres.SqlState;
+
+/**
+ * The limits of the PostgreSQL port.
+ *
+ * @param loginMs the time from a connection's start to the end of its login
+ * @param stallMs how long a client may read nothing of an answer, or take for one message
+ */
+public record PgLimits(int connections, long loginMs, long stallMs) {
+  public static final PgLimits DEFAULTS = new PgLimits(5_000, 30_000, 300_000);
+
+  /** The size of a message before the login, as in PostgreSQL. */
+  public static final int LOGIN_MESSAGE_BYTES_MAX = 10_000;
+
+  public static final int MESSAGE_BYTES_MAX = 4 << 20;
+
+  /** The number of a connection's prepared statements, and of its savepoints. */
+  public static final int STATEMENTS_MAX = 10_000;
+
+  /** The total text of a connection's prepared statements. */
+  public static final int STATEMENT_CHARACTERS_MAX = 16 << 20;
+
+  public static final int PORTALS_MAX = 100;
+  public static final int SETTINGS_MAX = 200;
+
+  /** The length of a name, and of a setting's value. */
+  public static final int NAME_CHARACTERS_MAX = 1_000;
+
+  public static final int CATALOG_ANSWER_BYTES_MAX = 128 << 20;
+
+  /**
+   * @throws PgException if {@code count} is more than {@code max}
+   */
+  public static void check(long count, long max, String what) {
+    if (count > max) {
+      throw new PgException(
+          SqlState.LIMIT_EXCEEDED, "the limit of " + max + " " + what + " is exceeded");
+    }
+  }
+}

@@ -1,0 +1,361 @@
+package io.mangonel.postgres.session;
+
+import com.google.common.base.Suppliers;
+import io.mangonel.identity.Identity;
+import io.mangonel.planner.bind.TypeText;
+import io.mangonel.planner.database.SessionSettings;
+import io.mangonel.planner.names.Definition;
+import io.mangonel.planner.postgres.PgCatalog;
+import io.mangonel.planner.postgres.PgColumn;
+import io.mangonel.planner.postgres.PgColumnNames;
+import io.mangonel.planner.postgres.PgDialect;
+import io.mangonel.planner.postgres.PgException;
+import io.mangonel.planner.postgres.PgTokens;
+import io.mangonel.planner.postgres.PgType;
+import io.mangonel.planner.postgres.SqlState;
+import io.mangonel.planner.stage.QueryPlan.ResultColumn;
+import io.mangonel.planner.text.DefinitionKind;
+import io.mangonel.planner.text.ErrorText;
+import io.mangonel.planner.text.StatementHead;
+import io.mangonel.planner.text.TextEdits;
+import io.mangonel.postgres.frame.PgLimits;
+import io.mangonel.postgres.frame.PgOutput;
+import io.mangonel.postgres.value.PgRows;
+import io.mangonel.scheduler.query.Answer;
+import io.mangonel.scheduler.query.Preparation;
+import io.mangonel.scheduler.query.QueryService;
+import io.mangonel.scheduler.query.StatementRequest;
+import io.mangonel.scheduler.query.Submission;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.sql.ParameterMetaData;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.apache.arrow.vector.ipc.ArrowReader;
+import org.apache.arrow.vector.ipc.ArrowStreamWriter;
+import org.duckdb.DuckDBResultSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends a connection's statements to the scheduler, or to the catalogue.
+ *
+ * <p>Reads run in a session that the connections of one user and application share and never
+ * change. A read that is sent again on a new connection therefore finds the job that lost its
+ * scheduler. Everything else runs in the connection's own session, which another connection has
+ * only if the client has named it.
+ */
+final class PgEngine {
+  private static final long BATCH_ROWS = 8_192;
+
+  /**
+   * After a change, a connection takes no lost job for this long, because that job may not have
+   * seen the change.
+   */
+  private static final long AFTER_CHANGE_NS = TimeUnit.MINUTES.toNanos(10);
+
+  private final PgServices services;
+  private final PgSettings settings;
+  private final PgInterrupts interrupts;
+  private final PgOutput output;
+  private final int processId;
+  private final boolean named;
+  private final String ownSession;
+  private Identity identity;
+  private boolean ownState;
+  private long changedNs = System.nanoTime() - AFTER_CHANGE_NS;
+
+  /** The parameters and columns of a statement that has not run. */
+  record Shape(List<PgType> parameters, List<PgColumn> columns) {}
+
+  PgEngine(
+      PgServices services,
+      PgSettings settings,
+      PgInterrupts interrupts,
+      PgOutput output,
+      int processId,
+      Identity identity,
+      @Nullable String session) {
+    this.services = services;
+    this.settings = settings;
+    this.interrupts = interrupts;
+    this.output = output;
+    this.processId = processId;
+    this.identity = identity;
+    this.named = session != null;
+    this.ownSession = session == null ? UUID.randomUUID().toString() : session;
+  }
+
+  void identify(Identity present) {
+    identity = present;
+    settings.setDefault("session_authorization", present.name());
+    settings.setDefault("is_superuser", present.admin() ? "on" : "off");
+  }
+
+  String timeZone() {
+    return SessionSettings.timeZone(PgJob.value(queries().sessionSettings(plain("")), ""));
+  }
+
+  /** Throws if the scheduler would refuse a SET or USE. */
+  void check(String sql) {
+    Answer<Submission.Header> answer = queries().describe(plain(sql));
+    if (answer instanceof Answer.UserFault<?>(String message)) {
+      throw new PgException(SqlState.INVALID_PARAMETER, ErrorText.withoutPlace(message));
+    }
+    PgJob.value(answer, "");
+  }
+
+  /** Whether a statement gives rows and changes nothing. */
+  static boolean reads(PgTokens tokens) {
+    return tokens.at(0, "(")
+        || StatementHead.QUERY_KEYWORDS.contains(tokens.word(0).toUpperCase(Locale.ROOT))
+        || (tokens.at(0, "explain") && !StatementHead.writes(tokens.sql()));
+  }
+
+  Shape describe(PgTokens tokens) {
+    return ask(
+            tokens,
+            question -> {
+              var types = new ArrayList<PgType>();
+              ParameterMetaData parameters = question.getParameterMetaData();
+              for (int i = 1; i <= parameters.getParameterCount(); i++) {
+                types.add(PgCatalog.type(parameters.getParameterTypeName(i)));
+              }
+              return new Shape(types, PgCatalog.columns(tokens, question.getMetaData()));
+            })
+        .orElseGet(
+            () -> {
+              TextEdits edits = PgDialect.translate(tokens, surroundings(), false).edits();
+              Preparation prepared =
+                  value(queries().prepare(request(edits.edited(), readingSession())), edits);
+              return new Shape(
+                  prepared.parameters().stream()
+                      .map(each -> PgType.of(Objects.requireNonNullElse(each.type(), "VARCHAR")))
+                      .toList(),
+                  PgColumnNames.of(tokens, columns(prepared.header().columns())));
+            });
+  }
+
+  /** Starts a statement without parameters. */
+  PgResult start(PgTokens tokens) {
+    interrupts.check();
+    PgDialect.Translation translation = PgDialect.translate(tokens, surroundings(), false);
+    translation
+        .assignments()
+        .forEach(
+            each ->
+                settings.set(
+                    new PgCommand.Assign(each.name(), each.value(), each.local()), this::check));
+    return ask(tokens, question -> answer(tokens, question))
+        .orElseGet(() -> submit(tokens, translation.edits()));
+  }
+
+  private PgResult submit(PgTokens tokens, TextEdits edits) {
+    boolean reads = reads(tokens);
+    if (!reads) {
+      changedNs = System.nanoTime();
+      ownState |= tokens.at(0, "set") || tokens.word(tokens.at(1, "or") ? 3 : 1).startsWith("temp");
+      queries().moveOn(sharedSession());
+    }
+    String sql = edits.edited();
+    Submission submission =
+        value(queries().submit(request(sql, reads ? readingSession() : ownSession)), edits);
+    List<PgColumn> columns = PgColumnNames.of(tokens, columns(submission.columns()));
+    return switch (submission) {
+      case Submission.Immediate immediate -> texts(columns, immediate.rows());
+      case Submission.Job started -> {
+        var job = new PgJob(queries(), started.id(), !reads);
+        started.header().notices().forEach(output::notice);
+        yield new PgResult(
+            columns,
+            () -> new PgRows(columns, job.open(interrupts, sql).arrow(), services.allocator()),
+            interrupts,
+            job,
+            edits);
+      }
+    };
+  }
+
+  PgResult texts(List<PgColumn> columns, List<List<String>> rows) {
+    return new PgResult(
+        columns,
+        () -> PgRows.ofTexts(columns, rows, services.allocator()),
+        new PgInterrupts(),
+        null,
+        new TextEdits(""));
+  }
+
+  private <T> Optional<T> ask(PgTokens tokens, PgCatalog.Reading<T> reading) {
+    if (!PgCatalog.isNamedIn(tokens) || !reads(tokens)) {
+      return Optional.empty();
+    }
+    long timeoutMs = PgSettings.durationMs(settings.get(PgSettings.TIMEOUT));
+    long startNs = System.nanoTime();
+    Runnable check =
+        () -> {
+          interrupts.check();
+          if (timeoutMs > 0 && System.nanoTime() - startNs > timeoutMs * 1_000_000) {
+            throw new PgException(
+                SqlState.QUERY_CANCELED, "canceling statement due to statement timeout");
+          }
+        };
+    QueryService queries = queries();
+    Identity user = identity;
+    String session = readingSession();
+    Function<String, List<PgColumn>> columns =
+        sql -> {
+          Answer<Submission.Header> header =
+              queries.describe(request(sql, user, session, new TreeMap<>()));
+          return header instanceof Answer.UserFault
+              ? List.of()
+              : columns(PgJob.value(header, "").columns());
+        };
+    return services
+        .catalog()
+        .ask(
+            tokens,
+            new PgCatalog.Asker(
+                surroundings(),
+                settings.all(),
+                schema(),
+                definitions(),
+                PgJob.value(queries.access(plain("")), ""),
+                columns,
+                check),
+            reading);
+  }
+
+  /** Takes the whole answer, so that a slow client does not hold up the questions of others. */
+  private PgResult answer(PgTokens tokens, PreparedStatement question)
+      throws SQLException, IOException {
+    var bytes = new ByteArrayOutputStream();
+    try (DuckDBResultSet result = question.executeQuery().unwrap(DuckDBResultSet.class)) {
+      List<PgColumn> columns = PgCatalog.columns(tokens, result.getMetaData());
+      for (int i = 1; i <= columns.size(); i++) {
+        String type = result.getMetaData().getColumnTypeName(i);
+        if (!type.contains("NULL")
+            && (type.equals("ENUM")
+                || !Preparation.Parameter.clientType(type).equals(TypeText.parse(type).sql()))) {
+          throw new PgException(
+              SqlState.NOT_SUPPORTED,
+              "in a question about the catalogue, cast " + type + " to text");
+        }
+      }
+      try (var reader = (ArrowReader) result.arrowExportStream(services.allocator(), BATCH_ROWS);
+          var writer = new ArrowStreamWriter(reader.getVectorSchemaRoot(), null, bytes)) {
+        while (reader.loadNextBatch()) {
+          writer.writeBatch();
+          PgLimits.check(
+              bytes.size(),
+              PgLimits.CATALOG_ANSWER_BYTES_MAX,
+              "bytes in an answer about the catalogue");
+        }
+      }
+      var arrow = new ByteArrayInputStream(bytes.toByteArray());
+      return new PgResult(
+          columns,
+          () -> new PgRows(columns, arrow, services.allocator()),
+          interrupts,
+          null,
+          new TextEdits(""));
+    }
+  }
+
+  /**
+   * Forgets the temporary definitions and variables. A named session keeps them beyond its
+   * connection.
+   */
+  void discard(boolean atEnd) {
+    if (named ? !atEnd : ownState) {
+      PgJob.value(queries().closeSession(plain("")), "");
+      ownState = false;
+    }
+  }
+
+  /** Returns the schemas of the search path that exist. */
+  List<String> searchPath() {
+    String path = settings.get(PgSettings.SEARCH_PATH);
+    if (path.equals(Definition.MAIN)) {
+      return List.of(path);
+    }
+    var schemas = new TreeMap<String, String>(String.CASE_INSENSITIVE_ORDER);
+    schemas.putAll(Map.of(Definition.MAIN, Definition.MAIN, "public", Definition.MAIN));
+    definitions().stream()
+        .filter(each -> each.kind() == DefinitionKind.SCHEMA)
+        .forEach(each -> schemas.put(each.name(), each.name()));
+    return Arrays.stream(path.split(",", -1))
+        .map(name -> name.strip().replace("\"", "").replace("$user", identity.name()))
+        .flatMap(name -> Stream.ofNullable(schemas.get(name)))
+        .distinct()
+        .toList();
+  }
+
+  private String schema() {
+    return searchPath().stream().findFirst().orElse(Definition.MAIN);
+  }
+
+  private PgDialect.Surroundings surroundings() {
+    return new PgDialect.Surroundings(
+        identity.name(),
+        processId,
+        settings::find,
+        Suppliers.memoize(() -> PgDialect.publicIsMain(definitions()))::get);
+  }
+
+  private List<Definition> definitions() {
+    return PgJob.value(queries().definitions(plain("")), "");
+  }
+
+  private String readingSession() {
+    return named || ownState || System.nanoTime() - changedNs < AFTER_CHANGE_NS
+        ? ownSession
+        : sharedSession();
+  }
+
+  private String sharedSession() {
+    return "postgresql/" + settings.get(PgSettings.APPLICATION);
+  }
+
+  private QueryService queries() {
+    return services.queries().as(identity);
+  }
+
+  private StatementRequest plain(String sql) {
+    return request(sql, identity, readingSession(), new TreeMap<>());
+  }
+
+  private StatementRequest request(String sql, String session) {
+    SortedMap<String, String> all = settings.ofEngine();
+    all.put(SessionSettings.SCHEMA, schema());
+    return request(sql, identity, session, all);
+  }
+
+  private StatementRequest request(
+      String sql, Identity user, String session, SortedMap<String, String> all) {
+    return new StatementRequest(
+        sql, user, session, null, services.directory().toString(), all, List.of(), 0, false);
+  }
+
+  private static List<PgColumn> columns(List<ResultColumn> columns) {
+    return columns.stream()
+        .map(column -> new PgColumn(column.name(), PgType.of(column.type())))
+        .toList();
+  }
+
+  private static <T> T value(Answer<T> answer, TextEdits edits) {
+    return PgException.within(edits, sql -> PgJob.value(answer, sql));
+  }
+}

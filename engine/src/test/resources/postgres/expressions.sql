@@ -1,0 +1,22 @@
+-- Each line is a query without its SELECT, whose column names and texts must be PostgreSQL's.
+to_char(placed, 'YYYY-MM-DD"T"HH24:MI:SS.MS US HH12 AM pm YY Q DDD D ID IW IYYY WW W CC') FROM orders ORDER BY id
+to_char(born, 'Month MONTH mon Day DY FMDay, FMMonth FMDDth FMMM 100% @'), to_char(NULL::date, 'YYYY') FROM customers ORDER BY id
+to_char(ts, 'HH24 OF TZH:TZM'), to_char(INTERVAL '27 hours 3 minutes', 'HH24:MI'), to_char(ts, 'YYYY-MM-01') FROM customers
+to_char(placed, 'YYYY-MM-DD'), count(*) FROM orders GROUP BY to_char(placed, 'YYYY-MM-DD') ORDER BY 1
+to_char(x, '9,999.99'), to_char(x, 'FM9,990.00'), to_char(x, '0000'), to_char(x, 'FM9999.99'), to_char(x, 'S9999'), to_char(x, 'FM$9G999D00'), to_char(x, '990.0%') FROM (VALUES (0), (0.5), (-12.345), (1234.5), (100), (99999), (-0.001), (NULL)) t(x)
+to_date('05 Dec 2000', 'DD Mon YYYY'), to_date('20240229', 'YYYYMMDD'), to_date('2024-03', 'yyyy-mm'), to_date(NULL, 'YYYY')
+to_timestamp('2024-01-02 03:04:05.12', 'YYYY-MM-DD HH24:MI:SS.US'), to_timestamp('2024-1-2 3:04 PM +02', 'YYYY-MM-DD HH:MI AM TZH'), to_timestamp(0)
+to_timestamp('2024-01-02 03:04:05.3', 'YYYY-MM-DD HH24:MI:SS.MS')
+date_bin('150 minutes', placed, TIMESTAMP '2024-01-10 00:07:00'), date_bin(INTERVAL '2 days', placed::timestamptz, '2001-01-01') FROM orders ORDER BY id
+initcap('hELLO o''neil-x 1st a_b'), initcap(''), initcap(NULL), initcap(initcap(name)) FROM customers GROUP BY initcap(name) ORDER BY 4
+replace((json_agg(id ORDER BY id DESC) FILTER (WHERE id < 4))::text, ' ', ''), json_agg(id) FILTER (WHERE false) FROM orders
+json_build_object('a', 1) ->> 'a', jsonb_build_array(1, 2) ->> 1, '{"a": 2}'::jsonb ->> 'a'
+substring('foobar' from 'o.b'), substring('foobar' from 'o(.)b'), substring('a' from 'x'), substring('foobar' from 2 for 3)
+format('%I.%I = %L, %s%% %1$s', 'a', 'B c', 'it''s', 5), quote_ident('select'), btrim('xax', 'x')
+id FROM (SELECT 1 AS id) t FOR UPDATE
+1 = ANY('{1,2}'), 3 <> ALL('{1,2}'), 1 = ANY('{}'), 'a_b' LIKE 'a\_b', 'axb' LIKE '%' || 'a\_b', 'ab' OPERATOR(pg_catalog.~) 'b'
+1, 'a', NULL, true, 1 AS Upper, 2 "Quoted", 3 bare, 1::int, CAST(1 AS bigint), (SELECT max(id) FROM orders), CASE WHEN true THEN 1 END
+id::text, (id), -id, o.id, lower(note), sum(id) OVER (ORDER BY id)::float, DATE '2024-01-01', o.* FROM orders o ORDER BY o.id
+'1.23456'::numeric, 1.23456::numeric, 1::float / 3, pg_catalog.upper('a'::pg_catalog.text), array_upper(ARRAY[4, 5], 1)
+current_user, current_database(), current_schema(), current_setting('DateStyle'), current_setting('no.such', true)
+public.a, 'public.x' FROM (SELECT 1 AS a) public
