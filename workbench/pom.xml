@@ -12,6 +12,7 @@
 
   <dependencies>
     <dependency><groupId>io.mangonel</groupId><artifactId>mangonel-engine</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
     <dependency>
       <!-- With the Guava that the engine has. -->

@@ -181,7 +181,9 @@ MACRO pg_show_all_settings() AS TABLE FROM pg_settings;
 -- The session.
 
 MACRO current_database, current_catalog() AS 'mangonel';
-MACRO current_schemas(x_) AS (SELECT list(schema_ ORDER BY rank_) FROM schemas_ WHERE rank_ >= if(x_, 0, 2));
+VARIABLE paths_ = (SELECT [list(schema_ ORDER BY rank_), list(schema_ ORDER BY rank_) FILTER (rank_ >= 2)]
+  FROM schemas_ WHERE rank_ >= 0);
+MACRO current_schemas(x_) AS getvariable('paths_')[if(x_, 1, 2)];
 MACRO current_schema() AS current_schemas(false)[1];
 MACRO current_setting(x_, y_ := false) AS coalesce((SELECT value_ FROM own_settings WHERE lower(setting_) = lower(x_)),
   CASE WHEN NOT y_ THEN error('unrecognized configuration parameter "' || x_ || '"') END);

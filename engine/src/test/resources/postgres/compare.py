@@ -20,7 +20,14 @@ theirs = psycopg.connect(os.environ["REFERENCE"], autocommit=True, options="-c s
 INSTALLATION = re.compile(r"postgres|template[01]|plpgsql|pg_toast_\d+(_index)?|pg_\w+_index")
 
 # The answers to these questions must have PostgreSQL's columns, but their rows cannot be the same.
-NOT_COMPARABLE = {}
+NOT_COMPARABLE = {
+    "the server's version": ["duckdb-postgres 1", "sqlalchemy-psycopg 2"],
+    "a view's text is kept as written": ["psql15 29", "psql15 45", "sqlalchemy-psycopg 26", "sqlalchemy-psycopg2 25"],
+    "PostgreSQL's own keywords, settings and functions": [
+        "pgjdbc 28", "psql15-tab 5", "psql15-tab 6", "psql15-tab 14", "psql15-tab 15", "psqlodbc-declarefetch 16"],
+    "the pages and keys of PostgreSQL's own tables": ["duckdb-postgres 5.2"],
+    "a view finds others by name, and does not depend on them": ["dbt-postgres 8"],
+}
 
 
 def ask(connection, sql, values=None, types=None, binary=False):
@@ -61,6 +68,7 @@ def lines(name):
 
 
 def setUpModule():
+    ours.execute("SET TIME ZONE UTC")
     theirs.execute("BEGIN; ALTER SCHEMA public RENAME TO main; ALTER SCHEMA main OWNER TO analyst; SET jit = off")
     theirs.execute((HERE / "shop.sql").read_text() + "COMMIT")
 
@@ -102,7 +110,7 @@ class Comparison(unittest.TestCase):
     def test_values_as_results_and_as_parameters(self):
         for connection in ours, theirs:
             connection.execute("SET TIME ZONE 'America/St_Johns'")
-            self.addCleanup(connection.execute, "RESET TimeZone")
+            self.addCleanup(connection.execute, "SET TIME ZONE UTC")
         for line in lines("values.sql"):
             for binary in False, True:
                 with self.subTest(line, binary=binary):
@@ -143,7 +151,7 @@ class Comparison(unittest.TestCase):
         for sql in ["SELECT 1 +", "SELECT 'x'::int", "SELECT 1 % 0", "SELECT 2147483647 + 1", "SELECT 'x'::date",
                     "SELECT id, count(*) FROM orders", "SELECT id FROM orders, customers", "SELECT 1::nope",
                     "SELECT (SELECT id FROM orders)", "SELECT 'nope'::regclass", "SELECT cast(", "SELECT 1::",
-                    "SELECT cast()", "SELECT to_char(,)", "SELECT 'a' LIKE", "SELECT 1 = ANY(", "COPY ( TO STDOUT"]:
+                    "SELECT cast()", "SELECT to_char(,)", "SELECT 1 WHERE 'a' LIKE", "SELECT 1 = ANY(", "COPY ( TO STDOUT"]:
             with self.subTest(sql):
                 self.assertEqual(error(ours, sql)[0], error(theirs, sql)[0])
 

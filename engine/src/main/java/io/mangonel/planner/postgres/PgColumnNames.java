@@ -33,11 +33,16 @@ public final class PgColumnNames {
    * Renames the engine's columns as far as they can be matched with the items of the select list.
    */
   public static List<PgColumn> of(PgTokens tokens, List<PgColumn> columns) {
-    if (!tokens.at(0, "select") && !tokens.at(0, "with")) {
+    var all = new Part(0, tokens.size());
+    if ((!tokens.at(0, "select") && !tokens.at(0, "with"))
+        || tokens.find(all, "from") < tokens.find(all, "select")
+        || tokens.find(all, "union") < tokens.find(all, "select")
+        || (tokens.find(all, "union") < tokens.find(all, "by", "name")
+            && tokens.find(all, "by", "name") < all.to())) {
       return columns;
     }
     var names = new PgColumnNames(tokens);
-    List<Part> items = names.selected(new Part(0, tokens.size()));
+    List<Part> items = names.selected(all);
     boolean oneEach = items.size() == columns.size();
     var renamed = new ArrayList<>(columns);
     for (int i = 0;
@@ -45,6 +50,15 @@ public final class PgColumnNames {
         i++) {
       renamed.set(
           i, new PgColumn(names.name(items.get(i), columns.get(i).name()), columns.get(i).type()));
+    }
+    boolean starred =
+        items.size() <= columns.size()
+            && items.stream().anyMatch(item -> names.expands(item, oneEach));
+    for (int back = 1; starred && !names.expands(items.get(items.size() - back), oneEach); back++) {
+      PgColumn column = columns.get(columns.size() - back);
+      renamed.set(
+          columns.size() - back,
+          new PgColumn(names.name(items.get(items.size() - back), column.name()), column.type()));
     }
     return renamed;
   }
@@ -80,7 +94,9 @@ public final class PgColumnNames {
     if (tokens.at(item.from() + 1, ":") && !tokens.at(item.from() + 2, ":")) {
       return given;
     }
-    if (tokens.name(last).equalsIgnoreCase(given) && !isConstant(last)) {
+    if (tokens.name(last).equalsIgnoreCase(given)
+        && !isConstant(last)
+        && !tokens.word(last).matches("current_(schema|catalog|date|time|timestamp)")) {
       return last == item.from() || tokens.at(last - 1, ".") ? given : tokens.name(last);
     }
     return derived(item);
@@ -96,7 +112,10 @@ public final class PgColumnNames {
       return tokens.name(item.to() - 1);
     }
     if (tokens.at(i, "case") && tokens.at(item.to() - 1, "end")) {
-      return "case";
+      int otherwise = tokens.find(item, "else");
+      String name =
+          otherwise < item.to() ? derived(new Part(otherwise + 1, item.to() - 1)) : UNNAMED;
+      return name.equals(UNNAMED) || tokens.name(otherwise + 1).isEmpty() ? "case" : name;
     }
     int end = tokens.operandEnd(i);
     String name = operand(i, end);

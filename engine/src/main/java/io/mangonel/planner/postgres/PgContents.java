@@ -194,7 +194,7 @@ final class PgContents {
                                         relation.oid(),
                                         place,
                                         column.name(),
-                                        column.type(),
+                                        column.declared(),
                                         -1,
                                         column.required()))),
                 views.entrySet().stream()

@@ -188,6 +188,10 @@ final class PgDatabase implements AutoCloseable {
   private void make(String name) throws SQLException {
     PgFacts.SystemRelation relation = PgFacts.RELATIONS.get(name);
     PgFacts.Recipe recipe = PgFacts.RECIPES.get(name);
+    if (recipe != null && recipe.body().startsWith("=")) {
+      statements.execute("SET VARIABLE " + name + " " + recipe.body());
+      return;
+    }
     if (relation == null) {
       statements.execute(
           "CREATE OR REPLACE "

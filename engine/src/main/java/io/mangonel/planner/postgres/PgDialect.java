@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -40,13 +40,13 @@ public final class PgDialect {
    * What a statement may ask about its session.
    *
    * @param setting gives the value of a setting that the connection keeps
-   * @param publicIsMain is false if somebody has created a schema named public
+   * @param definitions gives those that the user may see
    */
   public record Surroundings(
       String user,
       int processId,
       Function<String, Optional<String>> setting,
-      BooleanSupplier publicIsMain) {}
+      Supplier<List<Definition>> definitions) {}
 
   /** A call of set_config, which the connection carries out. */
   public record Assignment(String name, String value, boolean local) {}
@@ -74,8 +74,8 @@ public final class PgDialect {
   }
 
   /** Whether public is another name for main, which it is unless a schema has that name. */
-  public static boolean publicIsMain(List<Definition> definitions) {
-    return definitions.stream()
+  private boolean publicIsMain() {
+    return surroundings.definitions.get().stream()
         .noneMatch(each -> each.isNamed(DefinitionKind.SCHEMA, "public", "public"));
   }
 
@@ -309,9 +309,7 @@ public final class PgDialect {
       case "information_schema" ->
           qualifies && catalog ? new Replacement(i + 1, INFORMATION) : null;
       case "public" ->
-          isSchema(i) && surroundings.publicIsMain.getAsBoolean()
-              ? new Replacement(i + 1, Definition.MAIN)
-              : null;
+          isSchema(i) && publicIsMain() ? new Replacement(i + 1, Definition.MAIN) : null;
       default -> null;
     };
   }

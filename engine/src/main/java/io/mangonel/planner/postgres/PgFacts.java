@@ -36,7 +36,10 @@ final class PgFacts {
   /** A relation of PostgreSQL, with the rows that every database has, as lines of text. */
   record SystemRelation(String oid, boolean view, List<Attribute> columns, List<String> rows) {}
 
-  record Attribute(String name, int type, boolean required) {
+  /**
+   * @param declared its type, or the domain over that type
+   */
+  record Attribute(String name, int type, int declared, boolean required) {
     String sqlType() {
       return switch (type) {
         case 24, 28, 2206 -> "UINTEGER"; // regproc, xid, regtype
@@ -74,7 +77,13 @@ final class PgFacts {
             Arrays.stream(cells)
                 .skip(5)
                 .map(cell -> cell.split(":", -1))
-                .map(parts -> new Attribute(parts[0], Integer.parseInt(parts[1]), parts.length > 2))
+                .map(
+                    parts ->
+                        new Attribute(
+                            parts[0],
+                            Integer.parseInt(parts[1]),
+                            Integer.parseInt(parts[2]),
+                            parts.length > 3))
                 .toList();
         relations.put(
             (cells[2].equals("pg_catalog") ? "" : PgDialect.INFORMATION + ".") + cells[3],
@@ -88,7 +97,7 @@ final class PgFacts {
 
   private static Map<String, Recipe> recipes() {
     var recipes = new HashMap<String, Recipe>();
-    var nobody = new PgDialect.Surroundings("", 0, _ -> Optional.empty(), () -> false);
+    var nobody = new PgDialect.Surroundings("", 0, _ -> Optional.empty(), List::of);
     for (String entry : resource("catalog.sql").split(";\n", -1)) {
       var tokens = new PgTokens(entry);
       boolean macro = tokens.at(0, "macro");
@@ -96,7 +105,11 @@ final class PgFacts {
       Set<String> mentions =
           IntStream.range(body, tokens.size())
               .filter(i -> !tokens.at(i - 1, "."))
-              .mapToObj(i -> tokens.word(i) + (tokens.at(i + 1, "(") ? "(" : ""))
+              .mapToObj(
+                  i ->
+                      tokens.at(i - 2, "getvariable")
+                          ? tokens.string(i)
+                          : tokens.word(i) + (tokens.at(i + 1, "(") ? "(" : ""))
               .collect(Collectors.toSet());
       String sql =
           PgDialect.translate(

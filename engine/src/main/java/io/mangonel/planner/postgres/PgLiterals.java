@@ -41,6 +41,7 @@ public final class PgLiterals {
     String value = text.strip();
     return switch (type.scalar()) {
       case BOOL -> String.valueOf(bool(value));
+      case INTERVAL -> cast(value.replace(" +", " "), type.sql());
       case NUMERIC -> numeric(value);
       case BYTEA -> "from_hex('" + hex(text) + "')";
       case DATE, TIMESTAMP, TIMESTAMPTZ -> cast(temporal(value, type), type.sql());

@@ -30,7 +30,7 @@ public record PgType(Scalar scalar, boolean array, int modifier) {
     OIDVECTOR(30, 1013, -1, "UINTEGER[]"),
     JSON(114, 199, -1, "JSON"),
     JSONB(3802, 3807, -1, "JSON"),
-    FLOAT4(700, 1021, 4, "FLOAT"),
+    FLOAT4(700, 1021, 4, "REAL"),
     FLOAT8(701, 1022, 8, "DOUBLE"),
     DATE(1082, 1182, 4, "DATE"),
     TIME(1083, 1183, 8, "TIME"),
@@ -93,6 +93,7 @@ public record PgType(Scalar scalar, boolean array, int modifier) {
   private static PgType simple(String name) {
     return switch (name.split("\\(", 2)[0]) {
       case "TINYINT", "UTINYINT" -> Scalar.INT2.type();
+      case "FLOAT" -> Scalar.FLOAT4.type();
       case "USMALLINT" -> Scalar.INT4.type();
       case "UINTEGER" -> Scalar.INT8.type();
       case "UBIGINT" -> numeric(20, 0);

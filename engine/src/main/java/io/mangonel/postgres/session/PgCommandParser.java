@@ -187,6 +187,10 @@ final class PgCommandParser {
       return FORWARDED;
     }
     int open = tokens.find(new Part(1, to), "(");
+    if (open < to && tokens.next(open) != Math.max(to, open + 2)) {
+      at = tokens.next(open);
+      throw unexpected();
+    }
     var query = new TextEdits(tokens.sql());
     if (open == 1) {
       query.replace(0, tokens.get(1).end(), "");

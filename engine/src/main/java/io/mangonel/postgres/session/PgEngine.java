@@ -309,10 +309,7 @@ final class PgEngine {
 
   private PgDialect.Surroundings surroundings() {
     return new PgDialect.Surroundings(
-        identity.name(),
-        processId,
-        settings::find,
-        Suppliers.memoize(() -> PgDialect.publicIsMain(definitions()))::get);
+        identity.name(), processId, settings::find, Suppliers.memoize(this::definitions));
   }
 
   private List<Definition> definitions() {

@@ -7,6 +7,7 @@ import io.mangonel.catalog.CatalogOutcome;
 import io.mangonel.core.record.JobRequest;
 import io.mangonel.identity.UserStore;
 import io.mangonel.planner.database.SessionSettings;
+import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.names.Definition;
 import io.mangonel.rights.Access;
 import io.mangonel.rights.Asker;
@@ -91,7 +92,8 @@ public final class AccessControl {
         });
   }
 
-  private Amendment rename(AccessStatement.RenameView rename, AccessNames names, Asker by) {
+  private Amendment rename(AccessStatement.RenameView rename, ObjectChanges objects) {
+    AccessNames names = objects.names();
     Securable view;
     try {
       view = names.object(rename.view());
@@ -101,7 +103,19 @@ public final class AccessControl {
       }
       return new Amendment(names.rights());
     }
-    return catalog.renaming(names.known(), view, rename.name(), by);
+    Amendment amendment =
+        catalog.renaming(names.known(), view, rename.name(), objects.access().asker());
+    // The name must be one that the user could give to a new view.
+    objects
+        .trial()
+        .accept(
+            "CREATE VIEW "
+                + Sql.identifier(view.parts().get(1))
+                + "."
+                + Sql.identifier(rename.name())
+                + " AS SELECT 1",
+            objects.access());
+    return amendment;
   }
 
   private Amendment amendment(
@@ -116,8 +130,7 @@ public final class AccessControl {
       case AccessStatement.SetLimit set -> new Amendment(accounts.setLimit(set));
       case AccessStatement.GrantRights grant -> new Amendment(objects.grant(grant));
       case AccessStatement.ChangeOwner change -> new Amendment(objects.changeOwner(change));
-      case AccessStatement.RenameView rename ->
-          rename(rename, objects.names(), objects.access().asker());
+      case AccessStatement.RenameView rename -> rename(rename, objects);
       case AccessStatement.CreatePolicy create -> new Amendment(objects.createPolicy(create));
       case AccessStatement.DropPolicy drop -> new Amendment(objects.dropPolicy(drop));
       case AccessStatement.CreateSecret create -> new Amendment(objects.createSecret(create));

@@ -1,0 +1,285 @@
+package io.mangonel.postgres;
+
+import static io.mangonel.postgres.PgCluster.error;
+import static io.mangonel.postgres.PgCluster.run;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.mangonel.cluster.SlowStatement;
+import io.mangonel.postgres.frame.PgLimits;
+import io.mangonel.scheduler.query.JobSummary;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Sessions, limits and wrong input, at a port without a login. */
+@SuppressWarnings("NullAway.Init") // Fields are set before all tests.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class PgProtocolTest {
+  private static final Duration BOUND = Duration.ofMinutes(1);
+  private static final String STARTUP = "\0\3\0\0user\0ada\0\0";
+
+  @TempDir static Path directory;
+  private PgCluster cluster;
+
+  @BeforeAll
+  void start() throws Exception {
+    cluster = new PgCluster(directory, false);
+  }
+
+  @AfterAll
+  void stop() {
+    cluster.close();
+  }
+
+  @AfterEach
+  void nothingIsLeft() {
+    await()
+        .atMost(BOUND)
+        .until(
+            () ->
+                cluster.ports.stream().allMatch(PgServer::isEmpty)
+                    && cluster.jobs("").stream().noneMatch(JobSummary::isOpen));
+  }
+
+  /** A client that writes the bytes itself, one for each character. */
+  private static final class Raw implements AutoCloseable {
+    private final Socket socket;
+    private String key = "";
+
+    Raw(int port) throws IOException {
+      socket = new Socket("127.0.0.1", port);
+      socket.setSoTimeout((int) BOUND.toMillis());
+    }
+
+    Raw logIn() throws IOException {
+      assertThat(send("", STARTUP).read()).isEqualTo("RKZ");
+      return this;
+    }
+
+    Raw bytes(String bytes) throws IOException {
+      socket.getOutputStream().write(bytes.getBytes(ISO_8859_1));
+      return this;
+    }
+
+    Raw send(String type, String body) throws IOException {
+      return bytes(
+          type
+              + new String(ByteBuffer.allocate(4).putInt(body.length() + 4).array(), ISO_8859_1)
+              + body);
+    }
+
+    /**
+     * Returns the types of the messages up to ReadyForQuery, with an error's code, and a dot for
+     * the end.
+     */
+    String read() throws IOException {
+      var in = new DataInputStream(socket.getInputStream());
+      var seen = new StringBuilder();
+      for (int type = in.read(); type >= 0; type = in.read()) {
+        String body = new String(in.readNBytes(in.readInt() - 4), ISO_8859_1);
+        key = type == 'K' ? body : key;
+        seen.append(
+            type == 'S'
+                ? ""
+                : type == 'E'
+                    ? "[" + body.split("\0C", 2)[1].substring(0, 5) + "]"
+                    : Character.toString(type));
+        if (type == 'Z') {
+          return seen.toString();
+        }
+      }
+      return seen + ".";
+    }
+
+    @Override
+    public void close() throws IOException {
+      socket.close();
+    }
+  }
+
+  @Test
+  void aBrokenFrameEndsTheConnection() throws Exception {
+    for (String bytes :
+        List.of(
+            "GET / HTTP/1.1\r\n\r\n",
+            "\0\0\0\0",
+            "\0\0\0\4",
+            "\0\0\0\14\0\3\0\0user",
+            "\0\0\0\10\4\322\26\57more")) {
+      try (var client = new Raw(cluster.port())) {
+        assertThat(client.bytes(bytes).read()).isEqualTo("[08P01].");
+      }
+    }
+    for (String bytes : List.of("Q\177\0\0\0SELECT", "Q\377\377\377\377", "?\0\0\0\4")) {
+      try (var client = new Raw(cluster.port()).logIn()) {
+        assertThat(client.bytes(bytes).read()).isEqualTo("[08P01].");
+      }
+    }
+  }
+
+  @Test
+  void aWrongMessageEndsOnlyItsStatement() throws Exception {
+    try (var client = new Raw(cluster.port()).logIn()) {
+      assertThat(client.send("Q", "SELECT 1").read()).isEqualTo("[08P01]Z");
+      assertThat(client.send("Q", "SELECT '\377'\0").read()).isEqualTo("[22021]Z");
+      assertThat(client.send("Q", "SELECT 'open\0").read()).isEqualTo("[42601]Z");
+      assertThat(
+              client
+                  .send("Q", "SELECT " + "quote_ident(".repeat(50) + "1" + ")".repeat(50) + "\0")
+                  .read())
+          .isEqualTo("[54000]Z");
+      assertThat(client.send("Q", "COPY orders FROM STDIN\0").send("d", "1").send("c", "").read())
+          .isEqualTo("[0A000]Z");
+      assertThat(client.send("Q", "; -- nothing\0").read()).isEqualTo("IZ");
+      client
+          .send("P", "\0FROM range($1)\0\0\1\0\0\0\25")
+          .send("B", "\0\0\0\1\0\1\0\1\0\0\0\1x\0\0");
+      assertThat(client.send("E", "\0\0\0\0\0").send("S", "").read()).isEqualTo("1[22P03]Z");
+      client
+          .send("B", "\0\0\0\1\0\1\0\1\0\0\0\2\0\3\0\0")
+          .send("E", "\0\0\0\0\2")
+          .send("E", "\0\0\0\0\2");
+      assertThat(client.send("S", "").read()).isEqualTo("2DDsDCZ");
+      assertThat(client.bytes("H\0\0\0\4".repeat(100_000)).send("S", "").read()).isEqualTo("Z");
+    }
+  }
+
+  @Test
+  void silentClientsAreDropped() throws Exception {
+    try (PgServer port = cluster.open(0, new PgLimits(10, 3_000, 1_000));
+        var mute = new Raw(port.port());
+        var halfway = new Raw(port.port()).logIn().bytes("Q\0\0\1\0SEL");
+        var idle = new Raw(port.port()).logIn();
+        var _ =
+            new Raw(port.port())
+                .logIn()
+                .send("Q", "SELECT repeat('x', 1000) FROM range(40000)\0")) {
+      assertThat(
+              idle.send(
+                      "Q",
+                      "SET idle_in_transaction_session_timeout = 50; BEGIN; DECLARE c CURSOR FOR"
+                          + " FROM orders; MOVE c\0")
+                  .read())
+          .isEqualTo("CCCCZ");
+      assertThat(List.of(mute.read(), halfway.read(), idle.read()))
+          .containsExactly("[08P01].", "[08P01].", "[25P03].");
+      await().atMost(BOUND).until(port::isEmpty);
+    }
+  }
+
+  @Test
+  void connectionsAreLimitedAndToldOfTheEnd() throws Exception {
+    PgServer port = cluster.open(0, new PgLimits(1, 60_000, 60_000));
+    try (var first = new Raw(port.port()).logIn();
+        var second = new Raw(port.port())) {
+      try (port) {
+        assertThat(second.send("", STARTUP).read()).isEqualTo("[53300].");
+      }
+      assertThat(first.read()).isEqualTo("[57P01].");
+    }
+  }
+
+  @Test
+  void aCancelRequestWorksAtTheOtherScheduler() throws Exception {
+    try (var client = new Raw(cluster.port()).logIn()) {
+      client.send("Q", SlowStatement.of("cancelled", 200) + "\0");
+      await().atMost(BOUND).until(() -> !cluster.jobs("cancelled").isEmpty());
+      for (String key : List.of(client.key.substring(0, 4) + "nope", client.key)) {
+        assertThat(cluster.jobs("cancelled")).allMatch(JobSummary::isOpen);
+        try (var other = new Raw(cluster.ports.getLast().port())) {
+          assertThat(other.send("", "\4\322\26\56" + key).read()).isEqualTo(".");
+        }
+      }
+      assertThat(client.read()).isEqualTo("T[57014]Z");
+      assertThat(client.send("Q", "SELECT 1\0").read()).isEqualTo("TDCZ");
+    }
+  }
+
+  @Test
+  void readsEndWithTheirConnection() throws Exception {
+    try (var client = new Raw(cluster.port()).logIn()) {
+      String slow = SlowStatement.of("left", 200);
+      client.send("Q", "BEGIN; DECLARE c CURSOR FOR " + slow + ";" + slow + "\0");
+      await().atMost(BOUND).until(() -> cluster.jobs("left").size() == 2);
+    }
+    await().atMost(BOUND).until(() -> cluster.jobs("left").stream().noneMatch(JobSummary::isOpen));
+  }
+
+  @Test
+  void aRollbackUndoesSettingsAndNamesWhatStays() throws Exception {
+    try (Connection client = cluster.connect("ada", "")) {
+      run(
+          client,
+          "BEGIN; SET search_path = sales, public; SAVEPOINT a; SET LOCAL statement_timeout ="
+              + " '0.2s'");
+      assertThat(error(client, SlowStatement.of("late", 200))).startsWith("57014");
+      assertThat(error(client, "SELECT 1")).startsWith("25P02");
+      run(client, "ROLLBACK TO a; CREATE VIEW kept AS FROM regions");
+      assertThat(run(client, "SHOW statement_timeout")).containsExactly("0");
+      assertThat(error(client, "ROLLBACK")).contains("These stay: CREATE VIEW kept");
+      assertThat(run(client, "SELECT current_schema(), code FROM sales.kept"))
+          .containsExactly("main,de");
+      run(client, "SET integer_division = true; CREATE TEMP VIEW mine AS SELECT 7 / 2");
+      assertThat(run(client, "FROM mine")).containsExactly("3");
+      run(client, "DISCARD ALL");
+      assertThat(error(client, "FROM mine")).startsWith("42P01");
+      assertThat(run(client, "SELECT 7 / 2")).containsExactly("3.5");
+      assertThat(run(client, "FROM orders TABLESAMPLE BERNOULLI (100)")).hasSize(500);
+    }
+  }
+
+  @Test
+  void theCatalogueFollowsViewsAndFiles() throws Exception {
+    String columns = "SELECT column_name FROM information_schema.columns WHERE table_name LIKE ";
+    try (Connection client = cluster.connect("ada", "")) {
+      run(
+          client,
+          "CREATE VIEW inner_one AS SELECT 1 AS a; CREATE VIEW outer_one AS FROM inner_one");
+      assertThat(run(client, columns + "'outer%'")).containsExactly("a");
+      run(
+          client,
+          "COPY (SELECT 1 AS b) TO 'f.parquet'; CREATE OR REPLACE VIEW inner_one AS FROM"
+              + " 'f.parquet'");
+      assertThat(run(client, columns + "'outer%'")).containsExactly("b");
+      run(client, "COPY (SELECT 1 AS other) TO 'f.parquet'");
+      assertThat(run(client, columns + "'outer_one'")).containsExactly("other");
+      run(client, "DROP VIEW inner_one; ALTER VIEW outer_one RENAME TO inner_one");
+      assertThat(error(client, "FROM inner_one")).startsWith("42");
+      assertThat(run(client, columns + "'inner%'")).isEmpty();
+      assertThat(error(client, "FROM pg_roles, orders")).contains("about the catalogue");
+      error(client, "WITH gone AS (DELETE FROM pg_am RETURNING *) FROM gone");
+      assertThat(run(client, "FROM pg_am")).isNotEmpty();
+      run(client, "SET statement_timeout = 200");
+      assertThat(error(client, "SELECT sum(hash(range + oid)) FROM pg_am, range(10000000000)"))
+          .startsWith("57014");
+    }
+  }
+
+  @Test
+  void everyTypeOfDuckDbArrives() throws Exception {
+    try (Connection client = cluster.connect("ada", "")) {
+      assertThat(run(client, "SELECT * EXCLUDE (large_enum) FROM test_all_types()")).hasSize(3);
+      assertThat(
+              run(
+                      client,
+                      "SELECT 18446744073709551615::UBIGINT, '101'::BIT, '1969-12-31"
+                          + " 23:59:59.9999999'::TIMESTAMP_NS, (1, 'a')")
+                  .getFirst())
+          .startsWith("18446744073709551615,101,1969-12-31 23:59:59.999999,")
+          .contains("1,", "\"a\"");
+    }
+  }
+}

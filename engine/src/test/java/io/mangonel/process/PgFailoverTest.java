@@ -1,0 +1,83 @@
+package io.mangonel.process;
+
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mangonel.cli.demo.Server;
+import io.mangonel.cluster.SlowStatement;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A driver with two hosts in its URL goes on when its scheduler is killed. */
+class PgFailoverTest {
+  private static final String READ = SlowStatement.of("dashboard", 12);
+  private static final String NAMED =
+      "COPY (" + SlowStatement.of("named", 12) + ") TO 'named/' (FORMAT csv, APPEND)";
+  private static final String PLAIN = NAMED.replace("named", "plain");
+
+  @Test
+  void readsAndWritesOfANamedSessionFindTheirJobs(@TempDir Path directory) throws Exception {
+    Path data = Files.createDirectories(directory.resolve("data"));
+    try (var clients = Executors.newVirtualThreadPerTaskExecutor();
+        var cluster = new EtcdProcesses(directory, data, 2, 2, Build.current(), "--pg-port=0")) {
+      String url =
+          IntStream.range(0, 2)
+              .mapToObj(
+                  i ->
+                      URI.create(
+                              Server.part(cluster.scheduler(i).awaitReady().strip(), "postgres="))
+                          .getAuthority())
+              .collect(
+                  joining(
+                      ",",
+                      "jdbc:postgresql://",
+                      "/mangonel?user=ada&ApplicationName=board&socketTimeout=180"));
+      var answers = new ArrayList<Future<Integer>>();
+      for (String sql : List.of(READ, NAMED, PLAIN)) {
+        String own =
+            url
+                + (sql.equals(NAMED) ? "&options=-c%20mangonel_session=nightly" : "")
+                + (sql.equals(READ) ? "" : "&ApplicationName=loader");
+        answers.add(
+            clients.submit(
+                () -> {
+                  assertThatThrownBy(() -> count(own, sql))
+                      .hasFieldOrPropertyWithValue("SQLState", "08006");
+                  return count(own, sql);
+                }));
+      }
+      List.of(READ, NAMED, PLAIN).forEach(sql -> cluster.awaitRunning(1, sql));
+      cluster.scheduler(0).kill();
+      for (Future<Integer> answer : answers) {
+        assertThat(answer.get()).isOne();
+      }
+      assertThat(cluster.jobs(cluster.address(1), READ))
+          .extracting(job -> job.path("application").asText())
+          .containsExactly("board");
+      assertThat(cluster.jobs(cluster.address(1), NAMED)).hasSize(1);
+      assertThat(cluster.jobs(cluster.address(1), PLAIN)).hasSize(2);
+    }
+  }
+
+  private static int count(String url, String sql) throws SQLException {
+    try (Connection connection = DriverManager.getConnection(url);
+        Statement statement = connection.createStatement()) {
+      return statement.execute(sql) && statement.getResultSet().next()
+          ? statement.getResultSet().getInt(1)
+          : statement.getUpdateCount();
+    }
+  }
+}

@@ -1,0 +1,2 @@
+select id, day, initcap(country) as country, amount
+from 'purchases.parquet'
