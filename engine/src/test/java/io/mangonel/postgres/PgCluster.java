@@ -21,6 +21,7 @@ import io.mangonel.tls.CertificateMaker;
 import io.mangonel.tls.NodeTls;
 import io.mangonel.tls.TlsFiles;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -95,7 +96,10 @@ final class PgCluster implements AutoCloseable {
 
   PgServer open(int scheduler, PgLimits limits) throws IOException {
     return PgServer.start(
-        new InetSocketAddress("127.0.0.1", 0), schedulers.get(scheduler), data, limits);
+        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+        schedulers.get(scheduler),
+        data,
+        limits);
   }
 
   int port() {

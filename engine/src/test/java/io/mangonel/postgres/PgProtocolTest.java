@@ -11,6 +11,7 @@ import io.mangonel.postgres.frame.PgLimits;
 import io.mangonel.scheduler.query.JobSummary;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -60,7 +61,7 @@ class PgProtocolTest {
     private String key = "";
 
     Raw(int port) throws IOException {
-      socket = new Socket("127.0.0.1", port);
+      socket = new Socket(InetAddress.getLoopbackAddress(), port);
       socket.setSoTimeout((int) BOUND.toMillis());
     }
 
@@ -232,8 +233,8 @@ class PgProtocolTest {
       assertThat(error(client, "ROLLBACK")).contains("These stay: CREATE VIEW kept");
       assertThat(run(client, "SELECT current_schema(), code FROM sales.kept"))
           .containsExactly("main,de");
-      run(client, "SET integer_division = true; CREATE TEMP VIEW mine AS SELECT 7 / 2");
-      assertThat(run(client, "FROM mine")).containsExactly("3");
+      run(client, "SET integer_division = true; CREATE TEMP VIEW mine AS SELECT 7 AS n");
+      assertThat(run(client, "SELECT n / 2 FROM mine")).containsExactly("3");
       run(client, "DISCARD ALL");
       assertThat(error(client, "FROM mine")).startsWith("42P01");
       assertThat(run(client, "SELECT 7 / 2")).containsExactly("3.5");

@@ -2,6 +2,7 @@ package io.mangonel.planner.names;
 
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /** Names by which a statement reads the catalogue itself, or its session. */
 public final class CatalogNames {
@@ -14,36 +15,22 @@ public final class CatalogNames {
   private static final Set<String> SEARCHED = Set.of("", "main", "system", "pg_catalog");
 
   private static final Set<String> FUNCTIONS =
-      Set.of("current_schemas", "pg_get_constraintdef", "pg_get_viewdef");
+      Set.of(
+          "current_schemas", "to_regclass", "to_regtype", "pg_get_constraintdef", "pg_get_viewdef");
+
+  /** The relations of pg_catalog, by the beginnings of their names. */
+  private static final Pattern POSTGRES =
+      Pattern.compile(
+          "pg_(aggregate|am|attr|auth|available_|backend_|cast|class|collation|config|constraint|conversion"
+              + "|cursors|database|db_role|default_acl|depend|description|enum|event_trigger|extension|file_"
+              + "|foreign_|group|hba_|ident_|index|inherits|init_privs|language|largeobject|locks|matviews"
+              + "|namespace|opclass|operator|opfamily|parameter_acl|partitioned_|polic|prepared_|proc"
+              + "|publication|range|replication_|rewrite|roles|rules|seclabel|sequence|settings|shadow|shde"
+              + "|shmem_|shseclabel|stat|subscription|tables|timezone_|transform|trigger|ts_|type|user|views)"
+              + "[a-z_]*");
 
   private static final Set<String> TABLES =
-      Set.of(
-          "pg_am",
-          "pg_attrdef",
-          "pg_attribute",
-          "pg_class",
-          "pg_collation",
-          "pg_constraint",
-          "pg_database",
-          "pg_depend",
-          "pg_description",
-          "pg_enum",
-          "pg_index",
-          "pg_indexes",
-          "pg_namespace",
-          "pg_prepared_statements",
-          "pg_proc",
-          "pg_sequence",
-          "pg_sequences",
-          "pg_settings",
-          "pg_tables",
-          "pg_tablespace",
-          "pg_type",
-          "pg_views",
-          "sqlite_master",
-          "sqlite_schema",
-          "sqlite_temp_master",
-          "sqlite_temp_schema");
+      Set.of("sqlite_master", "sqlite_schema", "sqlite_temp_master", "sqlite_temp_schema");
 
   /** As tables and as functions. */
   private static final Set<String> LISTS =
@@ -81,7 +68,9 @@ public final class CatalogNames {
   public static boolean isTable(Reference table) {
     return isSchema(table.schema())
         || (SEARCHED.contains(table.schema())
-            && (TABLES.contains(table.name()) || LISTS.contains(table.name())));
+            && (POSTGRES.matcher(table.name()).matches()
+                || TABLES.contains(table.name())
+                || LISTS.contains(table.name())));
   }
 
   /** Whether the name means a function that reads the catalogue, unless a user's macro hides it. */

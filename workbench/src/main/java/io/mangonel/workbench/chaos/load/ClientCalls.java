@@ -44,7 +44,7 @@ import org.apache.arrow.memory.RootAllocator;
 import org.jspecify.annotations.Nullable;
 
 /** The ways in: our own client, Flight SQL with an idempotency key, the stock JDBC driver. */
-final class ClientCalls {
+public final class ClientCalls {
   private static final Duration TRY_MAX = Duration.ofSeconds(60);
 
   /** How long our own client goes on by itself. */
@@ -64,7 +64,8 @@ final class ClientCalls {
     this.driver = driver(drivers).orElse(null);
   }
 
-  private static Optional<Driver> driver(Path drivers) {
+  /** Loads the JDBC driver of Flight SQL from a directory. */
+  public static Optional<Driver> driver(Path drivers) {
     List<URL> jars = new ArrayList<>();
     try (var files = Files.newDirectoryStream(drivers, "flight-sql-jdbc-driver-*.jar")) {
       for (Path file : files) {
