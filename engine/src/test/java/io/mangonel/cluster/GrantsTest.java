@@ -2,19 +2,27 @@ package io.mangonel.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mangonel.core.task.JobId;
+import io.mangonel.identity.Identity;
 import io.mangonel.objectstore.StoreSettings;
 import io.mangonel.planner.text.Confidential;
 import io.mangonel.planner.text.StatementHead;
 import io.mangonel.rights.sql.AccessParser;
 import io.mangonel.rights.sql.AccessStatement;
 import io.mangonel.scheduler.query.Answer;
+import io.mangonel.scheduler.query.JobDetail;
 import io.mangonel.scheduler.query.QueryService;
+import io.mangonel.scheduler.query.ResultStream;
 import io.mangonel.scheduler.query.StatementRequest;
+import io.mangonel.tpch.GenerationResult;
+import io.mangonel.tpch.TpchGenerator;
+import io.mangonel.tpch.TpchQueries;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -191,5 +199,74 @@ final class GrantsTest {
     assertThat(cluster.run(root, "ROLLBACK")).contains("CREATE USER bound PASSWORD [redacted]");
     assertThat(Confidential.holds("SELECT token, password FROM users WHERE secret = 'x'"))
         .isFalse();
+  }
+
+  @Test
+  void tpchThroughPoliciesGivesWhatTheSameFiltersGiveInPlainDuckDb()
+      throws IOException, SQLException {
+    Path files = cluster.data.resolve("closed/tpch");
+    assertThat(TpchGenerator.generate(0.01, files, 2))
+        .isInstanceOf(GenerationResult.Generated.class);
+    cluster.admin("CREATE SCHEMA tpch", "GRANT SELECT ON SCHEMA tpch TO USER tess");
+    var plain = new StringBuilder();
+    for (String view : TpchGenerator.createViews(files)) {
+      var head = (StatementHead.CreateView) StatementHead.of(view);
+      String body = view.substring(head.bodyStart());
+      String filter = "length(COLUMNS('_comment')) % 7 <> 0";
+      cluster.admin(
+          "CREATE VIEW tpch." + head.name() + " AS " + body,
+          "CREATE POLICY most ON tpch." + head.name() + " USING (" + filter + ")");
+      plain.append("CREATE VIEW %s AS FROM (%s) WHERE %s;".formatted(head.name(), body, filter));
+    }
+    assertThat(cluster.run("tess", "USE tpch")).isEmpty();
+    for (int query = 1; query <= TpchQueries.COUNT; query++) {
+      Rows expected = Rows.ofPlainDuckDb(plain.toString(), TpchQueries.text(query));
+      for (String mode : List.of("auto", "hash", "broadcast")) {
+        assertThat(cluster.run("tess", "SET mangonel_join_mode = '" + mode + "'")).isEmpty();
+        long t0 = System.nanoTime(); // TMP
+        JobId job = cluster.start("tess", TpchQueries.text(query));
+        try (ResultStream rows =
+            value(cluster.as("tess").openResult(job, TestCluster.ANSWER_WAIT_MS))) {
+          Rows.of(expected.names(), rows.arrow()).assertSameAs(expected);
+        }
+        assertThat(value(cluster.as("tess").job(job)).stages()).isEmpty();
+        JobDetail whole = value(cluster.as("tess").as(Identity.ANONYMOUS).job(job));
+        System.out.println(
+            "TMP " + query + mode + (System.nanoTime() - t0) / 1000000 + whole.fallback());
+        assertThat(whole.stages()).isNotEmpty();
+      }
+    }
+  }
+
+  private static <T> T value(Answer<T> answer) {
+    return switch (answer) {
+      case Answer.Ok<T>(T value) -> value;
+      case Answer<T> other -> throw new AssertionError(other);
+    };
+  }
+
+  /**
+   * Scalar functions are allowed unless they are listed, so those of a new DuckDB must be reviewed.
+   */
+  @Test
+  void duckDbHasNoUnreviewedFunctionThatLooksBeyondItsArguments() throws IOException, SQLException {
+    Rows found =
+        Rows.ofPlainDuckDb(
+            """
+        SELECT DISTINCT function_name FROM duckdb_functions()
+        WHERE (function_type = 'macro' AND macro_definition ILIKE '%from %')
+           OR (function_type = 'scalar'
+               AND (stability = 'VOLATILE' OR regexp_matches(function_name, 'sql|plan|file|env|secret')))
+        """);
+    String reviewed =
+        """
+        current_connection_id current_query current_query_id current_transaction_id currval error
+        format_type gen_random_uuid get_block_size json_deserialize_sql json_serialize_plan
+        json_serialize_sql nextval parse_filename pg_get_constraintdef pg_get_viewdef random setseed
+        setval sleep_ms stats uuid uuidv4 uuidv7 vector_type write_log
+        """;
+    assertThat(found.values().stream().map(row -> String.valueOf(row.getFirst())))
+        .isNotEmpty()
+        .isSubsetOf(reviewed.split("\\s", -1));
   }
 }

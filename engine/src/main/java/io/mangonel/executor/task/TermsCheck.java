@@ -5,6 +5,8 @@ import io.mangonel.core.task.TaskOutcome;
 import io.mangonel.planner.stage.StageOutput;
 import io.mangonel.planner.stage.StagePlan;
 import io.mangonel.planner.stage.TaskTerms;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Holds a task's result and errors to its {@link TaskTerms}. */
 final class TermsCheck {
@@ -50,12 +52,18 @@ final class TermsCheck {
               "the statement exceeds your limit on memory or spill (see SHOW LIMITS): "
                   + message.lines().findFirst().orElse(""));
       case Failure.UserError(String message) when terms.concealed() ->
-          new Failure.UserError(TaskTerms.withheld(message));
+          new Failure.UserError(TaskTerms.withheld(message) + place(message));
       case Failure.Io(String message) when terms.concealed() ->
           new Failure.Io(TaskTerms.withheld(message));
       case Failure.InputChanged _ when terms.concealed() ->
           new Failure.InputChanged("", "a file of a view has changed");
       case Failure other -> other;
     };
+  }
+
+  /** Returns the line of the user's own text that {@link ErrorPlace} has appended, if any. */
+  private static String place(String message) {
+    Matcher line = Pattern.compile("\n\n?LINE \\d+: [^\n]*\n *\\^+\\z").matcher(message);
+    return line.find() ? line.group() : "";
   }
 }

@@ -6,6 +6,7 @@ import io.mangonel.planner.database.PlannerLimits;
 import io.mangonel.planner.database.RejectedException;
 import io.mangonel.planner.names.CatalogNames;
 import io.mangonel.planner.names.Definition;
+import io.mangonel.planner.names.Definitions;
 import io.mangonel.planner.names.FileReference;
 import io.mangonel.planner.names.ParsedStatement;
 import io.mangonel.planner.names.Reference;
@@ -49,6 +50,7 @@ final class ReadCheck {
   private final Set<List<Object>> expanded = new HashSet<>();
   private boolean concealed;
   private boolean question;
+  private boolean mistyped;
 
   /**
    * Where a text stands.
@@ -88,11 +90,20 @@ final class ReadCheck {
   }
 
   Permit permit() {
-    return new Permit(
-        reached.permitted(session.definitions(), session.schema()),
-        files.secrets(),
-        concealed,
-        question);
+    Definitions permitted = reached.permitted(session.definitions(), session.schema());
+    if (mistyped && user.isAdmin()) {
+      // The binder's error suggests one of the views that it has.
+      permitted =
+          permitted.and(
+              session.definitions().stream()
+                  .filter(
+                      each ->
+                          each.kind() == DefinitionKind.VIEW
+                              && !each.temporary()
+                              && !reached.views.containsKey(each))
+                  .toList());
+    }
+    return new Permit(permitted, files.secrets(), concealed, question);
   }
 
   /** Checks a statement that gives rows, which may be one about the catalogue. */
@@ -105,6 +116,16 @@ final class ReadCheck {
   void text(String sql, String home, @Nullable String directory)
       throws RejectedException, SQLException {
     check(sql, new Site(user, session, home, directory, null, true));
+  }
+
+  /** A variable is set while its connection still sees the names of another statement. */
+  void variable(String value) throws RejectedException, SQLException {
+    String sql = "SELECT " + value;
+    TextUses uses = uses(sql);
+    if (uses.doubt != null || !uses.tables.isEmpty() || !uses.functions.isEmpty()) {
+      throw DeniedException.because("a variable that is sent with a statement must be a constant");
+    }
+    requireUnderstood(sql, uses);
   }
 
   private TextUses uses(String sql) throws RejectedException, SQLException {
@@ -193,6 +214,12 @@ final class ReadCheck {
     for (Definition view : views) {
       view(view, table, site);
     }
+    mistyped |=
+        views.isEmpty()
+            && table.start() >= 0
+            && path.size() < 3
+            && !isFile(path)
+            && !site.names.shared();
     if (!views.isEmpty() || site.reader.isAdmin() || isFile(path)) {
       return;
     }

@@ -79,7 +79,7 @@ public final class StatementGuard {
     if (user.isAdmin()
         && asked.access.rights().grants().stream()
             .noneMatch(grant -> grant.privilege() == Privilege.OWNER)) {
-      return new Permit(all.and(UserMacros.of(user, false)), Set.of(), false, false);
+      return new Permit(UserMacros.addedTo(all, user, false), Set.of(), false, false);
     }
     Permit permit =
         Inspection.run(
@@ -101,7 +101,7 @@ public final class StatementGuard {
               ? all
               : Definitions.of(visible.outlined(all, asked.access, sql -> bound(sql, asked, bind)));
     }
-    return permit.with(permitted.and(UserMacros.of(user, permit.question())));
+    return permit.with(UserMacros.addedTo(permitted, user, permit.question()));
   }
 
   private Binding bound(String sql, Asked asked, BiFunction<String, Permit, Binding> bind) {
@@ -122,15 +122,7 @@ public final class StatementGuard {
       throws RejectedException, SQLException {
     for (var setting : asked.settings.entrySet()) {
       if (setting.getKey().startsWith(SessionSettings.VARIABLE_PREFIX)) {
-        if (Tokens.of(setting.getValue()).stream()
-            .anyMatch(token -> token.is("SELECT") || token.is("FROM"))) {
-          throw DeniedException.because(
-              "a variable that is sent with a statement must be a constant");
-        }
-        TokenCheck.requireConstant(
-            setting.getValue().replaceFirst("^CAST", ""),
-            "a variable that is sent with a statement");
-        check.text("SELECT " + setting.getValue(), asked.schema(), null);
+        check.variable(setting.getValue());
       }
     }
   }

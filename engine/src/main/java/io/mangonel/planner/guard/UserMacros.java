@@ -2,6 +2,7 @@ package io.mangonel.planner.guard;
 
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.names.Definition;
+import io.mangonel.planner.names.Definitions;
 import io.mangonel.planner.text.DefinitionKind;
 import io.mangonel.rights.Privileges;
 import java.util.ArrayList;
@@ -14,7 +15,8 @@ final class UserMacros {
 
   private UserMacros() {}
 
-  static List<Definition> of(Privileges user, boolean question) {
+  /** Adds them, except for those that an admin has defined in another way. */
+  static Definitions addedTo(Definitions others, Privileges user, boolean question) {
     var macros = new ArrayList<Definition>();
     String self = Sql.literal(user.self().name());
     for (String name : List.of("current_user", "session_user", "current_role", "user")) {
@@ -35,7 +37,12 @@ final class UserMacros {
               "(role_name, how) AS %s, (user_name, role_name, how) AS user_name = %s AND %1$s"
                   .formatted(member, self)));
     }
-    return macros;
+    macros.removeIf(
+        macro ->
+            new NameLookup(others, Definition.MAIN, true)
+                .find(List.of(macro.name()), macro.kind())
+                .isPresent());
+    return others.and(macros);
   }
 
   private static Definition macro(String name, String rest) {

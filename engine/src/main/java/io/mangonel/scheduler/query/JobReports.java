@@ -11,6 +11,7 @@ import io.mangonel.core.task.JobId;
 import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.stage.StagePlan;
+import io.mangonel.planner.stage.TaskTerms;
 import io.mangonel.scheduler.insight.JobHistories;
 import io.mangonel.scheduler.insight.JobHistory;
 import io.mangonel.scheduler.job.JobDirectory;
@@ -122,6 +123,19 @@ public final class JobReports {
     }
     Optional<JobDetail> ended = stored.ended(id).map(this::detail);
     return ended.isPresent() ? ended : foreign(id);
+  }
+
+  /**
+   * Returns a job as a user who is no admin sees it. The SQL and the counts of its stages would
+   * tell about rows that a view hides.
+   */
+  JobDetail restricted(JobDetail detail) {
+    boolean open =
+        jobs.find(detail.summary().id())
+            .flatMap(jobs::plan)
+            .filter(known -> !TaskTerms.of(known.plan().stages().getFirst()).concealed())
+            .isPresent();
+    return open ? detail : new JobDetail(detail.summary(), List.of(), null, JobHistory.View.NONE);
   }
 
   /** A job of another scheduler, as far as its commits tell. */

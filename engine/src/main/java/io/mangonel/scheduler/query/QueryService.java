@@ -292,6 +292,7 @@ public final class QueryService {
                 .job(job)
                 .or(() -> now.jobs.find(job).flatMap(_ -> now.reports.job(job)))
                 .filter(detail -> maySee(job, detail.summary().principal()))
+                .map(detail -> asker.admin() ? detail : now.reports.restricted(detail))
                 .<Answer<JobDetail>>map(Answer.Ok::new)
                 .orElseGet(() -> unknown(job)));
   }

@@ -350,9 +350,15 @@ final class OwnerScript {
 
   private static JobRequest request(Words w) {
     int size = Integer.parseInt(w.named("bytes", "8"));
+    var terms = new TreeMap<String, String>();
+    for (String term :
+        List.of(JobRequest.STANDING, JobRequest.RUNNING_JOBS, JobRequest.QUEUED_JOBS)) {
+      terms.put(term, w.named(term.substring(JobRequest.TERM.length()), ""));
+    }
+    terms.values().removeIf(String::isEmpty);
     return new JobRequest(
         w.named("sql", "x").repeat(size),
-        new TreeMap<>(),
+        terms,
         "/",
         w.named("session", "session"),
         w.named("principal", "alice"),
