@@ -79,6 +79,10 @@ record RightsRecord(Optional<StateBackend.Entry> entry, Rights rights) {
     if (kind == DefinitionKind.SCHEMA || !mine.owns(Securable.schema(schema))) {
       mine.requireOwner(object);
     }
-    return rights.without(object);
+    Rights left = rights.without(object);
+    // An attached catalogue is stored as a schema, and granted as a database.
+    return kind == DefinitionKind.SCHEMA
+        ? left.without(Securable.of(Securable.Kind.DATABASE, name))
+        : left;
   }
 }

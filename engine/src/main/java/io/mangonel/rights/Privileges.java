@@ -94,6 +94,14 @@ public final class Privileges {
         .toList();
   }
 
+  /** Returns the names of the usable secrets. */
+  public List<String> secrets() {
+    return rights.secrets().stream()
+        .filter(secret -> has(Privilege.USAGE, secret.securable()))
+        .map(StoredSecret::name)
+        .toList();
+  }
+
   public boolean owns(Securable object) {
     return admin
         || held.stream()

@@ -223,7 +223,6 @@ final class GrantsTest {
       Rows expected = Rows.ofPlainDuckDb(plain.toString(), TpchQueries.text(query));
       for (String mode : List.of("auto", "hash", "broadcast")) {
         assertThat(cluster.run("tess", "SET mangonel_join_mode = '" + mode + "'")).isEmpty();
-        long t0 = System.nanoTime(); // TMP
         JobId job = cluster.start("tess", TpchQueries.text(query));
         try (ResultStream rows =
             value(cluster.as("tess").openResult(job, TestCluster.ANSWER_WAIT_MS))) {
@@ -231,11 +230,27 @@ final class GrantsTest {
         }
         assertThat(value(cluster.as("tess").job(job)).stages()).isEmpty();
         JobDetail whole = value(cluster.as("tess").as(Identity.ANONYMOUS).job(job));
-        System.out.println(
-            "TMP " + query + mode + (System.nanoTime() - t0) / 1000000 + whole.fallback());
-        assertThat(whole.stages()).isNotEmpty();
+
+        assertThat(whole.fallback()).isNull();
+        assertThat(whole.stages())
+            .isNotEmpty()
+            .noneMatch(stage -> stage.sql().contains("CROSS JOIN"));
       }
     }
+  }
+
+  @Test
+  void aReadersComparisonStillPrunesPartitions() throws IOException {
+    cluster.admin(
+        "COPY base.people TO 'closed/by_id' (FORMAT parquet, PARTITION_BY id)",
+        "CREATE VIEW base.by_id AS FROM 'closed/by_id/*/*.parquet' WHERE who <> 'cy'",
+        "GRANT SELECT ON base.by_id TO bob");
+    Files.writeString(cluster.data.resolve("closed/by_id/id=3/z.parquet"), "no Parquet");
+    assertThat(
+            cluster.run(
+                "bob", "SELECT who FROM base.by_id WHERE id BETWEEN 2 AND 2 OR id IN (7, 8)"))
+        .isEqualTo("bob");
+    assertThat(cluster.run("bob", "SELECT who FROM base.by_id")).startsWith("!");
   }
 
   private static <T> T value(Answer<T> answer) {

@@ -56,13 +56,12 @@ public final class Inspection {
   }
 
   /** Returns the text with the paths that DuckDB will get. */
-  public String withAbsolutePaths(String sql, String directory)
+  public String withAbsolutePaths(String sql, Definitions catalogs, String directory)
       throws RejectedException, SQLException {
     var none =
         new DefinitionSet(here.parser, connection, Definitions.of(List.of()), Definition.MAIN);
-    // This rewriting opens no table, so it needs neither catalogues nor rights.
-    var context =
-        new StatementContext(new TreeMap<>(), Definitions.of(List.of()), "/", 0, Access.OPEN);
+    // This rewriting opens no table, so it needs no rights.
+    var context = new StatementContext(new TreeMap<>(), catalogs, "/", 0, Access.OPEN);
     return new Rewriting(directories(), here, connection, none, context, new ArrayList<>())
         .withAbsolutePaths(sql, parse(sql), directory)
         .edited();

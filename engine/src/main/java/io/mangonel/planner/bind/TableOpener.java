@@ -126,17 +126,20 @@ public final class TableOpener {
               context,
               table.keys().isEmpty() ? context.access()::requireRead : table::requireVended));
     }
-    // The statement's right to a file of metadata says nothing about the files around it.
-    boolean file = IcebergPaths.isMetadata(path);
-    String root = file ? path.replaceFirst("(/metadata)?/[^/]*$", "") : path;
-    if (file) {
-      context.access().requireRead(root);
-    }
+    String root = root(path);
     return paths.open(
         path,
         storage(root, context, context.access()::requireRead),
         options.get("version").orElse(""),
         options.get("allow_moved_paths").filter(List.of("true", "1")::contains).isPresent());
+  }
+
+  /**
+   * Returns the directory of a table that is named by its path or by a file of metadata. Its reader
+   * needs a right to all of it.
+   */
+  public static String root(String path) {
+    return IcebergPaths.isMetadata(path) ? path.replaceFirst("(/metadata)?/[^/]*$", "") : path;
   }
 
   private TableStorage storage(String root, StatementContext context, Consumer<String> outside) {

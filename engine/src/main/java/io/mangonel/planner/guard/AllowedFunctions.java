@@ -37,9 +37,6 @@ final class AllowedFunctions {
           "parquet_kv_metadata",
           "parquet_schema");
 
-  private static final Set<String> OF_TABLES =
-      Set.of("iceberg_scan", "iceberg_snapshots", "iceberg_metadata", "delta_scan");
-
   /** These scalar functions bind a text, or tell about statistics, storage or a task's SQL. */
   private static final Set<String> REVEALING =
       Set.of(
@@ -58,13 +55,7 @@ final class AllowedFunctions {
   }
 
   static boolean readsFiles(String name) {
-    return OF_FILES.contains(name)
-        || readsTable(name)
-        || FileFormats.canonicalFunction(name).isPresent();
-  }
-
-  static boolean readsTable(String name) {
-    return OF_TABLES.contains(name);
+    return OF_FILES.contains(name) || FileFormats.canonicalFunction(name).isPresent();
   }
 
   static boolean reveals(String name) {

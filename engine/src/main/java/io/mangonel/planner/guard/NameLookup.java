@@ -55,6 +55,8 @@ record NameLookup(Definitions definitions, String schema, boolean shared) {
   }
 
   static Securable securable(Definition definition) {
-    return Securable.defined(definition.kind(), definition.schema(), definition.name());
+    return definition.isAttached()
+        ? Securable.of(Securable.Kind.DATABASE, definition.name())
+        : Securable.defined(definition.kind(), definition.schema(), definition.name());
   }
 }

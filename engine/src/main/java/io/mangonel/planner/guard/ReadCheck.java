@@ -1,6 +1,7 @@
 package io.mangonel.planner.guard;
 
 import io.mangonel.planner.bind.Inspection;
+import io.mangonel.planner.bind.TableOpener;
 import io.mangonel.planner.database.LruCache;
 import io.mangonel.planner.database.PlannerLimits;
 import io.mangonel.planner.database.RejectedException;
@@ -10,6 +11,8 @@ import io.mangonel.planner.names.Definitions;
 import io.mangonel.planner.names.FileReference;
 import io.mangonel.planner.names.ParsedStatement;
 import io.mangonel.planner.names.Reference;
+import io.mangonel.planner.names.TableName;
+import io.mangonel.planner.source.DataDirectories;
 import io.mangonel.planner.source.FileFormats;
 import io.mangonel.planner.text.DefinitionKind;
 import io.mangonel.planner.text.ErrorText;
@@ -210,6 +213,9 @@ final class ReadCheck {
 
   private void table(TextUses.Table table, Site site) throws RejectedException, SQLException {
     List<String> path = table.path();
+    if (attached(path, site)) {
+      return;
+    }
     List<Definition> views = find(path, DefinitionKind.VIEW, site);
     for (Definition view : views) {
       view(view, table, site);
@@ -237,6 +243,23 @@ final class ReadCheck {
               : Inspection.unknownTable(
                   String.join(".", path), VisibleCatalog.of(session.definitions(), user)));
     }
+  }
+
+  /** Checks a table of an attached catalogue, and returns false for any other name. */
+  private boolean attached(List<String> path, Site site) {
+    if (path.size() < 3
+        || session.definitions().attached(path.getFirst()).isEmpty()
+        || (question && CatalogNames.isTable(new Reference(path.get(1), "")))) {
+      return false;
+    }
+    if (path.stream().anyMatch(part -> part.contains("/") || part.contains("\\"))) {
+      site.reader.requireAdmin("read a table whose name could be a path");
+    }
+    site.reader.require(
+        Privilege.SELECT, new Securable(Securable.Kind.VIEW, TableName.inThreeParts(path)));
+    // Only its catalogue knows where its files are.
+    files.secrets().addAll(site.reader.secrets());
+    return true;
   }
 
   private static boolean isFile(List<String> path) {
@@ -290,6 +313,9 @@ final class ReadCheck {
 
   private void call(TextUses.Call call, Site site) throws RejectedException, SQLException {
     String name = call.name();
+    if (FileFormats.isOfTable(name)) {
+      return; // DuckDB has no such function, so it reads only what the binder opens.
+    }
     if (site.reader.isAdmin()) {
       for (List<String> mention :
           AllowedFunctions.readsFiles(name) ? List.<List<String>>of() : call.mentions()) {
@@ -374,9 +400,20 @@ final class ReadCheck {
       throws RejectedException, SQLException {
     String directory = site.directory;
     boolean admin = site.reader.isAdmin();
+    parsed.names().forEach(name -> attached(name.parts(), site));
     for (FileReference file : parsed.files()) {
+      if (attached(file.attachedName(session.definitions()), site)) {
+        continue;
+      }
       for (String pattern : file.patterns()) {
         files.requireRead(site.reader, pattern, Objects.requireNonNullElse(directory, "/"));
+        if (FileFormats.isOfTable(file.function())) {
+          files.requireRead(
+              site.reader,
+              TableOpener.root(
+                  DataDirectories.resolved(pattern, Objects.requireNonNullElse(directory, "/"))),
+              "/");
+        }
       }
     }
     boolean rewritten =
@@ -384,7 +421,9 @@ final class ReadCheck {
     for (String path :
         written(
                 rewritten
-                    ? uses(inspection.withAbsolutePaths(sql, Objects.requireNonNull(directory)))
+                    ? uses(
+                        inspection.withAbsolutePaths(
+                            sql, session.definitions(), Objects.requireNonNull(directory)))
                     : uses)
             .toList()) {
       if (!admin && !FileRights.isAbsolute(path)) {
@@ -401,7 +440,9 @@ final class ReadCheck {
             .filter(ReadCheck::isFile)
             .map(List::getFirst),
         uses.calls.stream()
-            .filter(call -> AllowedFunctions.readsFiles(call.name()))
+            .filter(
+                call ->
+                    AllowedFunctions.readsFiles(call.name()) && !FileFormats.isOfTable(call.name()))
             .flatMap(call -> Objects.requireNonNullElse(call.texts(), List.<String>of()).stream()));
   }
 }

@@ -1,5 +1,6 @@
 package io.mangonel.planner.guard;
 
+import io.mangonel.planner.ir.Barrier;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.names.Definition;
 import io.mangonel.planner.text.DefinitionKind;
@@ -91,13 +92,8 @@ final class ViewVersion {
                     + (table.alias() ? "" : " AS " + Sql.identifier(table.path().getLast())));
           }
         });
-    String sql =
-        (secure ? Definition.SECURE : "")
-            + "CREATE VIEW "
-            + Sql.identifier(name)
-            + columns
-            + " AS "
-            + edits.edited();
+    String rows = secure ? Barrier.over(edits.edited()) : edits.edited();
+    String sql = "CREATE VIEW " + Sql.identifier(name) + columns + " AS " + rows;
     var made = new Definition(DefinitionKind.VIEW, view.schema(), name, sql, view.temporary());
     return view.looksAtFiles() ? made.lookingAtFiles() : made;
   }

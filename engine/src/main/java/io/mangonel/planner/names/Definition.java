@@ -20,9 +20,6 @@ public record Definition(
   /** What users call the database that all schemas are in. */
   public static final String DATABASE = "mangonel";
 
-  /** Starts the text of a secure view. Such a view is made for one statement, and never stored. */
-  public static final String SECURE = "/* secure */ ";
-
   /**
    * Starts the text of a view or macro whose files are looked at. Older versions wrote no such
    * comment, and skip it.
@@ -37,11 +34,6 @@ public record Definition(
             .anyMatch(token -> FileFormats.isText(token.value()) || token.is("QUERY"))
         ? new Definition(kind, schema, name, LOOKS + createSql, temporary)
         : this;
-  }
-
-  /** Returns whether DuckDB must keep its readers' expressions away from the rows that it drops. */
-  boolean isSecure() {
-    return createSql.startsWith(SECURE, looksAtFiles() ? LOOKS.length() : 0);
   }
 
   /** Returns whether this is an Iceberg catalogue. Versions without them see an empty schema. */

@@ -45,7 +45,7 @@ public record NeededDefinition(Definition definition, List<Body> bodies, String 
     sql.append(
         switch (definition.kind()) {
           case SCHEMA -> "SCHEMA ";
-          case VIEW -> definition.isSecure() ? "SECURE VIEW " : "VIEW ";
+          case VIEW -> "VIEW ";
           case MACRO, TABLE_MACRO -> "MACRO ";
           case TYPE -> "TYPE ";
         });

@@ -69,7 +69,11 @@ final class JoinPrinter {
   private Block inner(Join join, Block left) {
     Block start = left.phase == Phase.ROWS && !left.from.isEmpty() ? left : printer.nest(left);
     Block right = printer.block(join.right());
-    if (!right.soleSource || right.phase != Phase.ROWS) {
+    // A side that becomes a subquery takes its filters along.
+    if (!right.soleSource
+        || right.phase != Phase.ROWS
+        || !right.isStable()
+        || !fits(join, start, right)) {
       right = printer.nest(right);
     }
     List<String> where = List.copyOf(right.where);

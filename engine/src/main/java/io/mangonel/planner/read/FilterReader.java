@@ -1,6 +1,7 @@
 package io.mangonel.planner.read;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mangonel.planner.ir.Barrier;
 import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.DataType.Field;
@@ -46,7 +47,7 @@ final class FilterReader {
       condition(node, over).ifPresent(c -> addAll(c, conditions));
     }
     filters.end();
-    return conditions;
+    return Barrier.lifted(conditions);
   }
 
   private static void addAll(Expression condition, List<Expression> conditions) {

@@ -2,7 +2,6 @@ package io.mangonel.planner.read;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mangonel.planner.ir.Barrier;
-import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.SortKey;
@@ -111,9 +110,8 @@ final class OperatorReader {
       case "LOGICAL_FILTER" -> {
         List<Expression> conditions = expressions.readAll(fields.elements("expressions"));
         List<Integer> map = fields.indexes("projection_map");
-        yield Projections.map(new Relation.Filter(input, conditions), map);
+        yield Projections.map(new Relation.Filter(input, Barrier.lifted(conditions)), map);
       }
-      case "LOGICAL_SECURE_VIEW" -> secureView(fields, input);
       case "LOGICAL_PROJECTION" -> {
         fields.ignore("table_index");
         yield new Relation.Project(input, expressions.readAll(fields.elements("expressions")));
@@ -152,26 +150,6 @@ final class OperatorReader {
           new Relation.Sample(input, sample(new JsonObject(type, fields.get("sample_options"))));
       default -> throw new UnsupportedPlan("operator " + type);
     };
-  }
-
-  /** The fields only describe the view: the filters that they list are in its input, too. */
-  private static Relation secureView(JsonObject fields, Relation input) {
-    fields
-        .ignore(
-            "view_name",
-            "pushed_filters",
-            "has_source",
-            "source_name",
-            "source_types",
-            "source_filters")
-        .ignore("output_bindings", "output_expressions", "at_unit", "at_value")
-        .empty("has_at_clause");
-    return new Relation.Project(
-        input,
-        Columns.all(input.types()).stream()
-            .map(
-                column -> column.type().equals(ScanReader.PSEUDO) ? column : Barrier.around(column))
-            .toList());
   }
 
   private Relation values(JsonObject fields, List<Relation> inputs) {

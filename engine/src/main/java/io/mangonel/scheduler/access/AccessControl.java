@@ -9,6 +9,7 @@ import io.mangonel.identity.UserStore;
 import io.mangonel.planner.database.SessionSettings;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.names.Definition;
+import io.mangonel.planner.names.Definitions;
 import io.mangonel.rights.Access;
 import io.mangonel.rights.Asker;
 import io.mangonel.rights.DeniedException;
@@ -44,7 +45,8 @@ public final class AccessControl {
   }
 
   public List<List<String>> rows(AccessStatement.Show show, Asker asker) {
-    var names = new AccessNames(catalog.known(), users, Definition.MAIN, "/");
+    var names =
+        new AccessNames(catalog.known(), Definitions.of(List.of()), users, Definition.MAIN, "/");
     return new AccessListings(names, Privileges.of(names.rights(), asker)).rows(show);
   }
 
@@ -57,6 +59,7 @@ public final class AccessControl {
   public CatalogOutcome change(
       AccessStatement statement,
       JobRequest request,
+      Definitions catalogs,
       Access asked,
       BiConsumer<String, Access> trial) {
     boolean keyed = !request.idempotencyKey().isEmpty();
@@ -72,7 +75,7 @@ public final class AccessControl {
           if (keyed && known.rights().recent().contains(digest)) {
             return new Amendment(known.rights());
           }
-          var names = new AccessNames(known, users, schema, request.workingDirectory());
+          var names = new AccessNames(known, catalogs, users, schema, request.workingDirectory());
           var access = new Access(asked.asker(), known.rights(), asked.key());
           Amendment next =
               amendment(

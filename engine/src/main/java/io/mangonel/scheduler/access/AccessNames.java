@@ -4,6 +4,8 @@ import io.mangonel.catalog.Catalog;
 import io.mangonel.identity.UserStore;
 import io.mangonel.objectstore.ObjectUrl;
 import io.mangonel.planner.names.Definition;
+import io.mangonel.planner.names.Definitions;
+import io.mangonel.planner.names.TableName;
 import io.mangonel.planner.source.DataDirectories;
 import io.mangonel.planner.source.FileFormats;
 import io.mangonel.rights.DeniedException;
@@ -21,10 +23,12 @@ import java.util.stream.Stream;
 /**
  * Finds the users, roles and objects that a statement names, or throws {@link DeniedException}.
  *
+ * @param catalogs holds the attached catalogues, including those of the configuration
  * @param schema the session's
  * @param directory the base of relative paths
  */
-record AccessNames(Catalog.Known known, UserStore users, String schema, String directory) {
+record AccessNames(
+    Catalog.Known known, Definitions catalogs, UserStore users, String schema, String directory) {
   Rights rights() {
     return known.rights();
   }
@@ -103,12 +107,24 @@ record AccessNames(Catalog.Known known, UserStore users, String schema, String d
         }
       }
     }
-    var written = new Securable(kind, target.name());
-    throw new DeniedException("there is no shared " + written);
+    List<String> name = target.name();
+    if (catalogs.attached(name.getFirst()).isPresent()) {
+      if (kind == Kind.DATABASE && name.size() == 1) {
+        return new Securable(kind, name);
+      }
+      if (kind == Kind.SCHEMA && name.size() > 1) {
+        return Securable.of(kind, name.getFirst(), String.join(".", name.subList(1, name.size())));
+      }
+      if (kind == Kind.VIEW && name.size() > 2) {
+        return new Securable(kind, TableName.inThreeParts(name));
+      }
+    }
+    throw new DeniedException("there is no shared " + new Securable(kind, name));
   }
 
   private Stream<Securable> defined() {
     return known.definitions().stream()
+        .filter(each -> !each.isAttached())
         .map(each -> Securable.defined(each.kind(), each.schema(), each.name()));
   }
 

@@ -2,6 +2,7 @@ package io.mangonel.scheduler.query;
 
 import io.mangonel.planner.PlanResult;
 import io.mangonel.planner.database.SessionSettings;
+import io.mangonel.planner.names.Definitions;
 import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.text.Confidential;
 import io.mangonel.planner.text.DefinitionKind;
@@ -87,6 +88,7 @@ final class AccessSubmissions {
                                 .change(
                                     parsed,
                                     asked.request(),
+                                    Definitions.of(asked.definitions()),
                                     asked.access(),
                                     (sql, access) -> trial(statement, sql, access)))));
   }
