@@ -16,7 +16,11 @@ public final class KeyRing {
 
   private final LinkedHashMap<String, ScopedKeys> kept = new LinkedHashMap<>();
 
-  /** Gives the credentials that may fit a URL. */
+  /**
+   * Gives the credentials that may fit a URL. It is not static, because the exchange must not use
+   * them.
+   */
+  @SuppressWarnings("ThreadLocalUsage")
   private final InheritableThreadLocal<Function<String, List<ScopedKeys>>> current =
       new InheritableThreadLocal<>();
 

@@ -65,7 +65,10 @@ final class DurableRightsTest {
       bucket.put("in/b.csv", "n\n2\n");
       assertThat(cluster.run(GuardedCluster.ADMIN, read)).startsWith("!");
       cluster.admin(
-          "CREATE SECRET lake (TYPE s3, KEY_ID '%s', SECRET '%s', ENDPOINT '%s', USE_SSL false, URL_STYLE 'path', SCOPE ('%s', '%s'))"
+          """
+          CREATE SECRET lake (TYPE s3, KEY_ID '%s', SECRET '%s', ENDPOINT '%s', USE_SSL false,
+            URL_STYLE 'path', SCOPE ('%s', '%s'))
+          """
               .formatted(
                   TestBucket.KEYS.id(),
                   TestBucket.KEYS.secret(),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mangonel.core.task.JobId;
 import io.mangonel.identity.Identity;
 import io.mangonel.objectstore.StoreSettings;
+import io.mangonel.planner.ir.Barrier;
 import io.mangonel.planner.text.Confidential;
 import io.mangonel.planner.text.StatementHead;
 import io.mangonel.rights.sql.AccessParser;
@@ -240,17 +241,15 @@ final class GrantsTest {
   }
 
   @Test
-  void aReadersComparisonStillPrunesPartitions() throws IOException {
+  void aComparisonThatCannotFailReachesTheScanWithoutABarrier() {
     cluster.admin(
-        "COPY base.people TO 'closed/by_id' (FORMAT parquet, PARTITION_BY id)",
-        "CREATE VIEW base.by_id AS FROM 'closed/by_id/*/*.parquet' WHERE who <> 'cy'",
-        "GRANT SELECT ON base.by_id TO bob");
-    Files.writeString(cluster.data.resolve("closed/by_id/id=3/z.parquet"), "no Parquet");
-    assertThat(
-            cluster.run(
-                "bob", "SELECT who FROM base.by_id WHERE id BETWEEN 2 AND 2 OR id IN (7, 8)"))
-        .isEqualTo("bob");
-    assertThat(cluster.run("bob", "SELECT who FROM base.by_id")).startsWith("!");
+        "CREATE VIEW base.two AS FROM base.people WHERE who <> 'cy'",
+        "GRANT SELECT ON base.two TO bob");
+    JobId job =
+        cluster.start("bob", "SELECT who FROM base.two WHERE id BETWEEN 2 AND 3 OR id IN (7, 9)");
+    assertThat(cluster.result("bob", job)).isEqualTo("bob");
+    String sql = value(cluster.as("bob").as(Identity.ANONYMOUS).job(job)).stages().getFirst().sql();
+    assertThat(sql.substring(sql.indexOf("WHERE"))).contains("id").doesNotContain(Barrier.FUNCTION);
   }
 
   private static <T> T value(Answer<T> answer) {
