@@ -393,6 +393,7 @@ class AccessMatrixTest {
             .value();
     String result = "/api/jobs/" + old + "/result?wait_ms=30000";
     assertThat(cluster.send(SecureCluster.basic("root"), result, "").body()).contains("of old");
+    assertThat(cluster.audited("admin_access", old).path("user").asText()).isEqualTo("root");
     assertThat(cluster.send(SecureCluster.basic("ada"), result, "").body())
         .contains("there is no job");
     assertThat(cluster.audited("refusal", old).path("user").asText()).isEqualTo("ada");

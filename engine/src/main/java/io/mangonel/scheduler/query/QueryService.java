@@ -94,7 +94,13 @@ public final class QueryService {
   }
 
   private Optional<TrackedJob> find(Serving now, JobId job) {
-    return now.jobs.find(job).filter(found -> maySee(job, found.request().principal()));
+    Optional<TrackedJob> seen =
+        now.jobs.find(job).filter(found -> maySee(job, found.request().principal()));
+    String owner = seen.map(found -> found.request().principal()).orElse(asker.name());
+    if (!asker.isAnonymous() && !owner.equals(asker.name())) {
+      audit.write("admin_access", asker, line -> line.put("job", job.value()).put("owner", owner));
+    }
+    return seen;
   }
 
   private boolean maySee(JobId job, String owner) {
