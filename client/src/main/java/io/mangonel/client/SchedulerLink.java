@@ -237,9 +237,11 @@ public final class SchedulerLink implements AutoCloseable {
         VectorSchemaRoot root = stream.getRoot();
         for (int row = 0; row < root.getRowCount(); row++) {
           byte[] schema = ((VarBinaryVector) root.getVector("table_schema")).get(row);
+          String catalog = text(root, "catalog_name", row);
           tables.add(
               new TableEntry(
-                  text(root, "db_schema_name", row),
+                  (catalog.isEmpty() || catalog.equals("mangonel") ? "" : catalog + ".")
+                      + text(root, "db_schema_name", row),
                   text(root, "table_name", row),
                   text(root, "table_type", row),
                   columns(schema)));

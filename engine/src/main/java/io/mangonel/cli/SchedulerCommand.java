@@ -2,6 +2,7 @@ package io.mangonel.cli;
 
 import io.mangonel.cli.logs.LogOptions;
 import io.mangonel.cli.logs.ServerLogging;
+import io.mangonel.cli.options.AttachOptions;
 import io.mangonel.cli.options.CommandFailure;
 import io.mangonel.cli.options.DataOptions;
 import io.mangonel.cli.options.DirectoryOptions;
@@ -54,6 +55,7 @@ final class SchedulerCommand implements Callable<Integer> {
   @Mixin private JobOptions jobs = new JobOptions();
   @Mixin private EtcdOptions etcd = new EtcdOptions();
   @Mixin private TimeZoneOptions timeZone = new TimeZoneOptions();
+  @Mixin private AttachOptions attach = new AttachOptions();
   @Mixin private Lifetime lifetime = new Lifetime();
 
   @Option(
@@ -70,6 +72,7 @@ final class SchedulerCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     String bind = listen.checkedBind();
+    var catalogs = attach.checked();
     SchedulerConfig config =
         config(bind, ports.port(), checkedState(state), data.checked(), jobs)
             .withEtcd(etcd.settings())
@@ -80,6 +83,7 @@ final class SchedulerCommand implements Callable<Integer> {
     ServerLogging.toFile(logs, directory, "scheduler");
     cold.ifPresent(why -> LOG.warn("the first takeover may be slower than others: {}", why));
     SchedulerProcess process = SchedulerProcess.start(config, ports);
+    process.attach(catalogs);
     System.out.println(process.readyLine());
     lifetime.await(process);
     return 0;

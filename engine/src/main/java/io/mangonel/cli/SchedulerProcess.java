@@ -4,10 +4,13 @@ import io.mangonel.cli.options.CommandFailure;
 import io.mangonel.cli.options.PortOptions;
 import io.mangonel.flightsql.FlightSqlService;
 import io.mangonel.login.Logins;
+import io.mangonel.planner.names.Definition;
 import io.mangonel.postgres.PgServer;
 import io.mangonel.postgres.frame.PgLimits;
 import io.mangonel.scheduler.SchedulerConfig;
 import io.mangonel.scheduler.SchedulerServer;
+import io.mangonel.scheduler.query.Answer;
+import io.mangonel.state.StateException;
 import io.mangonel.tls.NodeTls;
 import io.mangonel.web.WebServer;
 import io.mangonel.wire.HostPort;
@@ -118,6 +121,27 @@ final class SchedulerProcess implements AutoCloseable {
     } catch (IOException e) {
       process.close();
       throw CommandFailure.failed("cannot serve HTTP on port " + httpPort + ": " + e.getMessage());
+    }
+  }
+
+  /** Attaches the configured catalogues, or closes the scheduler and fails. */
+  void attach(List<Definition> catalogs) {
+    for (Definition catalog : catalogs) {
+      String problem;
+      try {
+        problem =
+            switch (server.queries().attach(catalog)) {
+              case Answer.Ok<?> _ -> "";
+              case Answer.UserFault<?>(String why) -> why;
+              case Answer<?> _ -> "the state store is busy; start again";
+            };
+      } catch (StateException unanswered) {
+        problem = "the state store does not answer";
+      }
+      if (!problem.isEmpty()) {
+        close();
+        throw CommandFailure.failed("--attach: " + problem);
+      }
     }
   }
 

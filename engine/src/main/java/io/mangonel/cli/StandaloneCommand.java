@@ -2,6 +2,7 @@ package io.mangonel.cli;
 
 import io.mangonel.cli.logs.LogOptions;
 import io.mangonel.cli.logs.ServerLogging;
+import io.mangonel.cli.options.AttachOptions;
 import io.mangonel.cli.options.DataOptions;
 import io.mangonel.cli.options.DirectoryOptions;
 import io.mangonel.cli.options.EngineOptions;
@@ -57,6 +58,7 @@ final class StandaloneCommand implements Callable<Integer> {
   @Mixin private JobOptions jobs = new JobOptions();
   @Mixin private EtcdOptions etcd = new EtcdOptions();
   @Mixin private TimeZoneOptions timeZone = new TimeZoneOptions();
+  @Mixin private AttachOptions attach = new AttachOptions();
   @Mixin private Lifetime lifetime = new Lifetime();
 
   @Option(
@@ -81,6 +83,7 @@ final class StandaloneCommand implements Callable<Integer> {
   public Integer call() {
     OptionRanges.executors(executors);
     String bind = listen.checkedBind();
+    var catalogs = attach.checked();
     List<Path> dataDirectories = data.checkedOrCurrent();
     StoreSettings stores = exchange.addTo(data.stores(), state);
     String zone = timeZone.checked();
@@ -112,6 +115,7 @@ final class StandaloneCommand implements Callable<Integer> {
         each.memoryBytes() >> 20,
         dataDirectories);
     SchedulerProcess scheduler = SchedulerProcess.start(config, ports);
+    scheduler.attach(catalogs);
     EmbeddedCluster cluster = EmbeddedCluster.start(scheduler, each, dataDirectories, stores);
     // Scripts read this line, so it names only the ports that they know of.
     String ready = scheduler.readyLine();

@@ -1,5 +1,10 @@
 package io.mangonel.flightsql;
 
+import com.google.common.base.Suppliers;
+import io.mangonel.planner.bind.TypeText;
+import io.mangonel.planner.carrier.ClientType;
+import io.mangonel.planner.iceberg.AttachedNames;
+import io.mangonel.planner.iceberg.AttachedTable;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.names.Definition;
 import io.mangonel.planner.stage.QueryPlan.ResultColumn;
@@ -14,9 +19,12 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.arrow.flight.FlightProducer.ServerStreamListener;
 import org.apache.arrow.flight.sql.FlightSqlColumnMetadata;
 import org.apache.arrow.flight.sql.FlightSqlProducer.Schemas;
@@ -31,13 +39,17 @@ import org.apache.arrow.vector.types.pojo.FieldType;
 import org.apache.arrow.vector.types.pojo.Schema;
 
 /**
- * Lists the one catalogue, its schemas and their views. Statements accept the names that a client
- * builds from these parts.
+ * Lists the catalogues, their schemas, and their views and tables. Statements accept the names that
+ * a client builds from these parts.
  */
 final class MetadataCommands {
   private static final String VIEW = "VIEW";
   private static final String TEMPORARY = "LOCAL TEMPORARY";
-  private static final List<String> TABLE_TYPES = List.of(TEMPORARY, VIEW);
+  private static final String TABLE = "TABLE";
+
+  /** A view, or a table of an attached catalogue. */
+  private record Listed(
+      String catalog, String schema, String name, String type, Supplier<Schema> columns) {}
 
   private final QueryService queries;
   private final ResultSchemas schemas;
@@ -53,12 +65,20 @@ final class MetadataCommands {
   }
 
   void sendCatalogs(ServerStreamListener listener) {
+    List<String> names =
+        Stream.concat(
+                Stream.of(Definition.DATABASE),
+                definitions().stream().filter(Definition::isAttached).map(Definition::name))
+            .sorted()
+            .toList();
     sender.send(
         Schemas.GET_CATALOGS_SCHEMA,
         listener,
         root -> {
-          text(root, "catalog_name", 0, Definition.DATABASE);
-          root.setRowCount(1);
+          for (int row = 0; row < names.size(); row++) {
+            text(root, "catalog_name", row, names.get(row));
+          }
+          root.setRowCount(names.size());
         });
   }
 
@@ -67,38 +87,55 @@ final class MetadataCommands {
         command.hasDbSchemaFilterPattern()
             ? like(command.getDbSchemaFilterPattern())
             : name -> true;
-    boolean here = !command.hasCatalog() || isHere(command.getCatalog());
+
     var names = new TreeSet<String>(List.of(Definition.MAIN));
     definitions().stream()
-        .filter(each -> each.kind() == DefinitionKind.SCHEMA)
+        .filter(each -> each.kind() == DefinitionKind.SCHEMA && !each.isAttached())
         .forEach(each -> names.add(each.name()));
-    List<String> found = here ? names.stream().filter(wanted).toList() : List.of();
+    var catalogs = new TreeMap<>(attached(command.getCatalog(), _ -> false).namespaces());
+    catalogs.put(Definition.DATABASE, List.copyOf(names));
+    List<List<String>> found =
+        catalogs.entrySet().stream()
+            .filter(
+                catalog ->
+                    !command.hasCatalog()
+                        || command.getCatalog().equalsIgnoreCase(catalog.getKey()))
+            .flatMap(
+                catalog ->
+                    catalog.getValue().stream()
+                        .filter(wanted)
+                        .map(schema -> List.of(catalog.getKey(), schema)))
+            .toList();
     sender.send(
         Schemas.GET_SCHEMAS_SCHEMA,
         listener,
         root -> {
           for (int row = 0; row < found.size(); row++) {
-            text(root, "catalog_name", row, Definition.DATABASE);
-            text(root, "db_schema_name", row, found.get(row));
+            text(root, "catalog_name", row, found.get(row).getFirst());
+            text(root, "db_schema_name", row, found.get(row).getLast());
           }
           root.setRowCount(found.size());
         });
   }
 
   void sendTableTypes(ServerStreamListener listener) {
+    List<String> types =
+        definitions().stream().anyMatch(Definition::isAttached)
+            ? List.of(TEMPORARY, TABLE, VIEW)
+            : List.of(TEMPORARY, VIEW);
     sender.send(
         Schemas.GET_TABLE_TYPES_SCHEMA,
         listener,
         root -> {
-          for (int row = 0; row < TABLE_TYPES.size(); row++) {
-            text(root, "table_type", row, TABLE_TYPES.get(row));
+          for (int row = 0; row < types.size(); row++) {
+            text(root, "table_type", row, types.get(row));
           }
-          root.setRowCount(TABLE_TYPES.size());
+          root.setRowCount(types.size());
         });
   }
 
   void sendTables(CommandGetTables command, ServerStreamListener listener) {
-    List<Definition> views = wantedViews(command);
+    List<Listed> views = wanted(command);
     Schema schema =
         command.getIncludeSchema()
             ? Schemas.GET_TABLES_SCHEMA
@@ -108,14 +145,14 @@ final class MetadataCommands {
         listener,
         root -> {
           for (int row = 0; row < views.size(); row++) {
-            Definition view = views.get(row);
-            text(root, "catalog_name", row, Definition.DATABASE);
+            Listed view = views.get(row);
+            text(root, "catalog_name", row, view.catalog());
             text(root, "db_schema_name", row, view.schema());
             text(root, "table_name", row, view.name());
-            text(root, "table_type", row, type(view));
+            text(root, "table_type", row, view.type());
             if (command.getIncludeSchema()) {
               ((VarBinaryVector) root.getVector("table_schema"))
-                  .setSafe(row, SchemaBytes.encode(columns(view)));
+                  .setSafe(row, SchemaBytes.encode(view.columns().get()));
             }
           }
           root.setRowCount(views.size());
@@ -131,9 +168,10 @@ final class MetadataCommands {
     return view.temporary() ? TEMPORARY : VIEW;
   }
 
-  /** An empty name asks for objects without a catalogue, and there are none. */
-  private static boolean isHere(String catalog) {
-    return catalog.equalsIgnoreCase(Definition.DATABASE);
+  private AttachedNames attached(String catalog, Predicate<AttachedTable> described) {
+    return catalog.equalsIgnoreCase(Definition.DATABASE)
+        ? AttachedNames.NONE
+        : FlightCalls.value(queries.attached(request(""), described));
   }
 
   private List<Definition> definitions() {
@@ -144,10 +182,7 @@ final class MetadataCommands {
     return Caller.current().request(StatementCommands.Text.of(sql), defaultDirectory);
   }
 
-  private List<Definition> wantedViews(CommandGetTables command) {
-    if (command.hasCatalog() && !isHere(command.getCatalog())) {
-      return List.of();
-    }
+  private List<Listed> wanted(CommandGetTables command) {
     Predicate<String> schema =
         command.hasDbSchemaFilterPattern()
             ? like(command.getDbSchemaFilterPattern())
@@ -157,14 +192,48 @@ final class MetadataCommands {
             ? like(command.getTableNameFilterPattern())
             : any -> true;
     List<String> types = command.getTableTypesList();
-    return definitions().stream()
-        .filter(each -> each.kind() == DefinitionKind.VIEW)
-        .filter(each -> types.isEmpty() || types.contains(type(each)))
+    Supplier<String> zone =
+        Suppliers.memoize(
+            () -> FlightCalls.value(queries.describe(request("SELECT 1"))).timeZone());
+    Stream<Listed> tables =
+        attached(
+                command.getCatalog(),
+                table ->
+                    command.getIncludeSchema()
+                        && schema.test(table.namespace())
+                        && name.test(table.name()))
+            .tables()
+            .stream()
+            .map(
+                table ->
+                    new Listed(
+                        table.catalog(),
+                        table.namespace(),
+                        table.name(),
+                        TABLE,
+                        () -> columns(table, zone.get())));
+    Stream<Listed> views =
+        definitions().stream()
+            .filter(each -> each.kind() == DefinitionKind.VIEW)
+            .map(
+                view ->
+                    new Listed(
+                        Definition.DATABASE,
+                        view.schema(),
+                        view.name(),
+                        type(view),
+                        () -> columns(view)));
+    // An empty name asks for objects without a catalogue, and there are none.
+    return Stream.concat(views, tables)
+        .filter(
+            each -> !command.hasCatalog() || command.getCatalog().equalsIgnoreCase(each.catalog()))
+        .filter(each -> types.isEmpty() || types.contains(each.type()))
         .filter(each -> schema.test(each.schema()) && name.test(each.name()))
         .sorted(
-            Comparator.comparing(Definition::schema)
-                .thenComparing(Definition::name)
-                .thenComparing(MetadataCommands::type))
+            Comparator.comparing(Listed::catalog)
+                .thenComparing(Listed::schema)
+                .thenComparing(Listed::name)
+                .thenComparing(Listed::type))
         .toList();
   }
 
@@ -177,22 +246,44 @@ final class MetadataCommands {
       return new Schema(List.of());
     }
     Submission.Header header = FlightCalls.value(described);
+    return columns(
+        List.of(Definition.DATABASE, view.schema(), view.name()),
+        header.columns(),
+        header.timeZone());
+  }
+
+  private Schema columns(AttachedTable table, String zone) {
+    return columns(
+        List.of(table.catalog(), table.namespace(), table.name()),
+        table.columns().stream()
+            .map(
+                column ->
+                    new ResultColumn(
+                        column.name(),
+                        column.type(),
+                        ClientType.of(TypeText.parse(column.type())).sql()))
+            .toList(),
+        zone);
+  }
+
+  private Schema columns(List<String> table, List<ResultColumn> columns, String zone) {
     List<Field> fields = new ArrayList<>();
-    for (ResultColumn column : header.columns()) {
-      Field field = schemas.field(column.name(), column.clientType(), header.timeZone());
-      var type = new FieldType(true, field.getType(), null, metadata(view, column, field));
+    for (ResultColumn column : columns) {
+      Field field = schemas.field(column.name(), column.clientType(), zone);
+      var type = new FieldType(true, field.getType(), null, metadata(table, column, field));
       fields.add(new Field(column.name(), type, field.getChildren()));
     }
     return new Schema(fields);
   }
 
   /** Returns the column metadata that drivers show. */
-  private static Map<String, String> metadata(Definition view, ResultColumn column, Field field) {
+  private static Map<String, String> metadata(
+      List<String> table, ResultColumn column, Field field) {
     var metadata =
         new FlightSqlColumnMetadata.Builder()
-            .catalogName(Definition.DATABASE)
-            .schemaName(view.schema())
-            .tableName(view.name())
+            .catalogName(table.get(0))
+            .schemaName(table.get(1))
+            .tableName(table.get(2))
             .typeName(column.type())
             .isAutoIncrement(false)
             .isCaseSensitive(column.type().equals("VARCHAR"))

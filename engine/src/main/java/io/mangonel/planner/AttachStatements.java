@@ -2,6 +2,7 @@ package io.mangonel.planner;
 
 import io.mangonel.planner.bind.StatementBinder;
 import io.mangonel.planner.iceberg.Attachment;
+import io.mangonel.planner.table.TableException;
 import io.mangonel.planner.text.DefinitionKind;
 import io.mangonel.planner.text.StatementHead;
 import io.mangonel.planner.text.Token;
@@ -15,7 +16,7 @@ import java.util.stream.Collectors;
 /**
  * Plans ATTACH and DETACH. A catalogue is stored like a schema, and shares its names with schemas.
  */
-final class AttachStatements {
+public final class AttachStatements {
   private AttachStatements() {}
 
   static PlanResult plan(StatementBinder binder, PlanRequest request) {
@@ -27,13 +28,18 @@ final class AttachStatements {
     return tokens.getFirst().is("ATTACH") ? attach(binder, request) : detach(tokens, request);
   }
 
-  private static PlanResult attach(StatementBinder binder, PlanRequest request) {
-    var attachment = Attachment.parse(request.sql());
-    if (new DefinitionStatements(binder, request)
-            .createSchema(new StatementHead.CreateSchema(attachment.name(), false))
+  /** Reads an ATTACH, and throws a {@link TableException} if it or its name is wrong. */
+  public static Attachment parse(String sql) {
+    var attachment = Attachment.parse(sql);
+    if (DefinitionStatements.createSchema(new StatementHead.CreateSchema(attachment.name(), false))
         instanceof PlanResult.Rejected(String why)) {
-      return new PlanResult.Rejected("a catalogue is named like a schema, and " + why);
+      throw new TableException("a catalogue is named like a schema, and " + why);
     }
+    return attachment;
+  }
+
+  private static PlanResult attach(StatementBinder binder, PlanRequest request) {
+    Attachment attachment = parse(request.sql());
     if (request.definitions().attached(attachment.name()).isPresent()) {
       return attachment.ifNotExists()
           ? new PlanResult.Done()

@@ -1,5 +1,6 @@
 package io.mangonel.planner;
 
+import io.mangonel.planner.bind.AttachedDatabases;
 import io.mangonel.planner.bind.Binding;
 import io.mangonel.planner.bind.Binding.Invalid;
 import io.mangonel.planner.bind.CatalogDatabase;
@@ -44,7 +45,11 @@ final class CatalogQuestions implements AutoCloseable {
       String reads = question.reads();
       return Optional.of(
           reads == null
-              ? catalog.answer(question.statement(), context, view -> ownColumns(view, context))
+              ? catalog.answer(
+                  question.statement(),
+                  context,
+                  AttachedDatabases.neededBy(statement, binder, context),
+                  view -> ownColumns(view, context))
               : new Rows(
                   List.of(),
                   List.of(),

@@ -45,7 +45,7 @@ final class DefinitionStatements {
     this.request = request;
   }
 
-  PlanResult createSchema(StatementHead.CreateSchema head) {
+  static PlanResult createSchema(StatementHead.CreateSchema head) {
     String lower = head.name().toLowerCase(Locale.ROOT);
     if (lower.equals(Definition.MAIN)) {
       return head.ifNotExists()

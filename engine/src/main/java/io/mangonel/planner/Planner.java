@@ -168,7 +168,7 @@ public final class Planner implements AutoCloseable {
       case StatementHead.CreateView view ->
           definitions(request).createView(view, statement(request.sql(), view.bodyStart()));
       case StatementHead.CreateMacro macro -> definitions(request).createMacro(macro);
-      case StatementHead.CreateSchema schema -> definitions(request).createSchema(schema);
+      case StatementHead.CreateSchema schema -> DefinitionStatements.createSchema(schema);
       case StatementHead.CreateType type -> definitions(request).createType(type);
       case StatementHead.Drop drop -> definitions(request).drop(drop);
       case StatementHead.Transaction(var step) -> new PlanResult.Transaction(step);

@@ -44,32 +44,32 @@ public record Access(Asker asker, Rights rights, ClusterKey key) {
   }
 
   /**
-   * Returns the options of a secret that the user may use.
-   *
-   * @param name empty for the user's own secret of this type, or else one that is granted to them
+   * Returns the options of the user's own secret for a server, or else of one that is granted to
+   * them.
    */
-  public Optional<Map<String, String>> secret(String type, String name) {
+  public Optional<Map<String, String>> secret(String type, String url) {
+    return identities(type)
+        .map(secret -> secret.open(key))
+        .filter(options -> options.getOrDefault("endpoint", "").replaceFirst("/+$", "").equals(url))
+        .findFirst();
+  }
+
+  /** Returns the secrets by which the user is known to other servers, their own first. */
+  public Stream<StoredSecret> identities(String type) {
     Privileges mine = privileges();
     Stream<StoredSecret> ofType =
         rights.secrets().stream().filter(secret -> secret.type().equalsIgnoreCase(type));
-    if (!name.isEmpty()) {
-      Optional<StoredSecret> named =
-          ofType.filter(secret -> secret.name().equalsIgnoreCase(name)).findAny();
-      named.ifPresent(secret -> mine.require(Privilege.USAGE, secret.securable()));
-      return named.map(secret -> secret.open(key));
-    }
     // An admin may use every secret, but must not be given another user's identity by default.
     return ofType
         .filter(
             secret ->
                 mine.grants().stream().anyMatch(grant -> grant.on().equals(secret.securable()))
                     || (mine.isAdmin() && rights.owner(secret.securable()).isEmpty()))
-        .min(
+        .sorted(
             Comparator.comparing(
                     (StoredSecret secret) ->
                         !rights.owner(secret.securable()).equals(Optional.of(mine.self())))
-                .thenComparing(StoredSecret::name))
-        .map(secret -> secret.open(key));
+                .thenComparing(StoredSecret::name));
   }
 
   /** Returns the options of a secret that an admin has named for everybody. No right is checked. */

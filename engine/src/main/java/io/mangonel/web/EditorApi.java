@@ -8,6 +8,7 @@ import io.mangonel.planner.completion.Completion;
 import io.mangonel.planner.completion.Completions;
 import io.mangonel.planner.completion.Place;
 import io.mangonel.planner.completion.Vocabulary;
+import io.mangonel.planner.iceberg.AttachedNames;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.names.Definition;
 import io.mangonel.planner.source.DataDirectories;
@@ -28,6 +29,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.duckdb.DuckDBConnection;
 
 /**
@@ -72,7 +75,10 @@ final class EditorApi {
   private String qualifier(Definition view) {
     return view.temporary() || view.schema().equals(Definition.MAIN)
         ? ""
-        : written(view.schema()) + ".";
+        : Stream.of(view.schema().split("\\.", -1))
+                .map(this::written)
+                .collect(Collectors.joining("."))
+            + ".";
   }
 
   /** The name as a statement has it: in quotes unless it is a plain word and no keyword. */
@@ -163,7 +169,7 @@ final class EditorApi {
           .then(
               all ->
                   new Answer.Ok<>(
-                      all.stream()
+                      Stream.concat(all.stream(), attached(all, asker))
                           .filter(one -> one.kind() == DefinitionKind.VIEW)
                           .sorted(order)
                           .toList()));
@@ -173,7 +179,7 @@ final class EditorApi {
   }
 
   private static String source(Definition view) {
-    return (view.temporary() ? "" : Sql.identifier(view.schema()) + ".")
+    return (view.temporary() ? "" : Sql.identifier(view.schema()).replace(".", "\".\"") + ".")
         + Sql.identifier(view.name());
   }
 
@@ -181,6 +187,23 @@ final class EditorApi {
     return queries
         .describe(request("FROM " + source, asker))
         .then(header -> new Answer.Ok<>(header.columns()));
+  }
+
+  /** The page shows the tables of a catalogue like views of a schema {@code lake.sales}. */
+  private Stream<Definition> attached(List<Definition> all, Asker asker) {
+    return all.stream().anyMatch(Definition::isAttached)
+            && queries.attached(request("", asker), _ -> false)
+                instanceof Answer.Ok<AttachedNames>(var names)
+        ? names.tables().stream()
+            .map(
+                table ->
+                    new Definition(
+                        DefinitionKind.VIEW,
+                        table.catalog() + "." + table.namespace(),
+                        table.name(),
+                        "",
+                        false))
+        : Stream.empty();
   }
 
   private StatementRequest request(String sql, Asker asker) {
@@ -233,7 +256,7 @@ final class EditorApi {
 
     @Override
     public List<String> tables() {
-      return views.stream().map(Definition::name).toList();
+      return views.stream().map(view -> Vocabulary.tableName(view.schema(), view.name())).toList();
     }
 
     @Override

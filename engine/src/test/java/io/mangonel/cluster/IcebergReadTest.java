@@ -101,7 +101,9 @@ class IcebergReadTest {
     lake.assertSame("SELECT count(*) FROM $t", scan, table.expected());
     lake.assertSame(digest + ", range(1)", scan, table.expected());
     String join =
-        "SELECT a.%2$s, count(*), max(b.%4$s) FROM $t a JOIN $t b USING (%1$s) WHERE a.%3$s > '1969-12-10' AND b.%2$s > 0 GROUP BY 1"
+        """
+        SELECT a.%2$s, count(*), max(b.%4$s) FROM $t a JOIN $t b USING (%1$s)
+        WHERE a.%3$s > '1969-12-10' AND b.%2$s > 0 GROUP BY 1"""
             .formatted(names);
     for (String mode : List.of("auto", "hash", "broadcast")) {
       assertThat(lake.rows(join.replace("$t", scan), mode))

@@ -91,6 +91,8 @@ public final class ServerLogging {
     root(context).setLevel(Level.WARN);
     // It warns of each failed call; ours say what came of it.
     context.getLogger("io.etcd.jetcd").setLevel(Level.ERROR);
+    // It warns whenever a table without a checkpoint is read.
+    context.getLogger("io.delta").setLevel(Level.ERROR);
     context
         .getLogger("io.mangonel")
         .setLevel(Level.toLevel(options.level().name().toUpperCase(Locale.ROOT)));

@@ -43,7 +43,9 @@ final class ShellVocabulary implements Vocabulary {
 
   @Override
   public List<String> tables() {
-    return entries().stream().map(TableEntry::name).toList();
+    return entries().stream()
+        .map(table -> Vocabulary.tableName(table.schema(), table.name()))
+        .toList();
   }
 
   private List<TableEntry> entries() {

@@ -5,6 +5,7 @@ import io.mangonel.planner.bind.StatementBinder.Rows;
 import io.mangonel.planner.database.Errors;
 import io.mangonel.planner.database.PlannerLimits;
 import io.mangonel.planner.database.PlanningConnection;
+import io.mangonel.planner.iceberg.AttachedNames;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.names.Definition;
 import io.mangonel.planner.source.DataDirectories;
@@ -34,6 +35,7 @@ public final class CatalogDatabase implements AutoCloseable {
   private final List<Path> dataDirectories;
   private final Set<Definition> applied = new LinkedHashSet<>();
   private @Nullable PlanningConnection connection;
+  private AttachedDatabases attached = new AttachedDatabases();
 
   /**
    * @param dataDirectories where views may look for their files
@@ -49,14 +51,22 @@ public final class CatalogDatabase implements AutoCloseable {
    *     others
    */
   public synchronized Rows answer(
-      String sql, StatementContext context, Function<Definition, List<Column>> ownColumns) {
+      String sql,
+      StatementContext context,
+      AttachedNames names,
+      Function<Definition, List<Column>> ownColumns) {
     try {
       PlanningConnection open = connection == null ? open() : connection;
       connection = open;
-      update(open, context.definitions(), ownColumns);
+      update(
+          open,
+          context.definitions().stream().filter(each -> !each.isAttached()).toList(),
+          ownColumns);
+      attached.show(open, names);
       open.apply(context.settings());
       open.execute("SET schema = " + Sql.literal("mangonel." + quoted(context.currentSchema())));
-      return bounded(open, sql);
+      Rows answer = bounded(open, sql);
+      return new Rows(answer.columns(), answer.rows(), answer.invalid(), names.notices());
     } catch (SQLException e) {
       if (Errors.isFatal(e)) {
         close();
@@ -253,6 +263,7 @@ public final class CatalogDatabase implements AutoCloseable {
     PlanningConnection open = connection;
     connection = null;
     applied.clear();
+    attached = new AttachedDatabases();
     if (open != null) {
       try {
         open.close();

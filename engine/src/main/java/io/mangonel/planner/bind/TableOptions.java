@@ -57,7 +57,11 @@ record TableOptions(Map<String, String> values) {
 
   private static String value(
       String expression, PlanningDatabase database, StatementContext context) {
-    if (Tokens.of(expression).stream()
+    List<Token> tokens = Tokens.of(expression);
+    if (tokens.size() == 1 && expression.matches("'[^']*'|\\d+|true|false")) {
+      return tokens.getFirst().value();
+    }
+    if (tokens.stream()
         .anyMatch(
             token ->
                 StatementHead.QUERY_KEYWORDS.stream().anyMatch(token::is)

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Finds the names, keywords and files that fit the word at the cursor. */
@@ -43,11 +44,34 @@ public final class Completions {
       case Place.Setting(String word) ->
           fitting(List.of(SessionSettings.allowedNames().split(", ")), word, " ", "settings");
       case Place.Table(boolean quoted, String word) ->
-          fitting(names(vocabulary.tables(), quoted), word, quoted ? "\"" : " ", "tables");
+          fitting(
+              vocabulary.tables().stream()
+                  .filter(name -> quoted || name.matches("[A-Za-z_]\\w*((\\.[A-Za-z_]\\w*){2,})?"))
+                  .toList(),
+              word,
+              quoted ? "\"" : " ",
+              "tables");
       case Place.Member(String qualifier, String word) ->
-          fitting(names(columns(statement, qualifier), false), word, "", "columns");
+          Stream.concat(
+                  fitting(names(below(qualifier), false), word, "", "tables").stream(),
+                  fitting(names(columns(statement, qualifier), false), word, "", "columns")
+                      .stream())
+              .toList();
       case Place.Anything(boolean quoted, String word) -> anything(statement, quoted, word);
     };
+  }
+
+  /** Returns the parts that follow a catalogue or a namespace in the names of tables. */
+  private List<String> below(String qualifier) {
+    return vocabulary.tables().stream()
+        .map(name -> name.split("\\.", -1))
+        .flatMap(
+            parts ->
+                IntStream.range(1, parts.length)
+                    .filter(i -> parts[i - 1].equalsIgnoreCase(qualifier))
+                    .mapToObj(i -> parts[i]))
+        .distinct()
+        .toList();
   }
 
   private static List<String> valuesOf(String setting) {

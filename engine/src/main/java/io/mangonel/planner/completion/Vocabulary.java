@@ -18,7 +18,13 @@ public interface Vocabulary {
   /** Keywords in capitals, and functions with an opening parenthesis. */
   List<String> words();
 
+  /** The names of views, and those of attached tables as {@code lake.sales.orders}. */
   List<String> tables();
+
+  /** Returns the name in {@link #tables}. Only the namespace of an attached catalogue has a dot. */
+  static String tableName(String schema, String name) {
+    return schema.contains(".") ? schema + "." + name : name;
+  }
 
   List<String> columnsOfTable(String name);
 

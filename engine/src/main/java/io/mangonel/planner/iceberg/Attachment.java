@@ -64,7 +64,7 @@ public record Attachment(
           take(tokens, token -> token.kind() == Token.Kind.WORD).toUpperCase(Locale.ROOT);
       if (!OPTIONS.contains(option)) {
         throw new TableException(
-            "ATTACH does not take %s; its options are %s. Credentials belong in CREATE SECRET (TYPE iceberg, ...)"
+            "ATTACH does not take %s; its options are %s. Credentials belong in CREATE SECRET"
                 .formatted(option, String.join(", ", OPTIONS)));
       }
       options.put(

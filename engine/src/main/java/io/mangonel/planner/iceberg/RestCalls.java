@@ -97,7 +97,7 @@ final class RestCalls {
     }
     String advice =
         secret.isEmpty() && (response.status == 401 || response.status == 403)
-            ? "; you have no secret for it: CREATE SECRET (TYPE iceberg, TOKEN '...', SCOPE "
+            ? "; you have no secret for it: CREATE SECRET (TYPE iceberg, TOKEN '...', ENDPOINT "
                 + Sql.literal(attachment.endpoint())
                 + ")"
             : "";

@@ -43,7 +43,7 @@ public final class RestCatalogs {
       return Map.of();
     }
     return attachment.secret().isEmpty()
-        ? access.secret("iceberg", "").orElse(Map.of())
+        ? access.secret("iceberg", attachment.endpoint()).orElse(Map.of())
         : access
             .sharedSecret(attachment.secret())
             .orElseThrow(

@@ -104,7 +104,9 @@ public final class DefinitionSet {
     for (NeededDefinition needed : needed(statement)) {
       DefinitionKind kind = needed.definition().kind();
       boolean rows = kind == DefinitionKind.VIEW || kind == DefinitionKind.TABLE_MACRO;
-      if (rows || needed.bodies().stream().anyMatch(body -> !body.parsed().files().isEmpty())) {
+      if (rows
+          || needed.bodies().stream()
+              .anyMatch(body -> !body.parsed().files().isEmpty() || readsAttached(body.parsed()))) {
         return kind.title() + " \"" + needed.definition().name() + "\"";
       }
     }

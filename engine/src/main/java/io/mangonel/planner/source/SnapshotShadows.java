@@ -321,59 +321,13 @@ public final class SnapshotShadows {
       try {
         Listing whole =
             listing.pruned() ? snapshot.list(RowFilter.EVERYTHING, OPENED_FILES_MAX) : listing;
-        TableFiles files = files(builder, copies);
-        Map<FilePin, Footer> footers = footers(builder, files, whole.read(), spread(whole.files()));
-        List<Column> columns =
-            source.columns().stream()
-                .filter(column -> wanted.contains(column.name()) && TableSample.canHold(column))
-                .filter(
-                    column ->
-                        footers.values().stream()
-                            .noneMatch(footer -> footer.heavy().contains(column.name())))
-                .limit(PlannerLimits.SAMPLE_COLUMNS_MAX)
-                .toList();
-        List<TableSql.Piece> pieces = places(footers, TableSample.rowsMax(source, columns));
-        List<TableField> fields =
-            snapshot.fields().stream()
-                .filter(
-                    field ->
-                        columns.stream().anyMatch(column -> column.name().equals(field.name())))
-                .toList();
-        ColumnChunks.fetch(
-            builder,
-            copies,
-            pieces.stream()
-                .filter(piece -> piece.file().needsCopy())
-                .map(
-                    piece ->
-                        new ColumnChunks.Demand(
-                            piece.file(),
-                            files.storedColumns(whole.read(), piece.file(), fields),
-                            piece.rows(),
-                            ""))
-                .toList(),
-            SAMPLED_BYTES_MAX);
-        builder.execute(
-            "INSERT INTO %s BY NAME SELECT %s FROM (%s)"
-                .formatted(
-                    ShadowTables.qualified(name),
-                    TableSample.values(source, columns),
-                    new TableSql(files)
-                        .sample(
-                            whole.read(),
-                            fields.isEmpty() ? snapshot.fields().subList(0, 1) : fields,
-                            pieces)),
-            PlannerLimits.SAMPLE_TIMEOUT_SECONDS);
-        // The ranges of some files are no bounds of the table.
         statistics =
-            new TableStatistics(
-                rows,
-                sample.statistics(
-                    columns,
-                    footers.size() == whole.files().size()
-                        ? List.copyOf(footers.values())
-                        : List.of(),
-                    rows));
+            fill(
+                builder,
+                copies,
+                new TableSource(name, "", "", source.columns(), List.of(), statistics),
+                whole,
+                wanted);
       } catch (IOException | SQLException | TableException | DeniedException failed) {
         LOG.debug("{} is planned without a sample: {}", name, failed.getMessage());
       }
@@ -395,6 +349,68 @@ public final class SnapshotShadows {
       shadows.replace(old, with(sampled, null), retired);
       return sampled;
     }
+  }
+
+  /** Reads a sample into an empty table, and measures it. */
+  private TableStatistics fill(
+      PlanningConnection builder,
+      Copies copies,
+      TableSource source,
+      Listing whole,
+      Set<String> wanted)
+      throws IOException, SQLException {
+    String table = ShadowTables.qualified(source.name());
+    var sample = new TableSample(builder, table);
+    double rows = source.statistics().rows();
+    TableFiles files = files(builder, copies);
+    Map<FilePin, Footer> footers = footers(builder, files, whole.read(), spread(whole.files()));
+    List<Column> columns =
+        source.columns().stream()
+            .filter(column -> wanted.contains(column.name()) && TableSample.canHold(column))
+            .filter(
+                column ->
+                    footers.values().stream()
+                        .noneMatch(footer -> footer.heavy().contains(column.name())))
+            .limit(PlannerLimits.SAMPLE_COLUMNS_MAX)
+            .toList();
+    List<TableSql.Piece> pieces = places(footers, TableSample.rowsMax(source, columns));
+    List<TableField> fields =
+        whole.read().fields().stream()
+            .filter(
+                field -> columns.stream().anyMatch(column -> column.name().equals(field.name())))
+            .toList();
+    ColumnChunks.fetch(
+        builder,
+        copies,
+        pieces.stream()
+            .filter(piece -> piece.file().needsCopy())
+            .map(
+                piece ->
+                    new ColumnChunks.Demand(
+                        piece.file(),
+                        files.storedColumns(whole.read(), piece.file(), fields),
+                        piece.rows(),
+                        ""))
+            .toList(),
+        SAMPLED_BYTES_MAX);
+    builder.execute(
+        "INSERT INTO %s BY NAME SELECT %s FROM (%s)"
+            .formatted(
+                table,
+                TableSample.values(source, columns),
+                new TableSql(files)
+                    .sample(
+                        whole.read(),
+                        fields.isEmpty() ? whole.read().fields().subList(0, 1) : fields,
+                        pieces)),
+        PlannerLimits.SAMPLE_TIMEOUT_SECONDS);
+    // The ranges of some files are no bounds of the table.
+    return new TableStatistics(
+        rows,
+        sample.statistics(
+            columns,
+            footers.size() == whole.files().size() ? List.copyOf(footers.values()) : List.of(),
+            rows));
   }
 
   /** Returns all rows of small files, or else the heads of row groups from all over them. */

@@ -26,6 +26,11 @@ final class SecretParser {
               "client_secret",
               "oauth2_server_uri",
               "oauth2_scope",
+              "key_id",
+              "secret",
+              "session_token",
+              "region",
+              "service",
               "endpoint"));
 
   private SecretParser() {}
@@ -59,7 +64,9 @@ final class SecretParser {
         options.values().stream().allMatch(value -> value.matches("[ -~]*")),
         "the values of a secret must be printable ASCII, without line breaks");
     if (type.equals("iceberg")) {
-      require(scopes.isEmpty(), "a secret of type iceberg has no SCOPE");
+      require(
+          scopes.isEmpty(),
+          "a secret of type iceberg has no SCOPE: name its catalogue by ENDPOINT");
     } else {
       checkStore(options, scopes, type.equals("s3") ? "s3://" : "gs://");
     }

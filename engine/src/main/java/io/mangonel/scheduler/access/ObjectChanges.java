@@ -147,12 +147,19 @@ record ObjectChanges(AccessNames names, Access access, BiConsumer<String, Access
         "policy " + create.name())) {
       return names.rights();
     }
-    // The view is planned for a reader to whom only this policy applies.
+    // The view is planned for a reader to whom only this policy applies. It asks catalogues as the
+    // author.
     Grantee reader = Grantee.user(READER.name());
     Rights tried =
         names
             .rights()
             .withGrants(_ -> false, List.of(new Grant(reader, Privilege.SELECT, view)))
+            .withGrants(
+                _ -> false,
+                access
+                    .identities("iceberg")
+                    .map(secret -> new Grant(reader, Privilege.USAGE, secret.securable()))
+                    .toList())
             .withPolicies(
                 same,
                 List.of(

@@ -3,6 +3,7 @@ package io.mangonel.scheduler.job;
 import com.google.common.base.Suppliers;
 import io.mangonel.core.Bytes;
 import io.mangonel.core.record.JobRequest;
+import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.objectstore.ScopedKeys;
 import io.mangonel.planner.stage.KeyedStage;
 import io.mangonel.planner.stage.StageInput;
@@ -33,11 +34,13 @@ public final class TaskKeys {
    * Returns a stage as its executor gets it. It is empty while the state store or a catalogue does
    * not answer.
    */
-  public Optional<Bytes> keyed(JobRequest request, PlannedQuery plan, int stage) {
+  public Optional<Bytes> keyed(JobRequest request, PlannedQuery plan, TaskAttemptId task) {
+    int stage = task.stage();
     Bytes encoded = plan.stageBytes().get(stage);
     try {
       return Optional.of(
-          new KeyedStage(encoded, of(request, plan.plan().stages().get(stage)), "").encode());
+          new KeyedStage(encoded, of(request, plan.plan().stages().get(stage), task.attempt()), "")
+              .encode());
     } catch (DeniedException refused) {
       return Optional.of(new KeyedStage(encoded, List.of(), refused.text()).encode());
     } catch (StateException | IOException unanswered) {
@@ -45,13 +48,15 @@ public final class TaskKeys {
     }
   }
 
-  private List<ScopedKeys> of(JobRequest request, StagePlan stage) throws IOException {
+  private List<ScopedKeys> of(JobRequest request, StagePlan stage, int attempt) throws IOException {
     List<ScopedKeys> keys = new ArrayList<>();
     for (StageInput input : stage.inputs()) {
       for (TableRead table : input.tables()) {
         if (table.vending() != null) {
           keys.addAll(
-              vended.get().of(request, table.vending(), () -> statements.apply(request).access()));
+              vended
+                  .get()
+                  .of(request, table.vending(), attempt, () -> statements.apply(request).access()));
         }
       }
     }

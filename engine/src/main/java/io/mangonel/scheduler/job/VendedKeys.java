@@ -38,7 +38,8 @@ final class VendedKeys {
   private static final Duration PATIENCE =
       Duration.ofMillis(StoreSettings.Patience.DEFAULTS.retryMs());
 
-  private record Key(JobRequest job, TableRead.Vending table) {}
+  /** A repeated task does not get the credentials with which it has failed. */
+  private record Key(JobRequest job, TableRead.Vending table, int attempt) {}
 
   private record Request(Future<List<ScopedKeys>> answer, long sinceNs) {}
 
@@ -52,9 +53,9 @@ final class VendedKeys {
    * @throws IOException while the catalogue has not answered
    * @throws DeniedException if the job has to end
    */
-  List<ScopedKeys> of(JobRequest job, TableRead.Vending table, Supplier<Access> access)
+  List<ScopedKeys> of(JobRequest job, TableRead.Vending table, int attempt, Supplier<Access> access)
       throws IOException {
-    var key = new Key(job, table);
+    var key = new Key(job, table, attempt);
     List<ScopedKeys> keys = recent.getIfPresent(key);
     if (keys != null) {
       return keys;

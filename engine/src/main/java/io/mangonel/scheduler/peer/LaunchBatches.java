@@ -101,7 +101,7 @@ public final class LaunchBatches {
         .flatMap(
             job ->
                 jobs.plan(job, launch.id().plan())
-                    .flatMap(plan -> keys.keyed(job.request(), plan, stage)))
+                    .flatMap(plan -> keys.keyed(job.request(), plan, launch.id())))
         .map(bytes -> new PlanBytes(launch.id().job(), stage, bytes));
   }
 

@@ -1,5 +1,6 @@
 package io.mangonel.scheduler.query;
 
+import com.google.common.base.Suppliers;
 import io.mangonel.catalog.Catalog;
 import io.mangonel.catalog.CatalogOutcome;
 import io.mangonel.catalog.Meanings;
@@ -12,7 +13,11 @@ import io.mangonel.identity.UserStore;
 import io.mangonel.planner.PlanResult;
 import io.mangonel.planner.database.SessionSettings;
 import io.mangonel.planner.guard.VisibleCatalog;
+import io.mangonel.planner.iceberg.AttachedNames;
+import io.mangonel.planner.iceberg.AttachedTable;
+import io.mangonel.planner.iceberg.RestCatalogs;
 import io.mangonel.planner.names.Definition;
+import io.mangonel.planner.names.Definitions;
 import io.mangonel.planner.stage.QueryPlan.ResultColumn;
 import io.mangonel.rights.Access;
 import io.mangonel.rights.Asker;
@@ -26,6 +31,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Statements that need no job: they read or change the catalogue or a session. */
@@ -36,6 +43,7 @@ public final class CatalogStatements {
   private final Catalog catalog;
   private final Sessions sessions;
   private final Meanings meanings;
+  private final Supplier<RestCatalogs> restCatalogs = Suppliers.memoize(RestCatalogs::new);
   private final UserStore users;
   private final JobTerms terms;
   private final Clock clock;
@@ -137,6 +145,29 @@ public final class CatalogStatements {
   List<Definition> definitions(StatementRequest statement) {
     Meaning meaning = meaning(statement);
     return VisibleCatalog.of(meaning.definitions(), access(statement, meaning).privileges());
+  }
+
+  AttachedNames attached(StatementRequest statement, Predicate<AttachedTable> described) {
+    Meaning meaning = meaning(statement);
+    Access access = access(statement, meaning);
+    return AttachedNames.list(
+        restCatalogs,
+        VisibleCatalog.of(meaning.definitions(), access.privileges()),
+        access,
+        described);
+  }
+
+  Answer<Submission> attach(Definition configured) {
+    Definitions known = meanings.now(null, "", clock.nowMs()).definitions();
+    boolean attached = known.attached(configured.name()).isPresent();
+    if (!attached
+        && known.stream()
+            .anyMatch(
+                each -> each.isNamed(configured.kind(), configured.schema(), configured.name()))) {
+      return new Answer.UserFault<>("a schema is named \"" + configured.name() + "\" already");
+    }
+    boolean changed = attached && !known.contains(configured);
+    return answer(catalog.create(configured, Access.OPEN.asker(), "", changed, !changed));
   }
 
   Answer<Submission> create(StatementRequest statement, PlanResult.Create create) {

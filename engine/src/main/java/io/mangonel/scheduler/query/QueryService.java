@@ -8,6 +8,8 @@ import io.mangonel.identity.Identity;
 import io.mangonel.login.Logins;
 import io.mangonel.login.TokenKeys;
 import io.mangonel.planner.database.SessionSettings;
+import io.mangonel.planner.iceberg.AttachedNames;
+import io.mangonel.planner.iceberg.AttachedTable;
 import io.mangonel.planner.names.Definition;
 import io.mangonel.rights.Access;
 import io.mangonel.scheduler.cluster.ClientCall;
@@ -21,6 +23,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -382,6 +385,17 @@ public final class QueryService {
   /** Returns the present rights of the request's user. */
   public Answer<Access> access(StatementRequest request) {
     return whenStarted(_ -> new Answer.Ok<>(catalog.access(request, catalog.meaning(request))));
+  }
+
+  /** Lists what the user sees of the attached catalogues, with the columns of some tables. */
+  public Answer<AttachedNames> attached(
+      StatementRequest request, Predicate<AttachedTable> described) {
+    return whenStarted(_ -> new Answer.Ok<>(catalog.attached(request, described)));
+  }
+
+  /** Stores a catalogue of this scheduler's configuration. No right is checked. */
+  public Answer<Submission> attach(Definition configured) {
+    return catalog.attach(configured);
   }
 
   /** Whether the request's session has ever set anything that is still kept. */

@@ -191,7 +191,9 @@ public final class RandomIceberg {
             .map(id -> ", nullif(hash(f1, " + id + ") % 11, 0) AS f" + id)
             .collect(Collectors.joining());
     duckDb.execute(
-        "INSERT INTO %s BY NAME SELECT pos, false AS gone, pos + %s AS f1, %s AS f2, %s AS f3, %s AS f4%s FROM range(%s) t(pos)"
+        """
+        INSERT INTO %s BY NAME SELECT pos, false AS gone, pos + %s AS f1, %s AS f2, %s AS f3, %s AS f4%s
+        FROM range(%s) t(pos)"""
             .formatted(model, rows, k, day, text, others, count));
     rows += count;
     List<PartitionField> parts = writer.current().spec().fields();

@@ -44,7 +44,9 @@ final class LakeBenchmark {
     FAR_HTTPFS_MS,
     NEEDED_MB,
     READ_MB,
-    HTTPFS_MB
+    HTTPFS_MB,
+    ICEBERG_MS,
+    DELETED_MS
   }
 
   static final long FAR_DELAY_MS = 20;

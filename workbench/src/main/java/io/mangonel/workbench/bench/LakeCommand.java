@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -63,6 +64,18 @@ final class LakeCommand implements Callable<Integer> {
   @Option(names = "--json", paramLabel = "FILE", description = "Where to write the figures, too.")
   private @Nullable Path json;
 
+  @Option(
+      names = "--iceberg",
+      description =
+          "Compare local Parquet files with Iceberg tables of them instead, whole and with one row"
+              + " in 20 deleted.")
+  private boolean iceberg;
+
+  /** Runs a query once in each of the ways that are compared. */
+  private interface Round {
+    Map<Measure, Double> run(String sql) throws IOException;
+  }
+
   @Override
   public Integer call() {
     queries.forEach(query -> ClusterOptions.between("--queries", query, TpchQueries.COUNT));
@@ -71,7 +84,10 @@ final class LakeCommand implements Callable<Integer> {
         TpchData.at(cluster.root().resolve("tpch-sf" + scaleFactor), scaleFactor, System.out);
     Map<String, Map<Measure, Double>> table = new LinkedHashMap<>();
     try (Resources resources = Resources.in(cluster.root())) {
-      var benchmark = new LakeBenchmark(data, cluster, resources);
+      Round benchmark =
+          iceberg
+              ? new TableBenchmark(data, cluster, resources)::run
+              : new LakeBenchmark(data, cluster, resources)::run;
       for (int query : queries) {
         benchmark.run(TpchQueries.text(query));
       }
@@ -88,20 +104,28 @@ final class LakeCommand implements Callable<Integer> {
         measure ->
             table.values().stream().mapToDouble(line -> line.getOrDefault(measure, 0.0)).sum();
     print("sum", measure -> String.format(Locale.ROOT, "%.1f", sum.apply(measure)));
-    System.out.printf(
-        Locale.ROOT,
-        "cached / local %.2f, cold / httpfs %.2f, far / httpfs %.2f, read / needed %.2f%n",
-        sum.apply(Measure.CACHED_MS) / sum.apply(Measure.LOCAL_MS),
-        sum.apply(Measure.COLD_MS) / sum.apply(Measure.HTTPFS_MS),
-        sum.apply(Measure.FAR_MS) / sum.apply(Measure.FAR_HTTPFS_MS),
-        sum.apply(Measure.READ_MB) / sum.apply(Measure.NEEDED_MB));
+    if (iceberg) {
+      System.out.printf(
+          Locale.ROOT,
+          "iceberg / local %.2f, deleted / local %.2f%n",
+          sum.apply(Measure.ICEBERG_MS) / sum.apply(Measure.LOCAL_MS),
+          sum.apply(Measure.DELETED_MS) / sum.apply(Measure.LOCAL_MS));
+    } else {
+      System.out.printf(
+          Locale.ROOT,
+          "cached / local %.2f, cold / httpfs %.2f, far / httpfs %.2f, read / needed %.2f%n",
+          sum.apply(Measure.CACHED_MS) / sum.apply(Measure.LOCAL_MS),
+          sum.apply(Measure.COLD_MS) / sum.apply(Measure.HTTPFS_MS),
+          sum.apply(Measure.FAR_MS) / sum.apply(Measure.FAR_HTTPFS_MS),
+          sum.apply(Measure.READ_MB) / sum.apply(Measure.NEEDED_MB));
+    }
     if (json != null) {
       JsonFile.write(json, new ObjectMapper().valueToTree(table));
     }
     return 0;
   }
 
-  private Map<Measure, Double> medians(LakeBenchmark benchmark, String sql) throws IOException {
+  private Map<Measure, Double> medians(Round benchmark, String sql) throws IOException {
     Map<Measure, List<Double>> all = new EnumMap<>(Measure.class);
     for (int run = 0; run < runs; run++) {
       benchmark
@@ -114,9 +138,12 @@ final class LakeCommand implements Callable<Integer> {
     return medians;
   }
 
-  private static void print(String title, Function<Measure, String> cell) {
+  private void print(String title, Function<Measure, String> cell) {
     System.out.printf("%-4s", title);
-    for (Measure measure : Measure.values()) {
+    for (Measure measure :
+        iceberg
+            ? EnumSet.of(Measure.LOCAL_MS, Measure.ICEBERG_MS, Measure.DELETED_MS)
+            : EnumSet.range(Measure.LOCAL_MS, Measure.HTTPFS_MB)) {
       System.out.printf("%" + (measure.name().length() + 2) + "s", cell.apply(measure));
     }
     System.out.println();

@@ -1,0 +1,100 @@
+package io.mangonel.planner.iceberg;
+
+import com.google.common.base.Throwables;
+import io.mangonel.objectstore.ParallelCalls;
+import io.mangonel.planner.names.Definition;
+import io.mangonel.planner.stage.StageInput;
+import io.mangonel.planner.table.TableException;
+import io.mangonel.rights.Access;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What a user sees of the attached catalogues. One that fails does not hide the others.
+ *
+ * @param namespaces by the name of their catalogue
+ * @param notices why catalogues are not listed
+ */
+public record AttachedNames(
+    SortedMap<String, List<String>> namespaces, List<AttachedTable> tables, List<String> notices) {
+  public static final AttachedNames NONE =
+      new AttachedNames(Collections.emptySortedMap(), List.of(), List.of());
+
+  private static final Logger LOG = LoggerFactory.getLogger(AttachedNames.class);
+
+  /** Asks the catalogues. Each table that is {@code described} takes a request of its own. */
+  public static AttachedNames list(
+      Supplier<RestCatalogs> clients,
+      List<Definition> definitions,
+      Access access,
+      Predicate<AttachedTable> described) {
+    var names = new AttachedNames(new TreeMap<>(), new ArrayList<>(), new ArrayList<>());
+    for (Definition attached : definitions.stream().filter(Definition::isAttached).toList()) {
+      names.namespaces.put(attached.name(), List.of());
+      try {
+        names.add(
+            attached.name(),
+            clients.get().of(Attachment.parse(attached.createSql()), access),
+            access,
+            described);
+      } catch (IOException | RuntimeException failed) {
+        String why = Throwables.getRootCause(failed).getMessage();
+        LOG.info("the tables of {} are not listed: {}", attached.name(), why);
+        names.notices.add("the tables of " + attached.name() + " are not listed: " + why);
+      }
+    }
+    return names;
+  }
+
+  private void add(
+      String name, RestCatalog catalog, Access access, Predicate<AttachedTable> described)
+      throws IOException {
+    List<List<String>> all = catalog.namespaces(_ -> true);
+    List<List<String>> listed = ParallelCalls.map(all, catalog::tables);
+    SortedSet<String> visible = new TreeSet<>();
+    for (int i = 0; i < all.size(); i++) {
+      List<String> levels = all.get(i);
+      String namespace = String.join(".", levels);
+      List<AttachedTable> allowed =
+          listed.get(i).stream()
+              .filter(table -> access.maySelect(List.of(name, namespace, table)))
+              .sorted()
+              .map(table -> new AttachedTable(name, namespace, table, List.of()))
+              .toList();
+      tables.addAll(
+          ParallelCalls.map(
+              allowed,
+              table -> described.test(table) ? withColumns(catalog, levels, table) : table));
+      if (!allowed.isEmpty() || access.privileges().isAdmin()) {
+        visible.add(namespace);
+      }
+    }
+    namespaces.put(name, List.copyOf(visible));
+  }
+
+  private static AttachedTable withColumns(
+      RestCatalog catalog, List<String> levels, AttachedTable table) throws IOException {
+    try {
+      return new AttachedTable(
+          table.catalog(),
+          table.namespace(),
+          table.name(),
+          catalog.load(levels, table.name(), false).stream()
+              .flatMap(loaded -> loaded.fields().stream())
+              .map(field -> new StageInput.Column(field.name(), field.typeSql()))
+              .toList());
+    } catch (TableException | IllegalArgumentException toldWhenItIsRead) {
+      return table;
+    }
+  }
+}

@@ -1,0 +1,19 @@
+package io.mangonel.planner.iceberg;
+
+import io.mangonel.planner.ir.Sql;
+import io.mangonel.planner.stage.StageInput;
+import java.util.List;
+
+/**
+ * A table that a catalogue lists.
+ *
+ * @param namespace with dots between its levels
+ * @param columns none if they were not asked for, or if the table cannot be read
+ */
+public record AttachedTable(
+    String catalog, String namespace, String name, List<StageInput.Column> columns) {
+  /** Returns the name by which a statement reads it. */
+  public String sql() {
+    return Sql.identifier(catalog) + "." + Sql.identifier(namespace) + "." + Sql.identifier(name);
+  }
+}

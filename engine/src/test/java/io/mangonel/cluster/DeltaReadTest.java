@@ -1,0 +1,229 @@
+package io.mangonel.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.delta.kernel.internal.deletionvectors.Base85Codec;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.zip.CRC32;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.roaringbitmap.RoaringBitmap;
+
+/**
+ * Delta tables, whose logs are written here as the protocol describes them, have the right rows.
+ */
+class DeltaReadTest {
+  @TempDir static Path directory;
+  private static TableCluster lake;
+
+  @BeforeAll
+  static void start() throws Exception {
+    lake = new TableCluster(directory);
+  }
+
+  @AfterAll
+  static void stop() throws Exception {
+    lake.close();
+  }
+
+  /** Writes one table. Its JSON is given with single quotes. */
+  private record Log(Path root) {
+    static Log of(String name) throws IOException {
+      Files.createDirectories(lake.data.resolve(name + "/_delta_log"));
+      return new Log(lake.data.resolve(name));
+    }
+
+    Path file(int version, String ending) {
+      return root.resolve("_delta_log/%020d.%s".formatted(version, ending));
+    }
+
+    void commit(int version, String... actions) throws IOException {
+      Files.writeString(file(version, "json"), String.join("\n", actions).replace('\'', '"'));
+      Files.setLastModifiedTime(file(version, "json"), FileTime.from(version + 1L, TimeUnit.DAYS));
+    }
+
+    String add(String name, String query, String ids, String partition, String statistics)
+        throws IOException, SQLException {
+      lake.duckDb.execute(
+          "COPY (%s) TO '%s' (FORMAT parquet, ROW_GROUP_SIZE 2048%s)"
+              .formatted(query, root.resolve(name), ids.isEmpty() ? "" : ", FIELD_IDS " + ids));
+      return "{'add':{'path':'%s','size':%s,'modificationTime':1,'dataChange':true,'partitionValues':{%s},'stats':'{%s}'}}"
+          .formatted(
+              name.replace("%", "%25").replace(" ", "%20"),
+              Files.size(root.resolve(name)),
+              partition,
+              statistics.replace("'", "\\'"));
+    }
+  }
+
+  private static String protocol(String features) {
+    return "{'protocol':{'minReaderVersion':3,'minWriterVersion':7,'readerFeatures':[%1$s],'writerFeatures':[%1$s]}}"
+        .formatted(features);
+  }
+
+  private static String field(int id, String name, String type) {
+    return "{'name':'%s','type':%s,'nullable':true,'metadata':{'delta.columnMapping.id':%s,'delta.columnMapping.physicalName':'p%s'}}"
+        .formatted(name, type, id, id);
+  }
+
+  private static String struct(String... fields) {
+    return "{'type':'struct','fields':[" + String.join(",", fields) + "]}";
+  }
+
+  private static String metadata(String mapping, String partitions, String... fields) {
+    return "{'metaData':{'id':'t','format':{'provider':'parquet','options':{}},'partitionColumns':["
+        + partitions
+        + "],'configuration':{'delta.columnMapping.mode':'"
+        + mapping
+        + "'},'schemaString':'"
+        + struct(fields).replace("'", "\\'")
+        + "'}}";
+  }
+
+  private static byte[] bitmap(int... positions) {
+    var bitmap = RoaringBitmap.bitmapOf(positions);
+    var bytes =
+        ByteBuffer.allocate(16 + bitmap.serializedSizeInBytes())
+            .order(ByteOrder.LITTLE_ENDIAN)
+            .putInt(1681511377)
+            .putLong(1)
+            .putInt(0);
+    bitmap.serialize(bytes);
+    return bytes.array();
+  }
+
+  private static String withVector(String add, String vector) {
+    return add.replace("'add'", "'remove'")
+        + "\n"
+        + add.replace("'path'", "'deletionVector':{" + vector + "},'path'");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"name", "id"})
+  void columnsAreMappedAndVectorsApplied(String mapping) throws Exception {
+    var log = Log.of(mapping + " mapped");
+    String stored = mapping.equals("id") ? "other" : "p1";
+    String rows = "SELECT i::INT AS " + stored + ", {p4: i} AS p3 FROM range(9000) t(i)";
+    String ids = "{" + stored + ": 1, p3: {__duckdb_field_id: 3, p4: 4}}";
+    String first = log.add("a b+%.parquet", rows, ids, "'p2':'2020-01-01 00:00:00'", "");
+    String second = log.add("second", rows, ids, "'p2':null", "'numRecords':9000");
+    String time = field(2, "t", "'timestamp'");
+    log.commit(
+        0,
+        protocol("'columnMapping','deletionVectors','typeWidening'"),
+        metadata(
+            mapping,
+            "'t'",
+            field(1, "a", "'integer'"),
+            time,
+            field(3, "s", struct(field(4, "x", "'long'")))),
+        first,
+        second);
+    byte[] bits = bitmap(1, 8_999);
+    var checksum = new CRC32();
+    checksum.update(bits);
+    var id = new UUID(1, 2);
+    Files.write(
+        log.root.resolve("deletion_vector_" + id + ".bin"),
+        ByteBuffer.allocate(bits.length + 9)
+            .put((byte) 1)
+            .putInt(bits.length)
+            .put(bits)
+            .putInt((int) checksum.getValue())
+            .array());
+    String vector = "'cardinality':2,'sizeInBytes':" + bits.length + ",'pathOrInlineDv':'";
+    log.commit(
+        1,
+        withVector(first, vector + Base85Codec.encodeUUID(id) + "','storageType':'u','offset':1"),
+        withVector(second, vector + Base85Codec.encodeBytes(bitmap(0, 2)) + "','storageType':'i'"));
+    log.commit(
+        2,
+        metadata(
+            mapping,
+            "'t'",
+            field(1, "b", "'long'"),
+            field(5, "a", "'integer'"),
+            time,
+            field(3, "s", struct(field(6, "x", "'long'"), field(4, "y", "'long'")))));
+    String expected =
+        """
+        SELECT b, NULL AS a, if(f = 0, TIMESTAMPTZ '2020-01-01 00:00:00Z', NULL) AS t, {x: NULL, y: b} AS s
+        FROM range(9000) r(b), range(2) q(f) WHERE b NOT IN if(f = 0, [1, 8999], [0, 2])\
+        """;
+    lake.bucket.put(mapping, log.root);
+    for (String path : List.of(log.root.toString(), lake.bucket.url(mapping))) {
+      lake.assertSame("FROM $t WHERE b < 4 OR b > 8997", "delta_scan('" + path + "')", expected);
+      lake.assertSame(
+          "SELECT count(*) FROM $t x JOIN $t y USING (b) WHERE x.t IS NULL",
+          "delta_scan('" + path + "')",
+          expected);
+    }
+    String count = "SELECT count(a) FROM delta_scan('" + log.root + "', %s)";
+    assertThat(lake.rows(count.formatted("version = 0"))).containsExactly("[18000]");
+    assertThat(lake.rows(count.formatted("timestamp = '1970-01-03 12:00:00'")))
+        .containsExactly("[17996]");
+    assertThat(lake.rows(count.formatted("timestamp = now()"))).containsExactly("[0]");
+    lake.assertRefused(count.formatted("version = 7"), "version 7");
+  }
+
+  @Test
+  void aCheckpointIsReadAndTruncatedBoundsLoseNoRow() throws Exception {
+    var log = Log.of("checkpoint");
+    String bounds = "'minValues':{%1$s},'maxValues':{%1$s}";
+    String row = "SELECT 'abcdef' AS s, TIMESTAMPTZ '2020-01-01 00:00:00.000999Z' AS t";
+    log.commit(
+        0,
+        protocol("'timestampNtz'"),
+        metadata(
+            "none",
+            "'k'",
+            field(1, "k", "'integer'"),
+            field(2, "s", "'string'"),
+            field(3, "t", "'timestamp'")),
+        log.add(
+            "kept",
+            row,
+            "",
+            "'k':'1'",
+            bounds.formatted("'s':'abc','t':'2020-01-01T00:00:00.000Z'")),
+        log.add(
+            "gone",
+            row,
+            "",
+            "'k':'2'",
+            bounds.formatted("'s':'a0','t':'2019-01-01T00:00:00.000Z'")));
+    lake.duckDb.execute(
+        "COPY (FROM '%s') TO '%s'"
+            .formatted(log.file(0, "json"), log.file(1, "checkpoint.parquet")));
+    log.commit(1, "{'commitInfo':{}}");
+    Files.delete(log.file(0, "json"));
+    Files.delete(log.root.resolve("gone"));
+    for (String condition :
+        List.of("k < 2", "s > 'abcd'", "s LIKE 'abcd%'", "t > '2020-01-01 00:00:00.0005Z'")) {
+      assertThat(lake.rows("SELECT k FROM delta_scan('checkpoint') WHERE " + condition))
+          .containsExactly("[1]");
+    }
+    lake.assertRefused("FROM delta_scan('checkpoint')", "has expired");
+  }
+
+  @Test
+  void unknownFeaturesAreRefusedByName() throws Exception {
+    Log.of("future")
+        .commit(0, protocol("'hologram'"), metadata("none", "", field(1, "a", "'long'")));
+    lake.assertRefused("FROM delta_scan('future')", "hologram");
+    lake.assertRefused("FROM delta_scan('nowhere')", "there is no Delta table");
+  }
+}

@@ -1,0 +1,322 @@
+package io.mangonel.cluster;
+
+import static io.mangonel.cluster.GuardedCluster.ADMIN;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.mangonel.core.task.JobId;
+import io.mangonel.objectstore.StoreSettings;
+import io.mangonel.objectstore.TestBucket;
+import io.mangonel.planner.database.PlanningConnection;
+import io.mangonel.planner.iceberg.IcebergWriter;
+import io.mangonel.planner.iceberg.TestCatalog;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.apache.iceberg.Snapshot;
+import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tables of a REST catalogue are read as their user, and with the credentials that it vends. */
+class IcebergCatalogTest {
+  @TempDir static Path directory;
+  private static TestBucket bucket;
+  private static TestCatalog catalog;
+  private static PlanningConnection duckDb;
+  private static GuardedCluster cluster;
+  private static IcebergWriter orders;
+
+  private final SoftAssertions softly = new SoftAssertions();
+
+  @BeforeAll
+  static void start() throws Exception {
+    bucket = new TestBucket();
+    catalog = new TestCatalog();
+    duckDb = new PlanningConnection(DriverManager.getConnection("jdbc:duckdb:"));
+    catalog.tokens.addAll(List.of("of-root", "of-ann"));
+    cluster = cluster("shared");
+    Path path = cluster.data.resolve("orders");
+    orders = new IcebergWriter(path, path.toString(), IcebergWriter.schema("id int"), 2, duckDb);
+    orders.append("SELECT 1 AS id");
+    orders
+        .table()
+        .manageSnapshots()
+        .createTag("first", orders.current().currentSnapshot().snapshotId())
+        .commit();
+    orders.append("SELECT 2 AS id");
+    catalog.add(orders, "sales", "orders");
+    catalog.add(orders, "sales", "hidden");
+    catalog.add(orders, "sales", "eu", "Old Orders");
+  }
+
+  /** The cluster's own credentials are worth nothing at the store. */
+  private static GuardedCluster cluster(String name) throws IOException {
+    var made =
+        new GuardedCluster(
+            Files.createDirectories(directory.resolve(name)),
+            bucket.settings().withKeys(new StoreSettings.AccessKeys("cluster", "wrong")));
+    made.admin(
+        secret("admin", "TOKEN 'of-root'"),
+        secret("ann", "TOKEN 'of-ann'"),
+        catalog.attach("lake", ""),
+        "CREATE USER ann",
+        "CREATE USER bob",
+        "GRANT USAGE ON SECRET of_ann TO ann",
+        "GRANT SELECT ON lake.sales.orders TO ann, bob",
+        "GRANT SELECT ON SCHEMA lake.remote TO ann");
+    return made;
+  }
+
+  private static String secret(String user, String options) {
+    return "CREATE SECRET of_%s (TYPE iceberg, ENDPOINT '%s', %s)"
+        .formatted(user, catalog.endpoint(), options);
+  }
+
+  @AfterEach
+  void check() {
+    catalog.onLoad = _ -> {};
+
+    softly.assertAll();
+  }
+
+  @AfterAll
+  static void stop() throws SQLException {
+    cluster.close();
+    catalog.close();
+    bucket.close();
+    duckDb.close();
+  }
+
+  private void answers(String user, String sql, String rows) {
+    softly.assertThat(cluster.run(user, sql)).as(sql).isEqualTo(rows);
+  }
+
+  private void refuses(String user, String sql, String reason) {
+    softly.assertThat(cluster.run(user, sql)).as(sql).startsWith("!").contains(reason);
+  }
+
+  @Test
+  void tablesAreNamedAsInDuckDb() {
+    Snapshot first = orders.table().snapshot("first");
+    for (String table :
+        List.of(
+            "lake.sales.orders",
+            "LAKE.Sales.ORDERS o",
+            "o: lake.sales.orders",
+            "lake.sales.eu.\"old orders\"",
+            "lake.\"sales.eu\".\"Old Orders\"",
+            "(TABLE lake.sales.orders)",
+            "query('FROM lake.sales.orders')")) {
+      answers(ADMIN, "SELECT sum(id) FROM " + table, "3");
+    }
+    for (String at :
+        List.of(
+            "AT (VERSION => 'first')",
+            "AS o(x) AT (VERSION => " + first.snapshotId() + ")",
+            "o AT (TIMESTAMP => epoch_ms(" + first.timestampMillis() + "))")) {
+      answers("ann", "FROM lake.sales.orders " + at, "1");
+    }
+    answers(
+        "ann", "FROM lake.sales.orders EXCEPT FROM lake.sales.orders AT (VERSION => 'first')", "2");
+    answers(
+        "ann",
+        "SELECT lake.sales.orders.id, sales.orders.id FROM lake.sales.orders WHERE orders.id = 2",
+        "2,2");
+    answers(
+        "ann",
+        "SELECT count(*) FROM iceberg_snapshots(lake.sales.orders),"
+            + " iceberg_metadata('lake.sales.orders')",
+        "4");
+    answers("ann", "DESCRIBE lake.sales.orders", "id,INTEGER,YES,null,null,null");
+    answers(ADMIN, "PIVOT lake.sales.orders ON id", "1,1");
+    answers(ADMIN, "COPY lake.sales.orders TO 'copy.csv'", "2");
+    cluster.admin(
+        "CREATE SCHEMA sales", "CREATE VIEW sales.orders AS FROM lake.sales.orders WHERE id > 1");
+    answers(ADMIN, "FROM sales.orders", "2");
+    cluster.admin(
+        "CREATE VIEW part AS FROM lake.sales.hidden",
+        "GRANT SELECT ON part TO ann",
+        "CREATE POLICY low ON part TO ann USING (id = 1)");
+    answers("ann", "FROM part WHERE if(id = 2, error('seen'), true)", "1");
+    refuses(ADMIN, "FROM lake.sales.missing", "has no table sales.missing");
+    refuses(
+        ADMIN, "FROM lake.sales.orders, information_schema.tables", "cannot read tables as well");
+    refuses(ADMIN, "CREATE VIEW lake.v AS SELECT 1", "read-only catalogue");
+  }
+
+  @Test
+  void rightsHoldForTablesAndTheirNames() throws IOException {
+    String names =
+        "SELECT table_schema, table_name FROM information_schema.tables WHERE table_catalog ="
+            + " 'lake' AND table_schema <> 'remote' ORDER BY ALL";
+    answers(ADMIN, names, "sales,hidden;sales,orders;sales.eu,Old Orders");
+    answers("ann", names, "sales,orders");
+    answers("bob", names, "");
+    answers("ann", "SHOW TABLES FROM lake.sales", "orders");
+    answers(
+        "ann",
+        "SELECT column_name, data_type FROM information_schema.columns WHERE table_name = 'orders'",
+        "id,INTEGER");
+    for (String sql :
+        List.of(
+            "FROM lake.sales.hidden",
+            "DESCRIBE lake.sales.hidden",
+            "FROM iceberg_snapshots('lake.sales.hidden')",
+            "FROM iceberg_scan(lake.sales.hidden)",
+            "FROM " + orders.scan(""),
+            "DETACH lake",
+            "DROP SCHEMA lake",
+            catalog.attach("mine", ""))) {
+      refuses("ann", sql, "permission denied");
+    }
+    Path path = cluster.data.resolve("own");
+    var own = new IcebergWriter(path, path.toString(), IcebergWriter.schema("id int"), 2, duckDb);
+    cluster.admin("GRANT READ ON PATH 'DATA/own' TO ann");
+    answers("ann", "SELECT count(*) FROM " + own.scan(""), "0");
+    try (var files = orders.table().newScan().planFiles()) {
+      own.table().newAppend().appendFile(files.iterator().next().file()).commit();
+    }
+    answers(ADMIN, "SELECT count(*) FROM " + own.scan(""), "1");
+    refuses("ann", "SELECT count(*) FROM " + own.scan(""), "permission denied");
+  }
+
+  @Test
+  void eachUserHasTheirOwnIdentityUnlessAttachSharesOne() {
+    catalog.loads.clear();
+    answers("ann", "SELECT id FROM lake.sales.orders WHERE id > 1 GROUP BY id", "2");
+    softly.assertThat(catalog.loads).containsOnly("of-ann");
+    cluster.admin(
+        "CREATE SECRET elsewhere (TYPE iceberg, TOKEN 'of-ann', ENDPOINT 'http://127.0.0.1:1')",
+        "GRANT USAGE ON SECRET elsewhere TO bob");
+    refuses("bob", "FROM lake.sales.orders", "you have no secret for it");
+    cluster.admin(
+        "CREATE SECRET app (TYPE iceberg, CLIENT_ID 'app', CLIENT_SECRET 's&cret')",
+        catalog.attach("common", ", SECRET app"),
+        "GRANT SELECT ON DATABASE common TO bob",
+        "CREATE SECRET aws (TYPE iceberg, KEY_ID 'id', SECRET 'signing', REGION 'eu-1', SERVICE"
+            + " 'glue')",
+        catalog.attach("glue", ", SECRET aws, AUTHORIZATION_TYPE sigv4"),
+        "CREATE SECRET stale (TYPE iceberg, TOKEN 'planted')");
+    catalog.tokens.removeIf(token -> token.startsWith("issued"));
+    answers("bob", "SELECT count(*) FROM common.sales.orders", "2");
+    answers(ADMIN, "SELECT count(*) FROM glue.sales.eu.\"old orders\"", "2");
+    refuses(ADMIN, catalog.attach("other", ", SECRET stale"), "*** is not welcome");
+    refuses(ADMIN, catalog.attach("other", ", TOKEN 'planted'"), "CREATE SECRET");
+    cluster.admin("DETACH common", "DETACH glue", "DETACH IF EXISTS glue");
+    refuses(ADMIN, "FROM glue.sales.orders", "glue");
+  }
+
+  private static IcebergWriter remote(String name) throws IOException, SQLException {
+    var table =
+        new IcebergWriter(
+            directory.resolve(name), bucket.url(name), IcebergWriter.schema("id long"), 2, duckDb);
+    table.delete(table.positions(table.append("FROM range(10) t(id)"), "SELECT 9"));
+    bucket.put(name, directory.resolve(name));
+    catalog.add(table, "remote", name);
+    catalog.onLoad = IcebergCatalogTest::vend;
+    return table;
+  }
+
+  private static void vend(ObjectNode answer) {
+    answer
+        .putArray("storage-credentials")
+        .addObject()
+        .put("prefix", "s3")
+        .putObject("config")
+        .put("s3.access-key-id", TestBucket.KEYS.id())
+        .put("s3.secret-access-key", TestBucket.KEYS.secret());
+  }
+
+  @Test
+  void aJobEndsWithTheReasonWhyItGetsNoCredentials() throws Exception {
+    remote("vended");
+    String sql = "SELECT sum(id) FROM lake.remote.vended";
+    answers("ann", sql, "36");
+    Map<String, Consumer<ObjectNode>> renewals =
+        Map.of(
+            "no longer gives credentials",
+            _ -> {},
+            "contract ended",
+            answer -> answer.putObject("error").put("code", 403).put("message", "contract ended"));
+    renewals.forEach(
+        (reason, renewal) -> {
+          catalog.onLoad =
+              answer -> {
+                vend(answer);
+                catalog.onLoad = renewal;
+              };
+          refuses("ann", sql, reason);
+        });
+    catalog.onLoad = answer -> answer.putObject("config").put("s3.remote-signing-enabled", "true");
+    refuses("ann", sql, "remote signing");
+    assertThat(bucket.relay().requests())
+        .noneMatch(request -> request.head().contains("Credential=cluster"));
+    assertThat(cluster.stored()).doesNotContain(TestBucket.KEYS.secret());
+  }
+
+  @Test
+  void credentialsThatExpireInATaskAreRenewed() throws Exception {
+    remote("expiring");
+    var stale = new AtomicInteger();
+    catalog.onLoad =
+        answer -> {
+          vend(answer);
+          if (stale.incrementAndGet() == 2) {
+            answer
+                .withObject("/storage-credentials/0/config")
+                .put("s3.secret-access-key", "expired");
+          }
+        };
+    answers("ann", "SELECT sum(id) FROM lake.remote.expiring", "36");
+    assertThat(stale).hasValueGreaterThan(2);
+  }
+
+  @Test
+  void aNewOwnerKeepsTheSnapshotAndRenewsAsTheUser() throws Exception {
+    IcebergWriter kept = remote("kept");
+    remote("expired");
+    try (GuardedCluster own = cluster("takeover")) {
+      // Each table is loaded for its plan. After that the catalogue is down, so no task starts.
+      Set<String> planned = ConcurrentHashMap.newKeySet();
+      catalog.onLoad =
+          answer -> {
+            vend(answer);
+            if (!planned.add(answer.at("/metadata/location").asText())) {
+              throw new IllegalStateException("down");
+            }
+          };
+      catalog.loads.clear();
+      JobId reads = own.start("ann", "SELECT sum(id) FROM lake.remote.kept");
+      JobId fails = own.start("ann", "SELECT sum(id) FROM lake.remote.expired");
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(
+              () ->
+                  own.stored().contains("of lake.remote.kept")
+                      && own.stored().contains("of lake.remote.expired"));
+      kept.append("SELECT 100::BIGINT AS id");
+      bucket.put("kept", directory.resolve("kept"));
+      bucket.delete("expired/data/1.parquet");
+      own.handOver();
+      catalog.onLoad = IcebergCatalogTest::vend;
+      assertThat(own.result("ann", reads)).isEqualTo("36");
+      assertThat(own.result("ann", fails)).contains("of lake.remote.expired has expired");
+      assertThat(own.run("ann", "SELECT sum(id) FROM lake.remote.kept")).isEqualTo("136");
+      assertThat(catalog.loads).containsOnly("of-ann");
+    }
+  }
+}
