@@ -104,9 +104,18 @@ SELECT current_setting('TimeZone'), TIMESTAMPTZ '2024-07-01 12:00:00+00'::VARCHA
 SELECT i, (TIMESTAMPTZ '2024-07-01 12:00:00+00' + INTERVAL (i) HOUR)::VARCHAR FROM nums ORDER BY i LIMIT 2;
 SET TIME ZONE 'Asia/Tokyo';
 SELECT TIMESTAMPTZ '2024-07-01 12:00:00+00'::VARCHAR, hour(TIMESTAMPTZ '2024-07-01 12:00:00+00');
+CREATE VIEW halves AS SELECT i / 2 AS h FROM (VALUES (7)) t(i);
 SET integer_division = true;
+CREATE VIEW wholes AS SELECT i/-2 AS w, i // 2 AS v, '/' /* / */ AS s FROM (VALUES (7)) t(i);
+CREATE MACRO whole(i) AS i / 2;
+SELECT *, whole(7), 7 / 2 FROM halves, wholes;
+WITH RECURSIVE r(n) AS (SELECT 7 UNION SELECT n / 2 FROM r) FROM r, halves, wholes ORDER BY n;
 SELECT 7 / 2, i / 2 FROM nums ORDER BY i LIMIT 4;
 RESET integer_division;
+SELECT *, whole(7) FROM halves, wholes;
+DROP VIEW halves;
+DROP VIEW wholes;
+DROP MACRO whole;
 SELECT 7 / 2;
 SET nothing_like_it = 1;
 SELECT now() = current_timestamp, now()::DATE = current_date, count(DISTINCT now()) FROM nums;

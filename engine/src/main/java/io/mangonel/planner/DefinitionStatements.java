@@ -8,6 +8,7 @@ import io.mangonel.planner.database.SessionSettings;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.names.Definition;
 import io.mangonel.planner.names.DefinitionSet;
+import io.mangonel.planner.stage.EngineSettings;
 import io.mangonel.planner.text.DefinitionKind;
 import io.mangonel.planner.text.ErrorText;
 import io.mangonel.planner.text.StatementHead;
@@ -19,6 +20,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -78,7 +81,11 @@ final class DefinitionStatements {
       case Bound bound -> {
         String columns = head.columns() == null ? namesWithDatabase(bound) : head.columns();
         String createSql =
-            "CREATE VIEW " + Sql.identifier(head.name()) + columns + " AS " + bound.absolute();
+            "CREATE VIEW "
+                + Sql.identifier(head.name())
+                + columns
+                + " AS "
+                + withDivision(bound.absolute());
         var view =
             new Definition(
                 DefinitionKind.VIEW, schema.get(), head.name(), createSql, head.temporary());
@@ -97,6 +104,28 @@ final class DefinitionStatements {
     return names.stream().anyMatch(name -> name.contains(Definition.DATABASE + "."))
         ? names.stream().map(Sql::identifier).collect(Collectors.joining(", ", "(", ")"))
         : "";
+  }
+
+  /**
+   * DuckDB applies integer_division when it parses, so a definition keeps the division that it was
+   * made with.
+   */
+  private String withDivision(String sql) {
+    if (!Boolean.parseBoolean(request.settings().get(EngineSettings.INTEGER_DIVISION))) {
+      return sql;
+    }
+    SortedSet<Integer> slashes =
+        Tokens.of(sql).stream()
+            .filter(token -> token.isSymbol('/'))
+            .map(Token::start)
+            .collect(Collectors.toCollection(TreeSet::new));
+    var text = new StringBuilder(sql);
+    for (int at : slashes.reversed()) {
+      if (!slashes.contains(at - 1) && !slashes.contains(at + 1)) {
+        text.insert(at + 1, "/ ");
+      }
+    }
+    return text.toString();
   }
 
   private Definition withReading(Definition definition) {
@@ -134,7 +163,7 @@ final class DefinitionStatements {
             head.table() ? DefinitionKind.TABLE_MACRO : DefinitionKind.MACRO,
             schema.get(),
             head.name(),
-            text.toString(),
+            withDivision(text.toString()),
             head.temporary());
     return checked(withReading(macro), head.orReplace(), head.ifNotExists());
   }

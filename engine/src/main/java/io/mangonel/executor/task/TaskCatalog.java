@@ -1,5 +1,7 @@
 package io.mangonel.executor.task;
 
+import io.mangonel.planner.stage.EngineSettings;
+import io.mangonel.planner.stage.StagePlan;
 import io.mangonel.planner.text.UserNames;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -28,10 +30,11 @@ final class TaskCatalog implements AutoCloseable {
   }
 
   /**
-   * @param statements what makes it; none for a task that names nothing
+   * @param plan whose prelude has run
    */
-  static TaskCatalog make(Connection connection, List<String> statements, TaskStop stop)
+  static TaskCatalog make(Connection connection, StagePlan plan, TaskStop stop)
       throws SQLException {
+    List<String> statements = plan.catalog();
     if (statements.isEmpty()) {
       return new TaskCatalog(connection, "");
     }
@@ -40,8 +43,17 @@ final class TaskCatalog implements AutoCloseable {
     try {
       catalog.execute("ATTACH ':memory:' AS " + database);
       catalog.execute("USE " + database);
+      // A definition divides as it did when it was made, whatever its reader has set.
+      String truncating = EngineSettings.setStatement(EngineSettings.INTEGER_DIVISION, "true");
+      boolean truncates = plan.prelude().contains(truncating);
+      if (truncates) {
+        catalog.execute(EngineSettings.setStatement(EngineSettings.INTEGER_DIVISION, "false"));
+      }
       for (String statement : statements) {
         stop.execute(connection, statement);
+      }
+      if (truncates) {
+        catalog.execute(truncating);
       }
     } catch (SQLException e) {
       catalog.close();

@@ -346,7 +346,7 @@ public final class TaskRunner {
     }
     String rows = TaskSql.select(plan, id.partition(), exchanged, places);
     String select = nullable ? WrongNullCounts.nullable(rows) : rows;
-    try (TaskCatalog _ = TaskCatalog.make(session.connection(), plan.catalog(), stop)) {
+    try (TaskCatalog _ = TaskCatalog.make(session.connection(), plan, stop)) {
       return switch (plan.output()) {
         case StageOutput.Result _ ->
             writer.writeResult(

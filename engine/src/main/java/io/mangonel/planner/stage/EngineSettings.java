@@ -5,6 +5,9 @@ import java.util.List;
 
 /** What the planning DuckDB and the executors' have to agree on. */
 public final class EngineSettings {
+  /** The only setting of a session that changes how a text is parsed. */
+  public static final String INTEGER_DIVISION = "integer_division";
+
   /**
    * DuckDB's settings that a session may change. All can be set for one connection, with {@code SET
    * SESSION}, and change what a statement means: one that DuckDB keeps for the whole instance would
@@ -17,7 +20,7 @@ public final class EngineSettings {
           "default_order",
           "error_on_division_by_zero",
           "ieee_floating_point_ops",
-          "integer_division",
+          INTEGER_DIVISION,
           "order_by_non_integer_literal",
           "scalar_subquery_error_on_multiple_rows",
           "TimeZone");
