@@ -88,6 +88,8 @@ final class StagePlanner {
           Relation relation = ColumnPruning.prune(plan.relation());
           Optional<Bound> better =
               sampled
+                      || !QueryDistributor.needsSamples(
+                          wanted(request, bound, relation, root, bound.tables()))
                   ? Optional.empty()
                   : Sampling.improve(
                       binder, bound, relation, Planner.context(request, request.definitions()));
@@ -127,12 +129,6 @@ final class StagePlanner {
 
   private QueryPlan distribute(
       PlanRequest request, Bound bound, Relation relation, StageOutput root) {
-    JoinMode mode =
-        switch (request.settings().getOrDefault(SessionSettings.JOIN_MODE, "auto")) {
-          case "hash" -> JoinMode.HASH;
-          case "broadcast" -> JoinMode.BROADCAST;
-          default -> JoinMode.AUTO;
-        };
     Map<String, TableSource> tables;
     try {
       tables =
@@ -146,17 +142,7 @@ final class StagePlanner {
       // The task names the file if it cannot read it either.
       return whole(request, bound, "the footers of its files could not be read", root);
     }
-    var wanted =
-        new DistributeRequest(
-            relation,
-            bound.columns().stream().map(Column::name).toList(),
-            new Tables(tables, scan -> selectivity(bound, scan)),
-            SessionSettings.statements(request.settings()),
-            request.slots(),
-            mode,
-            CostModel.oneStageBelowMs(request.slots(), request.executors()),
-            root,
-            request.parted() ? DistributeRequest.PARTS_FROM_ROWS : Double.POSITIVE_INFINITY);
+    var wanted = wanted(request, bound, relation, root, tables);
     return switch (QueryDistributor.distribute(wanted)) {
       case DistributeOutcome.Stages stages
           when !PartitionPruning.tasksAgree(binder, stages.plan()) ->
@@ -172,6 +158,30 @@ final class StagePlanner {
       case DistributeOutcome.Unsupported unsupported ->
           whole(request, bound, unsupported.reason(), root);
     };
+  }
+
+  private DistributeRequest wanted(
+      PlanRequest request,
+      Bound bound,
+      Relation relation,
+      StageOutput root,
+      Map<String, TableSource> tables) {
+    JoinMode mode =
+        switch (request.settings().getOrDefault(SessionSettings.JOIN_MODE, "auto")) {
+          case "hash" -> JoinMode.HASH;
+          case "broadcast" -> JoinMode.BROADCAST;
+          default -> JoinMode.AUTO;
+        };
+    return new DistributeRequest(
+        relation,
+        bound.columns().stream().map(Column::name).toList(),
+        new Tables(tables, scan -> selectivity(bound, scan)),
+        SessionSettings.statements(request.settings()),
+        request.slots(),
+        mode,
+        CostModel.oneStageBelowMs(request.slots(), request.executors()),
+        root,
+        request.parted() ? DistributeRequest.PARTS_FROM_ROWS : Double.POSITIVE_INFINITY);
   }
 
   private QueryPlan whole(PlanRequest request, Bound bound, String reason, StageOutput root) {

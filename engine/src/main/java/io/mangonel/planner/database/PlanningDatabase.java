@@ -46,6 +46,7 @@ public final class PlanningDatabase implements AutoCloseable {
           "outer_join_simplification");
 
   private static final long JSON_BUFFER_BYTES = 32L << 20;
+  private static final int JSON_BUFFERS_MAX = 128;
 
   private final Connection root;
   private final List<PlanningConnection> all = new ArrayList<>();
@@ -117,7 +118,8 @@ public final class PlanningDatabase implements AutoCloseable {
    * samples, and counts it in full however small the file is.
    */
   public synchronized void allowJsonFiles(int sampled) throws SQLException {
-    long wanted = (sampled - 1) * JSON_BUFFER_BYTES * PlannerLimits.CONNECTIONS;
+    long wanted =
+        Math.min(JSON_BUFFERS_MAX, (sampled - 1L) * PlannerLimits.CONNECTIONS) * JSON_BUFFER_BYTES;
     if (wanted > bufferBytes) {
       builder.execute("SET memory_limit = '" + (PlannerLimits.MEMORY_BYTES_MAX + wanted) + "B'");
       bufferBytes = wanted;

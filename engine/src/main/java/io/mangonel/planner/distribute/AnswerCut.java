@@ -29,8 +29,7 @@ record AnswerCut(List<StageDraft> stages, Located answer, List<GrowingParts.Part
    * @param tasks the number of tasks of a stage whose rows are divided
    */
   static Optional<AnswerCut> of(DistributeRequest request, int tasks) {
-    return StreamedScans.of(request.relation(), request.tables())
-        .filter(streamed -> isLarge(request, streamed, streamed.rows()))
+    return largeScans(request)
         .filter(streamed -> streamed.joins().isEmpty() || request.joinMode() != JoinMode.HASH)
         .flatMap(streamed -> of(request, tasks, streamed));
   }
@@ -64,6 +63,15 @@ record AnswerCut(List<StageDraft> stages, Located answer, List<GrowingParts.Part
             exchanges.drafts(),
             answer,
             GrowingParts.merged(parts, (int) Math.min(PARTS_MAX, affordable))));
+  }
+
+  static boolean isPossible(DistributeRequest request) {
+    return largeScans(request).isPresent();
+  }
+
+  private static Optional<StreamedScans> largeScans(DistributeRequest request) {
+    return StreamedScans.of(request.relation(), request.tables())
+        .filter(streamed -> isLarge(request, streamed, streamed.rows()));
   }
 
   private static boolean isLarge(DistributeRequest request, StreamedScans streamed, double rows) {

@@ -24,6 +24,9 @@ final class Exchanges {
   private final boolean savesStages;
   private int commons;
 
+  /** Whether lists were unnested, after which no estimate bounds the rows. */
+  private boolean unnests;
+
   /**
    * @param savesStages whether cheap work stays in the stage that reads it
    */
@@ -40,6 +43,7 @@ final class Exchanges {
   }
 
   StageWork.Effort effort(Located rows) {
+    unnests |= rows.relation() instanceof Relation.Unnest;
     return work.of(rows);
   }
 
@@ -114,7 +118,7 @@ final class Exchanges {
       work.alike(rows, common);
       return new Located(common, new Distribution.Broadcast(), rows.estimate());
     }
-    if (savesStages && CostModel.isSmall(rows.estimate())) {
+    if (savesStages && !unnests && CostModel.isSmall(rows.estimate())) {
       return read(cut(rows, EdgeKind.ALL), new Distribution.Broadcast());
     }
     Located source = rows.distribution() instanceof Distribution.Broadcast ? single(rows) : rows;

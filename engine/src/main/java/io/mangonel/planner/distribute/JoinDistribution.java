@@ -80,6 +80,11 @@ final class JoinDistribution {
 
   private Sides place(Join join, Located left, Located right) {
     if (!left.isPartitioned() && !right.isPartitioned()) {
+      if (left.distribution() instanceof Distribution.Broadcast
+          && mayBroadcastRight(join.joinType())
+          && isLarge(join, left, right)) {
+        return place(join, exchanges.hashOfAll(left), right);
+      }
       boolean everywhere =
           left.distribution() instanceof Distribution.Broadcast
               && right.distribution() instanceof Distribution.Broadcast;
@@ -105,6 +110,13 @@ final class JoinDistribution {
         .orElseThrow()
         .sides()
         .get();
+  }
+
+  private boolean isLarge(Join join, Located left, Located right) {
+    double rows = cardinality.join(join, left.estimate(), right.estimate()).rows();
+    return cost.tasks() > 1
+        && CostModel.operator(join, List.of(left.estimate().rows(), right.estimate().rows()), rows)
+            > CostModel.ONE_STAGE_BELOW_MS * 1e6;
   }
 
   private void addBroadcasts(

@@ -10,12 +10,12 @@ import io.mangonel.planner.ir.Expression.Cast;
 import io.mangonel.planner.ir.Expression.Column;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.split.Colocation;
+import io.mangonel.planner.split.ScanDemands;
 import io.mangonel.planner.split.ScanSplits;
 import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.stage.QueryPlan.ResultColumn;
 import io.mangonel.planner.stage.StageOutput;
 import io.mangonel.planner.stage.StagePlan;
-import io.mangonel.planner.stage.TaskSql;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -54,6 +54,21 @@ public final class QueryDistributor {
     } catch (Undistributable e) {
       return new DistributeOutcome.Unsupported(e.reason());
     }
+  }
+
+  /**
+   * Returns false if the statement is one task whatever its samples show. That task orders its own
+   * joins.
+   */
+  public static boolean needsSamples(DistributeRequest request) {
+    // The files of a snapshot are listed later, so its size is not certain.
+    boolean unlisted =
+        request.tables().sources().values().stream().anyMatch(table -> table.files().isEmpty());
+    return unlisted
+        || request.joinMode() != JoinMode.AUTO
+        || scanMs(request) >= request.oneStageBelowMs() * ESTIMATED_FROM_SHARE
+        || tasksToFetch(request) > 1
+        || AnswerCut.isPossible(request);
   }
 
   /** Returns stages for a statement whose scans are cheap, if its joins and groups are not. */
@@ -106,7 +121,11 @@ public final class QueryDistributor {
         parts = Math.max(parts, ScanSplits.parts(source));
       }
     }
-    int rounds = Math.max(1, Math.ceilDiv(tasksToFetch(request), request.slots()));
+    int rounds =
+        Math.clamp(
+            Math.ceilDiv(tasksToFetch(request), request.slots()),
+            1,
+            Math.max(1, AnswerCut.PARTS_MAX / request.slots()));
     return Math.min(rounds * request.slots(), parts);
   }
 
@@ -115,19 +134,10 @@ public final class QueryDistributor {
    * tasks.
    */
   private static int tasksToFetch(DistributeRequest request) {
-    double bytes = 0;
-    for (Relation.Scan scan : request.relation().scans()) {
-      TableSource source = request.tables().sources().get(scan.table());
-      if (source != null && source.function().equals(TaskSql.READ_PARQUET)) {
-        bytes +=
-            source.files().stream()
-                    .filter(file -> file.pin().needsCopy())
-                    .mapToDouble(TableSource.SourceFile::bytes)
-                    .sum()
-                * scan.columns().size()
-                / source.columns().size();
-      }
-    }
+    double bytes =
+        request.tables().sources().values().stream()
+            .mapToDouble(table -> ScanDemands.fetchedBytes(request.relation(), table))
+            .sum();
     return (int) Math.min(AnswerCut.PARTS_MAX, Math.ceil(bytes / FETCHED_BYTES_PER_TASK));
   }
 

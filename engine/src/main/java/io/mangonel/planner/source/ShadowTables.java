@@ -390,7 +390,14 @@ public final class ShadowTables {
           sample.fill(readable.call(), source, columns, copies) && !copies.isPartial();
       long held = sample.rows();
       double rows = complete ? (double) held : Math.max((double) held, source.statistics().rows());
-      var statistics = new TableStatistics(rows, sample.statistics(columns, read, rows));
+      var measured = new TreeMap<>(source.statistics().columns());
+      measured.keySet().retainAll(wanted);
+      measured.putAll(
+          sample.statistics(
+              columns.stream().filter(column -> !measured.containsKey(column.name())).toList(),
+              read,
+              rows));
+      var statistics = new TableStatistics(rows, measured);
       double valueBytes =
           statistics.columns().values().stream()
               .mapToDouble(TableSource.ColumnStatistics::bytes)

@@ -1,10 +1,12 @@
 package io.mangonel.planner.split;
 
+import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.ComparisonOperator;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.stage.ScanDemand;
 import io.mangonel.planner.stage.StageInput;
+import io.mangonel.planner.stage.TaskSql;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -13,6 +15,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Finds what a stage needs of a table, so that no more is fetched from an object store. */
@@ -42,17 +45,41 @@ public final class ScanDemands {
         List.copyOf(found.columns),
         condition.length() > CONDITION_CHARACTERS_MAX ? "" : condition,
         found.firstRows,
-        found.skipped.size() == 1 && !mayCopyScans(stage));
+        found.skipped.size() == 1 && !found.mayCopyScan(stage));
+  }
+
+  /** Estimates the bytes that a statement fetches of a table's Parquet objects. */
+  public static double fetchedBytes(Relation statement, TableSource table) {
+    if (!table.function().equals(TaskSql.READ_PARQUET)
+        || table.files().stream().noneMatch(file -> file.pin().needsCopy())) {
+      return 0;
+    }
+    ScanDemand demand = of(statement, table.name());
+    if (demand.firstRows() && demand.skipped().isEmpty()) {
+      return 0;
+    }
+    var filter = new RowGroupFilter(statement);
+    double bytes = 0;
+    for (TableSource.SourceFile file : table.files()) {
+      bytes +=
+          (double) file.bytes()
+              * IntStream.range(0, file.rowGroups().size())
+                  .map(group -> filter.reads(table.name(), file, group) ? 1 : 0)
+                  .average()
+                  .orElse(1);
+    }
+    return bytes * demand.columns().size() / table.columns().size();
   }
 
   /**
    * DuckDB inlines common table expressions, and turns some windows into joins of their input with
    * itself.
    */
-  private static boolean mayCopyScans(Relation relation) {
-    return relation instanceof Relation.Common
+  private boolean mayCopyScan(Relation relation) {
+    return (relation instanceof Relation.Common common
+            && common.definition().scans().stream().anyMatch(scan -> scan.table().equals(table)))
         || relation instanceof Relation.Window
-        || relation.inputs().stream().anyMatch(ScanDemands::mayCopyScans);
+        || relation.inputs().stream().anyMatch(this::mayCopyScan);
   }
 
   private void collect(Relation relation, List<Expression> above, boolean limited) {

@@ -52,11 +52,23 @@ class SmallStatementsTest {
   }
 
   @Test
+  void randomValuesOverASharedRelationAreMadeOnce() throws Exception {
+    try (Planning planning = SmallTables.in(directory)) {
+      String sql =
+          "WITH d AS MATERIALIZED (SELECT id FROM dims) SELECT min(token) FROM facts JOIN (SELECT"
+              + " id, uuid() token FROM d) ON g = id WHERE k IN (FROM d)";
+      assertThat(tasks(planning, sql, 1e9, 0, 2)).containsExactly(1, 2, 1);
+    }
+  }
+
+  @Test
   void objectsThatWouldFillADiskAreReadByMoreTasksThanSlots() throws Exception {
     try (Planning planning = SmallTables.in(directory)) {
       assertThat(tasks(planning, "SELECT sum(k) FROM facts", 1e9, 1L << 20, 1)).containsExactly(1);
       assertThat(tasks(planning, "SELECT sum(k) FROM facts", 1e9, 1L << 40, 1).getFirst())
           .isGreaterThan(2);
+      assertThat(tasks(planning, "SELECT k FROM facts LIMIT 1", 1e9, 1L << 40, 1))
+          .containsExactly(1);
     }
   }
 
