@@ -94,7 +94,7 @@ final class GrantsTest {
   }
 
   private static boolean fits(String answer, String expected) {
-    return expected.startsWith("!") || expected.startsWith("~")
+    return (expected.startsWith("!") || expected.startsWith("~"))
         ? answer.startsWith("!") == expected.startsWith("!")
             && answer.contains(expected.substring(1))
         : answer.equals(expected);
