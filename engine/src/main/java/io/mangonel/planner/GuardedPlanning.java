@@ -13,7 +13,6 @@ import io.mangonel.rights.DeniedException;
 import io.mangonel.rights.Privileges;
 import io.mangonel.rights.Quota;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -46,9 +45,7 @@ final class GuardedPlanning {
     PlanResult result;
     try (var _ = binder.directories().stores().finding(secrets::keys)) {
       // A limited result has one part, so that one task sees all of it before any row is sent.
-      result =
-          planner.apply(
-              request.restricted(permit.definitions(), Math.min(rows, bytes) == Quota.UNLIMITED));
+      result = planner.apply(request.restricted(permit, Math.min(rows, bytes) == Quota.UNLIMITED));
     }
     return switch (result) {
       case PlanResult.Rejected(String message) -> new PlanResult.Rejected(permit.told(message));
@@ -87,13 +84,13 @@ final class GuardedPlanning {
             .directories()
             .stores()
             .finding(new StatementSecrets(request.access(), permit)::keys)) {
-      return work.apply(request.restricted(permit.definitions(), true));
+      return work.apply(request.restricted(permit, true));
     }
   }
 
   private Permit permit(PlanRequest request) throws RejectedException {
     if (!request.access().isChecked()) {
-      return new Permit(request.definitions(), Set.of(), false, false);
+      return new Permit(request.definitions());
     }
     return guard.check(
         new StatementGuard.Asked(

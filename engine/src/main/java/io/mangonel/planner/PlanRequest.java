@@ -3,6 +3,8 @@ package io.mangonel.planner;
 import io.mangonel.core.Bytes;
 import io.mangonel.core.RecordReader;
 import io.mangonel.core.RecordWriter;
+import io.mangonel.planner.database.SessionSettings;
+import io.mangonel.planner.guard.Permit;
 import io.mangonel.planner.names.Definition;
 import io.mangonel.planner.names.Definitions;
 import io.mangonel.planner.text.DefinitionKind;
@@ -60,17 +62,21 @@ public record PlanRequest(
   }
 
   /** Returns the request with the definitions that its user gets. */
-  PlanRequest restricted(Definitions permitted, boolean inParts) {
+  PlanRequest restricted(Permit permit, boolean inParts) {
+    var marked = new TreeMap<>(settings);
+    if (permit.untrusted()) {
+      marked.put(SessionSettings.UNTRUSTED, "");
+    }
     return new PlanRequest(
         sql,
-        settings,
-        permitted,
+        marked,
+        permit.definitions(),
         workingDirectory,
         executors,
         slots,
         submittedAtMs,
         parted && inParts,
-        access);
+        new Access(access.asker(), access.rights(), access.key(), permit.tableReaders()));
   }
 
   /** Another statement in its place. */

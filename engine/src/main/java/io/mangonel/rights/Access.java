@@ -6,15 +6,23 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
  * A statement's user with the cluster's rights and key. Its checks throw {@link DeniedException}.
+ *
+ * @param tableReaders on whose behalf the statement reads each Iceberg or Delta table
  */
-public record Access(Asker asker, Rights rights, ClusterKey key) {
+public record Access(
+    Asker asker, Rights rights, ClusterKey key, Map<List<String>, List<Privileges>> tableReaders) {
   /** Allows everything, and has no secrets. */
   public static final Access OPEN =
       new Access(Asker.unchecked("anonymous"), Rights.NONE, ClusterKey.NONE);
+
+  public Access(Asker asker, Rights rights, ClusterKey key) {
+    this(asker, rights, key, Map.of());
+  }
 
   public String user() {
     return asker.name();
@@ -34,8 +42,13 @@ public record Access(Asker asker, Rights rights, ClusterKey key) {
     return Privileges.of(rights, asker);
   }
 
-  public void requireRead(String path) {
-    privileges().requirePath(Privilege.READ, path);
+  /**
+   * Returns the check of the files that a table has outside its directory. A view reads them as its
+   * owner.
+   */
+  public Consumer<String> outsideFilesOf(List<String> table) {
+    List<Privileges> readers = tableReaders.getOrDefault(table, List.of(privileges()));
+    return path -> readers.forEach(reader -> reader.requirePath(Privilege.READ, path));
   }
 
   /** Returns whether the user may read a table, whose name begins with its database. */
@@ -74,7 +87,11 @@ public record Access(Asker asker, Rights rights, ClusterKey key) {
 
   /** Returns the options of a secret that an admin has named for everybody. No right is checked. */
   public Optional<Map<String, String>> sharedSecret(String name) {
-    return rights.secret(name).map(secret -> secret.open(key));
+    // Any user could take the name of a dropped secret.
+    return rights
+        .secret(name)
+        .filter(secret -> rights.owner(secret.securable()).isEmpty())
+        .map(secret -> secret.open(key));
   }
 
   /** Writes all but the key, for a process that rehearses a plan. */

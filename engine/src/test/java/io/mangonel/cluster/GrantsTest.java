@@ -59,6 +59,7 @@ final class GrantsTest {
         "id,who,code,note\n1,ann,10,HIDDEN1\n2,bob,20,HIDDEN2\n3,cy,HIDDEN,HIDDEN3\n");
     Files.createSymbolicLink(cluster.data.resolve("open/links/in"), cluster.data.resolve("closed"));
     Files.createSymbolicLink(cluster.data.resolve("out/in"), cluster.data.resolve("closed"));
+    Files.createSymbolicLink(cluster.data.resolve("closed/away"), directory);
     script("setup");
   }
 
@@ -250,6 +251,46 @@ final class GrantsTest {
     assertThat(cluster.result("bob", job)).isEqualTo("bob");
     String sql = value(cluster.as("bob").as(Identity.ANONYMOUS).job(job)).stages().getFirst().sql();
     assertThat(sql.substring(sql.indexOf("WHERE"))).contains("id").doesNotContain(Barrier.FUNCTION);
+  }
+
+  @Test
+  void aViewThatWasBrokenIsListedWithItsColumnsAgain() throws IOException {
+    Path file = Files.writeString(cluster.data.resolve("open2/late.csv"), "n\n1\n");
+    cluster.admin(
+        "CREATE VIEW base.late AS FROM 'open2/late.csv'", "GRANT SELECT ON base.late TO USER lea");
+    String columns = "SELECT column_name FROM information_schema.columns WHERE table_name = 'late'";
+    Files.delete(file);
+    assertThat(cluster.run("lea", columns)).isEqualTo("error");
+    Files.writeString(file, "n\n1\n");
+    assertThat(cluster.run("lea", columns)).isEqualTo("n");
+  }
+
+  @Test
+  void aTablesOutsideFilesAreReadWithTheRightsOfTheViewsOwner() throws IOException {
+    Path file = cluster.data.resolve("closed/a.parquet");
+    String schema =
+        "{'type':'struct','fields':[{'name':'id','type':'long','nullable':true,'metadata':{}}]}";
+    String log =
+        """
+        {'protocol':{'minReaderVersion':1,'minWriterVersion':2}}
+        {'metaData':{'id':'t','format':{'provider':'parquet','options':{}},'partitionColumns':[],\
+        'configuration':{},'schemaString':'%s'}}
+        {'add':{'path':'%s','size':%s,'modificationTime':1,'dataChange':true,'partitionValues':{}}}
+        """
+            .formatted(schema.replace("'", "\\'"), file.toUri(), Files.size(file));
+    Files.writeString(
+        Files.createDirectories(cluster.data.resolve("open/delta/_delta_log"))
+            .resolve("0".repeat(20) + ".json"),
+        log.replace('\'', '"'));
+    cluster.admin(
+        "CREATE VIEW base.delta AS FROM delta_scan('open/delta')",
+        "GRANT SELECT ON base.delta TO ann",
+        "CREATE POLICY one ON base.delta USING (id % 3 = 1)");
+    assertThat(cluster.run("ann", "FROM base.delta")).isEqualTo("1");
+    assertThat(cluster.run("ann", "FROM delta_scan('open/delta')")).contains("ann lacks READ");
+    assertThat(cluster.run("ann", "FROM base.delta, delta_scan('open/delta')")).startsWith("!");
+    cluster.admin("ALTER VIEW base.delta OWNER TO olga");
+    assertThat(cluster.run(GuardedCluster.ADMIN, "FROM base.delta")).contains("olga lacks READ");
   }
 
   private static <T> T value(Answer<T> answer) {

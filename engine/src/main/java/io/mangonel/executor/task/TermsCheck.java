@@ -1,5 +1,6 @@
 package io.mangonel.executor.task;
 
+import com.google.common.math.LongMath;
 import io.mangonel.core.task.Failure;
 import io.mangonel.core.task.TaskOutcome;
 import io.mangonel.planner.stage.StageOutput;
@@ -14,9 +15,13 @@ final class TermsCheck {
 
   /** Returns a query that stops at the first row beyond the limit. */
   static String bounded(String select, TaskTerms terms) {
-    return terms.resultRows() == TaskTerms.UNLIMITED
-        ? select
-        : "FROM (\n" + select + "\n) LIMIT " + (terms.resultRows() + 1);
+    long rows = Math.min(terms.resultRows(), rowsThatFit(terms));
+    return rows == TaskTerms.UNLIMITED ? select : "FROM (\n" + select + "\n) LIMIT " + (rows + 1);
+  }
+
+  /** DuckDB computes all rows before their bytes are known. A row takes at least one bit. */
+  private static long rowsThatFit(TaskTerms terms) {
+    return LongMath.saturatedMultiply(terms.resultBytes(), Byte.SIZE);
   }
 
   static TaskOutcome checked(TaskOutcome outcome, StagePlan plan) {
@@ -26,7 +31,7 @@ final class TermsCheck {
       if (output.rows() > terms.resultRows()) {
         return tooLarge(terms.resultRows() + " rows (result_rows)");
       }
-      if (output.bytes() > terms.resultBytes()) {
+      if (output.bytes() > terms.resultBytes() || output.rows() > rowsThatFit(terms)) {
         return tooLarge(terms.resultBytes() + " bytes (result_bytes)");
       }
     }

@@ -64,6 +64,7 @@ public final class CatalogDatabase implements AutoCloseable {
           ownColumns);
       attached.show(open, names);
       open.apply(context.settings());
+      open.limitTime(context.settings());
       open.execute("SET schema = " + Sql.literal("mangonel." + quoted(context.currentSchema())));
       Rows answer = bounded(open, sql);
       return new Rows(answer.columns(), answer.rows(), answer.invalid(), names.notices());

@@ -90,7 +90,8 @@ public final class StatementBinder implements AutoCloseable {
       return with(
           (here, connection) -> {
             Binding binding = bind(here, connection, sql, context);
-            if (binding instanceof Bound bound) {
+            if (binding instanceof Bound bound
+                && !context.settings().containsKey(SessionSettings.UNTRUSTED)) {
               var listings = new ListingGuard(connection, directories);
               listings.check(bound.executable().edited());
               for (String definition : bound.catalog()) {
@@ -249,21 +250,27 @@ public final class StatementBinder implements AutoCloseable {
   public SettingValue evaluateVariable(String expression, SortedMap<String, String> settings) {
     try {
       return with(
-          (here, connection) -> {
-            connection.apply(settings);
-            connection.searchIn(Scopes.NOTHING);
-            new ListingGuard(connection, directories).check(expression);
-            String literal =
-                connection
-                    .rows(
-                        "SELECT CASE WHEN v IS NULL THEN 'NULL' ELSE 'CAST(' || chr(39) ||"
-                            + " replace(v::VARCHAR, chr(39), chr(39) || chr(39)) || chr(39) ||"
-                            + " ' AS ' || typeof(v) || ')' END FROM (SELECT "
-                            + expression
-                            + "\n) AS t(v)")
-                    .getFirst()
-                    .getFirst();
-            return new SettingValue(literal, null);
+          (here, _) -> {
+            // The expression runs, and may leave temporary tables on its connection.
+            try (PlanningConnection connection = here.database.connect()) {
+              connection.apply(settings);
+              connection.limitTime(settings);
+              connection.searchIn(Scopes.NOTHING);
+              if (!settings.containsKey(SessionSettings.UNTRUSTED)) {
+                new ListingGuard(connection, directories).check(expression);
+              }
+              String literal =
+                  connection
+                      .rows(
+                          "SELECT CASE WHEN v IS NULL THEN 'NULL' ELSE 'CAST(' || chr(39) ||"
+                              + " replace(v::VARCHAR, chr(39), chr(39) || chr(39)) || chr(39) ||"
+                              + " ' AS ' || typeof(v) || ')' END FROM (SELECT "
+                              + expression
+                              + "\n) AS t(v)")
+                      .getFirst()
+                      .getFirst();
+              return new SettingValue(literal, null);
+            }
           });
     } catch (RejectedException e) {
       return new SettingValue(null, e.text());

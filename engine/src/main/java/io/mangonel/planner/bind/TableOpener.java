@@ -74,7 +74,10 @@ public final class TableOpener {
         throw new TableException("the version of a Delta table is a number from 0 on");
       }
       return DeltaSnapshot.open(
-          storage(call.patterns().getFirst(), context, context.access()::requireRead),
+          storage(
+              call.patterns().getFirst(),
+              context,
+              context.access().outsideFilesOf(call.patterns())),
           new CheckpointReader(here.database, here.copies),
           options.get("version").map(Long::valueOf).orElse(null),
           options.get("timestamp").map(TableValues::instant).orElse(null));
@@ -124,12 +127,14 @@ public final class TableOpener {
           storage(
               allowed(table.location(), context),
               context,
-              table.keys().isEmpty() ? context.access()::requireRead : table::requireVended));
+              table.keys().isEmpty()
+                  ? context.access().outsideFilesOf(call.patterns())
+                  : table::requireVended));
     }
     String root = root(path);
     return paths.open(
         path,
-        storage(root, context, context.access()::requireRead),
+        storage(root, context, context.access().outsideFilesOf(call.patterns())),
         options.get("version").orElse(""),
         options.get("allow_moved_paths").filter(List.of("true", "1")::contains).isPresent());
   }

@@ -23,9 +23,12 @@ public final class PlanningConnection implements AutoCloseable {
   private static final Set<String> UNDECIDED_TYPES =
       Set.of("INVALID", "UNKNOWN", "NULL", "\"NULL\"", "ANY", "ENUM");
 
+  private static final int UNTRUSTED_SECONDS_MAX = 5;
+
   private final Connection connection;
   private SortedMap<String, String> applied = new TreeMap<>();
   private String searchPath = "";
+  private int querySeconds = PlannerLimits.STATEMENT_TIMEOUT_SECONDS;
   private @Nullable PreparedStatement serializeSql;
   private @Nullable PreparedStatement serializePlan;
 
@@ -49,6 +52,21 @@ public final class PlanningConnection implements AutoCloseable {
       applied.put(entry.getKey(), entry.getValue());
       execute(SessionSettings.setStatement(entry.getKey(), entry.getValue()));
     }
+  }
+
+  /**
+   * Sets the time for queries that a user has written. All users share the scheduler, so only
+   * admins get much.
+   */
+  public void limitTime(SortedMap<String, String> settings) {
+    long ownMs =
+        SessionSettings.timeoutMs(settings.getOrDefault(SessionSettings.STATEMENT_TIMEOUT, "0"))
+            .filter(ms -> ms > 0)
+            .orElse(Long.MAX_VALUE);
+    querySeconds =
+        settings.containsKey(SessionSettings.UNTRUSTED)
+            ? Math.clamp(Math.ceilDiv(ownMs, 1_000), 1, UNTRUSTED_SECONDS_MAX)
+            : PlannerLimits.STATEMENT_TIMEOUT_SECONDS;
   }
 
   /** The schemas in which names are looked up. */
@@ -75,7 +93,7 @@ public final class PlanningConnection implements AutoCloseable {
   /** Names and types of a query's columns. */
   public List<Column> columns(String sql) throws SQLException {
     try (Statement statement = connection.createStatement()) {
-      statement.setQueryTimeout(PlannerLimits.STATEMENT_TIMEOUT_SECONDS);
+      statement.setQueryTimeout(querySeconds);
       try (ResultSet result = statement.executeQuery(sql)) {
         ResultSetMetaData meta = result.getMetaData();
         var columns = new ArrayList<Column>();
@@ -108,7 +126,7 @@ public final class PlanningConnection implements AutoCloseable {
   /** Returns a statement with the time limit of planning. The caller closes it. */
   public Statement statement() throws SQLException {
     Statement statement = connection.createStatement();
-    statement.setQueryTimeout(PlannerLimits.STATEMENT_TIMEOUT_SECONDS);
+    statement.setQueryTimeout(querySeconds);
     return statement;
   }
 
@@ -127,7 +145,7 @@ public final class PlanningConnection implements AutoCloseable {
   /** All rows, every value as text, null for NULL. */
   public List<List<@Nullable String>> rows(String sql) throws SQLException {
     try (Statement statement = connection.createStatement()) {
-      statement.setQueryTimeout(PlannerLimits.STATEMENT_TIMEOUT_SECONDS);
+      statement.setQueryTimeout(querySeconds);
       return rows(statement, sql);
     }
   }

@@ -31,6 +31,11 @@ public final class SessionSettings {
   /** Ours: where names without a schema are looked up. */
   public static final String SCHEMA = "schema";
 
+  /**
+   * Is set by the check of rights if somebody who is no admin has written a part of the statement.
+   */
+  public static final String UNTRUSTED = "@untrusted";
+
   /** Before the name of a session variable, whose value is a literal as SQL. */
   public static final String VARIABLE_PREFIX = "variable ";
 

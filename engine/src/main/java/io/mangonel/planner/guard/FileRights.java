@@ -2,6 +2,7 @@ package io.mangonel.planner.guard;
 
 import io.mangonel.objectstore.ObjectUrl;
 import io.mangonel.planner.bind.Inspection;
+import io.mangonel.planner.database.RejectedException;
 import io.mangonel.planner.source.DataDirectories;
 import io.mangonel.planner.source.FileFormats;
 import io.mangonel.planner.source.FileListing;
@@ -9,9 +10,13 @@ import io.mangonel.rights.DeniedException;
 import io.mangonel.rights.PathPrefixes;
 import io.mangonel.rights.Privilege;
 import io.mangonel.rights.Privileges;
+import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -21,6 +26,7 @@ import java.util.TreeSet;
 final class FileRights {
   private final Inspection inspection;
   private final Set<String> secrets = new TreeSet<>();
+  private final Map<List<String>, List<Privileges>> tableReaders = new HashMap<>();
   private final Set<List<Object>> checked = new HashSet<>();
 
   FileRights(Inspection inspection) {
@@ -66,5 +72,28 @@ final class FileRights {
               + reader.self()
               + " may read");
     }
+  }
+
+  /**
+   * Refuses a listing that a symbolic link leads out of the data directories, whatever is granted.
+   */
+  void requireListable(Privileges reader, String path) throws RejectedException, SQLException {
+    requireRead(reader, path, "/");
+    for (String file : ObjectUrl.isUrl(path) ? List.<String>of() : inspection.glob(path)) {
+      inspection.directories().requireInside(Path.of(file));
+    }
+  }
+
+  /**
+   * Notes the reader of a table. Only its metadata tells where its files are, so they are checked
+   * when it is opened.
+   */
+  void noteTable(List<String> table, Privileges reader) {
+    tableReaders.computeIfAbsent(table, _ -> new ArrayList<>()).add(reader);
+    secrets.addAll(reader.secrets());
+  }
+
+  Map<List<String>, List<Privileges>> tableReaders() {
+    return tableReaders;
   }
 }

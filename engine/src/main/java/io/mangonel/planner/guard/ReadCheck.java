@@ -14,6 +14,7 @@ import io.mangonel.planner.names.Reference;
 import io.mangonel.planner.names.TableName;
 import io.mangonel.planner.source.DataDirectories;
 import io.mangonel.planner.source.FileFormats;
+import io.mangonel.planner.source.ListingGuard;
 import io.mangonel.planner.text.DefinitionKind;
 import io.mangonel.planner.text.ErrorText;
 import io.mangonel.planner.text.StatementHead;
@@ -53,6 +54,7 @@ final class ReadCheck {
   private final Set<List<Object>> expanded = new HashSet<>();
   private boolean concealed;
   private boolean question;
+  private boolean untrusted;
   private boolean mistyped;
 
   /**
@@ -106,7 +108,13 @@ final class ReadCheck {
                               && !reached.views.containsKey(each))
                   .toList());
     }
-    return new Permit(permitted, files.secrets(), concealed, question);
+    return new Permit(
+        permitted,
+        files.secrets(),
+        concealed,
+        question,
+        untrusted || !user.isAdmin(),
+        files.tableReaders());
   }
 
   /** Checks a statement that gives rows, which may be one about the catalogue. */
@@ -171,7 +179,7 @@ final class ReadCheck {
     for (List<String> function : uses.functions) {
       function(function, site);
     }
-    uses.types.forEach(type -> find(type, DefinitionKind.TYPE, site));
+    uses.types.forEach(type -> type(type, site));
     paths(sql, uses, parsed, site);
     for (ParsedStatement.NestedQuery query : parsed.queries()) {
       // The binder runs the text as its own lexer reads it.
@@ -184,7 +192,11 @@ final class ReadCheck {
   }
 
   private void requireUnderstood(String sql, TextUses uses) {
+    untrusted = true;
     TokenCheck.requireUnambiguous(sql);
+    if (uses.listsCatalog && !question) {
+      throw DeniedException.because("only a statement of its own can read the catalogue");
+    }
     if (uses.doubt != null) {
       throw DeniedException.because("only an admin may run this statement, because " + uses.doubt);
     }
@@ -257,9 +269,16 @@ final class ReadCheck {
     }
     site.reader.require(
         Privilege.SELECT, new Securable(Securable.Kind.VIEW, TableName.inThreeParts(path)));
-    // Only its catalogue knows where its files are.
-    files.secrets().addAll(site.reader.secrets());
+    files.noteTable(TableName.inThreeParts(path), site.reader);
     return true;
+  }
+
+  private void type(List<String> path, Site site) {
+    for (Definition type : find(path, DefinitionKind.TYPE, site)) {
+      if (VisibleCatalog.of(List.of(type), site.reader).isEmpty()) {
+        throw site.reader.lacks(Privilege.USAGE, Securable.schema(type.schema()));
+      }
+    }
   }
 
   private static boolean isFile(List<String> path) {
@@ -327,7 +346,9 @@ final class ReadCheck {
     List<String> texts = call.texts();
     if (reads && texts != null) {
       for (String text : texts) {
-        if (name.equals("query")) {
+        if (ListingGuard.lists(name) && FileRights.isAbsolute(text)) {
+          files.requireListable(site.reader, text);
+        } else if (name.equals("query")) {
           check(text, site.nested());
         } else if (name.equals("query_table") && !site.reader.isAdmin()) {
           if (!text.matches("\\w+(\\.\\w+)*") || call.mentions().size() > texts.size()) {
@@ -408,11 +429,10 @@ final class ReadCheck {
       for (String pattern : file.patterns()) {
         files.requireRead(site.reader, pattern, Objects.requireNonNullElse(directory, "/"));
         if (FileFormats.isOfTable(file.function())) {
-          files.requireRead(
-              site.reader,
-              TableOpener.root(
-                  DataDirectories.resolved(pattern, Objects.requireNonNullElse(directory, "/"))),
-              "/");
+          String table =
+              DataDirectories.resolved(pattern, Objects.requireNonNullElse(directory, "/"));
+          files.requireRead(site.reader, TableOpener.root(table), "/");
+          files.noteTable(List.of(table), site.reader);
         }
       }
     }

@@ -26,6 +26,7 @@ import io.mangonel.rights.Securable;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
@@ -39,6 +40,23 @@ import java.util.stream.Stream;
  * thread-safe.
  */
 public final class StatementGuard {
+  /**
+   * The settings that could change which rows a view lets through, with the spellings of their
+   * defaults.
+   */
+  private static final Map<String, String> DECISIVE =
+      Map.of(
+          "default_order",
+          "asc(ending)?",
+          "default_null_order",
+          "(nulls[ _])?last",
+          "Calendar",
+          "gregorian",
+          "integer_division",
+          "false",
+          "scalar_subquery_error_on_multiple_rows",
+          "true");
+
   private final StatementBinder binder;
   private final LruCache<String, TextUses> uses = new LruCache<>(PlannerLimits.CACHE_ENTRIES_MAX);
   private final VisibleCatalog visible = new VisibleCatalog();
@@ -79,7 +97,7 @@ public final class StatementGuard {
     if (user.isAdmin()
         && asked.access.rights().grants().stream()
             .noneMatch(grant -> grant.privilege() == Privilege.OWNER)) {
-      return new Permit(UserMacros.addedTo(all, user, false), Set.of(), false, false);
+      return new Permit(UserMacros.addedTo(all, user, false));
     }
     Permit permit =
         Inspection.run(
@@ -94,6 +112,9 @@ public final class StatementGuard {
               statement(asked.sql, asked, user, check);
               return check.permit();
             });
+    if (permit.concealed()) {
+      asked.settings.forEach(StatementGuard::requireDefault);
+    }
     Definitions permitted = permit.definitions();
     if (permit.question()) {
       permitted =
@@ -102,6 +123,13 @@ public final class StatementGuard {
               : Definitions.of(visible.outlined(all, asked.access, sql -> bound(sql, asked, bind)));
     }
     return permit.with(UserMacros.addedTo(permitted, user, permit.question()));
+  }
+
+  private static void requireDefault(String setting, String value) {
+    if (DECISIVE.containsKey(setting) && !value.matches("(?i)" + DECISIVE.get(setting))) {
+      throw DeniedException.because(
+          "a setting could change what a view hides from you: RESET " + setting);
+    }
   }
 
   private Binding bound(String sql, Asked asked, BiFunction<String, Permit, Binding> bind) {

@@ -64,6 +64,9 @@ final class TextUses {
   /** Whether it also gives all columns as they are. */
   final boolean keepsAll;
 
+  /** Whether it has a SHOW that lists tables or schemas. */
+  boolean listsCatalog;
+
   private final String sql;
 
   TextUses(String sql, JsonNode tree) {
@@ -119,6 +122,7 @@ final class TextUses {
       case "BASE_TABLE" -> table(node, seen, false);
       case "SHOW_REF" -> {
         boolean lists = CatalogNames.SHOWS.contains(node.path("show_type").asText());
+        listsCatalog |= lists;
         if (!lists && !node.path("table_name").asText().isEmpty()) {
           table(node, Set.of(), true);
         }
@@ -163,6 +167,15 @@ final class TextUses {
   }
 
   private void call(JsonNode function) {
+    for (JsonNode argument : function.path("arguments")) {
+      String option =
+          argument.path("name").asText()
+              + argument.at("/expression/alias").asText()
+              + argument.at("/expression/left/column_names");
+      if (folded(option).contains("rejects")) {
+        doubt = "the options for rejected lines create tables";
+      }
+    }
     JsonNode first = function.at("/arguments/0");
     var mentions = new ArrayList<List<String>>();
     function.findValues("column_names").forEach(names -> mentions.add(strings(names)));

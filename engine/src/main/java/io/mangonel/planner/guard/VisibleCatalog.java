@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -21,8 +22,13 @@ import java.util.stream.Collectors;
 public final class VisibleCatalog {
   private static final int USERS_MAX = 100;
 
+  /** The columns of a view follow its files. */
+  private static final long KEPT_NS = TimeUnit.MINUTES.toNanos(1);
+
+  private static final String BROKEN = " AS error";
+
   /** Every change of the catalogue or of rights brings a new {@link Rights} object. */
-  private record Outlines(Rights rights, Map<Definition, Definition> ofViews) {}
+  private record Outlines(Rights rights, long sinceNs, Map<Definition, Definition> ofViews) {}
 
   private final LruCache<Asker, Outlines> known = new LruCache<>(USERS_MAX);
 
@@ -57,8 +63,11 @@ public final class VisibleCatalog {
     Outlines outlines =
         known
             .get(access.asker())
-            .filter(last -> last.rights == access.rights())
-            .orElseGet(() -> new Outlines(access.rights(), new ConcurrentHashMap<>()));
+            .filter(
+                last ->
+                    last.rights == access.rights() && System.nanoTime() - last.sinceNs < KEPT_NS)
+            .orElseGet(
+                () -> new Outlines(access.rights(), System.nanoTime(), new ConcurrentHashMap<>()));
     known.put(access.asker(), outlines);
     var visible = new ArrayList<>(of(all, user));
     visible.replaceAll(
@@ -68,6 +77,7 @@ public final class VisibleCatalog {
                 : each.temporary()
                     ? outline(each, user, bind)
                     : outlines.ofViews.computeIfAbsent(each, _ -> outline(each, user, bind)));
+    outlines.ofViews.values().removeIf(view -> view.createSql().endsWith(BROKEN));
     return visible;
   }
 
@@ -92,7 +102,7 @@ public final class VisibleCatalog {
                   + Sql.literal(
                       own ? "stands for " + view.createSql() : "only its owner sees its query")
                   + ")";
-          case Binding.Invalid invalid -> Sql.literal(invalid.message()) + " AS error";
+          case Binding.Invalid invalid -> Sql.literal(invalid.message()) + BROKEN;
         };
     return new Definition(
         DefinitionKind.VIEW,

@@ -46,6 +46,14 @@ public final class ListingGuard {
     this.directories = directories;
   }
 
+  /** Returns whether a function gives the names of files without opening them. */
+  public static boolean lists(String function) {
+    return LISTING.contains(function);
+  }
+
+  /**
+   * Evaluates whatever looks like such a call, so it must get only texts that admins have written.
+   */
   public void check(String sql) throws RejectedException, SQLException {
     String lower = sql.toLowerCase(Locale.ROOT);
     if (LISTING.stream().noneMatch(lower::contains)

@@ -215,10 +215,21 @@ record ObjectChanges(AccessNames names, Access access, BiConsumer<String, Access
     String name =
         !create.name().isEmpty()
             ? create.name()
-            : "__default_"
-                + create.type()
-                + (personal ? "_" + access.user().toLowerCase(Locale.ROOT) : "");
+            : "__default_" + create.type() + (personal ? "_" + caseless(access.user()) : "");
+    if (create.name().startsWith("__default_")) {
+      throw new DeniedException(
+          "names that begin with __default_ are reserved for secrets without a name");
+    }
     Optional<StoredSecret> before = names.rights().secret(name);
+    Optional<Grantee> owner = before.flatMap(old -> names.rights().owner(old.securable()));
+    if (owner.isPresent() && !user.includes(owner.get())) {
+      throw new DeniedException(
+          "secret "
+              + name
+              + " belongs to "
+              + owner.get()
+              + ": choose another name, or drop it first");
+    }
     if (stays(before.isPresent(), create.ifTaken(), "secret " + name)) {
       return names.rights();
     }
@@ -227,6 +238,11 @@ record ObjectChanges(AccessNames names, Access access, BiConsumer<String, Access
         StoredSecret.seal(name, create.type(), create.scopes(), create.options(), access.key());
     Rights next = names.rights().withSecrets(old -> old.name().equals(name), List.of(secret));
     return personal && before.isEmpty() ? next.withOwner(secret.securable(), user.self()) : next;
+  }
+
+  /** Marks capitals, because the names of users differ by case and those of secrets do not. */
+  private static String caseless(String user) {
+    return user.replaceAll("[\\p{Lu}^]", "^$0").toLowerCase(Locale.ROOT);
   }
 
   Rights dropSecret(AccessStatement.DropSecret drop) {
