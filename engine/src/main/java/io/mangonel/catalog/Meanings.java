@@ -60,14 +60,15 @@ public final class Meanings {
         new ArrayList<>(
             List.of(ClusterTimeZone.page(), Page.first(Keyspace.CATALOG, CatalogKeys.CHANGES, 1)));
     String id = session == null ? "" : session;
+    String key = Sessions.key(id, principal);
     if (!id.isEmpty()) {
-      pages.add(Page.first(Keyspace.SESSIONS, id, 1));
+      pages.add(Page.first(Keyspace.SESSIONS, key, 1));
     }
     List<List<Entry>> found = backend.scanAll(pages);
     Optional<Session> own = Optional.empty();
     if (!id.isEmpty()) {
-      own = sessions.use(id, named(found.getLast(), id), principal, nowMs);
-      last.put(id, own);
+      own = sessions.use(id, named(found.getLast(), key), principal, nowMs);
+      last.put(key, own);
     }
     String ofCluster = ClusterTimeZone.of(found.getFirst()).orElse(timeZone);
     timeZone = ofCluster;
@@ -84,7 +85,7 @@ public final class Meanings {
     Optional<Session> own =
         session == null
             ? Optional.empty()
-            : last.get(session)
+            : last.get(Sessions.key(session, principal))
                 .flatMap(known -> known)
                 .filter(known -> known.principal().equals(principal));
     return catalog

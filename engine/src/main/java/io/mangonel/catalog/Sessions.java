@@ -11,8 +11,12 @@ import io.mangonel.state.StateBackend.Entry;
 import io.mangonel.state.StateBackend.Guard;
 import io.mangonel.state.StateBackend.Operation;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -71,9 +75,17 @@ public final class Sessions {
     }
   }
 
+  /**
+   * Each user has their own session names. Those of {@code anonymous} are the keys that all
+   * versions use.
+   */
+  static String key(String id, String principal) {
+    return principal.equals("anonymous") ? id : "user/" + principal + "/" + id;
+  }
+
   /** Empty for a session without changes, and for one of another principal. It is in use now. */
   public Optional<Session> use(String id, String principal, long nowMs) {
-    return use(id, backend.get(Keyspace.SESSIONS, id), principal, nowMs);
+    return use(id, backend.get(Keyspace.SESSIONS, key(id, principal)), principal, nowMs);
   }
 
   /**
@@ -87,11 +99,14 @@ public final class Sessions {
     if (found.isPresent() && nowMs - found.get().usedMs > USE_WRITTEN_MS) {
       Session session = found.get();
       var used = new Session(principal, session.engine, nowMs, session.settings, session.temporary);
-      var guard = new Guard.ModifyRevision(Keyspace.SESSIONS, id, entry.get().modifyRevision());
+      var guard =
+          new Guard.ModifyRevision(
+              Keyspace.SESSIONS, key(id, principal), entry.get().modifyRevision());
       // Refused when it was just changed: then that is its last use.
       var _ =
           backend.commit(
-              List.of(guard), List.of(new Operation.Put(Keyspace.SESSIONS, id, encode(used))));
+              List.of(guard),
+              List.of(new Operation.Put(Keyspace.SESSIONS, key(id, principal), encode(used))));
     }
     return found;
   }
@@ -172,13 +187,14 @@ public final class Sessions {
   public CatalogOutcome close(String id, String principal) {
     return CatalogOutcome.attempt(
         () -> {
-          Optional<Entry> before = backend.get(Keyspace.SESSIONS, id);
+          Optional<Entry> before = backend.get(Keyspace.SESSIONS, key(id, principal));
           if (before.isEmpty() || !decode(before.get().value()).principal.equals(principal)) {
             return Optional.of(new CatalogOutcome.Done());
           }
           var guard =
-              new Guard.ModifyRevision(Keyspace.SESSIONS, id, before.get().modifyRevision());
-          var delete = new Operation.Delete(Keyspace.SESSIONS, id);
+              new Guard.ModifyRevision(
+                  Keyspace.SESSIONS, key(id, principal), before.get().modifyRevision());
+          var delete = new Operation.Delete(Keyspace.SESSIONS, key(id, principal));
           return CatalogOutcome.of(backend.commit(List.of(guard), List.of(delete)));
         });
   }
@@ -189,7 +205,7 @@ public final class Sessions {
 
   private Optional<CatalogOutcome> tryChange(
       String id, String principal, UnaryOperator<Session> change) {
-    Optional<Entry> before = backend.get(Keyspace.SESSIONS, id);
+    Optional<Entry> before = backend.get(Keyspace.SESSIONS, key(id, principal));
     Session session =
         before
             .map(entry -> decode(entry.value()))
@@ -207,21 +223,23 @@ public final class Sessions {
     }
     Guard guard =
         before.isEmpty()
-            ? new Guard.Absent(Keyspace.SESSIONS, id)
-            : new Guard.ModifyRevision(Keyspace.SESSIONS, id, before.get().modifyRevision());
-    var put = new Operation.Put(Keyspace.SESSIONS, id, encode(changed));
+            ? new Guard.Absent(Keyspace.SESSIONS, key(id, principal))
+            : new Guard.ModifyRevision(
+                Keyspace.SESSIONS, key(id, principal), before.get().modifyRevision());
+    var put = new Operation.Put(Keyspace.SESSIONS, key(id, principal), encode(changed));
     return CatalogOutcome.of(backend.commit(List.of(guard), List.of(put)));
   }
 
   /**
    * Deletes sessions that were not used for long: their clients are gone, or set everything anew.
-   * Of the others the longest unused go, when there are too many.
+   * If too many are left, the user with the most loses the longest unused.
    *
    * @param usedBeforeMs those last used before this time go
    * @param sessionsMax how many may stay
    */
   public void removeUnused(long usedBeforeMs, int sessionsMax) {
-    var kept = new TreeMap<Long, List<Entry>>();
+    record Kept(long usedMs, Entry entry) {}
+    var kept = new TreeMap<String, Queue<Kept>>();
     int count = 0;
     String after = "";
     List<Entry> page;
@@ -229,23 +247,20 @@ public final class Sessions {
       page = backend.scan(Keyspace.SESSIONS, "", after, PAGE);
       for (Entry entry : page) {
         after = entry.key();
-        long usedMs = decode(entry.value()).usedMs;
-        if (usedMs < usedBeforeMs) {
+        Session session = decode(entry.value());
+        if (session.usedMs < usedBeforeMs) {
           delete(entry);
         } else {
-          kept.computeIfAbsent(usedMs, _ -> new ArrayList<>()).add(entry);
+          kept.computeIfAbsent(
+                  session.principal,
+                  _ -> new PriorityQueue<>(Comparator.comparingLong(Kept::usedMs)))
+              .add(new Kept(session.usedMs, entry));
           count++;
         }
       }
     } while (page.size() == PAGE);
-    for (List<Entry> oldest : kept.values()) {
-      for (Entry entry : oldest) {
-        if (count <= sessionsMax) {
-          return;
-        }
-        delete(entry);
-        count--;
-      }
+    for (; count > sessionsMax; count--) {
+      delete(Collections.max(kept.values(), Comparator.comparingInt(Queue::size)).remove().entry);
     }
   }
 

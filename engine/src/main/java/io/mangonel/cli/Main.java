@@ -4,6 +4,7 @@ import io.mangonel.cli.doctor.Platform;
 import io.mangonel.cli.logs.ServerLogging;
 import io.mangonel.cli.options.BuildVersion;
 import io.mangonel.cli.options.CommandFailure;
+import io.mangonel.cli.options.ListenOptions;
 import io.mangonel.cli.process.ServerStart;
 import io.mangonel.cli.settings.ConfigFile;
 import io.mangonel.cli.settings.Settings;
@@ -142,7 +143,13 @@ public final class Main {
   /** Runs the command with the settings that its arguments and {@code environment} lead to. */
   static int execute(CommandLine line, Map<String, String> environment, String... args) {
     try {
-      Settings settings = new Settings(environment, ConfigFile.find(List.of(args), environment));
+      Optional<ConfigFile> file = ConfigFile.find(List.of(args), environment);
+      for (CommandLine command : line.getSubcommands().values()) {
+        if (file.isPresent() && command.getMixins().get("listen") instanceof ListenOptions listen) {
+          listen.configuredBy(file.get().path());
+        }
+      }
+      Settings settings = new Settings(environment, file);
       settings.check(line.getCommandSpec(), () -> commandLine().getCommandSpec());
       use(settings, line);
     } catch (CommandFailure failure) {

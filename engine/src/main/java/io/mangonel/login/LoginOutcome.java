@@ -1,6 +1,7 @@
 package io.mangonel.login;
 
 import io.mangonel.identity.Identity;
+import java.util.function.BooleanSupplier;
 
 /** The result of checking a client's credentials. Each message is for the client. */
 public sealed interface LoginOutcome {
@@ -8,7 +9,12 @@ public sealed interface LoginOutcome {
    * @param stamp the stored user's stamp at the login, or empty if the login depends on no stored
    *     user
    */
-  record Accepted(Identity identity, String stamp) implements LoginOutcome {}
+  record Accepted(Identity identity, String stamp, BooleanSupplier unexpired)
+      implements LoginOutcome {
+    Accepted(Identity identity, String stamp) {
+      this(identity, stamp, () -> true);
+    }
+  }
 
   record Refused(String message) implements LoginOutcome {}
 

@@ -12,11 +12,14 @@ import io.mangonel.identity.UserStore;
 import io.mangonel.state.StateBackend;
 import io.mangonel.state.StateException;
 import io.mangonel.tls.NodeTls;
+import io.mangonel.tls.TlsMaterial;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
@@ -140,9 +143,9 @@ public final class Logins {
    */
   LoginOutcome providerToken(String token, String expected, ClientOrigin origin) {
     return switch (requireNonNull(oidc).verify(token, origin)) {
-      case LoginOutcome.Accepted(Identity user, _) ->
+      case LoginOutcome.Accepted(Identity user, _, BooleanSupplier unexpired) ->
           expected.isEmpty() || expected.equals(user.name())
-              ? withStore(() -> provided(user, origin))
+              ? withStore(() -> provided(user, unexpired, origin))
               : refused(
                   user.name(), "oidc", origin, "the token is for the user \"" + user.name() + "\"");
       case LoginOutcome.Refused(String reason) -> refused("", "oidc", origin, reason);
@@ -150,7 +153,7 @@ public final class Logins {
     };
   }
 
-  private LoginOutcome provided(Identity user, ClientOrigin origin) {
+  private LoginOutcome provided(Identity user, BooleanSupplier unexpired, ClientOrigin origin) {
     Optional<StoredUser> stored = users.find(user.name());
     // Otherwise whoever is called "admin" at the provider would be our admin.
     if (stored.map(StoredUser::verifier).isPresent()) {
@@ -161,7 +164,8 @@ public final class Logins {
     // The stamp lets an open connection notice when the store takes the admin's rights back.
     return new LoginOutcome.Accepted(
         origin.identity(user.name(), user.admin() || admin.isPresent(), user.groups()),
-        user.admin() ? "" : admin.map(StoredUser::stamp).orElse(""));
+        user.admin() ? "" : admin.map(StoredUser::stamp).orElse(""),
+        unexpired);
   }
 
   /**
@@ -188,7 +192,16 @@ public final class Logins {
 
   /** Logs in by the client's certificate. The result is empty if it has shown no valid one. */
   public Optional<LoginOutcome> certificate(SSLSession session, ClientOrigin origin) {
-    return tls.current().peerName(session).map(name -> withStore(() -> certified(name, origin)));
+    List<X509Certificate> shown = TlsMaterial.shownBy(session);
+    BooleanSupplier unexpired = () -> tls.current().nameIn(shown).isPresent();
+    return tls.current()
+        .nameIn(shown)
+        .map(name -> withStore(() -> certified(name, origin)))
+        .map(
+            outcome ->
+                outcome instanceof LoginOutcome.Accepted login
+                    ? new LoginOutcome.Accepted(login.identity(), login.stamp(), unexpired)
+                    : outcome);
   }
 
   private LoginOutcome certified(String name, ClientOrigin origin) {
@@ -215,14 +228,23 @@ public final class Logins {
    * identity.
    */
   public LoginOutcome refresh(LoginOutcome.Accepted login, ClientOrigin origin) {
+    if (!login.unexpired().getAsBoolean()) {
+      return refused(
+          login.identity().name(),
+          "connection",
+          origin,
+          "the token or certificate of this connection is no longer valid: log in again");
+    }
     if (login.stamp().isEmpty()) {
       return login;
     }
     LoginOutcome now =
         withStore(() -> stamped(login.identity().name(), login.stamp(), "connection", origin));
-    return now instanceof LoginOutcome.Accepted(Identity user, String stamp)
+    return now instanceof LoginOutcome.Accepted(Identity user, String stamp, _)
         ? new LoginOutcome.Accepted(
-            origin.identity(user.name(), user.admin(), login.identity().groups()), stamp)
+            origin.identity(user.name(), user.admin(), login.identity().groups()),
+            stamp,
+            login.unexpired())
         : now;
   }
 

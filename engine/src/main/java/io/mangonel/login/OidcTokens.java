@@ -20,6 +20,7 @@ import io.mangonel.identity.UserStore;
 import java.io.IOException;
 import java.net.URI;
 import java.text.ParseException;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -58,6 +59,9 @@ final class OidcTokens {
   LoginOutcome verify(String token, ClientOrigin origin) {
     try {
       JWTClaimsSet claims = processor().process(LoginTokens.parse(token), null);
+      if (claims.getExpirationTime() == null) {
+        return new LoginOutcome.Refused("the token has no expiry");
+      }
       String name = Objects.requireNonNullElse(claims.getStringClaim(provider.userClaim()), "");
       Optional<String> problem = UserStore.nameProblem(name);
       if (problem.isPresent()) {
@@ -70,7 +74,13 @@ final class OidcTokens {
       }
       List<String> groups = groups(claims.getClaim(provider.groupsClaim()));
       boolean admin = groups.stream().anyMatch(group -> group.equals(provider.adminGroup()));
-      return new LoginOutcome.Accepted(origin.identity(name, admin, groups), "");
+      Instant end =
+          claims
+              .getExpirationTime()
+              .toInstant()
+              .plusSeconds(DefaultJWTClaimsVerifier.DEFAULT_MAX_CLOCK_SKEW_SECONDS);
+      return new LoginOutcome.Accepted(
+          origin.identity(name, admin, groups), "", () -> Instant.now().isBefore(end));
     } catch (RateLimitReachedException _) {
       return new LoginOutcome.Unavailable("the token's key is not known yet; try again later");
     } catch (IOException | KeySourceException e) {

@@ -88,7 +88,7 @@ public final class SchedulerGate implements ServerInterceptor {
             origin(call, headers),
             handshake ? UUID.randomUUID().toString() : null);
     return switch (checked.outcome()) {
-      case LoginOutcome.Accepted(Identity user, _) -> {
+      case LoginOutcome.Accepted(Identity user, _, _) -> {
         String token = handshake || checked.fresh() ? checked.token() : null;
         yield Contexts.interceptCall(
             Context.current()

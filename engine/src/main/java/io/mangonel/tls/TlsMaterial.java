@@ -177,11 +177,25 @@ public final class TlsMaterial {
    * connection can outlive both the certificate and its authority.
    */
   public Optional<String> peerName(SSLSession session) {
+    return nameIn(shownBy(session));
+  }
+
+  /** Returns the peer's certificates, or none. */
+  public static List<X509Certificate> shownBy(SSLSession session) {
     try {
-      X509Certificate[] shown =
-          Arrays.stream(session.getPeerCertificates())
-              .map(X509Certificate.class::cast)
-              .toArray(X509Certificate[]::new);
+      return Arrays.stream(session.getPeerCertificates()).map(X509Certificate.class::cast).toList();
+    } catch (SSLPeerUnverifiedException _) {
+      return List.of();
+    }
+  }
+
+  /** Works like {@link #peerName}, for the certificates that a peer has shown. */
+  public Optional<String> nameIn(List<X509Certificate> certificates) {
+    if (certificates.isEmpty()) {
+      return Optional.empty();
+    }
+    X509Certificate[] shown = certificates.toArray(X509Certificate[]::new);
+    try {
       shown[0].checkValidity();
       String name = verified.getIfPresent(shown[0]);
       if (name == null) {
@@ -190,7 +204,7 @@ public final class TlsMaterial {
         verified.put(shown[0], name);
       }
       return Optional.of(name);
-    } catch (SSLPeerUnverifiedException | CertificateException _) {
+    } catch (CertificateException _) {
       return Optional.empty();
     }
   }

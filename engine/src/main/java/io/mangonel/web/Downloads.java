@@ -17,7 +17,6 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Semaphore;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.RootAllocator;
 import org.slf4j.Logger;
@@ -34,7 +33,8 @@ final class Downloads implements AutoCloseable {
       Map.of("csv", "text/csv; charset=utf-8", "parquet", "application/vnd.apache.parquet");
 
   private final QueryService queries;
-  private final Semaphore room = new Semaphore(WebLimits.DOWNLOADS_MAX);
+  private final SharedPlaces room =
+      new SharedPlaces(WebLimits.DOWNLOADS_MAX, WebLimits.DOWNLOADS_OF_ONE_MAX);
   private final BufferAllocator allocator = new RootAllocator(WebLimits.ARROW_BYTES_MAX);
 
   Downloads(QueryService queries) {
@@ -68,7 +68,7 @@ final class Downloads implements AutoCloseable {
                   + " whole one; in nginx, set proxy_http_version 1.1"));
       return;
     }
-    if (!room.tryAcquire()) {
+    if (!room.take(download.asker().name())) {
       HttpExchanges.send(
           exchange,
           HttpReply.error(HttpReply.UNAVAILABLE, "too many downloads at a time; try again later"));
@@ -84,7 +84,7 @@ final class Downloads implements AutoCloseable {
             exchange, HttpReply.of(opened.then(_ -> new Answer.Ok<>(JobJson.object()))));
       }
     } finally {
-      room.release();
+      room.release(download.asker().name());
     }
   }
 

@@ -5,6 +5,9 @@ final class WebLimits {
   /** Requests answered at once; beyond, a request is told to come again. */
   static final int REQUESTS_MAX = 256;
 
+  /** Requests of one user, and logins from one address, that are answered at once. */
+  static final int REQUESTS_OF_ONE_MAX = 64;
+
   /** Connections waiting to be accepted. */
   static final int BACKLOG = 128;
 
@@ -19,6 +22,9 @@ final class WebLimits {
 
   /** Downloads at a time. */
   static final int DOWNLOADS_MAX = 4;
+
+  /** Downloads of one user at a time. */
+  static final int DOWNLOADS_OF_ONE_MAX = 2;
 
   /** Size of a piece of a download. */
   static final int SEND_BYTES = 64 << 10;

@@ -45,7 +45,7 @@ final class WebLogin {
   private static Optional<HttpReply> admit(HttpQuestion question, LoginOutcome outcome) {
     question.answerWith("Cache-Control", "no-store");
     return switch (outcome) {
-      case LoginOutcome.Accepted(Identity user, _) -> {
+      case LoginOutcome.Accepted(Identity user, _, _) -> {
         question.admit(user);
         yield Optional.empty();
       }

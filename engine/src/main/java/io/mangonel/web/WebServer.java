@@ -2,6 +2,7 @@ package io.mangonel.web;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.mangonel.identity.Identity;
 import io.mangonel.login.Logins;
 import io.mangonel.scheduler.query.QueryService;
 import java.io.IOException;
@@ -12,7 +13,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Semaphore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,9 +23,14 @@ import org.slf4j.LoggerFactory;
 public final class WebServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(WebServer.class);
   private static final int ID_CHARACTERS = 8;
+  private static final HttpReply BUSY =
+      HttpReply.error(HttpReply.UNAVAILABLE, "too many requests; try again");
 
   private final ExecutorService calls = Executors.newVirtualThreadPerTaskExecutor();
-  private final Semaphore room = new Semaphore(WebLimits.REQUESTS_MAX);
+  private final SharedPlaces room =
+      new SharedPlaces(WebLimits.REQUESTS_MAX, WebLimits.REQUESTS_OF_ONE_MAX);
+  private final SharedPlaces entrance =
+      new SharedPlaces(WebLimits.REQUESTS_MAX, WebLimits.REQUESTS_OF_ONE_MAX);
   private final HttpServer server;
   private final QueryService queries;
   private final StatementApi statements;
@@ -83,22 +88,37 @@ public final class WebServer implements AutoCloseable {
 
   /** After an exception the server cuts the connection, so the client sees an unfinished body. */
   private void handle(HttpExchange exchange) throws IOException {
-    switch (admit(exchange)) {
+    switch (reply(exchange)) {
       case HttpReply reply -> HttpExchanges.send(exchange, reply);
       case HttpOutcome.Download download -> downloads.send(exchange, download);
     }
     HttpExchanges.inTime(exchange::close);
   }
 
-  private HttpOutcome admit(HttpExchange exchange) {
-    if (!room.tryAcquire()) {
-      return HttpReply.error(HttpReply.UNAVAILABLE, "too many requests; try again");
+  /** Work that may answer a request. */
+  @FunctionalInterface
+  private interface Step {
+    Optional<? extends HttpOutcome> run() throws IOException;
+  }
+
+  private static Optional<HttpOutcome> within(SharedPlaces places, String holder, Step step)
+      throws IOException {
+    if (!places.take(holder)) {
+      return Optional.of(BUSY);
     }
     try {
-      return reply(exchange);
+      return step.run().map(HttpOutcome.class::cast);
     } finally {
-      room.release();
+      places.release(holder);
     }
+  }
+
+  /** Clients that are not known yet have places of their own, which are shared out by address. */
+  private Optional<HttpOutcome> atEntrance(HttpQuestion question, Step step) throws IOException {
+    return within(
+        entrance,
+        question.isEncrypted() ? question.origin().address() : Identity.ANONYMOUS.name(),
+        step);
   }
 
   private HttpOutcome reply(HttpExchange exchange) {
@@ -150,14 +170,14 @@ public final class WebServer implements AutoCloseable {
         return HttpReply.notAllowed(question.method(), "POST");
       }
       return question.path().equals("/api/login")
-          ? login.logIn(question)
+          ? atEntrance(question, () -> Optional.of(login.logIn(question))).orElseThrow()
           : WebLogin.logOut(question);
     }
-    var unknown = login.admit(question);
+    var unknown = atEntrance(question, () -> login.admit(question));
     if (unknown.isPresent()) {
       return unknown.get();
     }
-    return rest.answer(question)
+    return within(room, question.identity().name(), () -> rest.answer(question))
         .orElseGet(
             () -> HttpReply.error(HttpReply.NOT_FOUND, "there is nothing at " + question.path()));
   }
@@ -166,13 +186,14 @@ public final class WebServer implements AutoCloseable {
    * Any certificate of our authority will do, so that monitoring goes on while the store with the
    * users is down.
    */
-  private HttpReply metrics(HttpQuestion question) {
+  private HttpOutcome metrics(HttpQuestion question) throws IOException {
     boolean certified =
         queries
             .logins()
             .flatMap(logins -> logins.tls().current().peerName(question.connection()))
             .isPresent();
-    Optional<HttpReply> refusal = certified ? Optional.empty() : login.admit(question);
+    Optional<HttpOutcome> refusal =
+        certified ? Optional.empty() : atEntrance(question, () -> login.admit(question));
     return refusal.orElseGet(
         () -> HttpReply.of(HttpReply.OK, HttpReply.METRICS_TYPE, queries.metrics()));
   }

@@ -96,11 +96,11 @@ class CatalogRecordsTest {
       Bytes view = new RecordWriter().number(1).text("V").text(VIEW.createSql()).toBytes();
       put(backend, Keyspace.CATALOG, "view/v", view);
       assertThat(new Catalog(backend, "v2").stored()).containsExactly(new Stored(VIEW, "", "", ""));
-      var session = new RecordWriter().number(1).text("ada").number(7);
+      var session = new RecordWriter().number(1).text("anonymous").number(7);
       session.list(List.of(), (out, _) -> out.flag(true));
       session.list(List.of(VIEW), (out, v) -> out.text(v.name()).text(v.createSql()));
       put(backend, Keyspace.SESSIONS, "s", session.toBytes());
-      var found = new Sessions(backend, "v2").use("s", "ada", 7).orElseThrow();
+      var found = new Sessions(backend, "v2").use("s", "anonymous", 7).orElseThrow();
       assertThat(found.temporary()).containsExactly(temporary(VIEW));
       assertThat(found.usedMs()).isEqualTo(7);
       assertThat(found.engine()).isEmpty();
@@ -128,7 +128,7 @@ class CatalogRecordsTest {
     try (StateBackend backend = MemoryStateBackend.open()) {
       Bytes newer = new RecordWriter().number(5).text("?").toBytes();
       put(backend, Keyspace.CATALOG, "view/v", newer);
-      put(backend, Keyspace.SESSIONS, "s", newer);
+      put(backend, Keyspace.SESSIONS, "user/ada/s", newer);
       assertThatThrownBy(() -> new Catalog(backend, "v2").definitions())
           .isInstanceOf(UnreadableRecordException.class)
           .hasMessageContaining("definition has format version 5; this build reads 1 to 4");
@@ -176,7 +176,7 @@ class CatalogRecordsTest {
   }
 
   private static long versionOf(StateBackend backend, String session) {
-    return new RecordReader(backend.get(Keyspace.SESSIONS, session).orElseThrow().value()).number();
+    return new RecordReader(backend.get(Keyspace.SESSIONS, "user/ada/" + session).orElseThrow().value()).number();
   }
 
   private static Definition temporary(Definition view) {

@@ -1,5 +1,6 @@
 package io.mangonel.cli;
 
+import java.util.Map;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -64,10 +65,7 @@ class SecureSetupTest {
     String[] arguments = words(line).toArray(String[]::new);
     var text = new StringWriter();
     int found =
-        Main.commandLine(arguments)
-            .setOut(new PrintWriter(text))
-            .setErr(new PrintWriter(text))
-            .execute(arguments);
+        Main.execute(Main.commandLine(arguments).setOut(new PrintWriter(text)).setErr(new PrintWriter(text)), Map.of("MANGONEL_CONFIG", "none"), arguments);
     assertThat(found).as("%s: %s", line, text).isEqualTo(exitCode);
     return text.toString();
   }
@@ -101,6 +99,14 @@ class SecureSetupTest {
   }
 
   @Test
+void noFileOfTheServerMayBeAmongTheData() throws IOException {
+Files.writeString(directory.resolve("data/file"), "# a line");
+for (String option : List.of(NODE + " --config", NODE + " --etcd-user u --etcd-password-file", NODE + " --etcd-cert ~/first --etcd-key", NODE + " --audit-log", " --secret-key-file")) {
+assertThat(run(2, SERVER + option + " ~/data/file")).contains("statements could reach it");
+}
+}
+
+@Test
   void aNetworkAddressNeedsAUser() throws IOException {
     var settings =
         LoginSettings.of(new NodeTls(TlsFiles.in(directory.resolve("certs"))), AuditLog.OFF);

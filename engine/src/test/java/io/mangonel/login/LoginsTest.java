@@ -1,5 +1,8 @@
 package io.mangonel.login;
 
+import java.util.Objects;
+import java.sql.SQLException;
+import java.sql.Connection;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -157,7 +160,24 @@ class LoginsTest {
     }
   }
 
-  @Test
+  @ParameterizedTest
+@ValueSource(booleans = {true, false})
+void aPostgresConnectionEndsWithItsTokenOrCertificate(boolean token) throws Exception {
+// A slow machine may need several tries to log in within three seconds.
+try (var connection = await().atMost(SecureCluster.WAIT).ignoreExceptionsInstanceOf(SQLException.class).until(() -> connectBriefly(token), Objects::nonNull); var statement = connection.createStatement()) {
+await().atMost(SecureCluster.WAIT).untilAsserted(() -> assertThatThrownBy(() -> statement.execute("SELECT 1")).hasMessageContaining("no longer valid"));
+}
+}
+
+private Connection connectBriefly(boolean token) throws Exception {
+if (token) { // A minute is allowed for clocks that differ.
+return cluster.postgres("eve@example.com", signed(providerKey, "exp", Instant.now().getEpochSecond() - 57), "");
+}
+cluster.maker.createClient("bob", Duration.ofSeconds(3));
+return cluster.postgres("bob", "none", "client.bob");
+}
+
+@Test
   void aProviderMayChangeItsKeyOrBeAway() throws Exception {
     assertThat(who(signed(providerKey, "groups", null))).startsWith("200");
     providerKey = newKey("second");

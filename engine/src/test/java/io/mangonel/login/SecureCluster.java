@@ -1,5 +1,17 @@
 package io.mangonel.login;
 
+import javax.net.ssl.KeyManager;
+import java.net.InetSocketAddress;
+import java.util.Map;
+import io.mangonel.postgres.PgServer;
+import java.sql.SQLException;
+import io.mangonel.postgres.frame.PgLimits;
+import java.sql.DriverManager;
+import java.net.InetAddress;
+import java.util.Properties;
+import java.sql.Connection;
+import java.io.File;
+import org.postgresql.ssl.WrappedFactory;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -68,6 +80,7 @@ public final class SecureCluster implements AutoCloseable {
   private final List<FlightSqlService> services = new ArrayList<>();
   private final Path root;
   private final WebServer web;
+private final PgServer postgres;
 
   public SecureCluster(Path root) throws IOException {
     this(root, LoginSettings.TOKEN_LIFETIME_MS, null);
@@ -96,7 +109,8 @@ public final class SecureCluster implements AutoCloseable {
                 throw new IllegalStateException(fatal);
               }));
     }
-    web = WebServer.start("127.0.0.1", 0, schedulers.getFirst().queries(), data);
+    postgres = PgServer.start(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), schedulers.getFirst(), data, PgLimits.DEFAULTS);
+web = WebServer.start("127.0.0.1", 0, schedulers.getFirst().queries(), data);
     for (int i = 0; i < 2; i++) {
       executors.add(
           ExecutorServer.start(
@@ -223,13 +237,8 @@ public final class SecureCluster implements AutoCloseable {
             .sslProvider(SslProvider.JDK)
             .trustManager(file("ca.crt").toFile());
     if (certificate.isEmpty()) {
-      return builder;
-    }
-    var keys = new AdvancedTlsX509KeyManager();
-    keys.updateIdentityCredentials(
-        PemFiles.certificates(file(certificate + ".crt")).toArray(X509Certificate[]::new),
-        PemFiles.key(file(certificate + ".key")));
-    return builder.keyManager(keys);
+      return builder; }
+return builder.keyManager(keys(file(certificate + ".crt"), file(certificate + ".key")));
   }
 
   ManagedChannel channel(int port, String certificate, String authorization) throws IOException {
@@ -245,7 +254,36 @@ public final class SecureCluster implements AutoCloseable {
         .build();
   }
 
-  HttpClient https(String certificate) throws IOException {
+  /** Connects to the PostgreSQL port. A password that is a JWT is sent as a token. */
+Connection postgres(String user, String password, String certificate) throws IOException, SQLException {
+var options = new Properties();
+options.putAll(Map.of("user", user, "password", password, "sslmode", "verify-full", "sslrootcert", file("ca.crt").toString(), "sslcert", ""));
+if (password.startsWith("ey")) { options.setProperty("options", "-c mangonel_login=token"); }
+if (!certificate.isEmpty()) {
+// The driver's own key manager withholds a certificate of another authority.
+options.setProperty("sslfactory", CertifiedSockets.class.getName());
+options.setProperty("sslcert", file(certificate + ".crt").toString());
+options.setProperty("sslkey", file(certificate + ".key").toString());
+}
+return DriverManager.getConnection("jdbc:postgresql://127.0.0.1:" + postgres.port() + "/mangonel", options);
+}
+
+/** Gives PostgreSQL's driver sockets that show a certificate. */
+public static final class CertifiedSockets extends WrappedFactory {
+public CertifiedSockets(Properties options) throws IOException {
+var builder = SslContextBuilder.forClient().sslProvider(SslProvider.JDK).trustManager(new File(options.getProperty("sslrootcert")))
+ .keyManager(keys(Path.of(options.getProperty("sslcert")), Path.of(options.getProperty("sslkey"))));
+factory = ((JdkSslContext) builder.build()).context().getSocketFactory();
+}
+}
+
+private static KeyManager keys(Path certificate, Path key) throws IOException {
+var keys = new AdvancedTlsX509KeyManager();
+keys.updateIdentityCredentials(PemFiles.certificates(certificate).toArray(X509Certificate[]::new), PemFiles.key(key));
+return keys;
+}
+
+HttpClient https(String certificate) throws IOException {
     return HttpClient.newBuilder()
         .sslContext(((JdkSslContext) context(certificate).build()).context())
         .build();
@@ -294,7 +332,8 @@ public final class SecureCluster implements AutoCloseable {
     web.close();
     executors.forEach(ExecutorServer::close);
     schedulers.forEach(SchedulerServer::close);
-    services.forEach(FlightSqlService::close);
+    postgres.close();
+services.forEach(FlightSqlService::close);
     store.close();
   }
 }

@@ -8,13 +8,13 @@ import java.util.regex.Pattern;
  * statements.
  */
 public final class Confidential {
-  private static final Pattern HINT = Pattern.compile("(?i)passw|secret|token|key_id|user|role");
+  private static final Pattern HINT =
+      Pattern.compile("(?i)passw|secret|token|key_id|user|role|identified");
   private static final Pattern OPTION =
       Pattern.compile("(?i)password|(\\w+_)?(secret|token|key_id|access_key)|identified");
   private static final List<String> DEFINED =
       List.of("VIEW", "MACRO", "FUNCTION", "TYPE", "SCHEMA", "POLICY", "MASK");
-  private static final List<String> HARMLESS =
-      List.of("COPY", "GRANT", "REVOKE", "DROP", "USE", "RESET");
+  private static final List<String> HARMLESS = List.of("COPY", "REVOKE", "DROP", "USE", "RESET");
 
   /** The kind of a created thing is among this many words, as in CREATE OR REPLACE TEMP VIEW. */
   private static final int HEAD_WORDS = 5;
@@ -97,7 +97,8 @@ public final class Confidential {
   private static boolean begins(List<Token> tokens, int at) {
     Token token = tokens.get(at);
     return at + 1 < tokens.size()
-        && (token.is("CREATE")
+        && !(at > 0 && (tokens.get(at - 1).is("AS") || tokens.get(at - 1).isSymbol('.')))
+        && ((token.is("CREATE") && tokens.get(at + 1).kind() == Token.Kind.WORD)
             || (token.is("ALTER") && isAccount(tokens.get(at + 1)))
             || (token.is("ATTACH") && tokens.get(at + 1).kind() == Token.Kind.STRING));
   }
@@ -113,6 +114,11 @@ public final class Confidential {
           .limit(HEAD_WORDS)
           .takeWhile(token -> !isAccount(token) && !token.is("SECRET") && !token.isSymbol('('))
           .anyMatch(token -> DEFINED.stream().anyMatch(token::is));
+    }
+    if (first.is("GRANT")) { // MySQL's GRANT can set a password.
+      return statement.stream()
+          .dropWhile(token -> !token.is("TO"))
+          .noneMatch(token -> token.is("IDENTIFIED") || token.is("PASSWORD"));
     }
     return first.isSymbol('(')
         || statement.get(1).is("VARIABLE")

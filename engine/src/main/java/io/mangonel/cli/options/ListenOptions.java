@@ -60,8 +60,15 @@ public final class ListenOptions {
     }
     try {
       var tls = new NodeTls(new TlsFiles(certificate, key, authorities, nodeNames));
-      requirePrivate("--tls-key", key, dataDirectories);
-      requirePrivate("--tls-ca", authorities, dataDirectories);
+      for (var option : command.options()) {
+        if (option.longestName().matches("--(tls|etcd)-.*|--s3-ca|--log-dir")
+            && option.<@Nullable Object>getValue() instanceof Path file) {
+          requirePrivate(option.longestName(), file, dataDirectories);
+        }
+      }
+      if (configuration != null) {
+        requirePrivate("--config", configuration, dataDirectories);
+      }
       return tls;
     } catch (IOException e) {
       throw CommandFailure.usage(String.valueOf(e.getMessage()));
@@ -70,8 +77,14 @@ public final class ListenOptions {
 
   /** Behind a login, refuses a path of the server's own that statements could read or write. */
   public void requirePrivate(String option, Path path, List<Path> dataDirectories) {
+    if (certificate != null) {
+      requireOutside(option, path, dataDirectories);
+    }
+  }
+
+  static void requireOutside(String option, Path path, List<Path> dataDirectories) {
     for (Path data : dataDirectories) {
-      if (certificate != null && real(path).startsWith(real(data))) {
+      if (real(path).startsWith(real(data))) {
         throw CommandFailure.usage(
             ("%s %s is inside the data directory %s, where statements could reach it:"
                     + " move it, or name other --data-dirs")

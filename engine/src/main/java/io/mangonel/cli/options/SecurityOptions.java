@@ -89,7 +89,7 @@ public final class SecurityOptions {
       listen.requirePrivate("--state", Path.of(config.state().split(":", 2)[1]), data);
     }
     if (secretKeyFile != null) {
-      listen.requirePrivate("--secret-key-file", secretKeyFile, data);
+      ListenOptions.requireOutside("--secret-key-file", secretKeyFile, data);
     }
     AuditLog audit = AuditLog.OFF;
     if (auditFile != null || tls != null) {

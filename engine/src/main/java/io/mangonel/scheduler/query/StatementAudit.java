@@ -12,6 +12,7 @@ import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.stage.StageOutput;
 import io.mangonel.planner.stage.WriteTarget;
 import io.mangonel.planner.text.Confidential;
+import io.mangonel.planner.text.Parameters;
 import io.mangonel.scheduler.insight.JobHistories;
 import io.mangonel.scheduler.insight.JobHistory;
 import io.mangonel.scheduler.job.JobDirectory;
@@ -84,8 +85,8 @@ public final class StatementAudit implements AutoCloseable {
         "statement",
         statement.identity(),
         line -> {
-          String sql = statement.sql();
-          putSql(line, sql);
+          String sql = bound(statement);
+          putSql(line, sql, answer instanceof Answer.Ok);
           switch (answer) {
             case Answer.Ok<T>(T value) -> {
               line.put("result", value instanceof Submission.Job ? "started" : "done");
@@ -125,7 +126,7 @@ public final class StatementAudit implements AutoCloseable {
         new Identity(request.principal(), false, List.of(), "", ""),
         line -> {
           line.put("job", job.id().value());
-          putSql(line, request.sql());
+          putSql(line, request.sql(), true);
           switch (end) {
             case TerminalRecord.Finished finished ->
                 line.put("result", "done")
@@ -175,7 +176,7 @@ public final class StatementAudit implements AutoCloseable {
 
   private static void putFiles(ObjectNode line, QueryPlan plan) {
     Map<String, Long> sizes = new TreeMap<>();
-    plan.pins().forEach(pin -> sizes.put(pin.path(), pin.bytes()));
+    plan.pins().forEach(pin -> sizes.put(AuditedSql.withoutUrlSecrets(pin.path()), pin.bytes()));
     sizes.keySet().forEach(line.putArray("files_read")::add);
     line.put("file_bytes", sizes.values().stream().mapToLong(Long::longValue).sum());
     if (plan.stages().getLast().output() instanceof StageOutput.Publish(WriteTarget target)) {
@@ -183,10 +184,17 @@ public final class StatementAudit implements AutoCloseable {
     }
   }
 
-  private static void putSql(ObjectNode line, String sql) {
-    line.put(
-        "sql", Confidential.redacted(sql.substring(0, Math.min(sql.length(), SQL_CHARACTERS_MAX))));
-    if (sql.length() > SQL_CHARACTERS_MAX) {
+  private static String bound(StatementRequest statement) {
+    Parameters parameters = Parameters.of(statement.sql());
+    return parameters.count() == statement.values().size() && !parameters.isMixed()
+        ? parameters.bound(statement.values())
+        : statement.sql();
+  }
+
+  private static void putSql(ObjectNode line, String sql, boolean accepted) {
+    String text = AuditedSql.of(sql, accepted);
+    line.put("sql", text.substring(0, Math.min(text.length(), SQL_CHARACTERS_MAX)));
+    if (text.length() > SQL_CHARACTERS_MAX) {
       line.put("sql_cut", true);
     }
   }
@@ -194,8 +202,11 @@ public final class StatementAudit implements AutoCloseable {
   /** Only the first line of an error is kept, because the others quote the statement or rows. */
   private static void putFailure(ObjectNode line, String sql, String message) {
     line.put("result", isDenial(message) ? "denied" : "failed");
-    if (!Confidential.holds(sql)) {
-      line.put("reason", message.lines().findFirst().orElse(""));
+    if (isDenial(message) || !Confidential.holds(sql)) {
+      line.put(
+          "reason",
+          AuditedSql.withoutUrlSecrets(
+              Confidential.error(message, sql).lines().findFirst().orElse("")));
     }
   }
 

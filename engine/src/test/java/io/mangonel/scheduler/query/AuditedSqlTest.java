@@ -1,0 +1,25 @@
+package io.mangonel.scheduler.query;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import static org.assertj.core.api.Assertions.assertThat;
+
+class AuditedSqlTest {
+@ParameterizedTest
+@CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+          true  | SELECT 1 AS create, 2 AS token, content FROM read_text('a') | read_text('a')
+          false | SELECT 1 AS create, 2 AS token, content FROM read_text('a') | read_text('a')
+          true  | SELECT alter role, 'x' FROM 'a.csv'                         | FROM 'a.csv'
+          true  | ALTER USER bob PASSWORD 'hush' SUPERUSER                    | [redacted] SUPERUSER
+          false | CREATE USER eve PASSWORD $$hush$$ IN ROLE hr                | IN ROLE hr
+          true  | CREATE SECRET (TYPE s3, KEY_ID hush, SECRET 'hush', SCOPE 's3://b') | s3://b
+          false | GRANT SELECT ON v TO bob IDENTIFIED BY 'hush'               | TO bob
+          true  | GRANT SELECT (password) ON v TO bob                         | TO bob
+          true  | SET VARIABLE password = 'hush'                              | password
+          false | SET s3_secret_access_key = hush                             | access_key
+          true  | FROM 'https://u:hush@example.com/a.csv?sig=hush' LIMIT 1    | a.csv?[redacted]' LIMIT 1
+          false | SELECT 1 CREATE SECRET (TYPE s3, SECRET 'hush')             | SELECT 1
+          true  | ATTACH 'w' AS lake (TYPE iceberg, TOKEN 'hush')             | AS lake
+          """)
+void keepsWhatHappenedAndDropsSecrets(boolean accepted, String sql, String kept) { assertThat(AuditedSql.of(sql, accepted)).contains(kept).doesNotContain("hush"); }
+}
