@@ -8,6 +8,7 @@ public sealed interface LoginOutcome {
   /**
    * @param stamp the stored user's stamp at the login, or empty if the login depends on no stored
    *     user
+   * @param unexpired tells whether the token or certificate of the login is still valid
    */
   record Accepted(Identity identity, String stamp, BooleanSupplier unexpired)
       implements LoginOutcome {

@@ -9,10 +9,11 @@ import io.mangonel.planner.bind.CatalogDatabase;
 import io.mangonel.planner.bind.StatementBinder;
 import io.mangonel.planner.bind.StatementBinder.SettingValue;
 import io.mangonel.planner.bind.StatementContext;
-import io.mangonel.planner.bind.ViewsRead;
 import io.mangonel.planner.database.EngineBuild;
 import io.mangonel.planner.database.RejectedException;
 import io.mangonel.planner.database.SessionSettings;
+import io.mangonel.planner.guard.StatementGuard;
+import io.mangonel.planner.guard.StatementReads;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.names.Definition;
 import io.mangonel.planner.names.Definitions;
@@ -87,9 +88,9 @@ public final class Planner implements AutoCloseable {
     return EngineBuild.of(binder.ask("SELECT version()").getFirst());
   }
 
-  /** Returns the views that a statement reads, or nothing if that cannot be told. */
-  public Optional<List<String>> views(PlanRequest request) {
-    return ViewsRead.by(request.sql(), binder, context(request, request.definitions()));
+  /** Returns what a query reads, or nothing if that cannot be told. */
+  public Optional<StatementReads> reads(StatementGuard.Asked query) {
+    return StatementReads.of(binder, query);
   }
 
   /** Returns DuckDB's name for this machine's time zone. */

@@ -176,7 +176,9 @@ class CatalogRecordsTest {
   }
 
   private static long versionOf(StateBackend backend, String session) {
-    return new RecordReader(backend.get(Keyspace.SESSIONS, "user/ada/" + session).orElseThrow().value()).number();
+    return new RecordReader(
+            backend.get(Keyspace.SESSIONS, "user/ada/" + session).orElseThrow().value())
+        .number();
   }
 
   private static Definition temporary(Definition view) {

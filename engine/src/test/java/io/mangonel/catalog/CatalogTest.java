@@ -136,8 +136,9 @@ class CatalogTest {
     assertThat(session.settings()).containsEntry("TimeZone", "UTC");
     assertThat(session.temporary()).containsExactly(view);
     assertThat(sessions.use("s1", "bob", 20)).isEmpty();
-    assertThat(sessions.set("s1", "bob", "TimeZone", "CET", 12)).isInstanceOf(CatalogOutcome.Done.class);
-assertThat(sessions.use("s1", "ada", 20)).contains(session);
+    assertThat(sessions.set("s1", "bob", "TimeZone", "CET", 12))
+        .isInstanceOf(CatalogOutcome.Done.class);
+    assertThat(sessions.use("s1", "ada", 20)).contains(session);
 
     sessions.set("s1", "ada", "TimeZone", null, 13);
     sessions.drop("s1", "ada", DefinitionKind.VIEW, "T", 14);
@@ -161,8 +162,8 @@ assertThat(sessions.use("s1", "ada", 20)).contains(session);
       sessions.set("s" + i, "ada", "a", "1", 100 - i);
     }
     sessions.set("oldest", "bob", "a", "1", 1);
-sessions.removeUnused(0, 3);
-assertThat(sessions.use("oldest", "bob", 100)).isPresent();
+    sessions.removeUnused(0, 3);
+    assertThat(sessions.use("oldest", "bob", 100)).isPresent();
     assertThat(sessions.use("s0", "ada", 100)).isPresent();
     assertThat(sessions.use("s1", "ada", 100)).isPresent();
     assertThat(sessions.use("s2", "ada", 100)).isEmpty();

@@ -1,6 +1,5 @@
 package io.mangonel.cli;
 
-import java.util.Map;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -27,6 +26,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -65,7 +65,10 @@ class SecureSetupTest {
     String[] arguments = words(line).toArray(String[]::new);
     var text = new StringWriter();
     int found =
-        Main.execute(Main.commandLine(arguments).setOut(new PrintWriter(text)).setErr(new PrintWriter(text)), Map.of("MANGONEL_CONFIG", "none"), arguments);
+        Main.execute(
+            Main.commandLine(arguments).setOut(new PrintWriter(text)).setErr(new PrintWriter(text)),
+            Map.of("MANGONEL_CONFIG", "none"),
+            arguments);
     assertThat(found).as("%s: %s", line, text).isEqualTo(exitCode);
     return text.toString();
   }
@@ -99,14 +102,20 @@ class SecureSetupTest {
   }
 
   @Test
-void noFileOfTheServerMayBeAmongTheData() throws IOException {
-Files.writeString(directory.resolve("data/file"), "# a line");
-for (String option : List.of(NODE + " --config", NODE + " --etcd-user u --etcd-password-file", NODE + " --etcd-cert ~/first --etcd-key", NODE + " --audit-log", " --secret-key-file")) {
-assertThat(run(2, SERVER + option + " ~/data/file")).contains("statements could reach it");
-}
-}
+  void noFileOfTheServerMayBeAmongTheData() throws IOException {
+    Files.writeString(directory.resolve("data/file"), "# a line");
+    for (String option :
+        List.of(
+            NODE + " --config",
+            NODE + " --etcd-user u --etcd-password-file",
+            NODE + " --etcd-cert ~/first --etcd-key",
+            NODE + " --audit-log",
+            " --secret-key-file")) {
+      assertThat(run(2, SERVER + option + " ~/data/file")).contains("statements could reach it");
+    }
+  }
 
-@Test
+  @Test
   void aNetworkAddressNeedsAUser() throws IOException {
     var settings =
         LoginSettings.of(new NodeTls(TlsFiles.in(directory.resolve("certs"))), AuditLog.OFF);

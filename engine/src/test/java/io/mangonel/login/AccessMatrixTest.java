@@ -1,11 +1,6 @@
 package io.mangonel.login;
 
 import org.apache.arrow.flight.Action;
-import java.net.http.HttpResponse;
-import java.util.Map;
-import java.sql.SQLException;
-import java.net.http.HttpRequest;
-import java.net.URI;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -37,12 +32,17 @@ import io.mangonel.wire.Channels;
 import io.mangonel.wire.GrpcServer;
 import io.mangonel.wire.HostPort;
 import java.io.IOException;
+import java.net.URI;
 import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
@@ -83,12 +83,12 @@ class AccessMatrixTest {
   private List<Entrance> entrances;
   private String job;
 
-  private record Entrance(String kind, String name, String audience) {}
+  record Entrance(String kind, String name, String audience) {}
 
   /**
    * @param user who the credentials prove, or empty
    */
-  private record Visitor(String title, String certificate, String authorization, String user) {
+  record Visitor(String title, String certificate, String authorization, String user) {
     String expectedAt(Entrance entrance) {
       if (certificate.startsWith("foreign") || certificate.endsWith("expired")) {
         return NO_CONNECTION;
@@ -286,40 +286,70 @@ class AccessMatrixTest {
   }
 
   /** That port takes passwords and certificates, but none of our own tokens. */
-@ParameterizedTest
-@MethodSource("visitors")
-void thePostgresPortAdmitsOnlyUsers(Visitor visitor) throws Exception {
-boolean token = visitor.authorization.startsWith("Bearer ");
-String name = visitor.certificate.isEmpty() ? visitor.user : visitor.certificate.replaceAll(".*[./]", "");
-String password = token ? visitor.authorization.substring("Bearer ".length()) : visitor.authorization.isEmpty() ? "none" : SecureCluster.password(name);
-String found;
-try (var connection = cluster.postgres(name.isEmpty() ? "nobody" + visitor.title.length() : name, password, visitor.certificate); var statement = connection.createStatement(); var rows = statement.executeQuery("SELECT current_user")) {
-assertThat(rows.next()).isTrue();
-found = rows.getString(1);
-} catch (SQLException e) {
-assertThat(e.getSQLState()).as(e.getMessage()).matches("(28|08).*");
-found = "";
-}
-assertThat(found).isEqualTo(token ? "" : visitor.user);
-}
+  @ParameterizedTest
+  @MethodSource("visitors")
+  void thePostgresPortAdmitsOnlyUsers(Visitor visitor) throws Exception {
+    boolean token = visitor.authorization.startsWith("Bearer ");
+    String name =
+        visitor.certificate.isEmpty() ? visitor.user : visitor.certificate.replaceAll(".*[./]", "");
+    String password =
+        token
+            ? visitor.authorization.substring("Bearer ".length())
+            : visitor.authorization.isEmpty() ? "none" : SecureCluster.password(name);
+    String found;
+    try (var connection =
+            cluster.postgres(
+                name.isEmpty() ? "nobody" + visitor.title.length() : name,
+                password,
+                visitor.certificate);
+        var statement = connection.createStatement();
+        var rows = statement.executeQuery("SELECT current_user")) {
+      assertThat(rows.next()).isTrue();
+      found = rows.getString(1);
+    } catch (SQLException e) {
+      assertThat(e.getSQLState()).as(e.getMessage()).matches("(28|08).*");
+      found = "";
+    }
+    assertThat(found).isEqualTo(token ? "" : visitor.user);
+  }
 
-@Test
-void oneUserCannotTakeAllPlacesOfTheWebServer() throws Exception {
-String path = "/api/jobs/" + submit("ada", "{\"sql\": \"SELECT max(range) FROM range(100000000000)\"}").required("job").asText();
-for (var share : Map.of("/result?wait_ms=30000", 64, "/download", 2).entrySet()) {
-HttpClient https = cluster.https("");
-var request = HttpRequest.newBuilder(URI.create(cluster.page() + path + share.getKey())).header("Authorization", "Bearer " + cluster.token(share.getValue() == 2 ? "root" : "ada", Duration.ZERO)).build();
-var answers = Stream.generate(() -> https.sendAsync(request, HttpResponse.BodyHandlers.ofString())).limit(share.getValue() + 1L).toList();
-await().atMost(SecureCluster.WAIT).until(() -> answers.stream().anyMatch(answer -> answer.isDone() && answer.join().body().contains("too many")));
-https.shutdown();
-}
-String own = "/api/jobs/" + cluster.run("bob", "SELECT 5") + "/download";
-assertThat(cluster.send(SecureCluster.basic("bob"), own, "").statusCode()).isEqualTo(200);
-cluster.send(SecureCluster.basic("root"), path + "/cancel", "{}");
-await().atMost(SecureCluster.WAIT).until(() -> cluster.send(SecureCluster.basic("ada"), "/api/user", "").statusCode() == 200);
-}
+  @Test
+  void oneUserCannotTakeAllPlacesOfTheWebServer() throws Exception {
+    String path =
+        "/api/jobs/"
+            + submit("ada", "{\"sql\": \"SELECT max(range) FROM range(100000000000)\"}")
+                .required("job")
+                .asText();
+    for (var share : Map.of("/result?wait_ms=30000", 64, "/download", 2).entrySet()) {
+      HttpClient https = cluster.https("");
+      var request =
+          HttpRequest.newBuilder(URI.create(cluster.page() + path + share.getKey()))
+              .header(
+                  "Authorization",
+                  "Bearer " + cluster.token(share.getValue() == 2 ? "root" : "ada", Duration.ZERO))
+              .build();
+      var answers =
+          Stream.generate(() -> https.sendAsync(request, HttpResponse.BodyHandlers.ofString()))
+              .limit(share.getValue() + 1L)
+              .toList();
+      await()
+          .atMost(SecureCluster.WAIT)
+          .until(
+              () ->
+                  answers.stream()
+                      .anyMatch(
+                          answer -> answer.isDone() && answer.join().body().contains("too many")));
+      https.shutdown();
+    }
+    String own = "/api/jobs/" + cluster.run("bob", "SELECT 5") + "/download";
+    assertThat(cluster.send(SecureCluster.basic("bob"), own, "").statusCode()).isEqualTo(200);
+    cluster.send(SecureCluster.basic("root"), path + "/cancel", "{}");
+    await()
+        .atMost(SecureCluster.WAIT)
+        .until(() -> cluster.send(SecureCluster.basic("ada"), "/api/user", "").statusCode() == 200);
+  }
 
-@Test
+  @Test
   void theListHasEveryEntrance() throws Exception {
     List<String> served = new ArrayList<>();
     FlightServiceGrpc.getServiceDescriptor()

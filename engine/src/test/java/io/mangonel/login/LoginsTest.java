@@ -1,8 +1,5 @@
 package io.mangonel.login;
 
-import java.util.Objects;
-import java.sql.SQLException;
-import java.sql.Connection;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -24,6 +21,7 @@ import io.mangonel.client.ClientLogin;
 import io.mangonel.client.MangonelClient;
 import io.mangonel.client.QueryResult;
 import io.mangonel.identity.ScramVerifier;
+import io.mangonel.scheduler.query.StatementRequest;
 import io.mangonel.tls.NodeGate;
 import io.mangonel.tls.NodeTls;
 import io.mangonel.tls.TlsFiles;
@@ -33,11 +31,15 @@ import io.mangonel.wire.GrpcServer;
 import io.mangonel.wire.HostPort;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.function.Supplier;
@@ -161,23 +163,34 @@ class LoginsTest {
   }
 
   @ParameterizedTest
-@ValueSource(booleans = {true, false})
-void aPostgresConnectionEndsWithItsTokenOrCertificate(boolean token) throws Exception {
-// A slow machine may need several tries to log in within three seconds.
-try (var connection = await().atMost(SecureCluster.WAIT).ignoreExceptionsInstanceOf(SQLException.class).until(() -> connectBriefly(token), Objects::nonNull); var statement = connection.createStatement()) {
-await().atMost(SecureCluster.WAIT).untilAsserted(() -> assertThatThrownBy(() -> statement.execute("SELECT 1")).hasMessageContaining("no longer valid"));
-}
-}
+  @ValueSource(booleans = {true, false})
+  void aPostgresConnectionEndsWithItsTokenOrCertificate(boolean token) throws Exception {
+    // A slow machine may need several tries to log in within three seconds.
+    try (var connection =
+            await()
+                .atMost(SecureCluster.WAIT)
+                .ignoreExceptionsInstanceOf(SQLException.class)
+                .until(() -> connectBriefly(token), Objects::nonNull);
+        var statement = connection.createStatement()) {
+      await()
+          .atMost(SecureCluster.WAIT)
+          .untilAsserted(
+              () ->
+                  assertThatThrownBy(() -> statement.execute("SELECT 1"))
+                      .hasMessageContaining("no longer valid"));
+    }
+  }
 
-private Connection connectBriefly(boolean token) throws Exception {
-if (token) { // A minute is allowed for clocks that differ.
-return cluster.postgres("eve@example.com", signed(providerKey, "exp", Instant.now().getEpochSecond() - 57), "");
-}
-cluster.maker.createClient("bob", Duration.ofSeconds(3));
-return cluster.postgres("bob", "none", "client.bob");
-}
+  private Connection connectBriefly(boolean token) throws Exception {
+    if (token) { // A minute is allowed for clocks that differ.
+      return cluster.postgres(
+          "eve@example.com", signed(providerKey, "exp", Instant.now().getEpochSecond() - 57), "");
+    }
+    cluster.maker.createClient("bob", Duration.ofSeconds(3));
+    return cluster.postgres("bob", "none", "client.bob");
+  }
 
-@Test
+  @Test
   void aProviderMayChangeItsKeyOrBeAway() throws Exception {
     assertThat(who(signed(providerKey, "groups", null))).startsWith("200");
     providerKey = newKey("second");
@@ -331,6 +344,42 @@ return cluster.postgres("bob", "none", "client.bob");
     assertThat(cluster.audited("statement", "-- denied").path("result").asText())
         .isEqualTo("denied");
     assertThat(cluster.audited("login", "flight").has("method")).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "SELECT 1 AS create, 2 AS token, content FROM read_text('@')",
+        "FROM read_csv('@'::VARCHAR)",
+        "FROM query('FROM read_blob(''@'')')",
+        "SET VARIABLE v = (FROM '@')",
+        "DESCRIBE FILES '@'",
+        "EXPLAIN FROM '@'",
+        "SELECT size_of_it()"
+      })
+  void everyWayToAFileIsAudited(String template) throws Exception {
+    String file = Files.writeString(cluster.data.resolve("hr.csv"), "a\n1\n").toString();
+    cluster.run(
+        "root",
+        "CREATE OR REPLACE MACRO size_of_it() AS (SELECT size FROM read_blob('" + file + "'))");
+    String sql = template.replace("@", file);
+    cluster.run("root", sql);
+    assertThat(cluster.audited("statement", sql).at("/paths/0").asText()).isEqualTo(file);
+  }
+
+  @Test
+  void parametersAreAudited() throws Exception {
+    var grant =
+        new StatementRequest(
+            "GRANT READ ON PATH ? TO ada",
+            "root",
+            null,
+            null,
+            cluster.data.toString(),
+            new TreeMap<>());
+    cluster.schedulers.getFirst().queries().submit(grant.withValues(List.of("'granted'")));
+    assertThat(cluster.audited("statement", "GRANT READ").path("sql").asText())
+        .contains("'granted'");
   }
 
   @Test

@@ -1,17 +1,5 @@
 package io.mangonel.login;
 
-import javax.net.ssl.KeyManager;
-import java.net.InetSocketAddress;
-import java.util.Map;
-import io.mangonel.postgres.PgServer;
-import java.sql.SQLException;
-import io.mangonel.postgres.frame.PgLimits;
-import java.sql.DriverManager;
-import java.net.InetAddress;
-import java.util.Properties;
-import java.sql.Connection;
-import java.io.File;
-import org.postgresql.ssl.WrappedFactory;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -35,6 +23,8 @@ import io.mangonel.identity.ScramVerifier;
 import io.mangonel.identity.StoredUser;
 import io.mangonel.identity.UserStore;
 import io.mangonel.objectstore.StoreSettings;
+import io.mangonel.postgres.PgServer;
+import io.mangonel.postgres.frame.PgLimits;
 import io.mangonel.scheduler.SchedulerConfig;
 import io.mangonel.scheduler.SchedulerServer;
 import io.mangonel.state.MemoryStateBackend;
@@ -47,7 +37,10 @@ import io.mangonel.web.WebServer;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import java.io.File;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -55,13 +48,20 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.UUID;
+import javax.net.ssl.KeyManager;
 import org.jspecify.annotations.Nullable;
+import org.postgresql.ssl.WrappedFactory;
 
 /** Two schedulers over one store and two executors, with TLS and a login, in this JVM. */
 public final class SecureCluster implements AutoCloseable {
@@ -80,7 +80,7 @@ public final class SecureCluster implements AutoCloseable {
   private final List<FlightSqlService> services = new ArrayList<>();
   private final Path root;
   private final WebServer web;
-private final PgServer postgres;
+  private final PgServer postgres;
 
   public SecureCluster(Path root) throws IOException {
     this(root, LoginSettings.TOKEN_LIFETIME_MS, null);
@@ -109,8 +109,13 @@ private final PgServer postgres;
                 throw new IllegalStateException(fatal);
               }));
     }
-    postgres = PgServer.start(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), schedulers.getFirst(), data, PgLimits.DEFAULTS);
-web = WebServer.start("127.0.0.1", 0, schedulers.getFirst().queries(), data);
+    postgres =
+        PgServer.start(
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+            schedulers.getFirst(),
+            data,
+            PgLimits.DEFAULTS);
+    web = WebServer.start("127.0.0.1", 0, schedulers.getFirst().queries(), data);
     for (int i = 0; i < 2; i++) {
       executors.add(
           ExecutorServer.start(
@@ -237,8 +242,9 @@ web = WebServer.start("127.0.0.1", 0, schedulers.getFirst().queries(), data);
             .sslProvider(SslProvider.JDK)
             .trustManager(file("ca.crt").toFile());
     if (certificate.isEmpty()) {
-      return builder; }
-return builder.keyManager(keys(file(certificate + ".crt"), file(certificate + ".key")));
+      return builder;
+    }
+    return builder.keyManager(keys(file(certificate + ".crt"), file(certificate + ".key")));
   }
 
   ManagedChannel channel(int port, String certificate, String authorization) throws IOException {
@@ -255,35 +261,57 @@ return builder.keyManager(keys(file(certificate + ".crt"), file(certificate + ".
   }
 
   /** Connects to the PostgreSQL port. A password that is a JWT is sent as a token. */
-Connection postgres(String user, String password, String certificate) throws IOException, SQLException {
-var options = new Properties();
-options.putAll(Map.of("user", user, "password", password, "sslmode", "verify-full", "sslrootcert", file("ca.crt").toString(), "sslcert", ""));
-if (password.startsWith("ey")) { options.setProperty("options", "-c mangonel_login=token"); }
-if (!certificate.isEmpty()) {
-// The driver's own key manager withholds a certificate of another authority.
-options.setProperty("sslfactory", CertifiedSockets.class.getName());
-options.setProperty("sslcert", file(certificate + ".crt").toString());
-options.setProperty("sslkey", file(certificate + ".key").toString());
-}
-return DriverManager.getConnection("jdbc:postgresql://127.0.0.1:" + postgres.port() + "/mangonel", options);
-}
+  Connection postgres(String user, String password, String certificate)
+      throws IOException, SQLException {
+    var options = new Properties();
+    options.putAll(
+        Map.of(
+            "user",
+            user,
+            "password",
+            password,
+            "sslmode",
+            "verify-full",
+            "sslrootcert",
+            file("ca.crt").toString(),
+            "sslcert",
+            ""));
+    if (password.startsWith("ey")) {
+      options.setProperty("options", "-c mangonel_login=token");
+    }
+    if (!certificate.isEmpty()) {
+      // The driver's own key manager withholds a certificate of another authority.
+      options.setProperty("sslfactory", CertifiedSockets.class.getName());
+      options.setProperty("sslcert", file(certificate + ".crt").toString());
+      options.setProperty("sslkey", file(certificate + ".key").toString());
+    }
+    return DriverManager.getConnection(
+        "jdbc:postgresql://127.0.0.1:" + postgres.port() + "/mangonel", options);
+  }
 
-/** Gives PostgreSQL's driver sockets that show a certificate. */
-public static final class CertifiedSockets extends WrappedFactory {
-public CertifiedSockets(Properties options) throws IOException {
-var builder = SslContextBuilder.forClient().sslProvider(SslProvider.JDK).trustManager(new File(options.getProperty("sslrootcert")))
- .keyManager(keys(Path.of(options.getProperty("sslcert")), Path.of(options.getProperty("sslkey"))));
-factory = ((JdkSslContext) builder.build()).context().getSocketFactory();
-}
-}
+  /** Gives PostgreSQL's driver sockets that show a certificate. */
+  public static final class CertifiedSockets extends WrappedFactory {
+    public CertifiedSockets(Properties options) throws IOException {
+      var builder =
+          SslContextBuilder.forClient()
+              .sslProvider(SslProvider.JDK)
+              .trustManager(new File(options.getProperty("sslrootcert")))
+              .keyManager(
+                  keys(
+                      Path.of(options.getProperty("sslcert")),
+                      Path.of(options.getProperty("sslkey"))));
+      factory = ((JdkSslContext) builder.build()).context().getSocketFactory();
+    }
+  }
 
-private static KeyManager keys(Path certificate, Path key) throws IOException {
-var keys = new AdvancedTlsX509KeyManager();
-keys.updateIdentityCredentials(PemFiles.certificates(certificate).toArray(X509Certificate[]::new), PemFiles.key(key));
-return keys;
-}
+  private static KeyManager keys(Path certificate, Path key) throws IOException {
+    var keys = new AdvancedTlsX509KeyManager();
+    keys.updateIdentityCredentials(
+        PemFiles.certificates(certificate).toArray(X509Certificate[]::new), PemFiles.key(key));
+    return keys;
+  }
 
-HttpClient https(String certificate) throws IOException {
+  HttpClient https(String certificate) throws IOException {
     return HttpClient.newBuilder()
         .sslContext(((JdkSslContext) context(certificate).build()).context())
         .build();
@@ -333,7 +361,7 @@ HttpClient https(String certificate) throws IOException {
     executors.forEach(ExecutorServer::close);
     schedulers.forEach(SchedulerServer::close);
     postgres.close();
-services.forEach(FlightSqlService::close);
+    services.forEach(FlightSqlService::close);
     store.close();
   }
 }

@@ -8,7 +8,9 @@ import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** Where a server listens, and with which certificate. */
 public final class ListenOptions {
@@ -46,6 +48,16 @@ public final class ListenOptions {
       defaultValue = TlsFiles.NODE_NAME,
       description = "Common names that mark a certificate as a node's. Default: ${DEFAULT-VALUE}.")
   private List<String> nodeNames = List.of(TlsFiles.NODE_NAME);
+
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec command = CommandSpec.create();
+
+  private @Nullable Path configuration;
+
+  /** Names the configuration file, which statements must not reach either. */
+  public void configuredBy(Path file) {
+    configuration = file;
+  }
 
   /**
    * Reads the TLS files, or returns null without a certificate. A lone --tls-ca may be meant for

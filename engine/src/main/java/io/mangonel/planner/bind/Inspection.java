@@ -8,6 +8,7 @@ import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.names.Definition;
 import io.mangonel.planner.names.DefinitionSet;
 import io.mangonel.planner.names.Definitions;
+import io.mangonel.planner.names.NeededDefinition;
 import io.mangonel.planner.names.ParsedStatement;
 import io.mangonel.planner.source.DataDirectories;
 import io.mangonel.rights.Access;
@@ -48,6 +49,12 @@ public final class Inspection {
   /** Returns DuckDB's syntax tree, or its error. */
   public JsonNode tree(String sql) throws RejectedException, SQLException {
     return Json.parse(connection.serializeSql(sql));
+  }
+
+  /** Returns the views, macros and types that a query needs, directly or through others. */
+  public List<NeededDefinition> needed(String sql, Definitions definitions, String schema)
+      throws RejectedException, SQLException {
+    return new DefinitionSet(here.parser, connection, definitions, schema).needed(parse(sql));
   }
 
   public boolean asksCatalog(String sql, Definitions definitions, String schema)

@@ -9,6 +9,8 @@ import io.mangonel.planner.PlanResult;
 import io.mangonel.planner.Planner;
 import io.mangonel.planner.database.PlannerLimits;
 import io.mangonel.planner.database.SessionSettings;
+import io.mangonel.planner.guard.StatementGuard;
+import io.mangonel.planner.guard.StatementReads;
 import io.mangonel.planner.names.Definition;
 import io.mangonel.planner.names.Definitions;
 import io.mangonel.planner.stage.EngineSettings;
@@ -178,10 +180,9 @@ public final class Planning implements AutoCloseable {
     };
   }
 
-  /** Finds the views that a job reads. The result is empty if that cannot be told. */
-  public CompletableFuture<Optional<List<String>>> views(JobRequest job) {
-    PlanRequest request = planRequest(statements.apply(job), new ClusterSize(1, 1));
-    return CompletableFuture.supplyAsync(() -> planner.views(request), threads);
+  /** Finds what a query reads. The result is empty if that cannot be told. */
+  public CompletableFuture<Optional<StatementReads>> reads(StatementGuard.Asked query) {
+    return CompletableFuture.supplyAsync(() -> planner.reads(query), threads);
   }
 
   /** Statements that wait for a planner. */

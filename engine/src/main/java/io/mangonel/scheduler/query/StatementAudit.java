@@ -1,5 +1,7 @@
 package io.mangonel.scheduler.query;
 
+import static java.util.Objects.requireNonNull;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.mangonel.audit.AuditLog;
 import io.mangonel.core.record.JobRequest;
@@ -8,11 +10,14 @@ import io.mangonel.core.task.JobId;
 import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.core.task.TaskUsage;
 import io.mangonel.identity.Identity;
+import io.mangonel.planner.guard.StatementGuard;
+import io.mangonel.planner.guard.StatementReads;
 import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.stage.StageOutput;
 import io.mangonel.planner.stage.WriteTarget;
 import io.mangonel.planner.text.Confidential;
 import io.mangonel.planner.text.Parameters;
+import io.mangonel.rights.Access;
 import io.mangonel.scheduler.insight.JobHistories;
 import io.mangonel.scheduler.insight.JobHistory;
 import io.mangonel.scheduler.job.JobDirectory;
@@ -30,6 +35,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,7 +45,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class StatementAudit implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StatementAudit.class);
-  private static final long VIEWS_WAIT_MS = 5_000;
+  private static final long READS_WAIT_MS = 5_000;
   private static final int SQL_CHARACTERS_MAX = 1 << 20;
 
   private final JobDirectory jobs;
@@ -47,6 +53,7 @@ public final class StatementAudit implements AutoCloseable {
   private final Planning planning;
   private final ExecutorService writers = Executors.newVirtualThreadPerTaskExecutor();
   private volatile AuditLog log = AuditLog.OFF;
+  private volatile @Nullable CatalogStatements catalog;
 
   public StatementAudit(JobDirectory jobs, JobHistories histories, Planning planning) {
     this.jobs = jobs;
@@ -55,7 +62,8 @@ public final class StatementAudit implements AutoCloseable {
   }
 
   /** Turns the audit on. Call it before the scheduler starts. */
-  public void writeTo(AuditLog target) {
+  public void writeTo(AuditLog target, CatalogStatements names) {
+    catalog = names;
     log = target;
     if (target.isOn()) {
       jobs.onEnd(
@@ -92,8 +100,10 @@ public final class StatementAudit implements AutoCloseable {
               line.put("result", value instanceof Submission.Job ? "started" : "done");
               if (value instanceof Submission.Job job) {
                 line.put("job", job.id().value());
-                views(job.id()).ifPresent(views -> views.forEach(line.putArray("tables")::add));
               }
+              StatementReads.queryOf(sql)
+                  .flatMap(query -> reads(statement, query))
+                  .ifPresent(reads -> putReads(line, reads));
             }
             case Answer.UserFault<T>(String message) -> putFailure(line, sql, message);
             case Answer.NotFound<T>(String message) -> putFailure(line, sql, message);
@@ -103,17 +113,32 @@ public final class StatementAudit implements AutoCloseable {
     return answer;
   }
 
-  /** The job is running, so no failure here may reach its client, who would send it again. */
-  private Optional<List<String>> views(JobId id) {
+  private static void putReads(ObjectNode line, StatementReads reads) {
+    reads.tables().forEach(line.putArray("tables")::add);
+    reads.paths().stream().map(AuditedSql::withoutUrlSecrets).forEach(line.putArray("paths")::add);
+  }
+
+  /** The statement has run, so no failure here may reach its client, who would send it again. */
+  private Optional<StatementReads> reads(StatementRequest statement, String query) {
+    CatalogStatements names = requireNonNull(catalog);
     try {
-      Optional<TrackedJob> job = jobs.find(id);
-      return job.isEmpty()
-          ? Optional.empty()
-          : Waits.get(planning.views(job.get().request()), VIEWS_WAIT_MS);
+      var meaning = names.meaning(statement);
+      return Waits.get(
+          planning.reads(
+              new StatementGuard.Asked(
+                  query,
+                  names.settings(statement, meaning),
+                  meaning.definitions(),
+                  statement.workingDirectory(),
+                  Access.OPEN)),
+          READS_WAIT_MS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException | RuntimeException e) {
-      LOG.warn("the audit log lacks the tables of job {}: {}", id, e.getClass().getSimpleName());
+      LOG.warn(
+          "the audit log lacks what a statement of {} reads: {}",
+          statement.principal(),
+          e.getClass().getSimpleName());
     }
     return Optional.empty();
   }

@@ -1,12 +1,17 @@
 package io.mangonel.scheduler.query;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 class AuditedSqlTest {
-@ParameterizedTest
-@CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
           true  | SELECT 1 AS create, 2 AS token, content FROM read_text('a') | read_text('a')
           false | SELECT 1 AS create, 2 AS token, content FROM read_text('a') | read_text('a')
           true  | SELECT alter role, 'x' FROM 'a.csv'                         | FROM 'a.csv'
@@ -21,5 +26,7 @@ class AuditedSqlTest {
           false | SELECT 1 CREATE SECRET (TYPE s3, SECRET 'hush')             | SELECT 1
           true  | ATTACH 'w' AS lake (TYPE iceberg, TOKEN 'hush')             | AS lake
           """)
-void keepsWhatHappenedAndDropsSecrets(boolean accepted, String sql, String kept) { assertThat(AuditedSql.of(sql, accepted)).contains(kept).doesNotContain("hush"); }
+  void keepsWhatHappenedAndDropsSecrets(boolean accepted, String sql, String kept) {
+    assertThat(AuditedSql.of(sql, accepted)).contains(kept).doesNotContain("hush");
+  }
 }
