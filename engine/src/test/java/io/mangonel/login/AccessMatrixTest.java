@@ -1,6 +1,5 @@
 package io.mangonel.login;
 
-import org.apache.arrow.flight.Action;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
