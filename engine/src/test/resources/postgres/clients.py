@@ -72,6 +72,7 @@ def with_asyncpg():
             equal(tuple(await pool.fetchrow(echo, *VALUES)), VALUES)
             equal((await pool.fetchrow("SELECT * FROM customers WHERE id = $1", 3))["tags"], ["a", "b c"])
             equal(await pool.fetchval("SELECT count(*) FROM orders WHERE id = ANY($1)", [1, 2]), 2)
+            equal(await pool.fetchval("SELECT count(*) FROM orders WHERE $1::int IS NULL OR id = $1", 1), 1)
             equal(len(await pool.fetch("SELECT id FROM orders LIMIT $1 OFFSET $2", 3, 1)), 3)
             equal(await pool.fetchval("SELECT typname FROM pg_type WHERE oid = $1", 23), "int4")
             async with pool.acquire() as connection, connection.transaction():

@@ -20,3 +20,4 @@ id::text, (id), -id, o.id, lower(note), sum(id) OVER (ORDER BY id)::float, DATE 
 '1.23456'::numeric, 1.23456::numeric, 1::float / 3, pg_catalog.upper('a'::pg_catalog.text), array_upper(ARRAY[4, 5], 1)
 current_user, current_database(), current_schema(), current_setting('DateStyle'), current_setting('no.such', true)
 public.a, 'public.x' FROM (SELECT 1 AS a) public
+round((2 / 3.0)::numeric, 6), round(CAST(1e17::float8 AS numeric))

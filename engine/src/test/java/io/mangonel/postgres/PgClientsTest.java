@@ -50,6 +50,7 @@ class PgClientsTest {
     run(
         admin,
         "CREATE USER reader PASSWORD 'secret'; GRANT SELECT, CREATE ON DATABASE mangonel TO reader;"
+            + " GRANT CREATE ON SCHEMA public TO reader;"
             + " GRANT READ, WRITE ON PATH '"
             + cluster.data
             + "' TO reader");

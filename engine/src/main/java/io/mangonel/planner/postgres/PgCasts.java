@@ -15,7 +15,8 @@ final class PgCasts {
       PgTokens.words("regclass regtype regproc regnamespace regrole");
 
   private static final Map<String, String> RENAMED =
-      PgFormats.pairs("float=DOUBLE jsonb=JSON name=VARCHAR \"char\"=VARCHAR");
+      PgFormats.pairs(
+          "numeric=DECIMAL(38,10) float=DOUBLE jsonb=JSON name=VARCHAR \"char\"=VARCHAR");
   private static final Pattern EXACT =
       Pattern.compile("CAST\\('[-\\d.]+' AS DECIMAL\\(\\d+,\\d+\\)\\)|\\d+\\.\\d+");
 
@@ -42,7 +43,7 @@ final class PgCasts {
       case "bytea" -> string.map(text -> PgLiterals.of(text, PgType.Scalar.BYTEA.type()));
       case "date", "timestamp", "timestamptz" ->
           string.map(text -> PgLiterals.of(text, PgType.of(plain(type).toUpperCase(Locale.ROOT))));
-      // DuckDB would keep three decimal places.
+      // A constant keeps exactly its digits.
       case "numeric", "decimal" ->
           string
               .map(text -> PgLiterals.of(text, PgType.Scalar.NUMERIC.type()))

@@ -149,8 +149,12 @@ final class PgContents {
                         && question
                             .string(i)
                             .matches("public|\\^\\(public\\)\\$|\\{(.*,)?\"?public\"?(,.*)?}")
-                        && !question.get(i + 2).value().equals("pg_catalog")
-                        && !question.get(i - 2).value().equals("pg_catalog"));
+                        && IntStream.of(i - 2, i + 2)
+                            .mapToObj(question::get)
+                            .noneMatch(
+                                other ->
+                                    other.kind() == Kind.STRING
+                                        && other.value().equals("pg_catalog")));
   }
 
   private Source relations() {

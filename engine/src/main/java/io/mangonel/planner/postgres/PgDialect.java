@@ -438,6 +438,10 @@ public final class PgDialect {
       return new Replacement(
           i + 1, PgLiterals.quoted(tokens.string(i).replace('{', '[').replace('}', ']')));
     }
+    if (tokens.at(i + 1, ".")
+        && tokens.at(i + 3, "|", "|", "array")) { // PostgreSQL skips a NULL array.
+      return new Replacement(i + 3, "coalesce(" + tokens.text(new Part(i, i + 3)) + ", [])");
+    }
     if (tokens.at(i + 1, ".", "xmin")) {
       // Tools skip a refresh if this is unchanged, and there are no transaction numbers.
       return new Replacement(i + 3, "txid_current()");

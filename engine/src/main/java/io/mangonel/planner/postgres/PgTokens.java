@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /**
  * The tokens of a statement, with its brackets matched. An index outside the statement matches
@@ -192,6 +193,17 @@ public final class PgTokens {
       end = at(end, ".") ? end + 2 : next(end);
     }
     return Math.min(end, size());
+  }
+
+  /** Returns the type to which a parameter is cast where it first appears. */
+  public Optional<PgType> castOfParameter(int number) {
+    String digits = String.valueOf(number);
+    return IntStream.range(0, size())
+        .filter(i -> at(i, "$") && get(i + 1).value().equals(digits))
+        .boxed()
+        .findFirst()
+        .filter(i -> at(i + 2, ":", ":"))
+        .flatMap(i -> PgType.named(text(new Part(i + 4, typeEnd(i + 4)))));
   }
 
   /** Returns the end of the type name that starts at the index. */

@@ -3,6 +3,7 @@ package io.mangonel.planner.postgres;
 import io.mangonel.planner.bind.TypeText;
 import io.mangonel.planner.ir.DataType;
 import java.util.Arrays;
+import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -64,6 +65,22 @@ public record PgType(Scalar scalar, boolean array, int modifier) {
         .filter(scalar -> scalar.oid == oid || scalar.arrayOid == oid)
         .findFirst()
         .map(scalar -> new PgType(scalar, scalar.arrayOid == oid, -1));
+  }
+
+  /** Finds a type by PostgreSQL's or DuckDB's name. */
+  static Optional<PgType> named(String written) {
+    String name =
+        written
+            .toUpperCase(Locale.ROOT)
+            .replaceFirst("[(\\[].*| PRECISION", "")
+            .replaceFirst("^INT$", "INT4")
+            .replaceFirst("^FLOAT$", "FLOAT8");
+    return Arrays.stream(Scalar.values())
+        .filter(
+            scalar ->
+                scalar != Scalar.CHAR && (scalar.name().equals(name) || scalar.sql.equals(name)))
+        .findFirst()
+        .map(scalar -> new PgType(scalar, written.endsWith("]"), -1));
   }
 
   /** Returns the type by which values of a DuckDB type travel. */

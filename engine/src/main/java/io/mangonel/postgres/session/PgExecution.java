@@ -322,7 +322,7 @@ final class PgExecution {
       PgPortal portal, PgResult result, long limit, IntPredicate binary, boolean simple) {
     if (simple) {
       describe(result.columns(), binary);
-    } else if (portal.promised != null && !oids(portal.promised).equals(oids(result.columns()))) {
+    } else if (portal.promised != null && !fits(portal.promised, result.columns())) {
       throw new PgException(
           SqlState.NOT_SUPPORTED,
           "cached plan must not change result type: prepare the statement again, and cast its parameters");
@@ -336,8 +336,15 @@ final class PgExecution {
         });
   }
 
-  private static List<Integer> oids(List<PgColumn> columns) {
-    return columns.stream().map(column -> column.type().oid()).toList();
+  private static boolean fits(List<PgColumn> promised, List<PgColumn> actual) {
+    return promised.size() == actual.size()
+        && IntStream.range(0, actual.size())
+            .allMatch(
+                i -> {
+                  PgType told = promised.get(i).type();
+                  PgType type = actual.get(i).type();
+                  return told.equals(type) || (told.oid() == type.oid() && told.modifier() == -1);
+                });
   }
 
   /** Sends a RowDescription, or NoData. */

@@ -13,7 +13,9 @@ import io.mangonel.postgres.value.PgParameters;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
@@ -26,6 +28,7 @@ final class PgPrepared {
   private final String sql;
   private final Parameters parameters;
   private final int[] declared;
+  private final Set<Integer> arrays = new HashSet<>();
   private @Nullable List<PgType> inferred;
 
   /** The columns that the client was last told. */
@@ -70,27 +73,66 @@ final class PgPrepared {
 
   /** Finds the types of the open parameters, and returns the columns. */
   List<PgColumn> describe(Function<String, PgEngine.Shape> shapes) {
-    List<String> places =
-        IntStream.range(0, count())
-            .mapToObj(
-                i -> isOpen(i) ? "$" + (i + 1) : "CAST($" + (i + 1) + " AS " + type(i).sql() + ")")
-            .toList();
-    PgEngine.Shape shape = PgException.within(parameters.binding(places), shapes);
+    var tokens = new PgTokens(sql);
+    // DuckDB finds no type for x = ANY($1), but finds the element's for x = ($1).
+    var probe = new StringBuilder(sql);
+    for (int i = 0; i < tokens.size(); i++) {
+      if ((tokens.at(i, "any", "(", "$") || tokens.at(i, "all", "(", "$"))
+          && tokens.at(i + 4, ")")
+          && tokens.get(i + 3).value().matches("[1-9][0-9]{0,4}")) {
+        int index = Integer.parseInt(tokens.get(i + 3).value()) - 1;
+        if (index < count() && isOpen(index)) {
+          arrays.add(index);
+          probe.replace(tokens.get(i).start(), tokens.get(i).end(), "   ");
+        }
+      }
+    }
+    PgEngine.Shape shape =
+        PgException.within(Parameters.of(probe.toString()).binding(places(this::isOpen)), shapes);
     inferred =
         IntStream.range(0, count())
-            .mapToObj(i -> i < shape.parameters().size() ? shape.parameters().get(i) : PgType.TEXT)
+            .mapToObj(
+                i -> {
+                  PgType type =
+                      i < shape.parameters().size() ? shape.parameters().get(i) : PgType.TEXT;
+                  type =
+                      type.equals(PgType.TEXT) ? tokens.castOfParameter(i + 1).orElse(type) : type;
+                  return new PgType(type.scalar(), type.array() || arrays.contains(i), -1);
+                })
             .toList();
-    if (count() > 0 && PgCatalog.isNamedIn(new PgTokens(sql))) {
-      // DuckDB names no columns while a parameter's type is open.
-      return PgException.within(
-              parameters.binding(
-                  IntStream.range(0, count())
-                      .mapToObj(i -> "CAST($" + (i + 1) + " AS " + type(i).sql() + ")")
-                      .toList()),
-              shapes)
-          .columns();
-    }
-    return shape.columns();
+    // The catalogue names no columns while a type is open.
+    boolean catalog = count() > 0 && PgCatalog.isNamedIn(tokens);
+    return catalog
+        ? PgException.within(parameters.binding(places(_ -> false)), shapes).columns()
+        : shape.columns();
+  }
+
+  private List<String> places(IntPredicate untyped) {
+    return IntStream.range(0, count())
+        .mapToObj(
+            i ->
+                untyped.test(i) ? "$" + (i + 1) : "CAST($" + (i + 1) + " AS " + type(i).sql() + ")")
+        .toList();
+  }
+
+  /**
+   * Returns the columns as the client is told them. It must not keep a scale that depends on a
+   * parameter's value.
+   */
+  List<PgColumn> promise(List<PgColumn> columns) {
+    boolean varies =
+        IntStream.range(0, count()).anyMatch(i -> type(i).scalar() == PgType.Scalar.NUMERIC);
+    promised =
+        !varies
+            ? columns
+            : columns.stream()
+                .map(
+                    column ->
+                        new PgColumn(
+                            column.name(),
+                            new PgType(column.type().scalar(), column.type().array(), -1)))
+                .toList();
+    return promised;
   }
 
   /** Returns the edits that put the values in the place of the parameters. */
@@ -128,8 +170,17 @@ final class PgPrepared {
         throw new PgException(
             SqlState.NOT_SUPPORTED, "send a parameter of type " + declared[i] + " as text");
       }
+      boolean strings =
+          arrays.contains(i)
+              && !binary.test(i)
+              && values.get(i) != null
+              && type(i).scalar() == PgType.Scalar.TEXT;
       literals.add(
-          PgParameters.literal(values.get(i), type(i), binary.test(i), isOpen(i) || foreign));
+          PgParameters.literal(
+              values.get(i),
+              strings ? PgType.TEXT : type(i),
+              binary.test(i),
+              isOpen(i) || foreign));
     }
     TextEdits binding = parameters.binding(literals);
     PgLimits.check(

@@ -274,8 +274,7 @@ public final class PgSession implements AutoCloseable {
       PgPrepared statement = named.statement(name);
       engine.identify(login.get());
       sql = statement.sql();
-      List<PgColumn> columns = statement.describe(execution::shape);
-      statement.promised = columns;
+      List<PgColumn> columns = statement.promise(statement.describe(execution::shape));
       PgBuffer body = output.begin('t').int16(statement.count());
       IntStream.range(0, statement.count()).forEach(i -> body.int32(statement.oid(i)));
       output.end();
@@ -285,11 +284,8 @@ public final class PgSession implements AutoCloseable {
     PgPortal portal = named.portal(name);
     sql = portal.binding.original();
     List<PgColumn> columns = PgException.within(portal.binding, _ -> execution.columns(portal));
-    portal.promised = columns;
-    if (portal.statement != null) {
-      portal.statement.promised = columns;
-    }
-    execution.describe(columns, portal.binary);
+    portal.promised = portal.statement == null ? columns : portal.statement.promise(columns);
+    execution.describe(portal.promised, portal.binary);
   }
 
   private void execute(PgPortal portal, int limit) {
