@@ -79,6 +79,12 @@ def with_asyncpg():
                 equal([row["id"] async for row in connection.cursor("SELECT id FROM orders")], list(range(1, 501)))
             with raises(asyncio.TimeoutError):
                 await pool.fetch(ENDLESS, timeout=0.5)
+            for columns in "1 AS net, 2 AS gross", "2 AS gross, 1 AS net":
+                await pool.execute("CREATE OR REPLACE TEMP VIEW changing AS SELECT " + columns)
+                equal((await pool.fetchrow("SELECT * FROM changing"))["net"], 1)
+            third = Decimal(1) / 3
+            equal(await pool.fetchval("SELECT $1::numeric[]", [1, third]), [1, third])
+            equal(await pool.fetchval("SELECT /* it's */ $1::text", "a\xa0b"), "a\xa0b")
             for value in 1, "one":
                 await pool.execute(f"CREATE OR REPLACE TEMP VIEW changing AS SELECT {value!r} AS a")
                 equal(await pool.fetchval("SELECT a FROM changing"), value)

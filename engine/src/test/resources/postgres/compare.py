@@ -151,6 +151,7 @@ class Comparison(unittest.TestCase):
         for sql in ["SELECT 1 +", "SELECT 'x'::int", "SELECT 1 % 0", "SELECT 2147483647 + 1", "SELECT 'x'::date",
                     "SELECT id, count(*) FROM orders", "SELECT id FROM orders, customers", "SELECT 1::nope",
                     "SELECT (SELECT id FROM orders)", "SELECT 'nope'::regclass", "SELECT cast(", "SELECT 1::",
+                    "SELECT to_date('2024-xx', 'YYYY-MM-DD')",
                     "SELECT cast()", "SELECT to_char(,)", "SELECT 1 WHERE 'a' LIKE", "SELECT 1 = ANY(", "COPY ( TO STDOUT"]:
             with self.subTest(sql):
                 self.assertEqual(error(ours, sql)[0], error(theirs, sql)[0])

@@ -21,3 +21,12 @@ id::text, (id), -id, o.id, lower(note), sum(id) OVER (ORDER BY id)::float, DATE 
 current_user, current_database(), current_schema(), current_setting('DateStyle'), current_setting('no.such', true)
 public.a, 'public.x' FROM (SELECT 1 AS a) public
 round((2 / 3.0)::numeric, 6), round(CAST(1e17::float8 AS numeric))
+round(x::decimal, 2), round(CAST(x AS numeric), 8) FROM (VALUES (0.1249::float8), (1234567.005), (123456789012.34)) t(x)
+'{"\\x01ff"}'::bytea[], bytea '\x01ff', format('%s{}', 'a'), E'\u00e9\303\251\U0001F600é\n', substring(E'a\nb' from 'a.b')
+to_date('69', 'YY'), to_timestamp('12:30', 'HH:MI'), to_date('2024-01-02 00:30 +02', 'YYYY-MM-DD HH24:MI TZH')
+to_date('2024-01-02 10:00', 'YYYY-MM-DD'), to_timestamp('2024/01/02T03:04:05', 'YYYY-MM-DD"T"HH24:MI:SS.US')
+to_timestamp('Monday, March 4 2024 01 -03:30', 'Day, Month DD YYYY HH24 TZH:TZM'), to_date('2024 060', 'YYYY DDD')
+to_char(INTERVAL '-90 minutes', 'HH24:MI'), to_char('0044-03-15 BC'::date, 'YYYY'), DATE '2024-01-01'::timestamp AS t
+'a_b' LIKE p, 'a_b' LIKE 'a\_' || CASE WHEN true THEN 'b' END FROM (VALUES ('a\_b')) t(p)
+set_config('a.b', '2', true), current_setting('a.b'), date_bin('1 day', DATE '2024-01-02', '2001-01-01 06:00')::timestamp
+replace((json_object_agg(id, note ORDER BY id) FILTER (WHERE id < 3))::text, ' ', '') FROM orders

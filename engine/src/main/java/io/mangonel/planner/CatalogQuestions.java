@@ -31,11 +31,13 @@ final class CatalogQuestions implements AutoCloseable {
   private final StatementBinder binder;
   private final DefinitionBinder definitions;
   private final CatalogDatabase catalog;
+  private final PostgresQuestions postgres;
 
   CatalogQuestions(StatementBinder binder, CatalogDatabase catalog) {
     this.binder = binder;
     this.definitions = new DefinitionBinder(binder);
     this.catalog = catalog;
+    this.postgres = new PostgresQuestions(binder);
   }
 
   /** Empty when the statement is about something else. */
@@ -45,11 +47,15 @@ final class CatalogQuestions implements AutoCloseable {
       String reads = question.reads();
       return Optional.of(
           reads == null
-              ? catalog.answer(
-                  question.statement(),
+              ? postgres.answer(
+                  statement,
                   context,
-                  AttachedDatabases.neededBy(statement, binder, context),
-                  view -> ownColumns(view, context))
+                  () ->
+                      catalog.answer(
+                          question.statement(),
+                          context,
+                          AttachedDatabases.neededBy(statement, binder, context),
+                          view -> ownColumns(view, context)))
               : new Rows(
                   List.of(),
                   List.of(),
@@ -96,5 +102,6 @@ final class CatalogQuestions implements AutoCloseable {
   @Override
   public void close() {
     catalog.close();
+    postgres.close();
   }
 }

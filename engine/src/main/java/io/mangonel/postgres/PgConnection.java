@@ -17,6 +17,9 @@ import io.mangonel.scheduler.query.JobSummary;
 import io.mangonel.state.StateException;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
@@ -27,6 +30,7 @@ import org.slf4j.LoggerFactory;
 final class PgConnection {
   private static final Logger LOG = LoggerFactory.getLogger(PgConnection.class);
   private static final int CANCEL_REQUEST = 80_877_102;
+  private static final long PAUSE_MS = 100;
 
   private final Channel channel;
   private final PgServices services;
@@ -133,13 +137,35 @@ final class PgConnection {
                         new PgException(
                             SqlState.IDLE_TRANSACTION,
                             "terminating connection due to idle-in-transaction timeout"));
-        if (message.type() == 'X') {
+        if (!onNewThread(() -> handleWhileBusy(session, message))) {
           return;
         }
-        session.handle(message);
       }
     } finally {
       keys.forget(key);
+    }
+  }
+
+  /** Handles messages until the client pauses. Returns false if it has said goodbye. */
+  private boolean handleWhileBusy(PgSession session, PgMessage first) {
+    for (var next = Optional.of(first); next.isPresent(); next = input.next(PAUSE_MS)) {
+      if (next.get().type() == 'X') {
+        return false;
+      }
+      session.handle(next.get());
+    }
+    return true;
+  }
+
+  /**
+   * The stack of a statement, and the buffers that libraries keep for its thread, end with that
+   * thread.
+   */
+  private static boolean onNewThread(Supplier<Boolean> work) {
+    try {
+      return CompletableFuture.supplyAsync(work, Thread::startVirtualThread).join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : e;
     }
   }
 

@@ -49,7 +49,12 @@ public final class PgServer implements AutoCloseable {
   private PgServer(
       InetSocketAddress address, SchedulerServer scheduler, Path directory, PgLimits limits) {
     this.services =
-        new PgServices(scheduler.queries(), new PgCatalog(true), new RootAllocator(), directory);
+        new PgServices(
+            scheduler.queries(),
+            new PgCatalog(true),
+            new RootAllocator(),
+            directory,
+            new Semaphore(PgLimits.HELD_BYTES_MAX));
     this.keys = scheduler.cancelKeys();
     this.limits = limits;
     this.places = new Semaphore(limits.connections());
@@ -117,7 +122,9 @@ public final class PgServer implements AutoCloseable {
 
   /** Whether no connection, and no memory of an answer, is left. */
   boolean isEmpty() {
-    return connections.isEmpty() && services.allocator().getAllocatedMemory() == 0;
+    return connections.isEmpty()
+        && services.heldBytes().availablePermits() == PgLimits.HELD_BYTES_MAX
+        && services.allocator().getAllocatedMemory() == 0;
   }
 
   /** Call it after the scheduler has handed its jobs over, or they end with their connections. */

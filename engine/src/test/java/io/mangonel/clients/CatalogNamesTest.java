@@ -67,6 +67,20 @@ class CatalogNamesTest {
   }
 
   @Test
+  void pgCatalogIsThatOfPostgres() throws Exception {
+    client.run("CREATE VIEW typed AS SELECT 1 AS a");
+    assertThat(
+            client.run(
+                "SELECT atttypid, pg_catalog.format_type(atttypid, atttypmod), rolname FROM"
+                    + " pg_attribute, pg_roles WHERE attrelid = 'typed'::pg_catalog.regclass"))
+        .containsExactly("23|integer|anonymous");
+    assertThat(
+            client.run(
+                "SELECT data_type FROM information_schema.columns WHERE table_name = 'typed'"))
+        .containsExactly("INTEGER");
+  }
+
+  @Test
   void aQualifiedNameWorksAfterEveryKeyword() throws Exception {
     CallOption token = client.logIn();
     client.run("CREATE VIEW lasting AS SELECT 1 AS a", token);

@@ -19,6 +19,7 @@ import java.sql.DatabaseMetaData;
 import java.sql.Date;
 import java.sql.ResultSet;
 import java.sql.SQLFeatureNotSupportedException;
+import java.sql.Statement;
 import java.sql.Timestamp;
 import java.util.List;
 import java.util.Map;
@@ -285,8 +286,12 @@ class PgClientsTest {
     run(admin, "CREATE USER leaver PASSWORD 'secret'");
     try (Connection leaver = cluster.connect("leaver", "channelBinding=disable")) {
       assertThat(error(leaver, "SET ROLE analyst")).contains("keeps its user");
+      leaver.setAutoCommit(false);
+      Statement slow = leaver.createStatement();
+      slow.setFetchSize(1);
+      ResultSet open = slow.executeQuery("FROM range(5)");
       run(admin, "DROP USER leaver");
-      assertThat(error(leaver, "SELECT 1")).contains("the user was removed");
+      assertThatThrownBy(() -> rows(open)).hasMessageContaining("the user was removed");
     }
   }
 
@@ -306,6 +311,9 @@ class PgClientsTest {
       run(admin, "REVOKE SELECT ON pay FROM guest; GRANT SELECT (id) ON pay TO guest");
       assertThat(run(guest, columns)).containsExactly("pay,id");
       assertThat(run(admin, "SELECT pg_get_viewdef('pay')").getFirst()).contains("777");
+      assertThat(run(guest, "SELECT n.pg_get_viewdef() FROM (SELECT 'pay' AS n)"))
+          .containsExactly("");
+      assertThat(run(guest, "WITH pg_users AS (SELECT 1) FROM pg_users")).containsExactly("1");
       assertThat(run(guest, "SELECT pg_get_viewdef('pay')")).containsExactly("");
       for (String sql :
           List.of(

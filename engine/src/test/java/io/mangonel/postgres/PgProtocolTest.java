@@ -7,6 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.mangonel.cluster.SlowStatement;
+import io.mangonel.planner.database.PlanningConnection;
+import io.mangonel.planner.iceberg.IcebergWriter;
+import io.mangonel.planner.iceberg.TestCatalog;
 import io.mangonel.postgres.frame.PgLimits;
 import io.mangonel.scheduler.query.JobSummary;
 import java.io.DataInputStream;
@@ -16,6 +19,7 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -266,6 +270,78 @@ class PgProtocolTest {
       run(client, "SET statement_timeout = 200");
       assertThat(error(client, "SELECT sum(hash(range + oid)) FROM pg_am, range(10000000000)"))
           .startsWith("57014");
+    }
+  }
+
+  @Test
+  void aFailedBatchUndoesSettingsAndNamesWhatStays() throws Exception {
+    try (Connection client = cluster.connect("ada", "")) {
+      assertThat(error(client, "SET a.b = 1; COPY (SELECT 1) TO 'first.csv'; SELECT nope"))
+          .contains("These stay: COPY first.csv");
+      run(client, "EXPLAIN SELECT set_config('a.b', '2', false)");
+      assertThat(error(client, "SELECT set_config('a.b', '3', false) WHERE false"))
+          .startsWith("0A000");
+      assertThat(run(client, "SELECT current_setting('a.b', true)")).containsExactly("null");
+    }
+  }
+
+  @Test
+  void aWriteUnderAKeyRunsOnce() throws Exception {
+    for (int i = 0; i < 2; i++) {
+      try (Connection client = cluster.connect("ada", "options=-c%20mangonel_write_key=monday")) {
+        run(client, "COPY (SELECT 1 AS a) TO 'once/' (FORMAT parquet, APPEND)");
+        assertThat(run(client, "FROM 'once/*.parquet'")).containsExactly("1");
+      }
+    }
+  }
+
+  @Test
+  void namesAndSettingsOfUsersStayTheirs() throws Exception {
+    try (Connection client = cluster.connect("ada", "")) {
+      assertThat(error(client, "SET \"variable x\" = '1 + 1'")).startsWith("22023");
+      run(
+          client,
+          "CREATE TEMP MACRO initcap(x) AS upper(x); SET TIME ZONE INTERVAL '+05:30' HOUR TO MINUTE");
+      assertThat(
+              run(
+                  client,
+                  "WITH version(n) AS (SELECT 'ab') SELECT initcap(n), to_timestamp(0) FROM version"))
+          .containsExactly("AB,1970-01-01 05:30:00+05:30");
+      assertThat(error(client, "SELECT format('%-9s', 1)")).startsWith("0A000");
+      assertThat(error(client, "SELECT to_char(now(), '" + "Q".repeat(50_000) + "')"))
+          .startsWith("54000");
+    }
+  }
+
+  @Test
+  void unreadAnswersAboutTheCatalogueAreBounded() throws Exception {
+    String declare =
+        "DECLARE c%d CURSOR FOR SELECT repeat('x', 1000), pg_client_encoding() FROM range(50000);";
+    try (Connection client = cluster.connect("ada", "")) {
+      run(client, "BEGIN;" + declare.formatted(1) + declare.formatted(2));
+      assertThat(error(client, declare.formatted(3))).startsWith("53000");
+    }
+  }
+
+  @Test
+  void attachedTablesAreListedUnderNamesThatWork() throws Exception {
+    try (var catalog = new TestCatalog();
+        var duckDb = new PlanningConnection(DriverManager.getConnection("jdbc:duckdb:"));
+        Connection client = cluster.connect("ada", "")) {
+      catalog.tokens.add("null");
+      Path path = cluster.data.resolve("bills");
+      catalog.add(
+          new IcebergWriter(path, path.toString(), IcebergWriter.schema("amount long"), 2, duckDb),
+          "eu",
+          "bills");
+      run(client, catalog.attach("lake", ""));
+      assertThat(PgCluster.rows(client.getMetaData().getColumns(null, "lake%", "%", "%")))
+          .singleElement()
+          .asString()
+          .startsWith("mangonel,lake.eu,bills,amount,-5,int8");
+      assertThat(run(client, "SELECT count(\"lake.eu\".bills.amount) FROM \"lake.eu\".bills"))
+          .containsExactly("0");
+      run(client, "DETACH lake");
     }
   }
 

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A driver with two hosts in its URL goes on when its scheduler is killed. */
 class PgFailoverTest {
   private static final String READ = SlowStatement.of("dashboard", 12);
+  private static final String OUTDATED = SlowStatement.of("before a change", 12);
   private static final String NAMED =
       "COPY (" + SlowStatement.of("named", 12) + ") TO 'named/' (FORMAT csv, APPEND)";
   private static final String PLAIN = NAMED.replace("named", "plain");
@@ -45,6 +46,9 @@ class PgFailoverTest {
                       ",",
                       "jdbc:postgresql://",
                       "/mangonel?user=ada&ApplicationName=board&socketTimeout=180"));
+      var outdated =
+          clients.submit(
+              () -> assertThatThrownBy(() -> count(url + "&ApplicationName=pool", OUTDATED)));
       var answers = new ArrayList<Future<Integer>>();
       for (String sql : List.of(READ, NAMED, PLAIN)) {
         String own =
@@ -59,8 +63,12 @@ class PgFailoverTest {
                   return count(own, sql);
                 }));
       }
-      List.of(READ, NAMED, PLAIN).forEach(sql -> cluster.awaitRunning(1, sql));
+      List.of(READ, NAMED, PLAIN, OUTDATED).forEach(sql -> cluster.awaitRunning(1, sql));
+      count(url + "&ApplicationName=pool", "CREATE VIEW later AS SELECT 1");
       cluster.scheduler(0).kill();
+      outdated.get();
+      count(url + "&ApplicationName=pool", OUTDATED);
+      assertThat(cluster.jobs(cluster.address(1), OUTDATED)).hasSize(2);
       for (Future<Integer> answer : answers) {
         assertThat(answer.get()).isOne();
       }

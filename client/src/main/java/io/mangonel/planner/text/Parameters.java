@@ -96,7 +96,26 @@ public final class Parameters {
 
   /** The edits that {@link #bound} makes. */
   public TextEdits binding(List<String> literals) {
-    return replaced(number -> literals.get(number - 1));
+    TextEdits edits = replaced(number -> literals.get(number - 1));
+    // DuckDB replaces Unicode spaces outside quotes, and takes a quote in a block comment for a
+    // real one.
+    if (sql.contains("/*")
+        && literals.stream()
+            .flatMapToInt(String::chars)
+            .anyMatch(
+                c ->
+                    c > 0x7F
+                        && (Character.isSpaceChar(c)
+                            || Character.getType(c) == Character.FORMAT))) {
+      int end = 0;
+      for (Token token : Tokens.of(sql)) {
+        if (sql.substring(end, token.start()).contains("/*")) {
+          edits.replace(end, token.start(), " ");
+        }
+        end = token.end();
+      }
+    }
+    return edits;
   }
 
   /** An error of the statement with values, about the statement as it was written. */

@@ -84,7 +84,8 @@ public final class CatalogDatabase implements AutoCloseable {
     return Sql.identifier(schema);
   }
 
-  private static Rows bounded(PlanningConnection open, String sql) throws SQLException {
+  /** Returns the answer to a question as texts, or an error if it is too large for a plan. */
+  public static Rows bounded(PlanningConnection open, String sql) throws SQLException {
     List<Column> columns = open.columns("SELECT * FROM (" + sql + "\n) LIMIT 0");
     List<List<@Nullable String>> rows =
         open.rows(

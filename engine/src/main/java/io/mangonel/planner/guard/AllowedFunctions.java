@@ -6,7 +6,7 @@ import java.util.Set;
 /**
  * The functions of users who are not admins. A table function that is not listed here is refused.
  */
-final class AllowedFunctions {
+public final class AllowedFunctions {
   /** These read no file and nothing of the process. */
   private static final Set<String> COMPUTING =
       Set.of(
@@ -58,7 +58,7 @@ final class AllowedFunctions {
     return OF_FILES.contains(name) || FileFormats.canonicalFunction(name).isPresent();
   }
 
-  static boolean reveals(String name) {
+  public static boolean reveals(String name) {
     return REVEALING.contains(name) || name.startsWith("__internal");
   }
 }

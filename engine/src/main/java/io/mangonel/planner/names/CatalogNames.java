@@ -1,8 +1,14 @@
 package io.mangonel.planner.names;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.util.Locale;
 import java.util.Set;
-import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Names by which a statement reads the catalogue itself, or its session. */
 public final class CatalogNames {
@@ -18,16 +24,23 @@ public final class CatalogNames {
       Set.of(
           "current_schemas", "to_regclass", "to_regtype", "pg_get_constraintdef", "pg_get_viewdef");
 
-  /** The relations of pg_catalog, by the beginnings of their names. */
-  private static final Pattern POSTGRES =
-      Pattern.compile(
-          "pg_(aggregate|am|attr|auth|available_|backend_|cast|class|collation|config|constraint|conversion"
-              + "|cursors|database|db_role|default_acl|depend|description|enum|event_trigger|extension|file_"
-              + "|foreign_|group|hba_|ident_|index|inherits|init_privs|language|largeobject|locks|matviews"
-              + "|namespace|opclass|operator|opfamily|parameter_acl|partitioned_|polic|prepared_|proc"
-              + "|publication|range|replication_|rewrite|roles|rules|seclabel|sequence|settings|shadow|shde"
-              + "|shmem_|shseclabel|stat|subscription|tables|timezone_|transform|trigger|ts_|type|user|views)"
-              + "[a-z_]*");
+  /** The relations of pg_catalog. They are read when a name first looks like one. */
+  private static final class Postgres {
+    static final Set<String> RELATIONS = read();
+
+    private static Set<String> read() {
+      try (InputStream facts =
+          requireNonNull(CatalogNames.class.getResourceAsStream("/postgres/facts.tsv"))) {
+        return new String(facts.readAllBytes(), UTF_8)
+            .lines()
+            .filter(line -> line.startsWith("@"))
+            .map(line -> line.split("\t", 5)[3])
+            .collect(Collectors.toSet());
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+  }
 
   private static final Set<String> TABLES =
       Set.of("sqlite_master", "sqlite_schema", "sqlite_temp_master", "sqlite_temp_schema");
@@ -68,7 +81,7 @@ public final class CatalogNames {
   public static boolean isTable(Reference table) {
     return isSchema(table.schema())
         || (SEARCHED.contains(table.schema())
-            && (POSTGRES.matcher(table.name()).matches()
+            && ((table.name().startsWith("pg_") && Postgres.RELATIONS.contains(table.name()))
                 || TABLES.contains(table.name())
                 || LISTS.contains(table.name())));
   }

@@ -14,9 +14,18 @@ final class PgCasts {
   static final Set<String> OBJECT_TYPES =
       PgTokens.words("regclass regtype regproc regnamespace regrole");
 
+  /** Stands for a numeric without a scale, of which DuckDB would keep three places. */
+  static final String NUMERIC = "DECIMAL(38,10)";
+
   private static final Map<String, String> RENAMED =
       PgFormats.pairs(
-          "numeric=DECIMAL(38,10) float=DOUBLE jsonb=JSON name=VARCHAR \"char\"=VARCHAR");
+          "numeric="
+              + NUMERIC
+              + " decimal="
+              + NUMERIC
+              + " dec="
+              + NUMERIC
+              + " float=DOUBLE jsonb=JSON name=VARCHAR \"char\"=VARCHAR");
   private static final Pattern EXACT =
       Pattern.compile("CAST\\('[-\\d.]+' AS DECIMAL\\(\\d+,\\d+\\)\\)|\\d+\\.\\d+");
 
@@ -41,6 +50,10 @@ final class PgCasts {
       String operand, Optional<String> string, String type, boolean catalog) {
     return switch (plain(type)) {
       case "bytea" -> string.map(text -> PgLiterals.of(text, PgType.Scalar.BYTEA.type()));
+      case "bytea[]", "bool[]", "boolean[]", "date[]", "interval[]" ->
+          string
+              .filter(text -> text.startsWith("{"))
+              .map(text -> PgLiterals.of(text, PgType.named(plain(type)).orElseThrow()));
       case "date", "timestamp", "timestamptz" ->
           string.map(text -> PgLiterals.of(text, PgType.of(plain(type).toUpperCase(Locale.ROOT))));
       // A constant keeps exactly its digits.

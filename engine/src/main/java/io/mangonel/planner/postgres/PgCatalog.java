@@ -2,8 +2,13 @@ package io.mangonel.planner.postgres;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import com.google.common.util.concurrent.Striped;
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.mangonel.planner.database.Errors;
 import io.mangonel.planner.database.LruCache;
+import io.mangonel.planner.iceberg.AttachedNames;
 import io.mangonel.planner.names.Definition;
 import io.mangonel.planner.stage.EngineSettings;
 import io.mangonel.planner.text.TextEdits;
@@ -13,6 +18,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -25,6 +31,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
@@ -40,12 +47,14 @@ import org.jspecify.annotations.Nullable;
 public final class PgCatalog implements AutoCloseable {
   private static final int TIMEOUT_SECONDS = 10;
   private static final long CHECK_EVERY_MS = 50;
+  private static final long WAIT_MAX_MS = 30_000;
   private static final Set<String> OTHER_NAMES =
       PgTokens.words(
           "format_type current_schemas obj_description col_description shobj_description"
               + " parse_ident txid_current getdatabaseencoding");
 
   private final boolean readsAhead;
+  private final Striped<Semaphore> turns = Striped.semaphore(256, 1);
   private final ViewColumns columns = new ViewColumns();
   private final LruCache<String, Optional<Set<String>>> parsed = new LruCache<>(256);
   private final ExecutorService thread =
@@ -57,12 +66,17 @@ public final class PgCatalog implements AutoCloseable {
               .factory());
   private @Nullable PgDatabase database;
 
+  /** Tools ask many questions in a row, and a listing takes many requests. */
+  private final Cache<List<?>, AttachedNames> listed =
+      CacheBuilder.newBuilder().maximumSize(16).expireAfterWrite(Duration.ofSeconds(10)).build();
+
   /**
    * The user and the session behind a question.
    *
    * @param schema where names are looked up before main
    * @param definitions those that the user may see
    * @param columns gives the columns of a query, and none if it is wrong
+   * @param attached lists the tables of attached catalogues, with or without their columns
    * @param check throws if the answer is no longer wanted
    */
   public record Asker(
@@ -72,6 +86,7 @@ public final class PgCatalog implements AutoCloseable {
       List<Definition> definitions,
       Access access,
       Function<String, List<PgColumn>> columns,
+      Function<Boolean, AttachedNames> attached,
       Runnable check) {}
 
   /** Reads the answer, or only its description, from the prepared question. */
@@ -131,7 +146,8 @@ public final class PgCatalog implements AutoCloseable {
       return Optional.empty();
     }
     Set<String> needed = PgDatabase.needed(names.get());
-    var contents = new PgContents(asker, tokens, columns);
+    var contents =
+        new PgContents(asker, tokens, columns, attached(asker, needed.contains("pg_attribute")));
     Map<String, PgDatabase.Source> sources =
         needed.stream()
             .filter(PgContents.SOURCES::contains)
@@ -139,7 +155,7 @@ public final class PgCatalog implements AutoCloseable {
     T answer =
         await(
             () -> {
-              database().provide(needed, sources, asker.settings);
+              database().provide(needed, sources, asker);
               try (PreparedStatement question = database().connection().prepareStatement(sql)) {
                 question.setQueryTimeout(TIMEOUT_SECONDS);
                 running.set(question);
@@ -153,6 +169,14 @@ public final class PgCatalog implements AutoCloseable {
       columns.refreshLater(asker, needed.contains("pg_attribute"));
     }
     return Optional.of(answer);
+  }
+
+  /**
+   * Starts to find the columns that are not known yet, so that a later question need not wait for
+   * them.
+   */
+  public void readAhead(Asker asker) {
+    columns.refreshLater(asker, false);
   }
 
   /** Whether the statement means a user's view or macro, which this database does not have. */
@@ -206,6 +230,20 @@ public final class PgCatalog implements AutoCloseable {
     return PgColumnNames.of(tokens, columns);
   }
 
+  private AttachedNames attached(Asker asker, boolean withColumns) {
+    List<Definition> catalogs = asker.definitions.stream().filter(Definition::isAttached).toList();
+    if (catalogs.isEmpty()) {
+      return AttachedNames.NONE;
+    }
+    List<?> key = List.of(catalogs, asker.access.asker(), asker.access.rights(), withColumns);
+    AttachedNames names = listed.getIfPresent(key);
+    if (names == null) {
+      names = asker.attached.apply(withColumns);
+      listed.put(key, names);
+    }
+    return names;
+  }
+
   private PgDatabase database() throws SQLException {
     if (database == null) {
       database = new PgDatabase();
@@ -218,6 +256,18 @@ public final class PgCatalog implements AutoCloseable {
       Asker asker,
       AtomicReference<@Nullable Statement> running,
       TextEdits edits) {
+    // Each user has one place in the queue, so that nobody can fill it.
+    Semaphore turn = turns.get(asker.access.user());
+    for (long waitedMs = 0;
+        !Uninterruptibles.tryAcquireUninterruptibly(turn, Duration.ofMillis(CHECK_EVERY_MS));
+        waitedMs += CHECK_EVERY_MS) {
+      asker.check.run();
+      if (waitedMs > WAIT_MAX_MS) {
+        throw new PgException(
+            SqlState.INSUFFICIENT_RESOURCES,
+            "too many questions about the catalogue wait; try again later");
+      }
+    }
     Future<T> result = thread.submit(work);
     try {
       while (true) {
@@ -233,6 +283,7 @@ public final class PgCatalog implements AutoCloseable {
       Thread.currentThread().interrupt();
       throw PgException.shutdown();
     } finally {
+      turn.release();
       if (result.cancel(false)) {
         cancel(running.get());
       }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Names computed columns as PostgreSQL does: programs read {@code count(*)} by the name {@code
@@ -35,8 +36,8 @@ public final class PgColumnNames {
   public static List<PgColumn> of(PgTokens tokens, List<PgColumn> columns) {
     var all = new Part(0, tokens.size());
     if ((!tokens.at(0, "select") && !tokens.at(0, "with"))
-        || tokens.find(all, "from") < tokens.find(all, "select")
-        || tokens.find(all, "union") < tokens.find(all, "select")
+        || Stream.of("from", "union", "except", "intersect")
+            .anyMatch(word -> tokens.find(all, word) < tokens.find(all, "select"))
         || (tokens.find(all, "union") < tokens.find(all, "by", "name")
             && tokens.find(all, "by", "name") < all.to())) {
       return columns;

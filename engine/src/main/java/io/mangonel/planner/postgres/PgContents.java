@@ -6,6 +6,8 @@ import static java.util.stream.Collectors.joining;
 
 import com.google.common.hash.Hashing;
 import io.mangonel.planner.bind.TypeText;
+import io.mangonel.planner.iceberg.AttachedNames;
+import io.mangonel.planner.iceberg.AttachedTable;
 import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.names.Definition;
 import io.mangonel.planner.postgres.PgDatabase.Source;
@@ -50,12 +52,13 @@ final class PgContents {
   private final PgTokens question;
   private final ViewColumns cache;
   private final Privileges user;
+  private final Map<Definition, List<PgColumn>> tables = new LinkedHashMap<>();
   private final Map<Securable, String> owners = new HashMap<>();
   private final Set<String> words = new HashSet<>();
   private final Map<Definition, String> oids = new LinkedHashMap<>();
   private final Map<String, String> schemas = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
 
-  PgContents(PgCatalog.Asker asker, PgTokens question, ViewColumns cache) {
+  PgContents(PgCatalog.Asker asker, PgTokens question, ViewColumns cache, AttachedNames attached) {
     this.asker = asker;
     this.question = question;
     this.cache = cache;
@@ -66,7 +69,33 @@ final class PgContents {
     IntStream.range(0, question.size())
         .forEach(i -> words.add(question.get(i).value().replace("\\", "")));
     var taken = new HashSet<Integer>();
-    for (Definition each : asker.definitions()) {
+    var all = new ArrayList<>(asker.definitions());
+    all.removeIf(Definition::isAttached);
+    // A connection sees one database, so an attached namespace is a schema with a dot in its name.
+    attached
+        .namespaces()
+        .forEach(
+            (catalog, namespaces) ->
+                namespaces.stream()
+                    .map(namespace -> catalog + "." + namespace)
+                    .forEach(
+                        name ->
+                            all.add(new Definition(DefinitionKind.SCHEMA, name, name, "", false))));
+    for (AttachedTable table : attached.tables()) {
+      all.add(
+          new Definition(
+              DefinitionKind.VIEW,
+              table.catalog() + "." + table.namespace(),
+              table.name(),
+              "",
+              false));
+      tables.put(
+          all.getLast(),
+          table.columns().stream()
+              .map(column -> new PgColumn(column.name(), PgType.of(column.type())))
+              .toList());
+    }
+    for (Definition each : all) {
       // A number follows from the name, so that all schedulers agree on it.
       String key =
           each.kind() + "\0" + each.temporary() + "\0" + each.schema() + "\0" + each.name();
@@ -170,7 +199,7 @@ final class PgContents {
                             oid(view),
                             namespace(view),
                             view.name(),
-                            "v",
+                            tables.containsKey(view) ? "r" : "v",
                             view.temporary() ? "t" : "p",
                             Optional.ofNullable(counted.get(view)).map(List::size).orElse(null),
                             showsText(view) ? cache.body(view) : "",
@@ -178,7 +207,9 @@ final class PgContents {
   }
 
   private Map<Definition, List<PgColumn>> viewColumns() {
-    return cache.of(asker, view -> words.contains(view.name()) || words.contains(oid(view)));
+    var columns = cache.of(asker, view -> words.contains(view.name()) || words.contains(oid(view)));
+    columns.putAll(tables);
+    return columns;
   }
 
   private Source columns() {
@@ -268,7 +299,7 @@ final class PgContents {
   }
 
   private Stream<Definition> of(DefinitionKind kind) {
-    return asker.definitions().stream().filter(each -> each.kind() == kind);
+    return oids.keySet().stream().filter(each -> each.kind() == kind);
   }
 
   private String oid(Definition definition) {

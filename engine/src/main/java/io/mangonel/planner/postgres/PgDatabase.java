@@ -7,8 +7,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.mangonel.planner.database.PlannerLimits;
 import io.mangonel.planner.database.PlanningConnection;
+import io.mangonel.planner.database.SessionSettings;
+import io.mangonel.planner.guard.AllowedFunctions;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.stage.StageInput.Column;
+import io.mangonel.rights.Asker;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -23,8 +26,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.StringJoiner;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -45,6 +48,7 @@ final class PgDatabase implements AutoCloseable {
   private final PlanningConnection statements;
   private final Map<String, Object> loaded = new HashMap<>();
   private final Set<String> made = new HashSet<>();
+  private @Nullable Asker user;
 
   /**
    * A table of texts from which the catalogue is computed.
@@ -95,7 +99,13 @@ final class PgDatabase implements AutoCloseable {
                           .replace(".", "")));
       String type = node.path("type").asText();
       switch (type) {
-        case "FUNCTION" -> names.add(key(node) + "(");
+        case "FUNCTION" -> {
+          String function = node.path("function_name").asText().toLowerCase(Locale.ROOT);
+          if (AllowedFunctions.reveals(function) || function.equals("getvariable")) {
+            return Optional.empty();
+          }
+          names.addAll(List.of(key(node) + "(", function + "("));
+        }
         case "BASE_TABLE" -> others.add(key(node));
         case "TABLE_FUNCTION" -> others.add(key(node.path("function")) + "(");
         default -> {
@@ -140,23 +150,41 @@ final class PgDatabase implements AutoCloseable {
     return needed;
   }
 
-  /** Makes what is missing or out of date. */
-  void provide(Set<String> needed, Map<String, Source> sources, SortedMap<String, String> settings)
+  /** Makes what is missing or out of date, and removes all that is left of another user. */
+  void provide(Set<String> needed, Map<String, Source> sources, PgCatalog.Asker asker)
       throws SQLException {
+    var settings = new TreeMap<>(asker.settings());
+    settings.keySet().removeIf(name -> SessionSettings.canonicalName(name).isEmpty());
     statements.apply(settings);
-    for (var source : sources.entrySet()) {
-      String name = source.getKey();
-      if (!source.getValue().version.equals(loaded.get(name))) {
-        loaded.remove(name);
-        made.removeIf(entry -> isTable(entry) && needed(Set.of(entry)).contains(name));
-        load(name, source.getValue().columns, source.getValue().rows.get());
-        loaded.put(name, source.getValue().version);
+    for (String name : PgContents.SOURCES) {
+      Source source = sources.get(name);
+      if (source == null
+          ? !asker.access().asker().equals(user)
+          : !source.version.equals(loaded.get(name))) {
+        drop(name);
+        if (source != null) {
+          load(name, source.columns, source.rows.get());
+          loaded.put(name, source.version);
+        }
       }
     }
+    user = asker.access().asker();
     for (String name : needed) {
       if (!made.contains(name) && !sources.containsKey(name)) {
         make(name);
         made.add(name);
+      }
+    }
+  }
+
+  private void drop(String source) throws SQLException {
+    loaded.remove(source);
+    statements.execute("DROP TABLE IF EXISTS " + source);
+    for (String entry : List.copyOf(made)) {
+      if (isTable(entry) && needed(Set.of(entry)).contains(source)) {
+        statements.execute(
+            "DROP TABLE IF EXISTS memory.main." + entry + "; RESET VARIABLE " + entry);
+        made.remove(entry);
       }
     }
   }

@@ -1,5 +1,6 @@
 package io.mangonel.planner.postgres;
 
+import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.names.Definition;
 import io.mangonel.planner.postgres.PgTokens.Part;
 import io.mangonel.planner.text.DefinitionKind;
@@ -24,7 +25,7 @@ public final class PgDialect {
   static final String INFORMATION = "info";
 
   private static final int DEPTH_MAX = 100;
-  private static final int CHARACTERS_MAX = 2 << 20;
+  static final int CHARACTERS_MAX = 2 << 20;
   private static final Set<String> USER = PgTokens.words("current_user session_user current_role");
   private static final Set<String> SET_FUNCTIONS =
       PgTokens.words("generate_series pg_partition_ancestors");
@@ -119,7 +120,11 @@ public final class PgDialect {
     if (tokens.at(i - 2, ":", ":")) {
       int end = tokens.typeEnd(i);
       String type = PgCasts.renamed(tokens.text(new Part(i, end)), catalog);
-      return tokens.name(i).equals("public") ? qualifier(i) : new Replacement(end, type);
+      return tokens.name(i).equals("public")
+          ? qualifier(i)
+          : new Replacement(
+              end,
+              (type.equals(PgCasts.NUMERIC) && !tokens.at(i + 1, "(") ? "VARCHAR::" : "") + type);
     }
     Replacement found = casts(i, limit);
     found = found == null ? call(i) : found;
@@ -136,7 +141,8 @@ public final class PgDialect {
       return null;
     }
     boolean continues =
-        tokens.at(i, "over")
+        tokens.word(i - 1).matches("date|time|timestamp|timestamptz|zone|interval")
+            || tokens.at(i, "over")
             || tokens.at(i, "filter")
             || tokens.at(i, "end")
             || (tokens.at(i, "(")
@@ -162,6 +168,19 @@ public final class PgDialect {
     }
     return PgCasts.ofConstant(
             tokens.text(operand), tokens.constant(operand), tokens.text(type), catalog)
+        // Through its text, a floating-point number gets no further digits.
+        .or(
+            () ->
+                tokens.at(operand.to(), "as")
+                        && !tokens.at(operand.from(), "$")
+                        && name.matches("numeric|decimal|dec")
+                    ? Optional.of(
+                        "CAST(CAST("
+                            + translated(operand)
+                            + " AS VARCHAR) AS "
+                            + PgCasts.NUMERIC
+                            + ")")
+                    : Optional.empty())
         .map(text -> new Replacement(whole.to(), text))
         .orElse(null);
   }
@@ -201,12 +220,8 @@ public final class PgDialect {
       return cast(
           new Part(inside.from(), as), new Part(as + 1, inside.to()), new Part(start, end), next);
     }
-    if (name.equals("json_agg") || name.equals("jsonb_agg")) {
-      while (tokens.at(end, "filter", "(") || tokens.at(end, "over")) {
-        end = tokens.next(end + 1);
-      }
-      return new Replacement(
-          end, "to_json(list" + translated(new Part(i + 1, Math.min(end, tokens.size()))) + ")");
+    if (name.startsWith("json") && name.matches("jsonb?(_object)?_agg")) {
+      return isUsersName(start) ? null : jsonAggregate(i);
     }
     if (catalog
         && SET_FUNCTIONS.contains(name)
@@ -223,11 +238,54 @@ public final class PgDialect {
           end, name.substring(3) + "_out(" + name + "(" + translated(inside) + "))");
     }
     String renamed = PgFunctions.RENAMED.get(name);
+    if ((renamed != null || PgFunctions.adds(name)) && isUsersName(start)) {
+      return null;
+    }
     if (renamed != null) {
       return new Replacement(i + 1, renamed);
     }
     String text = ofSession(name, inside).or(() -> functions.call(name, inside)).orElse(null);
     return text == null ? null : new Replacement(end, text);
+  }
+
+  /** Whether what looks like a call declares a name, or calls a macro of the user's. */
+  private boolean isUsersName(int i) {
+    return (tokens.at(i - 1, "as") && !defines())
+        || tokens.at(i - 1, "view")
+        || tokens.at(tokens.next(i + 1), "as", "(")
+        || surroundings.definitions.get().stream()
+            .anyMatch(
+                each ->
+                    each.kind() == DefinitionKind.MACRO
+                        && each.name().equalsIgnoreCase(tokens.word(i))
+                        && (each.schema().equals(Definition.MAIN)
+                            || List.of(
+                                    surroundings
+                                        .setting
+                                        .apply("search_path")
+                                        .orElse("")
+                                        .split(", *", -1))
+                                .contains(each.schema())));
+  }
+
+  /** DuckDB's JSON aggregates are macros, which take neither ORDER BY, FILTER nor OVER. */
+  private @Nullable Replacement jsonAggregate(int i) {
+    Part inside = tokens.inside(i + 1);
+    int end = inside.to() + 1;
+    while (tokens.at(end, "filter", "(") || tokens.at(end, "over")) {
+      end = Math.min(tokens.next(end + 1), tokens.size());
+    }
+    if (!tokens.word(i).contains("object")) {
+      return new Replacement(end, "to_json(list" + translated(new Part(i + 1, end)) + ")");
+    }
+    int order = tokens.find(inside, "order", "by");
+    var pair = new Part(inside.from(), order);
+    return tokens.items(pair).size() != 2
+        ? null
+        : new Replacement(
+            end,
+            "CAST('{' || string_agg(CAST(json_object(%s) AS VARCHAR)[2:-2], ',' %s || '}' AS JSON)"
+                .formatted(translated(pair), translated(new Part(order, end))));
   }
 
   /** A view or macro outlives the session, so it must not keep the session's values. */
@@ -242,8 +300,9 @@ public final class PgDialect {
     return switch (defines() ? "" : function) {
       case "version" ->
           Optional.of(
-              PgLiterals.of(
-                  "PostgreSQL " + PgDefaults.VERSION + " (Mangonel), 64-bit", PgType.TEXT));
+                  PgLiterals.of(
+                      "PostgreSQL " + PgDefaults.VERSION + " (Mangonel), 64-bit", PgType.TEXT))
+              .filter(_ -> inside.from() == inside.to());
       case "pg_backend_pid" -> Optional.of("CAST(" + surroundings.processId + " AS INTEGER)");
       case "current_setting" -> setting(tokens.items(inside));
       case "set_config" -> assignment(tokens.items(inside));
@@ -257,7 +316,13 @@ public final class PgDialect {
     }
     return tokens
         .constant(arguments.getFirst())
-        .flatMap(surroundings.setting)
+        .flatMap(
+            name ->
+                assignments.reversed().stream()
+                    .filter(each -> each.name.equalsIgnoreCase(name))
+                    .map(Assignment::value)
+                    .findFirst()
+                    .or(() -> surroundings.setting.apply(name)))
         .map(value -> PgLiterals.of(value, PgType.TEXT))
         .or(() -> described(arguments))
         .or(
@@ -280,7 +345,17 @@ public final class PgDialect {
       return described;
     }
     String local = tokens.constant(arguments.get(2)).orElse(tokens.text(arguments.get(2)));
-    assignments.add(new Assignment(name.get(), value.get(), PgLiterals.bool(local)));
+    boolean conditional =
+        IntStream.range(0, tokens.size())
+            .anyMatch(i -> tokens.word(i).matches("case|where|having|limit"));
+    // pgAdmin sets a value if the setting exists.
+    if (conditional && !tokens.sql().contains("_settings")) {
+      throw new PgException(
+          SqlState.NOT_SUPPORTED, "set_config cannot depend on a condition: use SET");
+    }
+    if (!tokens.at(0, "explain") && !tokens.at(0, "describe")) {
+      assignments.add(new Assignment(name.get(), value.get(), PgLiterals.bool(local)));
+    }
     return Optional.of(PgLiterals.of(value.get(), PgType.TEXT));
   }
 
@@ -310,8 +385,23 @@ public final class PgDialect {
           qualifies && catalog ? new Replacement(i + 1, INFORMATION) : null;
       case "public" ->
           isSchema(i) && publicIsMain() ? new Replacement(i + 1, Definition.MAIN) : null;
-      default -> null;
+      default -> qualifies && tokens.name(i).contains(".") ? attached(i) : null;
     };
+  }
+
+  /**
+   * The catalogue shows the namespace sales of an attached catalogue lake as the schema
+   * "lake.sales".
+   */
+  private @Nullable Replacement attached(int i) {
+    String[] parts = tokens.name(i).split("\\.", 2);
+    return surroundings.definitions.get().stream()
+            .anyMatch(each -> each.isAttached() && each.name().equalsIgnoreCase(parts[0]))
+        // A column needs only its table's name.
+        ? tokens.at(i + 3, ".")
+            ? new Replacement(i + 2, "")
+            : new Replacement(i + 1, Sql.identifier(parts[0]) + "." + Sql.identifier(parts[1]))
+        : null;
   }
 
   /** Tells the schema public from an alias, a column or the role of that name. */
@@ -331,7 +421,13 @@ public final class PgDialect {
 
   private @Nullable Replacement syntax(int i) {
     String word = tokens.word(i);
-    if ((USER.contains(word) || (word.equals("user") && (catalog || tokens.size() == 2)))
+    if (tokens.get(i).kind() == Kind.STRING
+        && tokens.get(i).value().contains("\\")
+        && !tokens.string(i).equals(tokens.get(i).value())) {
+      return new Replacement(i + 1, Sql.literal(tokens.string(i))); // DuckDB knows fewer escapes.
+    }
+    if ((USER.contains(word)
+            || (word.equals("user") && (catalog || (tokens.size() == 2 && tokens.at(0, "select")))))
         && !defines()
         && !tokens.at(i - 1, "as")
         && !tokens.at(i + 1, ".")) {
@@ -340,6 +436,11 @@ public final class PgDialect {
           PgLiterals.of(surroundings.user, PgType.TEXT));
     }
     return switch (word) {
+      case "bytea" ->
+          tokens.get(i + 1).kind() == Kind.STRING
+              ? new Replacement(
+                  i + 2, PgLiterals.of(tokens.string(i + 1), PgType.Scalar.BYTEA.type()))
+              : null;
       case "as" -> castType(i);
       case "operator" ->
           tokens.at(i + 1, "(", "pg_catalog", ".")
@@ -381,15 +482,28 @@ public final class PgDialect {
   private @Nullable Replacement like(int i) {
     int end = i - 1;
     do {
-      end = tokens.operandEnd(end + 2);
+      end += 2;
+      int cases = 0;
+      do {
+        cases += tokens.at(end, "case") ? 1 : tokens.at(end, "end") ? -1 : 0;
+        end = cases > 0 ? end + 1 : tokens.operandEnd(end);
+      } while (cases > 0 && end < tokens.size());
       while (tokens.at(end, ":", ":")) {
         end = tokens.typeEnd(end + 2);
       }
     } while (tokens.at(end, "|", "|"));
     var pattern = new Part(i + 1, Math.min(end, tokens.size()));
-    return !tokens.at(end, "escape")
+    boolean complete =
+        end == tokens.size() || tokens.word(end).matches("[,)]|(?!escape|collate)\\w+");
+    boolean mayEscape =
+        tokens.text(pattern).contains("\\")
+            || IntStream.range(i + 1, end)
+                .anyMatch(n -> !tokens.name(n).matches("|cast|as|text|varchar|lower|upper|concat"));
+    return complete
+            && mayEscape
             && !tokens.at(i + 1, "any")
-            && tokens.text(pattern).contains("\\")
+            && !tokens.at(i + 1, "some")
+            && !tokens.at(i - 1, "as")
         ? new Replacement(end, tokens.word(i) + " " + translated(pattern) + " ESCAPE '\\'")
         : null;
   }

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
  * an error.
  */
 final class PgFormats {
-  private static final Pattern FIELD =
+  static final Pattern FIELD =
       Pattern.compile(
           "\"([^\"]*)\"|(?i:(FM)?(HH24|HH12|HH|MI|SSSSS?|SS|MS|US|FF[1-6]|[AP]M|[AP]\\.M\\.|Y,YYY|Y{1,4}"
               + "|IDDD|IW|ID|IY{0,3}|BC|AD|B\\.C\\.|A\\.D\\.|MONTH|MON|MM|DAY|DY|D{1,3}|WW?|CC|J|Q|RM"
@@ -85,7 +85,7 @@ final class PgFormats {
     return pieces.toString();
   }
 
-  private static String plain(Matcher field) {
+  static String plain(Matcher field) {
     return Objects.requireNonNullElse(field.group(1), field.group());
   }
 
@@ -95,9 +95,17 @@ final class PgFormats {
     boolean padded = field.group(2) == null;
     String number = NUMBERS.get(pattern);
     if (number != null) {
-      String value = "(" + number.substring(1) + ")";
+      String value =
+          "("
+              + number
+                  .substring(1)
+                  .replaceFirst(
+                      "^year\\(@\\)",
+                      "if(year(@) > 0 OR typeof(@) = 'INTERVAL', year(@), 1 - year(@))")
+              + ")";
       String width = padded || value.contains("second(@)%") ? "0" + number.charAt(0) : "";
-      String digits = "printf('%" + width + "d', " + value + ")";
+      String digits =
+          "if(" + value + " < 0, '-', '') || printf('%" + width + "d', abs" + value + ")";
       String ordinal =
           "CASE WHEN #%100//10 = 1 THEN 'th' ELSE coalesce(['st', 'nd', 'rd'][#%10], 'th') END";
       return field.group(4) == null

@@ -13,6 +13,7 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** PostgreSQL's functions that DuckDB lacks, as expressions that any executor can run. */
@@ -32,8 +33,8 @@ final class PgFunctions {
   static final Map<String, String> RENAMED =
       PgFormats.pairs(
           "json_build_object=json_object jsonb_build_object=json_object json_build_array=json_array"
-              + " jsonb_build_array=json_array json_object_agg=json_group_object to_jsonb=to_json"
-              + " jsonb_object_agg=json_group_object jsonb_array_length=json_array_length btrim=trim"
+              + " jsonb_build_array=json_array to_jsonb=to_json"
+              + " jsonb_array_length=json_array_length btrim=trim"
               + " every=bool_and statement_timestamp=now");
 
   /** By name and number of arguments. */
@@ -81,7 +82,14 @@ final class PgFunctions {
     if (TEMPLATES.containsKey(signature)) {
       var values = new ArrayList<>(arguments.stream().map(translated).toList());
       if (name.equals("date_bin") && tokens.constant(arguments.get(2)).isPresent()) {
-        values.set(2, "cast_to_type(" + values.get(2) + ", " + values.get(1) + ")");
+        values.set(
+            2,
+            "cast_to_type("
+                + values.get(2)
+                + ", "
+                + "("
+                + values.get(1)
+                + ") + INTERVAL 0 SECOND)");
       }
       return Optional.of(filled(signature, values));
     }
@@ -91,13 +99,34 @@ final class PgFunctions {
     if (name.equals("format") && arguments.size() > 1) {
       return tokens
           .constant(arguments.getFirst())
-          .filter(
-              format ->
-                  format.matches("(?s).*%(\\d\\$)?[sIL].*")
-                      && !format.matches("(?s).*\\{[\\d:}].*"))
+          .filter(format -> format.matches("(?s).*%[-*$\\d]*[sIL].*"))
           .map(format -> format(format, arguments));
     }
     return name.equals("substring") ? substring(inside) : Optional.empty();
+  }
+
+  /** Whether DuckDB lacks the function. */
+  static boolean adds(String name) {
+    return NAMES.contains(name) && !name.equals("substring");
+  }
+
+  /** A translation repeats the argument for each field of the template. */
+  private static void checkCopies(String value, String template) {
+    checkSize((value.length() + 4L * template.length()) * template.length());
+    var argument = new PgTokens(value);
+    if (IntStream.range(0, argument.size())
+        .anyMatch(
+            i -> argument.at(i + 1, "(") && argument.word(i).matches("random|.*uuid(v\\d)?"))) {
+      throw new PgException(
+          SqlState.NOT_SUPPORTED,
+          "compute a random value in a subquery before you format or parse it");
+    }
+  }
+
+  private static void checkSize(long characters) {
+    if (characters > PgDialect.CHARACTERS_MAX) {
+      throw new PgException(SqlState.LIMIT_EXCEEDED, "a format and its arguments are too long");
+    }
   }
 
   private static String filled(String signature, List<String> values) {
@@ -112,15 +141,10 @@ final class PgFunctions {
         name.equals("to_char") ? "VARCHAR" : name.equals("to_date") ? "DATE" : "TIMESTAMPTZ";
     Optional<String> constant = tokens.constant(template);
     if (constant.isPresent()) {
+      checkCopies(value, constant.get());
       return name.equals("to_char")
           ? PgFormats.toChar(value, constant.get())
-          : "CAST(strptime("
-              + value
-              + ", "
-              + PgFormats.forParsing(constant.get())
-              + ") AS "
-              + type
-              + ")";
+          : PgParsing.of(value, constant.get(), type);
     }
     if (Parameters.of(tokens.text(template)).count() == 0) {
       throw new PgException(
@@ -152,6 +176,7 @@ final class PgFunctions {
         throw new PgException(SqlState.INVALID_PARAMETER, "too few arguments for format()");
       }
       String value = "CAST(" + translated.apply(arguments.get(number)) + " AS VARCHAR)";
+      checkSize(pieces.length());
       pieces.add(
           switch (kind) {
             case "I" -> filled("quote_ident/1", List.of(value));
@@ -177,7 +202,7 @@ final class PgFunctions {
                   translated.apply(new PgTokens.Part(inside.from(), from))
                       + ", "
                       + PgLiterals.quoted(pattern);
-              return "(regexp_extract_all(" + arguments + ", " + (group ? 1 : 0) + ")[1])";
+              return "(regexp_extract_all(" + arguments + ", " + (group ? 1 : 0) + ", 's')[1])";
             });
   }
 }

@@ -19,6 +19,12 @@ import org.jspecify.annotations.Nullable;
 /** Turns values in PostgreSQL's text format into DuckDB's literals. */
 public final class PgLiterals {
   private static final int DECIMAL_DIGITS_MAX = 38;
+
+  /**
+   * From this precision on DuckDB computes with 128 bits, so that products do not overflow early.
+   */
+  private static final int WIDE_DIGITS = 19;
+
   private static final Pattern DATE = Pattern.compile("(\\d{4,}-\\d\\d?-\\d\\d?)(.*)");
   private static final Pattern INTEGER = Pattern.compile("[+-]?\\d+");
   private static final Set<String> TRUE = PgTokens.words("t true y yes on 1");
@@ -42,7 +48,7 @@ public final class PgLiterals {
     return switch (type.scalar()) {
       case BOOL -> String.valueOf(bool(value));
       case INTERVAL -> cast(value.replace(" +", " "), type.sql());
-      case NUMERIC -> numeric(value);
+      case NUMERIC -> numeric(value, WIDE_DIGITS);
       case BYTEA -> "from_hex('" + hex(text) + "')";
       case DATE, TIMESTAMP, TIMESTAMPTZ -> cast(temporal(value, type), type.sql());
       case INT2, INT4, INT8, OID -> {
@@ -59,7 +65,12 @@ public final class PgLiterals {
   public static String list(List<@Nullable String> elements, PgType type) {
     var list = new StringJoiner(", ", "[", "]");
     for (String element : elements) {
-      list.add(element == null ? "NULL" : of(element, type.scalar().type()));
+      list.add(
+          element == null
+              ? "NULL"
+              : type.scalar() == PgType.Scalar.NUMERIC
+                  ? numeric(element.strip(), 1)
+                  : of(element, type.scalar().type()));
     }
     return elements.stream().allMatch(Objects::isNull)
         ? "CAST(" + list + " AS " + type.sql() + ")"
@@ -78,7 +89,7 @@ public final class PgLiterals {
     return "CAST(" + quoted(text) + " AS " + type + ")";
   }
 
-  private static String numeric(String text) {
+  private static String numeric(String text, int digitsMin) {
     BigDecimal number;
     try {
       number = new BigDecimal(text.length() > 1_000 ? "1e1000" : text);
@@ -91,7 +102,8 @@ public final class PgLiterals {
       throw new PgException(
           SqlState.OUT_OF_RANGE, "a numeric has at most 38 digits: round it, or send a double");
     }
-    return cast(number.toPlainString(), "DECIMAL(" + Math.max(digits, 18) + "," + scale + ")");
+    return cast(
+        number.toPlainString(), "DECIMAL(" + Math.max(digits, digitsMin) + "," + scale + ")");
   }
 
   /** JDBC sends a date with an offset and no time, and DuckDB expects the era behind the day. */

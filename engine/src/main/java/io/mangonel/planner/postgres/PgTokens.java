@@ -1,8 +1,12 @@
 package io.mangonel.planner.postgres;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
+
 import io.mangonel.planner.text.Token;
 import io.mangonel.planner.text.Token.Kind;
 import io.mangonel.planner.text.Tokens;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -12,6 +16,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The tokens of a statement, with its brackets matched. An index outside the statement matches
@@ -21,7 +26,9 @@ public final class PgTokens {
   private static final Token NOTHING = new Token(Kind.SYMBOL, 0, 0, " ");
   private static final Pattern ESCAPE =
       Pattern.compile(
-          "\\\\(?:([0-7]{1,3})|x(\\p{XDigit}{1,2})|u(\\p{XDigit}{4})|(.))", Pattern.DOTALL);
+          "\\\\(?:([0-7]{1,3})|x(\\p{XDigit}{1,2})|(u\\p{XDigit}{4}(?:\\\\u\\p{XDigit}{4})*+"
+              + "|U000\\p{XDigit}{5})|(.))",
+          Pattern.DOTALL);
   private static final Set<String> KEYWORDS =
       words(
           "select from where and or not on when then else in by as having distinct like ilike"
@@ -138,15 +145,29 @@ public final class PgTokens {
   /** Returns the value of a string token. */
   public String string(int i) {
     Token token = get(i);
-    return token.kind() == Kind.STRING && Character.isLetter(sql.charAt(token.start()))
-        ? ESCAPE
-            .matcher(token.value())
-            .replaceAll(match -> Matcher.quoteReplacement(unescaped(match)))
-        : token.value();
+    if (token.kind() != Kind.STRING || !Character.isLetter(sql.charAt(token.start()))) {
+      return token.value();
+    }
+    String bytes =
+        ESCAPE
+            .matcher(bytes(token.value()))
+            .replaceAll(match -> Matcher.quoteReplacement(unescaped(match)));
+    return new String(bytes.getBytes(StandardCharsets.ISO_8859_1), UTF_8);
+  }
+
+  /** Returns a text's bytes in UTF-8, one in each character. */
+  private static String bytes(String text) {
+    return new String(text.getBytes(UTF_8), StandardCharsets.ISO_8859_1);
   }
 
   private static String unescaped(MatchResult match) {
-    for (int group = 1; group <= 3; group++) {
+    if (match.group(3) != null) {
+      return bytes(
+          Stream.of(match.group(3).split("\\\\", -1))
+              .map(code -> Character.toString(Integer.parseInt(code.substring(1), 16)))
+              .collect(joining()));
+    }
+    for (int group = 1; group <= 2; group++) {
       if (match.group(group) != null) {
         return Character.toString(Integer.parseInt(match.group(group), group == 1 ? 8 : 16));
       }

@@ -69,7 +69,7 @@ public final class PgInput extends ByteToMessageDecoder {
         }
         return Optional.of(message);
       }
-      if (begun && partial) {
+      if (begun && partial && leftMs >= stallMs) {
         throw new PgException(SqlState.PROTOCOL_VIOLATION, "the rest of a message did not arrive");
       }
     }

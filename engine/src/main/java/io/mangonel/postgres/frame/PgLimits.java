@@ -29,7 +29,13 @@ public record PgLimits(int connections, long loginMs, long stallMs) {
   /** The length of a name, and of a setting's value. */
   public static final int NAME_CHARACTERS_MAX = 1_000;
 
-  public static final int CATALOG_ANSWER_BYTES_MAX = 128 << 20;
+  public static final int CATALOG_ANSWER_BYTES_MAX = 64 << 20;
+
+  /** The total of the answers about the catalogue that clients have yet to read. */
+  public static final int HELD_BYTES_MAX = 128 << 20;
+
+  /** The text of a message's statements, and the total of a connection's portals. */
+  public static final int TEXT_CHARACTERS_MAX = 1 << 20;
 
   /**
    * @throws PgException if {@code count} is more than {@code max}

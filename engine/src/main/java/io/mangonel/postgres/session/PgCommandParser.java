@@ -121,6 +121,12 @@ final class PgCommandParser {
     if (accept("default") || (name.equals("timezone") && accept("local"))) {
       return new Assign(name, null, local);
     }
+    if (name.equals("timezone") && accept("interval")) {
+      String east = tokens.string(at++);
+      skip("hour", "to", "minute");
+      return new Assign(
+          name, (east.startsWith("-") ? "GMT+" : "GMT-") + east.replaceFirst("^[-+]", ""), local);
+    }
     var values = new StringJoiner(", ");
     do {
       var item = new Part(at, tokens.find(new Part(at, tokens.size()), ","));

@@ -1,9 +1,13 @@
 package io.mangonel.postgres.session;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.common.base.Suppliers;
+import com.google.common.hash.Hashing;
 import io.mangonel.identity.Identity;
 import io.mangonel.planner.bind.TypeText;
 import io.mangonel.planner.database.SessionSettings;
+import io.mangonel.planner.iceberg.AttachedNames;
 import io.mangonel.planner.names.Definition;
 import io.mangonel.planner.postgres.PgCatalog;
 import io.mangonel.planner.postgres.PgColumn;
@@ -14,6 +18,7 @@ import io.mangonel.planner.postgres.PgTokens;
 import io.mangonel.planner.postgres.PgType;
 import io.mangonel.planner.postgres.SqlState;
 import io.mangonel.planner.stage.QueryPlan.ResultColumn;
+import io.mangonel.planner.text.Confidential;
 import io.mangonel.planner.text.DefinitionKind;
 import io.mangonel.planner.text.ErrorText;
 import io.mangonel.planner.text.StatementHead;
@@ -28,7 +33,9 @@ import io.mangonel.scheduler.query.StatementRequest;
 import io.mangonel.scheduler.query.Submission;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.FilterInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.sql.ParameterMetaData;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -45,6 +52,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.apache.arrow.vector.FieldVector;
 import org.apache.arrow.vector.ipc.ArrowReader;
 import org.apache.arrow.vector.ipc.ArrowStreamWriter;
 import org.duckdb.DuckDBResultSet;
@@ -60,6 +68,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class PgEngine {
   private static final long BATCH_ROWS = 8_192;
+  private static final int LARGE_CATALOG = 50;
+  private static final long READ_AHEAD_EVERY_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
   /**
    * After a change, a connection takes no lost job for this long, because that job may not have
@@ -76,6 +86,7 @@ final class PgEngine {
   private final String ownSession;
   private Identity identity;
   private boolean ownState;
+  private long readAheadNs = System.nanoTime() - READ_AHEAD_EVERY_NS;
   private long changedNs = System.nanoTime() - AFTER_CHANGE_NS;
 
   /** The parameters and columns of a statement that has not run. */
@@ -160,6 +171,7 @@ final class PgEngine {
                 settings.set(
                     new PgCommand.Assign(each.name(), each.value(), each.local()), this::check));
     return ask(tokens, question -> answer(tokens, question))
+        .map(answer -> held(answer, tokens.sql()))
         .orElseGet(() -> submit(tokens, translation.edits()));
   }
 
@@ -174,6 +186,9 @@ final class PgEngine {
     Submission submission =
         value(queries().submit(request(sql, reads ? readingSession() : ownSession)), edits);
     List<PgColumn> columns = PgColumnNames.of(tokens, columns(submission.columns()));
+    if (tokens.at(0, "create")) {
+      readAhead();
+    }
     return switch (submission) {
       case Submission.Immediate immediate -> texts(columns, immediate.rows());
       case Submission.Job started -> {
@@ -212,6 +227,28 @@ final class PgEngine {
                 SqlState.QUERY_CANCELED, "canceling statement due to statement timeout");
           }
         };
+    return services.catalog().ask(tokens, asker(check), reading);
+  }
+
+  /**
+   * Has a large catalogue prepared for questions. The first question about a small one is quick
+   * anyway.
+   */
+  void readAhead() {
+    if (System.nanoTime() - readAheadNs < READ_AHEAD_EVERY_NS) {
+      return;
+    }
+    readAheadNs = System.nanoTime();
+    try {
+      if (definitions().size() >= LARGE_CATALOG) {
+        services.catalog().readAhead(asker(() -> {}));
+      }
+    } catch (PgException _) {
+      // The next question finds the columns itself.
+    }
+  }
+
+  private PgCatalog.Asker asker(Runnable check) {
     QueryService queries = queries();
     Identity user = identity;
     String session = readingSession();
@@ -223,23 +260,23 @@ final class PgEngine {
               ? List.of()
               : columns(PgJob.value(header, "").columns());
         };
-    return services
-        .catalog()
-        .ask(
-            tokens,
-            new PgCatalog.Asker(
-                surroundings(),
-                settings.all(),
-                schema(),
-                definitions(),
-                PgJob.value(queries.access(plain("")), ""),
-                columns,
-                check),
-            reading);
+    return new PgCatalog.Asker(
+        surroundings(),
+        settings.all(),
+        schema(),
+        definitions(),
+        PgJob.value(queries.access(plain("")), ""),
+        columns,
+        wanted -> {
+          AttachedNames names = PgJob.value(queries.attached(plain(""), _ -> wanted), "");
+          names.notices().forEach(output::notice);
+          return names;
+        },
+        check);
   }
 
   /** Takes the whole answer, so that a slow client does not hold up the questions of others. */
-  private PgResult answer(PgTokens tokens, PreparedStatement question)
+  private Whole answer(PgTokens tokens, PreparedStatement question)
       throws SQLException, IOException {
     var bytes = new ByteArrayOutputStream();
     try (DuckDBResultSet result = question.executeQuery().unwrap(DuckDBResultSet.class)) {
@@ -257,21 +294,52 @@ final class PgEngine {
       try (var reader = (ArrowReader) result.arrowExportStream(services.allocator(), BATCH_ROWS);
           var writer = new ArrowStreamWriter(reader.getVectorSchemaRoot(), null, bytes)) {
         while (reader.loadNextBatch()) {
-          writer.writeBatch();
           PgLimits.check(
-              bytes.size(),
+              bytes.size()
+                  + reader.getVectorSchemaRoot().getFieldVectors().stream()
+                      .mapToLong(FieldVector::getBufferSize)
+                      .sum(),
               PgLimits.CATALOG_ANSWER_BYTES_MAX,
               "bytes in an answer about the catalogue");
+          writer.writeBatch();
         }
       }
-      var arrow = new ByteArrayInputStream(bytes.toByteArray());
-      return new PgResult(
-          columns,
-          () -> new PgRows(columns, arrow, services.allocator()),
-          interrupts,
-          null,
-          new TextEdits(""));
+      return new Whole(columns, bytes.toByteArray());
     }
+  }
+
+  @SuppressWarnings("ArrayRecordComponent")
+  private record Whole(List<PgColumn> columns, byte[] arrow) {}
+
+  private PgResult held(Whole answer, String sql) {
+    queries()
+        .audit()
+        .write(
+            "statement",
+            identity,
+            line -> line.put("sql", Confidential.redacted(sql)).put("result", "done"));
+    if (!services.heldBytes().tryAcquire(answer.arrow.length)) {
+      throw new PgException(
+          SqlState.INSUFFICIENT_RESOURCES,
+          "too many answers about the catalogue are unread: close cursors, or try again later");
+    }
+    var arrow = new ByteArrayInputStream(answer.arrow);
+    int length = answer.arrow.length;
+    List<PgColumn> columns = answer.columns;
+    var counted =
+        new FilterInputStream(arrow) {
+          @Override
+          public void close() {
+            in = InputStream.nullInputStream();
+            services.heldBytes().release(length);
+          }
+        };
+    return new PgResult(
+        columns,
+        () -> new PgRows(columns, counted, services.allocator()),
+        interrupts,
+        null,
+        new TextEdits(""));
   }
 
   /**
@@ -337,13 +405,29 @@ final class PgEngine {
   private StatementRequest request(String sql, String session) {
     SortedMap<String, String> all = settings.ofEngine();
     all.put(SessionSettings.SCHEMA, schema());
+    settings
+        .find(PgSettings.WRITE_KEY)
+        .filter(key -> !key.isEmpty() && StatementHead.writes(sql))
+        .ifPresent(
+            key ->
+                all.put(
+                    PgSettings.WRITE_KEY,
+                    Hashing.sha256().hashString(key + "\0" + sql, UTF_8).toString()));
     return request(sql, identity, session, all);
   }
 
   private StatementRequest request(
       String sql, Identity user, String session, SortedMap<String, String> all) {
     return new StatementRequest(
-        sql, user, session, null, services.directory().toString(), all, List.of(), 0, false);
+        sql,
+        user,
+        session,
+        all.remove(PgSettings.WRITE_KEY),
+        services.directory().toString(),
+        all,
+        List.of(),
+        0,
+        false);
   }
 
   private static List<PgColumn> columns(List<ResultColumn> columns) {

@@ -303,7 +303,7 @@ final class PgExecution {
       done = true;
       return tag + new String(count.cut(0), UTF_8);
     } finally {
-      if (!variable && transaction.isOpen() && (done || !result.leftNothing())) {
+      if (!variable && (done || !result.leftNothing())) {
         int object =
             ofObject ? words[1] : tokens.find(new PgTokens.Part(0, tokens.size()), "to") + 1;
         while (tokens.at(object + 1, ".")) {
@@ -322,7 +322,14 @@ final class PgExecution {
       PgPortal portal, PgResult result, long limit, IntPredicate binary, boolean simple) {
     if (simple) {
       describe(result.columns(), binary);
-    } else if (portal.promised != null && !fits(portal.promised, result.columns())) {
+    } else if (portal.promised != null
+        && !fits(portal.promised, result.columns(), !portal.binding.edits().isEmpty())) {
+      if (portal.promised.equals(List.of(new PgColumn("unknown", PgType.TEXT)))) {
+        throw new PgException(
+            SqlState.NOT_SUPPORTED,
+            "the columns depend on a parameter, and this driver asks for them first:"
+                + " write that value, such as a path, into the statement");
+      }
       throw new PgException(
           SqlState.NOT_SUPPORTED,
           "cached plan must not change result type: prepare the statement again, and cast its parameters");
@@ -336,11 +343,22 @@ final class PgExecution {
         });
   }
 
-  private static boolean fits(List<PgColumn> promised, List<PgColumn> actual) {
+  /**
+   * @param bound whether there are parameters, whose values may change the names of computed
+   *     columns
+   */
+  private static boolean fits(List<PgColumn> promised, List<PgColumn> actual, boolean bound) {
     return promised.size() == actual.size()
         && IntStream.range(0, actual.size())
             .allMatch(
                 i -> {
+                  String name = promised.get(i).name();
+                  if (!name.equals(actual.get(i).name())
+                      && (!bound
+                          || (!name.equals("?column?")
+                              && actual.stream().anyMatch(other -> other.name().equals(name))))) {
+                    return false;
+                  }
                   PgType told = promised.get(i).type();
                   PgType type = actual.get(i).type();
                   return told.equals(type) || (told.oid() == type.oid() && told.modifier() == -1);

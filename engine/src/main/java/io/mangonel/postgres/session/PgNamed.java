@@ -65,10 +65,18 @@ final class PgNamed {
     }
     closePortal(name);
     if (!name.isEmpty()) {
+      PgLimits.check(
+          portals.values().stream().mapToLong(open -> open.tokens.sql().length()).sum(),
+          PgLimits.TEXT_CHARACTERS_MAX,
+          "characters in open cursors");
       PgLimits.check(portals.size(), PgLimits.PORTALS_MAX, "open cursors");
       PgLimits.check(name.length(), PgLimits.NAME_CHARACTERS_MAX, "characters in a name");
     }
     portals.put(name, portal);
+  }
+
+  boolean holdsRows() {
+    return portals.values().stream().anyMatch(portal -> !portal.hold && portal.result != null);
   }
 
   void closePortal(String name) {

@@ -185,7 +185,7 @@ final class PgPrepared {
     TextEdits binding = parameters.binding(literals);
     PgLimits.check(
         binding.edits().stream().mapToLong(edit -> edit.replacement().length()).sum(),
-        PgLimits.MESSAGE_BYTES_MAX,
+        PgLimits.TEXT_CHARACTERS_MAX,
         "characters in a statement's values");
     return binding;
   }

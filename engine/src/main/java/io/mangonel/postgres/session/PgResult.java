@@ -43,6 +43,7 @@ final class PgResult implements AutoCloseable {
     this.interrupts = interrupts;
     this.job = job;
     this.translation = translation;
+    this.rows = job == null ? opening.get() : null;
   }
 
   static PgException onlyForward() {

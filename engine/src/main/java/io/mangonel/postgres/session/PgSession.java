@@ -10,6 +10,7 @@ import io.mangonel.planner.text.TextEdits.Range;
 import io.mangonel.planner.text.Token;
 import io.mangonel.planner.text.Tokens;
 import io.mangonel.postgres.frame.PgBuffer;
+import io.mangonel.postgres.frame.PgLimits;
 import io.mangonel.postgres.frame.PgMessage;
 import io.mangonel.postgres.frame.PgOutput;
 import java.nio.ByteBuffer;
@@ -33,6 +34,9 @@ public final class PgSession implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PgSession.class);
   private static final String SESSION_OPTION = "mangonel_session";
 
+  /** The login is checked after each ReadyForQuery, and this often in between. */
+  private static final long IDENTITY_NS = 1_000_000_000;
+
   private final PgOutput output;
   private final PgInterrupts interrupts;
   private final Supplier<Identity> login;
@@ -43,6 +47,7 @@ public final class PgSession implements AutoCloseable {
   private final PgExecution execution;
   private boolean idle = true;
   private boolean skipsToSync;
+  private long identifiedNs;
 
   /** The text in which an error of the present message has its place. */
   private String sql = "";
@@ -83,13 +88,14 @@ public final class PgSession implements AutoCloseable {
       }
     }
     settings.keepAsFirst();
+    engine.readAhead();
     settings.report();
   }
 
   /** Returns how long the client may take for its next message. */
   public long idleLimitMs() {
     long limitMs =
-        transaction.isOpen() || !idle
+        transaction.isOpen() || named.holdsRows()
             ? PgSettings.durationMs(settings.get(PgSettings.IDLE_TIMEOUT))
             : 0;
     return limitMs == 0 ? Long.MAX_VALUE : limitMs;
@@ -108,11 +114,16 @@ public final class PgSession implements AutoCloseable {
     if ((skipsToSync && type != 'S') || Character.isLowerCase(type)) {
       return;
     }
-    if (idle) {
-      interrupts.reset();
-      idle = false;
-    }
     try {
+      if (idle) {
+        interrupts.reset();
+        transaction.beginImplicit();
+      }
+      if (idle || System.nanoTime() - identifiedNs > IDENTITY_NS) {
+        idle = false;
+        engine.identify(login.get());
+        identifiedNs = System.nanoTime();
+      }
       dispatch(message);
     } catch (PgException e) {
       fail(e);
@@ -152,9 +163,9 @@ public final class PgSession implements AutoCloseable {
     if (error.state().isFatal()) {
       throw error;
     }
-    transaction.fail();
+
     skipsToSync = true;
-    output.error("ERROR", error, sql);
+    output.error("ERROR", transaction.fail(error), sql);
     output.flush();
   }
 
@@ -175,7 +186,7 @@ public final class PgSession implements AutoCloseable {
   private void query(PgMessage message) {
     sql = message.string();
     message.end();
-    engine.identify(login.get());
+
     for (Range statement : statements(sql)) {
       PgException.within(
           TextEdits.keeping(sql, statement),
@@ -193,6 +204,7 @@ public final class PgSession implements AutoCloseable {
    * an empty one.
    */
   private static List<Range> statements(String text) {
+    PgLimits.check(text.length(), PgLimits.TEXT_CHARACTERS_MAX, "characters in a query");
     var statements = new ArrayList<Range>();
     int start = 0;
     int end = 0;
@@ -236,7 +248,7 @@ public final class PgSession implements AutoCloseable {
     }
     IntPredicate binaryColumns = formats(message);
     message.end();
-    engine.identify(login.get());
+
     sql = statement.sql();
     TextEdits binding = statement.bind(values, binaryValues, execution::shape);
     PgPortal portal = PgException.within(binding, text -> new PgPortal(text, binaryColumns));
@@ -272,7 +284,7 @@ public final class PgSession implements AutoCloseable {
   private void describe(boolean isStatement, String name) {
     if (isStatement) {
       PgPrepared statement = named.statement(name);
-      engine.identify(login.get());
+
       sql = statement.sql();
       List<PgColumn> columns = statement.promise(statement.describe(execution::shape));
       PgBuffer body = output.begin('t').int16(statement.count());

@@ -10,6 +10,7 @@ import io.mangonel.planner.postgres.SqlState;
 import io.mangonel.postgres.frame.PgLimits;
 import io.mangonel.postgres.frame.PgOutput;
 import io.mangonel.scheduler.query.JobSummary;
+import java.time.Instant;
 import java.time.ZoneId;
 import java.util.HashMap;
 import java.util.List;
@@ -25,6 +26,7 @@ import java.util.regex.Pattern;
 
 /** A connection's settings. They travel with each statement, so SET writes nothing to the store. */
 final class PgSettings {
+  static final String WRITE_KEY = "mangonel_write_key";
   static final String SCHEMA = "schema";
   static final String SEARCH_PATH = "search_path";
   static final String APPLICATION = JobSummary.APPLICATION;
@@ -40,7 +42,8 @@ final class PgSettings {
               + " session_authorization standard_conforming_strings TimeZone");
   private static final Pattern DURATION =
       Pattern.compile("(\\d{1,10}(?:\\.\\d{1,9})?) *(|ms|s|min|h|d)");
-  private static final Pattern OFFSET = Pattern.compile("(?i)(GMT|UTC)?([+-]?\\d\\d?)(:00)?");
+  private static final Pattern OFFSET =
+      Pattern.compile("(?i)(GMT|UTC)?([+-]?\\d\\d?)(?::([0-5]\\d))?");
   private static final List<String> UNITS = List.of("d", "h", "min", "s", "ms", "");
   private static final long[] UNITS_MS = {86_400_000, 3_600_000, 60_000, 1_000, 1, 1};
 
@@ -148,6 +151,10 @@ final class PgSettings {
         Math.max(name.length(), value.length()),
         PgLimits.NAME_CHARACTERS_MAX,
         "characters in a setting");
+    require(name.matches("[\\w.$]+"), "invalid name of a setting: " + name);
+    if (name.equals(WRITE_KEY)) {
+      return value;
+    }
     if (name.equals("role") || name.equals("session_authorization")) {
       require(
           value.equalsIgnoreCase("none") || value.equals(get("session_authorization")),
@@ -199,6 +206,12 @@ final class PgSettings {
   /** A plain number counts hours to the east. Other offsets count to the west, as in POSIX. */
   private static String zone(String value) {
     Matcher offset = OFFSET.matcher(value);
+    if (offset.matches() && offset.group(3) != null && !offset.group(3).equals("00")) {
+      int seconds =
+          Math.abs(Integer.parseInt(offset.group(2))) * 3_600
+              + Integer.parseInt(offset.group(3)) * 60;
+      return zoneWithOffset(value.contains("-") ? seconds : -seconds);
+    }
     if (offset.matches()) {
       int west = Integer.parseInt(offset.group(2)) * (value.equals(offset.group(2)) ? -1 : 1);
       return west == 0 ? "UTC" : "Etc/GMT" + (west > 0 ? "+" : "") + west;
@@ -208,6 +221,25 @@ final class PgSettings {
         .filter(value::equalsIgnoreCase)
         .findFirst()
         .orElse(value);
+  }
+
+  /**
+   * DuckDB has fixed zones only for whole hours, so this finds a place that has had the offset
+   * since 2000.
+   */
+  private static String zoneWithOffset(int eastSeconds) {
+    Instant since = Instant.parse("2000-01-01T00:00:00Z");
+    return ZoneId.getAvailableZoneIds().stream()
+        .sorted()
+        .filter(
+            name -> {
+              var rules = ZoneId.of(name).getRules();
+              return rules.getOffset(since).getTotalSeconds() == eastSeconds
+                  && rules.nextTransition(since) == null;
+            })
+        .findFirst()
+        .orElseThrow(
+            () -> new PgException(SqlState.INVALID_PARAMETER, "give this time zone by its name"));
   }
 
   static long durationMs(String value) {

@@ -5,6 +5,7 @@ import io.mangonel.planner.postgres.SqlState;
 import io.mangonel.postgres.frame.PgLimits;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A connection's transaction. It undoes settings; every other change takes effect at once, and a
@@ -20,8 +21,15 @@ final class PgTransaction {
   private final List<Mark> marks = new ArrayList<>();
   private boolean failed;
 
+  /**
+   * Where the statements began that the protocol makes one transaction: those of one Query, or up
+   * to a Sync.
+   */
+  private Mark implicit;
+
   PgTransaction(PgSettings settings) {
     this.settings = settings;
+    this.implicit = new Mark("", settings.values(), new ArrayList<>());
   }
 
   boolean isOpen() {
@@ -32,18 +40,33 @@ final class PgTransaction {
     return failed;
   }
 
-  void fail() {
+  void beginImplicit() {
+    implicit = new Mark("", settings.values(), new ArrayList<>());
+  }
+
+  /** Returns the error, with the changes that PostgreSQL would undo for it. */
+  PgException fail(PgException error) {
     failed = isOpen();
+    if (failed) {
+      return error;
+    }
+    settings.restore(implicit.settings);
+    return implicit.changes.isEmpty()
+        ? error
+        : new PgException(
+            error.state(),
+            error.text() + "\nThese stay: " + String.join("; ", implicit.changes),
+            error.index());
   }
 
   void begin() {
     if (!isOpen()) {
-      marks.add(new Mark("", settings.values(), new ArrayList<>()));
+      marks.add(implicit);
     }
   }
 
   void changed(String description) {
-    marks.stream()
+    (isOpen() ? marks.stream() : Stream.of(implicit))
         .filter(mark -> mark.changes.size() <= LISTED_MAX)
         .forEach(
             mark ->
@@ -77,6 +100,7 @@ final class PgTransaction {
       marks.clear();
       failed = false;
       settings.endTransaction();
+      beginImplicit();
     }
   }
 

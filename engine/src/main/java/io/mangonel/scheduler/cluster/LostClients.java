@@ -3,6 +3,8 @@ package io.mangonel.scheduler.cluster;
 import io.mangonel.core.record.JobRequest;
 import io.mangonel.core.record.TerminalRecord;
 import io.mangonel.core.task.JobId;
+import io.mangonel.planner.database.LruCache;
+import io.mangonel.planner.text.StatementHead;
 import io.mangonel.scheduler.job.JobDirectory;
 import io.mangonel.scheduler.job.TrackedJob;
 import io.mangonel.scheduler.limits.ShellLimits;
@@ -11,6 +13,7 @@ import io.mangonel.scheduler.store.SubmitRecord;
 import io.mangonel.wire.peer.PeerEndpoint.Reattached;
 import io.mangonel.wire.peer.PeerEndpoint.Resent;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -23,6 +26,11 @@ import java.util.TreeMap;
 public final class LostClients {
   private final JobDirectory jobs;
   private final Clock clock;
+
+  /** When sessions last changed something. A read that began earlier may be taken over later. */
+  private final LruCache<List<String>, Long> movedOnMs =
+      new LruCache<>(ShellLimits.LOST_CLIENTS_MAX);
+
   private final Map<JobId, Resent> waiting = new TreeMap<>();
 
   public LostClients(JobDirectory jobs, Clock clock) {
@@ -32,7 +40,11 @@ public final class LostClients {
 
   /** A job of a scheduler that is gone, which had not ended. */
   public synchronized void add(JobId job, JobRequest request) {
-    if (!request.session().isEmpty() && request.idempotencyKey().isEmpty()) {
+    boolean outdated =
+        request.submittedAtMs()
+                < movedOnMs.get(List.of(request.principal(), request.session())).orElse(0L)
+            && !StatementHead.writes(request.sql());
+    if (!outdated && !request.session().isEmpty() && request.idempotencyKey().isEmpty()) {
       waiting.put(job, resent(request));
       if (waiting.size() > ShellLimits.LOST_CLIENTS_MAX) {
         waiting.remove(waiting.keySet().iterator().next());
@@ -80,6 +92,7 @@ public final class LostClients {
 
   /** Notes that the session has changed something, so that its later statements start new jobs. */
   public synchronized void moveOn(String principal, String session) {
+    movedOnMs.put(List.of(principal, session), clock.nowMs());
     waiting.values().removeIf(one -> isOf(one, principal, session));
   }
 

@@ -167,14 +167,17 @@ public final class Reattachment {
    * start new jobs.
    */
   public void moveOn(JobRequest request) {
-    moveOn(request.principal(), request.session());
+    var session = new Session(request.principal(), request.session());
+    if (!session.id.isEmpty() && settled.getOrDefault(session, -1L) != members.gone()) {
+      moveOn(session.principal, session.id);
+    }
   }
 
+  /**
+   * Does so for a session that several clients share, and which may therefore have running reads.
+   */
   public void moveOn(String principal, String id) {
     var session = new Session(principal, id);
-    if (id.isEmpty() || settled.getOrDefault(session, -1L) == members.gone()) {
-      return;
-    }
     lost.moveOn(session.principal, session.id);
     for (Members.Other other : members.others(self)) {
       var _ = client.moveOn(other.address(), session.principal, session.id);
