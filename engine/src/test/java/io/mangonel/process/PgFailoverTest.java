@@ -23,10 +23,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A driver with two hosts in its URL goes on when its scheduler is killed. */
 class PgFailoverTest {
-  private static final String READ = SlowStatement.of("dashboard", 12);
-  private static final String OUTDATED = SlowStatement.of("before a change", 12);
+  private static final String READ = SlowStatement.of("dashboard", 20);
+  private static final String OUTDATED = SlowStatement.of("before a change", 20);
   private static final String NAMED =
-      "COPY (" + SlowStatement.of("named", 12) + ") TO 'named/' (FORMAT csv, APPEND)";
+      "COPY (" + SlowStatement.of("named", 20) + ") TO 'named/' (FORMAT csv, APPEND)";
   private static final String PLAIN = NAMED.replace("named", "plain");
 
   @Test

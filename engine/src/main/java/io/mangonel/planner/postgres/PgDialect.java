@@ -80,6 +80,39 @@ public final class PgDialect {
         .noneMatch(each -> each.isNamed(DefinitionKind.SCHEMA, "public", "public"));
   }
 
+  /**
+   * Gives a call in the select list of a subquery or view its name, by which tools select it from
+   * outside.
+   */
+  private @Nullable Replacement namedCall(int i, int limit) {
+    if (!tokens.at(i + 1, "(")) {
+      return null;
+    }
+    int open = tokens.enclosing(i);
+    int end = tokens.next(i + 1);
+    boolean item =
+        end < limit
+            && (tokens.at(end, ",") || tokens.at(end, "from") || tokens.at(end, ")"))
+            && (open < 0
+                ? tokens.at(0, "create")
+                : tokens.at(open + 1, "select")
+                    && (tokens.at(open - 1, "as") || tokens.startsItem(open, "from")))
+            && tokens.operandEnd(i) == end
+            && tokens.word(i).matches("(?!cast|try_cast|unnest|unlist)\\w+")
+            && tokens.startsItem(i, "select");
+    // A statement that expands columns, or names one as DuckDB does, keeps DuckDB's names.
+    return item
+            && IntStream.range(0, tokens.size())
+                .noneMatch(
+                    n ->
+                        tokens.at(n, "columns", "(")
+                            || (tokens.name(n).startsWith(tokens.word(i))
+                                && tokens.name(n).endsWith(")")))
+        ? new Replacement(
+            end, translated(new Part(i, end)) + " AS " + Sql.identifier(tokens.word(i)))
+        : null;
+  }
+
   private String translated(Part part) {
     return edits(part, tokens.text(part), tokens.get(part.from()).start()).edited();
   }
@@ -126,7 +159,8 @@ public final class PgDialect {
               end,
               (type.equals(PgCasts.NUMERIC) && !tokens.at(i + 1, "(") ? "VARCHAR::" : "") + type);
     }
-    Replacement found = casts(i, limit);
+    Replacement found = namedCall(i, limit);
+    found = found == null ? casts(i, limit) : found;
     found = found == null ? call(i) : found;
     found = found == null ? qualifier(i) : found;
     return found == null ? syntax(i) : found;
@@ -284,8 +318,11 @@ public final class PgDialect {
         ? null
         : new Replacement(
             end,
-            "CAST('{' || string_agg(CAST(json_object(%s) AS VARCHAR)[2:-2], ',' %s || '}' AS JSON)"
-                .formatted(translated(pair), translated(new Part(order, end))));
+            "CAST('{' || string_agg(CAST(json_object((%s)::VARCHAR, %s) AS VARCHAR)[2:-2], ',' %s || '}' AS JSON)"
+                .formatted(
+                    translated(tokens.items(pair).getFirst()),
+                    translated(tokens.items(pair).getLast()),
+                    translated(new Part(order, end))));
   }
 
   /** A view or macro outlives the session, so it must not keep the session's values. */

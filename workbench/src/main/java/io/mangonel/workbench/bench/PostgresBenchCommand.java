@@ -154,6 +154,7 @@ final class PostgresBenchCommand implements Callable<Integer> {
     for (Connection connection : connections) {
       connection.close();
     }
+    print("after they have closed: %s", memory(scheduler));
   }
 
   private static void rows(Connection postgres, Connection flight, ChildProcess scheduler)
