@@ -77,7 +77,7 @@ public record Access(
         .filter(
             secret ->
                 mine.grants().stream().anyMatch(grant -> grant.on().equals(secret.securable()))
-                    || (mine.isAdmin() && rights.owner(secret.securable()).isEmpty()))
+                    || (!isChecked() && rights.owner(secret.securable()).isEmpty()))
         .sorted(
             Comparator.comparing(
                     (StoredSecret secret) ->
@@ -90,7 +90,7 @@ public record Access(
     // Any user could take the name of a dropped secret.
     return rights
         .secret(name)
-        .filter(secret -> rights.owner(secret.securable()).isEmpty())
+        .filter(secret -> secret.scopes().isEmpty() && rights.owner(secret.securable()).isEmpty())
         .map(secret -> secret.open(key));
   }
 

@@ -28,7 +28,8 @@ public record ClusterKey(@Nullable Path file) {
   private static final int NONCE_BYTES = 12;
   private static final int TAG_BITS = 128;
   private static final String ADVICE =
-      "make one with 'openssl rand -base64 32 > secret.key', and start every scheduler with"
+      "make one with 'openssl rand -base64 32 > secret.key' outside the data directories,"
+          + " and start every scheduler with"
           + " --secret-key-file secret.key";
 
   public String seal(String text) {

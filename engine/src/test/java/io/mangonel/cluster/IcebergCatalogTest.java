@@ -70,14 +70,15 @@ class IcebergCatalogTest {
             Files.createDirectories(directory.resolve(name)),
             bucket.settings().withKeys(new StoreSettings.AccessKeys("cluster", "wrong")));
     made.admin(
-        secret("admin", "TOKEN 'of-root'"),
-        secret("ann", "TOKEN 'of-ann'"),
+        secret("nobody", "TOKEN 'of-nobody'"),
+        secret("root", "TOKEN 'of-root'"),
+        "GRANT USAGE ON SECRET of_root TO USER root",
         catalog.attach("lake", ""),
         "CREATE USER ann",
         "CREATE USER bob",
-        "GRANT USAGE ON SECRET of_ann TO ann",
         "GRANT SELECT ON lake.sales.orders TO ann, bob",
         "GRANT SELECT ON SCHEMA lake.remote TO ann");
+    assertThat(made.run("ann", secret("ann", "TOKEN 'of-ann'"))).isEmpty();
     return made;
   }
 
@@ -214,6 +215,7 @@ class IcebergCatalogTest {
     catalog.tokens.removeIf(token -> token.startsWith("issued"));
     answers("bob", "SELECT count(*) FROM common.sales.orders", "2");
     answers(ADMIN, "SELECT count(*) FROM glue.sales.eu.\"old orders\"", "2");
+    refuses(ADMIN, catalog.attach("other", ", SECRET of_ann"), "which does not exist");
     refuses(ADMIN, catalog.attach("other", ", SECRET stale"), "*** is not welcome");
     refuses(ADMIN, catalog.attach("other", ", TOKEN 'planted'"), "CREATE SECRET");
     cluster.admin("DETACH common", "DETACH glue", "DETACH IF EXISTS glue");
@@ -243,7 +245,11 @@ class IcebergCatalogTest {
 
   @Test
   void aJobEndsWithTheReasonWhyItGetsNoCredentials() throws Exception {
-    remote("vended");
+    cluster.admin(
+        "CREATE SECRET deeper (TYPE s3, KEY_ID 'cluster', SECRET 'wrong', SCOPE '"
+            + remote("vended").table().location()
+            + "/data')",
+        "GRANT USAGE ON SECRET deeper TO ann");
     String sql = "SELECT sum(id) FROM lake.remote.vended";
     answers("ann", sql, "36");
     Map<String, Consumer<ObjectNode>> renewals =

@@ -58,9 +58,15 @@ final class OutputWriter {
    * of an error and cannot be cancelled.
    *
    * @param parts how many the answer has; this is one of them
+   * @param bytesMax writing ends after the first batch beyond it, and the caller must fail the task
    */
   TaskOutput writeResult(
-      DuckDBConnection connection, TaskAttemptId id, String select, int parts, TaskStop stop)
+      DuckDBConnection connection,
+      TaskAttemptId id,
+      String select,
+      int parts,
+      long bytesMax,
+      TaskStop stop)
       throws SQLException, IOException {
     Path file = shuffle.attemptDirectory(id).resolve(RESULT_FILE);
     try (Statement statement = stop.statement(connection);
@@ -68,7 +74,7 @@ final class OutputWriter {
         BufferAllocator child = allocator.newChildAllocator("result", 0, Long.MAX_VALUE);
         ArrowReader reader = (ArrowReader) rows.arrowExportStream(child, limits.batchRows());
         ResultOutput output = new ResultOutput(file, limits.inlineBytesMax(parts))) {
-      long count = copy(reader, child, output, stop);
+      long count = copy(reader, child, output, bytesMax, stop);
       List<OutputFile> files =
           output.isInFile()
               ? List.of(
@@ -83,7 +89,7 @@ final class OutputWriter {
   }
 
   private static long copy(
-      ArrowReader reader, BufferAllocator memory, ResultOutput output, TaskStop stop)
+      ArrowReader reader, BufferAllocator memory, ResultOutput output, long bytesMax, TaskStop stop)
       throws IOException {
     VectorSchemaRoot batch = reader.getVectorSchemaRoot();
     long count = 0;
@@ -91,7 +97,7 @@ final class OutputWriter {
         ArrowStreamWriter writer =
             new ArrowStreamWriter(written, reader, Channels.newChannel(output))) {
       writer.start();
-      while (stop.reason().isEmpty() && reader.loadNextBatch()) {
+      while (stop.reason().isEmpty() && output.bytes() <= bytesMax && reader.loadNextBatch()) {
         ArrowBatches.cut(
             batch,
             BATCH_BYTES_MAX,

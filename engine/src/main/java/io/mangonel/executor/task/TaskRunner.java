@@ -354,6 +354,7 @@ public final class TaskRunner {
                 id,
                 TermsCheck.bounded(select, TaskTerms.of(plan)),
                 plan.tasks(),
+                TaskTerms.of(plan).resultBytes(),
                 stop);
         case StageOutput.Write write when write.target().inStore() ->
             writer.writeFiles(

@@ -202,10 +202,9 @@ record ObjectChanges(AccessNames names, Access access, BiConsumer<String, Access
 
   Rights createSecret(AccessStatement.CreateSecret create) {
     Privileges user = access.privileges();
-    if (!create.scopes().isEmpty()
-        || create.options().containsKey("endpoint")
-        || create.options().containsKey("oauth2_server_uri")) {
-      user.requireAdmin("create a secret for an object store, or one that names a server");
+    if (!create.scopes().isEmpty() || create.options().containsKey("oauth2_server_uri")) {
+
+      user.requireAdmin("create a secret for an object store, or one that names a token server");
     }
     // A secret without a scope is a user's identity at a catalogue.
     boolean personal =

@@ -19,6 +19,7 @@ import io.mangonel.planner.stage.StagePlanCodec;
 import io.mangonel.planner.stage.WriteTarget;
 import io.mangonel.planner.text.Confidential;
 import io.mangonel.rights.Access;
+import io.mangonel.rights.Asker;
 import io.mangonel.scheduler.insight.SchedulerMetrics;
 import io.mangonel.scheduler.limits.ShellLimits;
 import io.mangonel.scheduler.loop.EventQueue;
@@ -56,6 +57,7 @@ public final class Planning implements AutoCloseable {
   private final BooleanSupplier parted;
   private final BooleanSupplier mixed;
   private final ThreadPoolExecutor threads;
+  private final PlanningTurns turns = new PlanningTurns();
   private volatile @Nullable Seen seen;
   private int slowStatements;
 
@@ -200,8 +202,7 @@ public final class Planning implements AutoCloseable {
 
   private Outcome measured(Statement statement, ClusterSize size) {
     PlanRequest planRequest = planRequest(statement, size);
-    return onPlannerThread(
-        planRequest.sql(), () -> new Outcome.Planned(forAllVersions(planRequest)));
+    return inTurn(planRequest, () -> new Outcome.Planned(forAllVersions(planRequest)));
   }
 
   /** While a server of an older version is alive, files are read as that version reads them. */
@@ -229,8 +230,8 @@ public final class Planning implements AutoCloseable {
    */
   public Outcome parameterTypes(Statement statement) {
     PlanRequest planRequest = planRequest(statement, new ClusterSize(1, 1));
-    return onPlannerThread(
-        planRequest.sql(), () -> new Outcome.ParameterTypes(planner.parameterTypes(planRequest)));
+    return inTurn(
+        planRequest, () -> new Outcome.ParameterTypes(planner.parameterTypes(planRequest)));
   }
 
   private PlanRequest planRequest(Statement statement, ClusterSize size) {
@@ -248,6 +249,27 @@ public final class Planning implements AutoCloseable {
         request.submittedAtMs(),
         parted.getAsBoolean(),
         statement.access());
+  }
+
+  private Outcome inTurn(PlanRequest request, Supplier<Outcome> step) {
+    Asker user = request.access().asker();
+    if (user.standing() != Asker.Standing.RESTRICTED) {
+      return onPlannerThread(request.sql(), step);
+    }
+    try {
+      if (!turns.begin(user.name(), ShellLimits.PLANNING_DEADLINE_MS)) {
+        return new Outcome.Overloaded(
+            "too many of your statements wait to be planned; try again later");
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return new Outcome.Overloaded("the scheduler is shutting down");
+    }
+    try {
+      return onPlannerThread(request.sql(), step);
+    } finally {
+      turns.end(user.name());
+    }
   }
 
   private Outcome onPlannerThread(String sql, Supplier<Outcome> step) {

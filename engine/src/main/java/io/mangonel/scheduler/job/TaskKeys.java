@@ -4,6 +4,7 @@ import com.google.common.base.Suppliers;
 import io.mangonel.core.Bytes;
 import io.mangonel.core.record.JobRequest;
 import io.mangonel.core.task.TaskAttemptId;
+import io.mangonel.objectstore.ObjectUrl;
 import io.mangonel.objectstore.ScopedKeys;
 import io.mangonel.planner.stage.KeyedStage;
 import io.mangonel.planner.stage.StageInput;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Finds the credentials of a task at its launch, so that no stored job holds any. */
@@ -62,6 +64,10 @@ public final class TaskKeys {
     }
     List<String> secrets = TaskTerms.of(stage).secrets();
     if (!secrets.isEmpty()) {
+      List<String> lent = keys.stream().map(ScopedKeys::scope).toList();
+      // As in planning, no secret takes the place of vended credentials.
+      Predicate<ScopedKeys> free =
+          own -> lent.stream().noneMatch(scope -> ObjectUrl.covers(scope, own.scope()));
       Access access = statements.apply(request).access();
       for (String name : secrets) {
         keys.addAll(
@@ -72,7 +78,10 @@ public final class TaskKeys {
                     () ->
                         new DeniedException(
                             "secret " + name + " was dropped while the statement ran"))
-                .keys(access.key()));
+                .keys(access.key())
+                .stream()
+                .filter(free)
+                .toList());
       }
     }
     return keys;
