@@ -25,6 +25,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SettingsTest {
   private static final Set<String> WITHOUT_DEFAULT =
       Set.of(
+          "attach",
+          "pg-port",
           "audit-log",
           "oidc-admin-group",
           "oidc-audience",
