@@ -179,9 +179,10 @@ class DeltaReadTest {
     lake.assertRefused(count.formatted("version = 7"), "version 7");
   }
 
-  @Test
-  void aCheckpointIsReadAndTruncatedBoundsLoseNoRow() throws Exception {
-    var log = Log.of("checkpoint");
+  @ParameterizedTest
+  @ValueSource(strings = {"stats", "stats_parsed"})
+  void aCheckpointIsReadAndTruncatedBoundsLoseNoRow(String form) throws Exception {
+    var log = Log.of(form);
     String bounds = "'minValues':{%1$s},'maxValues':{%1$s}";
     String row = "SELECT 'abcdef' AS s, TIMESTAMPTZ '2020-01-01 00:00:00.000999Z' AS t";
     log.commit(
@@ -205,6 +206,19 @@ class DeltaReadTest {
             "",
             "'k':'2'",
             bounds.formatted("'s':'a0','t':'2019-01-01T00:00:00.000Z'")));
+    if (form.equals("stats_parsed")) {
+      log.commit(
+          0,
+          Files.readAllLines(log.file(0, "json")).stream()
+              .map(
+                  line ->
+                      line.contains("stats")
+                          ? line.replace("\\", "")
+                              .replace("stats\":\"", "stats_parsed\":")
+                              .replace("}\"}}", "}}}")
+                          : line)
+              .toArray(String[]::new));
+    }
     lake.duckDb.execute(
         "COPY (FROM '%s') TO '%s'"
             .formatted(log.file(0, "json"), log.file(1, "checkpoint.parquet")));
@@ -213,10 +227,10 @@ class DeltaReadTest {
     Files.delete(log.root.resolve("gone"));
     for (String condition :
         List.of("k < 2", "s > 'abcd'", "s LIKE 'abcd%'", "t > '2020-01-01 00:00:00.0005Z'")) {
-      assertThat(lake.rows("SELECT k FROM delta_scan('checkpoint') WHERE " + condition))
+      assertThat(lake.rows("SELECT k FROM delta_scan('" + form + "') WHERE " + condition))
           .containsExactly("[1]");
     }
-    lake.assertRefused("FROM delta_scan('checkpoint')", "has expired");
+    lake.assertRefused("FROM delta_scan('" + form + "')", "has expired");
   }
 
   @Test

@@ -24,6 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.apache.iceberg.Snapshot;
+import org.apache.iceberg.expressions.Expressions;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -153,6 +154,10 @@ class IcebergCatalogTest {
         "GRANT SELECT ON part TO ann",
         "CREATE POLICY low ON part TO ann USING (id = 1)");
     answers("ann", "FROM part WHERE if(id = 2, error('seen'), true)", "1");
+    refuses(
+        ADMIN,
+        "FROM lake.sales.orders WHERE EXISTS (FROM range(1) orders(id) WHERE sales.orders.id = 1)",
+        "give this table an alias");
     refuses(ADMIN, "FROM lake.sales.missing", "has no table sales.missing");
     refuses(
         ADMIN, "FROM lake.sales.orders, information_schema.tables", "cannot read tables as well");
@@ -268,10 +273,33 @@ class IcebergCatalogTest {
           refuses("ann", sql, reason);
         });
     catalog.onLoad = answer -> answer.putObject("config").put("s3.remote-signing-enabled", "true");
-    refuses("ann", sql, "remote signing");
+    refuses(ADMIN, sql, "remote signing");
+    catalog.onLoad = _ -> {};
+    refuses("ann", sql, "permission denied");
+    // All files are cached by now.
+    catalog.onLoad =
+        answer -> {
+          vend(answer);
+          answer.withObject("/storage-credentials/0/config").put("s3.secret-access-key", "other");
+        };
+    refuses("ann", sql, "1.parquet");
     assertThat(bucket.relay().requests())
         .noneMatch(request -> request.head().contains("Credential=cluster"));
     assertThat(cluster.stored()).doesNotContain(TestBucket.KEYS.secret());
+  }
+
+  @Test
+  void twoSpellingsAreOneSnapshotAndAGrantOpensNoNamesake() throws Exception {
+    IcebergWriter table = remote("twice");
+    answers("ann", "SELECT 1", "1"); // A scheduler that has missed a change of rights plans twice.
+    catalog.onLoad =
+        answer -> {
+          vend(answer);
+          table.table().newDelete().deleteFromRowFilter(Expressions.alwaysTrue()).commit();
+        };
+    answers("ann", "SELECT count(*) FROM lake.remote.twice a, LAKE.remote.Twice b", "81");
+    catalog.add(table, "remote", "TWICE");
+    refuses("ann", "FROM lake.remote.TWICE", "several spellings");
   }
 
   @Test

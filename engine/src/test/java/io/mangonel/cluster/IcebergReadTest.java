@@ -2,22 +2,31 @@ package io.mangonel.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.mangonel.planner.PlanRequest;
+import io.mangonel.planner.Planner;
+import io.mangonel.planner.database.Json;
 import io.mangonel.planner.iceberg.IcebergWriter;
 import io.mangonel.planner.iceberg.RandomIceberg;
+import io.mangonel.planner.names.Definitions;
+import io.mangonel.rights.Access;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.DataFiles;
 import org.apache.iceberg.DeleteFile;
 import org.apache.iceberg.PartitionSpec;
 import org.apache.iceberg.Snapshot;
+import org.apache.iceberg.TableMetadataParser;
 import org.apache.iceberg.TableProperties;
 import org.apache.iceberg.expressions.Expressions;
 import org.apache.iceberg.expressions.Literal;
@@ -248,6 +257,49 @@ class IcebergReadTest {
   }
 
   @Test
+  void theNullCountsOfAnOldArrowDecideNothing() throws Exception {
+    var writer = create("arrow", 2, "c string");
+    Path file =
+        writer.local(
+            writer.append("SELECT if(n < 2, 'xyz', NULL) AS c FROM range(5) t(n)").location());
+    String arrow = "parquet-cpp-arrow version 4.0.1";
+    Files.writeString(
+        file,
+        Files.readString(file, StandardCharsets.ISO_8859_1)
+            .replace("xyz\u0016\u0006", "xyz\u0016\0")
+            .replaceFirst("(?=DuckDB version).{" + arrow.length() + "}", arrow),
+        StandardCharsets.ISO_8859_1);
+    assertThat(lake.rows("SELECT count(c), min(coalesce(c, 'none')) FROM " + writer.scan("")))
+        .containsExactly("[2, none]");
+  }
+
+  @Test
+  void aTimeWhoseSnapshotLeftTheLogIsRefusedAndNowIsTheSubmit() throws Exception {
+    var writer = create("gap", 2, "id int");
+    for (int id = 0; id < 3; id++) {
+      writer.append("SELECT " + id + " AS id");
+    }
+    var json = (ObjectNode) Json.parse(TableMetadataParser.toJson(writer.current()));
+    json.withArrayProperty("snapshots").remove(1);
+    json.withArrayProperty("snapshot-log").remove(1);
+    Files.writeString(writer.local(writer.current().metadataFileLocation()), json.toString());
+    try (var planner = Planner.open(List.of(lake.data))) {
+      var request =
+          new PlanRequest(
+              "FROM " + writer.scan(", snapshot_from_timestamp = now()"),
+              new TreeMap<>(),
+              Definitions.of(List.of()),
+              "/",
+              1,
+              1,
+              writer.current().snapshots().get(1).timestampMillis(),
+              true,
+              Access.OPEN);
+      assertThat(planner.plan(request).toString()).contains("that snapshot has expired");
+    }
+  }
+
+  @Test
   void prunedFilesAreNeverOpened() throws Exception {
     var writer = create("pruned", 3, "id long", "t timestamptz");
     writer.table().updateSpec().addField(Expressions.day("t")).commit();
@@ -340,6 +392,9 @@ class IcebergReadTest {
           .commit();
       lake.assertRefused("FROM " + writer.scan(""), file.getValue());
     }
+    var rounded = create("rounded", 2, "t timestamp");
+    rounded.append("SELECT '2020-12-31 23:59:59.9999999'::TIMESTAMP_NS AS t");
+    lake.assertRefused("FROM " + rounded.scan(""), "stored as TIMESTAMP_NS");
     var narrowed = create("narrowed", 2, "x float");
     narrowed.append("SELECT 0.1::DOUBLE AS x");
     lake.assertRefused("FROM " + narrowed.scan(""), "stored as DOUBLE");

@@ -3,6 +3,7 @@ package io.mangonel.planner.bind;
 import io.mangonel.planner.database.Errors;
 import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.database.RejectedException;
+import io.mangonel.planner.iceberg.IcebergTable;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.names.DefinitionSet;
 import io.mangonel.planner.names.FileReference;
@@ -18,6 +19,7 @@ import io.mangonel.planner.source.ShadowTables.Shadow;
 import io.mangonel.planner.table.TableException;
 import io.mangonel.planner.text.TextEdits;
 import io.mangonel.planner.text.TextEdits.Range;
+import io.mangonel.planner.text.Token;
 import io.mangonel.planner.text.Tokens;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -47,6 +49,7 @@ final class Rewriting {
 
   private final Map<String, Shadow> used;
   private final Map<FileCall, String> reports;
+  private final Map<String, IcebergTable> seen;
   private final boolean looks;
 
   Rewriting(
@@ -63,6 +66,7 @@ final class Rewriting {
     this.here = here;
     this.context = context;
     this.reports = new HashMap<>();
+    this.seen = new HashMap<>();
     this.connection = connection;
     this.definitions = definitions;
     this.retired = retired;
@@ -73,6 +77,7 @@ final class Rewriting {
     this.here = shared.here;
     this.context = shared.context;
     this.reports = shared.reports;
+    this.seen = shared.seen;
     this.connection = shared.connection;
     this.definitions = shared.definitions;
     this.retired = shared.retired;
@@ -215,7 +220,17 @@ final class Rewriting {
           name.range().end(),
           table + (name.alias() ? "" : " AS " + Sql.identifier(name.parts().getLast())));
       if (!name.alias()) {
-        qualifiers.addAll(name.qualifiers(Tokens.of(edits.original())));
+        List<Token> tokens = Tokens.of(edits.original());
+        List<Range> own = name.qualifiers(tokens);
+        // Without its qualifier, a column could be bound to the other relation.
+        if (!own.isEmpty() && name.hasNamesake(parsed, tokens)) {
+          throw new RejectedException(
+              "the statement has another \""
+                  + name.parts().getLast()
+                  + "\": give this table an alias, and qualify its columns with that",
+              name.range());
+        }
+        qualifiers.addAll(own);
       }
     }
     for (Range range : qualifiers) {
@@ -232,11 +247,11 @@ final class Rewriting {
     TableOpener opener = here.opener.get();
     try {
       if (!call.function().endsWith("_scan")) {
-        return "(" + reports.computeIfAbsent(call, _ -> opener.report(call, context)) + ")";
+        return "(" + reports.computeIfAbsent(call, _ -> opener.report(call, context, seen)) + ")";
       }
       Shadow shadow = resolved.get(call);
       if (shadow == null) {
-        shadow = opener.shadows.resolve(call, opener.snapshot(call, context), retired);
+        shadow = opener.shadows.resolve(call, opener.snapshot(call, context, seen), retired);
         resolved.put(call, shadow);
       }
       used.put(shadow.source().name(), shadow);

@@ -27,6 +27,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /** Finds the snapshot that a statement means by a path or a name. It is thread-safe. */
@@ -62,11 +63,13 @@ public final class TableOpener {
     return catalogs;
   }
 
-  TableSnapshot snapshot(FileCall call, StatementContext context) {
+  TableSnapshot snapshot(FileCall call, StatementContext context, Map<String, IcebergTable> seen) {
     try {
       if (call.function().equals(ICEBERG)) {
         TableOptions options = icebergOptions(call, context);
-        return chosen(iceberg(call, options, context), options);
+        return chosen(
+            iceberg(call, options, context).asFirstSeen(seen, options.get("version").orElse("")),
+            options);
       }
       var options = TableOptions.of(call, List.of("version", "timestamp"), here.database, context);
       options.requireAtMostOne("version", "timestamp");
@@ -87,10 +90,11 @@ public final class TableOpener {
   }
 
   /** Returns the query for a call of {@code iceberg_snapshots} or {@code iceberg_metadata}. */
-  String report(FileCall call, StatementContext context) {
+  String report(FileCall call, StatementContext context, Map<String, IcebergTable> seen) {
     try {
       TableOptions options = icebergOptions(call, context);
-      IcebergTable table = iceberg(call, options, context);
+      IcebergTable table =
+          iceberg(call, options, context).asFirstSeen(seen, options.get("version").orElse(""));
       return call.function().equals("iceberg_snapshots")
           ? table.snapshotsSql()
           : chosen(table, options).entriesSql();
@@ -121,7 +125,14 @@ public final class TableOpener {
     if (name.size() > 1) {
       var attachment =
           Attachment.parse(context.definitions().attached(path).orElseThrow().createSql());
-      LoadedTable table = catalogs.of(attachment, context.access()).find(name.get(1), name.get(2));
+      LoadedTable table =
+          catalogs
+              .of(attachment, context.access())
+              .find(name.get(1), name.get(2), !context.access().privileges().isAdmin());
+      if (table.lacksKeys()) {
+        // The catalogue may have withheld them from this user.
+        context.access().outsideFilesOf(name).accept(table.location());
+      }
       directories.stores().add(table.keys());
       return table.open(
           storage(

@@ -71,6 +71,10 @@ record TableOptions(Map<String, String> values) {
     }
     try (PlanningConnection connection = database.connect()) {
       connection.apply(context.settings());
+      connection.execute(SubmitTime.statement(context.submittedAtMs()));
+      for (Scopes.Scope.Step macro : SubmitTime.steps()) {
+        connection.execute(macro.sql().replace("CREATE MACRO main.", "CREATE TEMP MACRO "));
+      }
       var rows = connection.rows("SELECT CAST((" + expression + "\n) AS VARCHAR) LIMIT 2");
       String value = rows.size() == 1 ? rows.getFirst().getFirst() : null;
       if (value == null) {

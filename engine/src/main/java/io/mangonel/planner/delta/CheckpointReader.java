@@ -1,6 +1,7 @@
 package io.mangonel.planner.delta;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Iterators;
 import io.mangonel.input.Copies;
 import io.mangonel.input.CopyCache;
@@ -56,7 +57,16 @@ public record CheckpointReader(PlanningDatabase database, CopyCache cache) {
                                     String.join(" IS NOT NULL OR ", present)))
                         .iterator())
             .iterator();
-    return Iterators.transform(Iterators.concat(windows), Json::parseValid);
+    return Iterators.transform(Iterators.concat(windows), CheckpointReader::action);
+  }
+
+  /** A checkpoint may have the statistics of a file only as a struct. */
+  private static JsonNode action(String json) {
+    JsonNode action = Json.parseValid(json);
+    if (action.path("add") instanceof ObjectNode add && !add.hasNonNull("stats")) {
+      add.set("stats", add.get("stats_parsed"));
+    }
+    return action;
   }
 
   private List<String> column(StoredObject file, UnaryOperator<String> query) {

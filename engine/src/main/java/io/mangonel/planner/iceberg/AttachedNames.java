@@ -14,6 +14,11 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -30,6 +35,9 @@ public record AttachedNames(
   public static final AttachedNames NONE =
       new AttachedNames(Collections.emptySortedMap(), List.of(), List.of());
 
+  /** One catalogue is listed for at most this long. */
+  private static final long LISTING_SECONDS = 20;
+
   private static final Logger LOG = LoggerFactory.getLogger(AttachedNames.class);
 
   /** Asks the catalogues. Each table that is {@code described} takes a request of its own. */
@@ -41,14 +49,26 @@ public record AttachedNames(
     var names = new AttachedNames(new TreeMap<>(), new ArrayList<>(), new ArrayList<>());
     for (Definition attached : definitions.stream().filter(Definition::isAttached).toList()) {
       names.namespaces.put(attached.name(), List.of());
-      try {
-        names.add(
-            attached.name(),
-            clients.get().of(Attachment.parse(attached.createSql()), access),
-            access,
-            described);
-      } catch (IOException | RuntimeException failed) {
-        String why = Throwables.getRootCause(failed).getMessage();
+      Callable<Boolean> listing =
+          () -> {
+            names.add(
+                attached.name(),
+                clients.get().of(Attachment.parse(attached.createSql()), access),
+                access,
+                described);
+            return true;
+          };
+      try (var thread = Executors.newVirtualThreadPerTaskExecutor()) {
+        thread.invokeAny(List.of(listing), LISTING_SECONDS, TimeUnit.SECONDS);
+      } catch (InterruptedException stopped) {
+        Thread.currentThread().interrupt();
+        return NONE;
+      } catch (ExecutionException | TimeoutException failed) {
+        names.tables.removeIf(table -> table.catalog().equals(attached.name()));
+        String why =
+            failed instanceof TimeoutException
+                ? "that takes more than " + LISTING_SECONDS + " s; DESCRIBE shows one table"
+                : Throwables.getRootCause(failed).getMessage();
         LOG.info("the tables of {} are not listed: {}", attached.name(), why);
         names.notices.add("the tables of " + attached.name() + " are not listed: " + why);
       }

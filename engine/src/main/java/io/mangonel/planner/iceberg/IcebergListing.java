@@ -1,6 +1,7 @@
 package io.mangonel.planner.iceberg;
 
 import io.mangonel.input.FilePin;
+import io.mangonel.planner.database.PlannerLimits;
 import io.mangonel.planner.stage.TableField;
 import io.mangonel.planner.stage.TableRead;
 import io.mangonel.planner.table.TableException;
@@ -13,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.iceberg.ContentFile;
@@ -27,6 +29,7 @@ import org.apache.iceberg.Schema;
 import org.apache.iceberg.TableMetadata;
 import org.apache.iceberg.types.Type;
 import org.apache.iceberg.types.TypeUtil;
+import org.apache.iceberg.util.ContentFileUtil;
 import org.apache.iceberg.util.PartitionMap;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +44,8 @@ final class IcebergListing {
   private final IcebergFields fields;
   private final List<FilePin> files = new ArrayList<>();
   private final Map<String, TableRead.Rules> rules = new HashMap<>();
-  private final Map<FilePin, Integer> positions = new LinkedHashMap<>();
+  private final List<TableRead.KeyFile> positions = new ArrayList<>();
+  private final Map<DeleteFile, Integer> named = new IdentityHashMap<>();
   private final Map<List<Integer>, Map<FilePin, TableRead.KeyFile>> keys = new LinkedHashMap<>();
   private final Map<DeleteFile, FilePin> deletePins = new IdentityHashMap<>();
   private final PartitionMap<Integer> partitions;
@@ -65,6 +69,7 @@ final class IcebergListing {
     List<Integer> byPosition = new ArrayList<>();
     TableRead.Bitmap vector = null;
     boolean byKey = false;
+    String location = "";
     for (DeleteFile delete : task.deletes()) {
       FilePin pin = deletePins.computeIfAbsent(delete, this::register);
       if (delete.content() == FileContent.EQUALITY_DELETES) {
@@ -78,7 +83,8 @@ final class IcebergListing {
                 "",
                 delete.recordCount());
       } else {
-        byPosition.add(positions.computeIfAbsent(pin, _ -> positions.size()));
+        location = data.location();
+        Optional.ofNullable(named.get(delete)).ifPresent(byPosition::add);
       }
     }
     if (vector != null && vector.rows() == data.recordCount()) {
@@ -88,10 +94,10 @@ final class IcebergListing {
     var own =
         new TableRead.Rules(
             constants(task),
-            byPosition.isEmpty() ? "" : data.location(),
+            location,
             byPosition,
             vector,
-            byKey ? scope(data) : null);
+            byKey || !location.isEmpty() ? scope(data) : null);
     TableRead.Rules before = rules.put(pin.path(), own);
     if (before != null && !before.equals(own)) {
       throw TableException.unsupported(
@@ -103,6 +109,10 @@ final class IcebergListing {
 
   private FilePin register(DeleteFile delete) {
     FilePin pin = pin(delete);
+    if (deletePins.size() > PlannerLimits.TABLE_FILES_MAX) {
+      throw TableException.unsupported(
+          title, "more than " + PlannerLimits.TABLE_FILES_MAX + " delete files for one statement");
+    }
     if (delete.content() == FileContent.EQUALITY_DELETES) {
       var file = new TableRead.KeyFile(pin, scope(delete));
       var before =
@@ -111,6 +121,17 @@ final class IcebergListing {
       if (before != null && !before.equals(file)) {
         throw TableException.unsupported(title, pin.path() + " in two partitions");
       }
+    } else if (delete.format() != FileFormat.PUFFIN) {
+      boolean single = ContentFileUtil.referencedDataFile(delete) != null;
+      if (single) {
+        named.put(delete, positions.size());
+      }
+      positions.add(
+          new TableRead.KeyFile(
+              pin,
+              new TableRead.KeyScope(
+                  delete.dataSequenceNumber() + 1,
+                  single ? TableRead.KeyScope.NAMED : scope(delete).partition())));
     }
     return pin;
   }
@@ -187,12 +208,6 @@ final class IcebergListing {
         rows,
         rows < snapshot.rows(),
         new TableRead(
-            title,
-            snapshot.identity(),
-            snapshot.fields(),
-            rules,
-            List.copyOf(positions.keySet()),
-            byKey,
-            vending));
+            title, snapshot.identity(), snapshot.fields(), rules, positions, byKey, vending));
   }
 }

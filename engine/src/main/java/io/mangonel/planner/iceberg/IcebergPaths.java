@@ -61,7 +61,7 @@ public final class IcebergPaths {
       parsed.put(file, metadata);
     }
     return new IcebergTable(
-        "'" + path + "'",
+        "'" + path.replaceFirst("/+$", "") + "'",
         metadata,
         new IcebergIo(storage, moved ? metadata.location().replaceFirst("/*$", "/") : ""),
         null);

@@ -6,7 +6,9 @@ import io.mangonel.planner.table.TableException;
 import io.mangonel.planner.table.TableValues;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.Map;
 import java.util.TreeSet;
+import org.apache.iceberg.HistoryEntry;
 import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.SnapshotRef;
 import org.apache.iceberg.TableMetadata;
@@ -32,6 +34,12 @@ public final class IcebergTable {
     this.metadata = metadata;
     this.io = io;
     this.vending = vending;
+  }
+
+  /** Returns the table with the metadata that a statement saw first, however it spells the name. */
+  public IcebergTable asFirstSeen(Map<String, IcebergTable> seen, String version) {
+    return new IcebergTable(
+        name, seen.computeIfAbsent(name + " " + version, _ -> this).metadata, io, vending);
   }
 
   public IcebergSnapshot current() {
@@ -65,18 +73,27 @@ public final class IcebergTable {
 
   /** Returns the snapshot that was current at a time. */
   public IcebergSnapshot atTime(Instant time) {
-    return byId(
-        metadata.snapshotLog().reversed().stream()
-            .filter(entry -> entry.timestampMillis() <= time.toEpochMilli())
-            .findFirst()
-            .orElseThrow(
-                () ->
-                    new TableException(
-                        name
-                            + " has no snapshot for "
-                            + time
-                            + ": the table is younger, or that snapshot has expired"))
-            .snapshotId());
+    Snapshot next = null;
+    for (HistoryEntry entry : metadata.snapshotLog().reversed()) {
+      Snapshot snapshot = metadata.snapshot(entry.snapshotId());
+      if (entry.timestampMillis() <= time.toEpochMilli()) {
+        // Some writers take an expired snapshot out of the middle of the log.
+        if (next != null
+            && snapshot != null
+            && entry.timestampMillis() < time.toEpochMilli()
+            && next.sequenceNumber() > snapshot.sequenceNumber() + 1
+            && (next.parentId() == null || metadata.snapshot(next.parentId()) == null)) {
+          break;
+        }
+        return byId(entry.snapshotId());
+      }
+      next = snapshot;
+    }
+    throw new TableException(
+        name
+            + " has no snapshot for "
+            + time
+            + ": the table is younger, or that snapshot has expired");
   }
 
   private IcebergSnapshot byId(long id) {

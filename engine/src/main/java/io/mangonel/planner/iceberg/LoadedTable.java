@@ -130,6 +130,11 @@ public final class LoadedTable {
     }
   }
 
+  /** Returns whether the catalogue was asked for credentials for objects, and gave none. */
+  public boolean lacksKeys() {
+    return attachment.vended() && keys.isEmpty() && ObjectUrl.isUrl(location());
+  }
+
   private TableMetadata metadata() {
     return TableMetadataParser.fromJson(
         answer.path("metadata-location").textValue(), answer.path("metadata"));
@@ -151,9 +156,7 @@ public final class LoadedTable {
     if (config.getOrDefault("scan-planning-mode", "").equalsIgnoreCase("server")) {
       throw TableException.unsupported(title(), "scan planning by the server");
     }
-    if (attachment.vended()
-        && keys.isEmpty()
-        && ObjectUrl.isUrl(location())
+    if (lacksKeys()
         && (Boolean.parseBoolean(config.get("s3.remote-signing-enabled"))
             || config.containsKey("gcs.oauth2.token")
             || !answer.path("storage-credentials").isEmpty())) {

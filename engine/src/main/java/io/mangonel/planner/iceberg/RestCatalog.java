@@ -77,30 +77,35 @@ public final class RestCatalog {
    * Loads a table whose name may be written in another case, and whose namespace has dots for
    * levels.
    */
-  public LoadedTable find(String namespace, String table) throws IOException {
+  public LoadedTable find(String namespace, String table, boolean unique) throws IOException {
     Optional<LoadedTable> exact = load(List.of(namespace.split("\\.", -1)), table, true);
-    if (exact.isPresent()) {
+    // Grants ignore case, so one for this name could have been meant for its namesake.
+    if (exact.isPresent() && !unique) {
       return exact.get();
     }
-    List<LoadedTable> found = new ArrayList<>();
+    List<Map.Entry<List<String>, String>> found = new ArrayList<>();
     for (List<String> levels :
         namespaces(name -> namespace.regionMatches(true, 0, name, 0, name.length()))) {
       if (String.join(".", levels).equalsIgnoreCase(namespace)) {
         for (String name : tables(levels).stream().filter(table::equalsIgnoreCase).toList()) {
-          load(levels, name, true).ifPresent(found::add);
+          found.add(Map.entry(levels, name));
         }
       }
     }
-    if (found.size() != 1) {
+    Optional<LoadedTable> chosen =
+        exact.isEmpty() && found.size() == 1
+            ? load(found.getFirst().getKey(), found.getFirst().getValue(), true)
+            : exact;
+    if (found.size() > 1 || chosen.isEmpty()) {
       throw new TableException(
           "the catalogue %s has %s %s.%s; SHOW ALL TABLES lists the names"
               .formatted(
                   attachment.name(),
-                  found.isEmpty() ? "no table" : "several spellings of",
+                  found.size() < 2 ? "no table" : "several spellings of",
                   namespace,
                   table));
     }
-    return found.getFirst();
+    return chosen.get();
   }
 
   /**

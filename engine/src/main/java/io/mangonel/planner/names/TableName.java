@@ -65,6 +65,22 @@ public record TableName(List<String> parts, Range range, boolean alias, @Nullabl
         parts.getFirst(), String.join(".", parts.subList(1, parts.size() - 1)), parts.getLast());
   }
 
+  /** Returns whether another relation in the statement may have this table's last name. */
+  public boolean hasNamesake(ParsedStatement statement, List<Token> tokens) {
+    String name = parts.getLast();
+    for (int i = 1; i < tokens.size(); i++) {
+      Token token = tokens.get(i);
+      boolean qualifies = i + 1 < tokens.size() && tokens.get(i + 1).isSymbol('.');
+      if (token.value().equalsIgnoreCase(name)
+          && !qualifies
+          && statement.names().stream()
+              .noneMatch(other -> other.range.end() == token.end() && other.parts.equals(parts))) {
+        return true;
+      }
+    }
+    return statement.files().stream().anyMatch(file -> file.defaultAlias().equalsIgnoreCase(name));
+  }
+
   /** Returns what stands in front of this table's name in references to its columns. */
   public List<Range> qualifiers(List<Token> tokens) {
     List<Range> found = new ArrayList<>();

@@ -5,6 +5,7 @@ import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.source.FileListing.Stamp;
 import io.mangonel.planner.stage.FilePlaces;
 import io.mangonel.planner.stage.StageInput;
+import io.mangonel.planner.table.TableFiles;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
@@ -15,7 +16,6 @@ import java.util.stream.Collectors;
  * optimises by that count when a call has one file, as that of a task may.
  */
 final class OldWriters {
-  private static final String CREATED_BY = "^parquet-cpp(-arrow)? version [0-5][.]";
 
   private OldWriters() {}
 
@@ -42,7 +42,8 @@ final class OldWriters {
     }
     String old =
         "SELECT 1 FROM parquet_file_metadata(%s) WHERE regexp_matches(created_by, '%s') LIMIT 1"
-            .formatted(FileCall.list(files.stream().map(Stamp::path).toList()), CREATED_BY);
+            .formatted(
+                FileCall.list(files.stream().map(Stamp::path).toList()), TableFiles.OLD_ARROW);
     return connection.rows(old).isEmpty() ? "" : ", column_statistics = MAP {" + unknown + "}";
   }
 }

@@ -59,15 +59,24 @@ public final class SnapshotShadows {
 
   private record Question(String snapshot, RowFilter filter) {}
 
+  /** A listing with the files outside the table's directory that were needed for it. */
+  private record Known(Listing listing, List<String> foreign) {
+    long weight() {
+      TableRead read = listing.read();
+      return read.keys().stream().mapToLong(keys -> keys.files().size()).sum()
+          + read.positions().size()
+          + read.fields().size()
+          + listing.files().size();
+    }
+  }
+
   private final ShadowTables shadows;
   private final PlanningDatabase database;
   private final CopyCache cache;
   private final TableCache layouts = new TableCache();
-  private final LruCache<Question, Listing> listings =
+  private final LruCache<Question, Known> listings =
       new LruCache<>(
-          PlannerLimits.CACHE_ENTRIES_MAX,
-          2L * PlannerLimits.TABLE_FILES_MAX,
-          listing -> (long) listing.files().size() + listing.read().fields().size());
+          PlannerLimits.CACHE_ENTRIES_MAX, 2L * PlannerLimits.TABLE_FILES_MAX, Known::weight);
 
   public SnapshotShadows(ShadowTables shadows, PlanningDatabase database, CopyCache cache) {
     this.shadows = shadows;
@@ -150,19 +159,36 @@ public final class SnapshotShadows {
 
   private Listing listing(TableSnapshot snapshot, RowFilter filter) {
     var question = new Question(snapshot.identity(), filter);
-    Listing listing =
+    Known known =
         listings
             .get(question)
-            .orElseGet(() -> snapshot.list(filter, PlannerLimits.TABLE_FILES_MAX + 1));
+            .orElseGet(
+                () ->
+                    new Known(
+                        snapshot.list(filter, PlannerLimits.TABLE_FILES_MAX + 1),
+                        snapshot.storage().foreign()));
+    try {
+      known.foreign.forEach(snapshot.storage()::locate);
+    } catch (DeniedException refused) {
+      throw new TableException(refused.text());
+    }
+    Listing listing = known.listing;
     if (listing.files().size() > PlannerLimits.TABLE_FILES_MAX) {
       throw new TableException(
           "the statement reads more than %s files of %s: filter by its partitions, or compact it"
               .formatted(PlannerLimits.TABLE_FILES_MAX, listing.read().title()));
     }
-    if (!snapshot.storage().leftRoot()) {
-      listings.put(question, listing);
-    }
+    listings.put(question, known);
     return listing;
+  }
+
+  /**
+   * Asks the store about one file, because caches would serve a user whose credentials it refuses.
+   */
+  private static void probe(Shadow shadow, Listing listing) throws IOException {
+    if (!listing.files().isEmpty() && listing.files().getFirst().needsCopy()) {
+      snapshot(shadow).storage().require(listing.files().getFirst().path());
+    }
   }
 
   /**
@@ -179,6 +205,7 @@ public final class SnapshotShadows {
     Map<FilePin, Footer> footers;
     try (PlanningConnection builder = database.connect();
         var copies = new Copies(cache)) {
+      probe(shadow, listing);
       footers =
           footers(
               builder,
@@ -284,6 +311,7 @@ public final class SnapshotShadows {
     Listing listing = listing(snapshot(shadow), RowFilter.EVERYTHING);
     TableRead table = listing.read();
     try {
+      probe(shadow, listing);
       files.open(listing.files());
       files.fetch(table, listing.files(), table.fields());
       return sql.select(
@@ -327,7 +355,8 @@ public final class SnapshotShadows {
                 copies,
                 new TableSource(name, "", "", source.columns(), List.of(), statistics),
                 whole,
-                wanted);
+                wanted,
+                listing.pruned());
       } catch (IOException | SQLException | TableException | DeniedException failed) {
         LOG.debug("{} is planned without a sample: {}", name, failed.getMessage());
       }
@@ -357,7 +386,8 @@ public final class SnapshotShadows {
       Copies copies,
       TableSource source,
       Listing whole,
-      Set<String> wanted)
+      Set<String> wanted,
+      boolean pruned)
       throws IOException, SQLException {
     String table = ShadowTables.qualified(source.name());
     var sample = new TableSample(builder, table);
@@ -405,11 +435,13 @@ public final class SnapshotShadows {
                         pieces)),
         PlannerLimits.SAMPLE_TIMEOUT_SECONDS);
     // The ranges of some files are no bounds of the table.
+    List<FilePin> bounding = whole.files().size() < OPENED_FILES_MAX ? whole.files() : List.of();
     return new TableStatistics(
         rows,
         sample.statistics(
             columns,
-            footers.size() == whole.files().size() ? List.copyOf(footers.values()) : List.of(),
+            List.copyOf(
+                footers(builder, files, whole.read(), pruned ? List.of() : bounding).values()),
             rows));
   }
 

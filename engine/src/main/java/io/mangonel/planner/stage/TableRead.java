@@ -20,7 +20,7 @@ public record TableRead(
     String identity,
     List<TableField> fields,
     Map<String, Rules> rules,
-    List<FilePin> positions,
+    List<KeyFile> positions,
     List<DeletedKeys> keys,
     @Nullable Vending vending) {
 
@@ -29,8 +29,9 @@ public record TableRead(
    *
    * @param constants its partition values as text, by field id
    * @param location its name in position delete files; empty if none applies
-   * @param positions indexes into {@link TableRead#positions}
-   * @param scope null if no equality deletes apply
+   * @param positions indexes into {@link TableRead#positions} of the files that are for this one
+   *     alone
+   * @param scope null if no delete files apply
    */
   public record Rules(
       Map<Integer, @Nullable String> constants,
@@ -41,7 +42,7 @@ public record TableRead(
     public static final Rules NONE = new Rules(new TreeMap<>(), "", List.of(), null, null);
 
     public boolean deletesRows() {
-      return !positions.isEmpty() || bitmap != null || scope != null;
+      return bitmap != null || scope != null;
     }
   }
 
@@ -55,12 +56,15 @@ public record TableRead(
   public record Bitmap(@Nullable FilePin file, long offset, int bytes, String inline, long rows) {}
 
   /**
-   * Equality deletes apply to the data files of their partition that have a lower sequence number.
+   * Delete files apply to the data files of their partition that have a lower sequence number.
    *
    * @param partition a number for the partition and its spec, or {@link #EVERYWHERE}
    */
   public record KeyScope(long sequence, int partition) {
     public static final int EVERYWHERE = -1;
+
+    /** The partition of a position delete file that the rules of its only data file name. */
+    public static final int NAMED = -2;
 
     public boolean covers(KeyScope data) {
       return sequence > data.sequence && (partition == EVERYWHERE || partition == data.partition);
@@ -74,7 +78,10 @@ public record TableRead(
    */
   public record DeletedKeys(List<TableField> fields, List<KeyFile> files) {}
 
-  /** An equality delete file. */
+  /**
+   * A delete file. Position deletes apply within their commit, so they have the next sequence
+   * number.
+   */
   public record KeyFile(FilePin file, KeyScope scope) {}
 
   /**

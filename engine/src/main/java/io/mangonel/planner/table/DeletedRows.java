@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
@@ -114,20 +115,28 @@ record DeletedRows(TableFiles files, TableRead table) {
 
   private void byPosition(List<FilePin> data, TableFiles.RowConsumer mark)
       throws IOException, SQLException {
-    Map<FilePin, Integer> deletes = new LinkedHashMap<>();
+    Map<FilePin, Long> deletes = new LinkedHashMap<>();
+    List<TableRead.KeyFile> wide =
+        table.positions().stream()
+            .filter(file -> file.scope().partition() != TableRead.KeyScope.NAMED)
+            .toList();
     List<String> targets = new ArrayList<>();
     for (int i = 0; i < data.size(); i++) {
       TableRead.Rules rules = table.rulesOf(data.get(i));
-      rules.positions().forEach(index -> deletes.put(table.positions().get(index), index));
-      targets.add(
-          "(%s, %s, '%s'::BIGINT[])"
-              .formatted(i, Sql.literal(rules.location()), rules.positions()));
+      TableRead.KeyScope scope = rules.scope();
+      if (scope != null && !rules.location().isEmpty()) {
+        Stream.concat(
+                rules.positions().stream().map(table.positions()::get),
+                wide.stream().filter(file -> file.scope().covers(scope)))
+            .forEach(file -> deletes.put(file.file(), file.scope().sequence()));
+        targets.add("(%s, %s, %s)".formatted(i, Sql.literal(rules.location()), scope.sequence()));
+      }
     }
     if (!deletes.isEmpty()) {
       files.queries.forEachRow(
           """
-          SELECT t.n, d.pos FROM (%s) d(place, n, path, pos)
-          JOIN (VALUES %s) t(n, path, deletes) ON d.path = t.path AND list_contains(t.deletes, d.n)"""
+          SELECT t.n, d.pos FROM (%s) d(place, seq, path, pos)
+          JOIN (VALUES %s) t(n, path, seq) ON d.path = t.path AND d.seq > t.seq"""
               .formatted(
                   deleteFiles(
                       List.copyOf(deletes.keySet()),

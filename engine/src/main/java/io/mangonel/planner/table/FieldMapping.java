@@ -176,7 +176,7 @@ record FieldMapping(
     }
     // Files count time from 1970 in UTC whatever their annotation; a cast would use the session's
     // zone.
-    if ((from.startsWith("TIMESTAMP") || from.equals(StoredField.INT96))
+    if (List.of("TIMESTAMP", "TIMESTAMP_MS", TableValues.ZONED, StoredField.INT96).contains(from)
         && (to.equals("TIMESTAMP") || to.equals(TableValues.ZONED))) {
       return "system.main.make_timestamp%s(system.main.epoch_us(%s))"
           .formatted(to.equals("TIMESTAMP") ? "" : "tz", value);

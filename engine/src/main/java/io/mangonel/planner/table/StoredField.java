@@ -12,8 +12,14 @@ import org.jspecify.annotations.Nullable;
  * A field of a Parquet file as DuckDB reads it, without the groups that only wrap lists and maps.
  *
  * @param type as that of a {@link TableField}
+ * @param miscounted whether its writer is known to have stored wrong counts of NULLs
  */
-record StoredField(@Nullable Integer id, String name, String type, List<StoredField> children) {
+record StoredField(
+    @Nullable Integer id,
+    String name,
+    String type,
+    List<StoredField> children,
+    boolean miscounted) {
   /** DuckDB reads this old type of timestamps in microseconds. */
   static final String INT96 = "INT96";
 
@@ -29,6 +35,14 @@ record StoredField(@Nullable Integer id, String name, String type, List<StoredFi
       String type,
       boolean int96,
       List<Element> children) {}
+
+  private StoredField(@Nullable Integer id, String name, String type, List<StoredField> children) {
+    this(id, name, type, children, false);
+  }
+
+  StoredField ofOldArrow() {
+    return new StoredField(id, name, type, children, type.equals("VARCHAR") || type.equals("BLOB"));
+  }
 
   static List<StoredField> columns(String schema) {
     return fields(element(Json.parseValid(schema).iterator()));

@@ -29,6 +29,9 @@ import java.util.stream.Stream;
 
 /** The data and delete files of tables that one task, or one look of the planner, has opened. */
 public final class TableFiles {
+  /** Matches the writers that counted no NULLs in dictionary columns. */
+  public static final String OLD_ARROW = "^parquet-cpp(-arrow)? version [0-5][.]";
+
   private static final int FILES_AT_ONCE = 256;
 
   /** Runs queries on DuckDB. */
@@ -85,10 +88,18 @@ public final class TableFiles {
     }
     Map<String, List<StoredField>> shared = new HashMap<>();
     for (List<FilePin> batch : Lists.partition(unknown, FILES_AT_ONCE)) {
+      var old =
+          ask(
+              batch,
+              "parquet_file_metadata",
+              "count(*) FILTER (regexp_matches(created_by, '" + OLD_ARROW + "'))");
       ask(batch, "parquet_schema", StoredField.SCHEMA)
           .forEach(
               (file, schema) -> {
                 List<StoredField> layout = shared.computeIfAbsent(schema, StoredField::columns);
+                if (!"0".equals(old.get(file))) {
+                  layout = layout.stream().map(StoredField::ofOldArrow).toList();
+                }
                 layouts.put(file, layout);
                 cache.layouts.put(file, layout);
               });
@@ -173,9 +184,15 @@ public final class TableFiles {
    * Returns the call that reads files of one layout. Its aliases keep DuckDB's own columns visible.
    */
   String from(List<FilePin> alike) {
-    return "system.main.read_parquet(%s, hive_partitioning = false, can_have_nan = true) AS f(%s)"
+    String untrusted =
+        layout(alike.getFirst()).stream()
+            .filter(StoredField::miscounted)
+            .map(field -> Sql.literal(field.name()) + ": MAP {}")
+            .collect(Collectors.joining(", "));
+    return "system.main.read_parquet(%s, hive_partitioning = false, can_have_nan = true%s) AS f(%s)"
         .formatted(
             list(alike.stream().map(this::path)),
+            untrusted.isEmpty() ? "" : ", column_statistics = MAP {" + untrusted + "}",
             IntStream.range(0, layout(alike.getFirst()).size())
                 .mapToObj(i -> "c" + i)
                 .collect(Collectors.joining(", ")));

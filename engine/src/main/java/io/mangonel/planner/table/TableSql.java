@@ -27,6 +27,14 @@ public final class TableSql {
   private static final long MASK_ROWS = 1L << 28;
 
   /**
+   * DuckDB's profiler prints every bit of a mask that stands in a filter, which takes as long as
+   * the scan. The volatile {@code error} keeps it in a projection, of which only the alias is
+   * printed.
+   */
+  private static final String MASKED =
+      "(SELECT *, file_index, coalesce(%s, system.main.error('no mask')) AS gone FROM %s) WHERE gone = 0";
+
+  /**
    * What is read of an opened file.
    *
    * @param rows null for all
@@ -89,25 +97,30 @@ public final class TableSql {
         (branch, alike) -> {
           FieldMapping mapping = files.mapping(table, alike);
           mapping.requireIdentified(table.fields(), mapping.layout());
-          List<String> conditions = new ArrayList<>();
+          String rows = files.from(alike);
           if (branch.rows != null) {
-            conditions.add(
-                "file_row_number BETWEEN " + branch.rows.first() + " AND " + branch.rows.last());
+            rows +=
+                " WHERE file_row_number BETWEEN "
+                    + branch.rows.first()
+                    + " AND "
+                    + branch.rows.last();
           }
+
           if (branch.mask >= 0) {
-            conditions.add(
-                isKept(
-                    alike.stream()
-                        .map(file -> Objects.requireNonNull(deleted.get(file)))
-                        .toList()));
+            rows =
+                MASKED.formatted(
+                    isDeleted(
+                        alike.stream()
+                            .map(file -> Objects.requireNonNull(deleted.get(file)))
+                            .toList()),
+                    rows);
           }
           // The table's names are given outside, where they cannot be taken for the file's columns.
           selects.add(
-              "FROM (SELECT %s FROM %s%s) AS r(%s)%s"
+              "FROM (SELECT %s FROM %s) AS r(%s)%s"
                   .formatted(
                       fields.stream().map(mapping::column).collect(Collectors.joining(", ")),
-                      files.from(alike),
-                      conditions.isEmpty() ? "" : " WHERE " + String.join(" AND ", conditions),
+                      rows,
                       fields.stream()
                           .map(field -> Sql.identifier(field.name()))
                           .collect(Collectors.joining(", ")),
@@ -123,7 +136,7 @@ public final class TableSql {
         .collect(Collectors.joining(", ", "SELECT ", " WHERE false"));
   }
 
-  private String isKept(List<Deleted> deleted) {
+  private String isDeleted(List<Deleted> deleted) {
     int[] starts = new int[deleted.size() + 1];
     for (int i = 0; i < deleted.size(); i++) {
       starts[i + 1] = Math.addExact(starts[i], deleted.get(i).rows());
@@ -137,7 +150,7 @@ public final class TableSql {
                 + FieldMapping.byFile(
                     IntStream.of(starts).limit(deleted.size()).mapToObj(Integer::toString).toList(),
                     "BIGINT");
-    return "system.main.get_bit(system.main.getvariable('%s'), CAST(file_row_number%s AS INTEGER)) = 0"
+    return "system.main.get_bit(system.main.getvariable('%s'), CAST(file_row_number%s AS INTEGER))"
         .formatted(variable, start);
   }
 

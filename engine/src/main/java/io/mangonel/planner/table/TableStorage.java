@@ -12,6 +12,8 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -24,7 +26,7 @@ public final class TableStorage {
   private final ObjectStores stores;
   private final UnaryOperator<String> allowed;
   private final Consumer<String> outside;
-  private volatile boolean leftRoot;
+  private final Set<String> foreign = ConcurrentHashMap.newKeySet();
 
   /**
    * @param root the table's directory, which the statement may read
@@ -44,17 +46,17 @@ public final class TableStorage {
     return root;
   }
 
-  /** Returns whether anything was read that another reader of the table may have no right to. */
-  public boolean leftRoot() {
-    return leftRoot;
+  /** Returns the files located so far that another reader of the table may have no right to. */
+  public List<String> foreign() {
+    return List.copyOf(foreign);
   }
 
   /** Returns the path of a location in the metadata, if the statement may read it. */
   public String locate(String location) {
     String path = allowed.apply(plain(location));
-    if (!path.startsWith(root)) {
-      leftRoot = true;
+    if (!path.startsWith(root) && !foreign.contains(path)) {
       outside.accept(path);
+      foreign.add(path);
     }
     return path;
   }

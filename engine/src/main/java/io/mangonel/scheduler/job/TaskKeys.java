@@ -7,7 +7,6 @@ import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.objectstore.ObjectUrl;
 import io.mangonel.objectstore.ScopedKeys;
 import io.mangonel.planner.stage.KeyedStage;
-import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.stage.StagePlan;
 import io.mangonel.planner.stage.TableRead;
 import io.mangonel.planner.stage.TaskTerms;
@@ -17,6 +16,7 @@ import io.mangonel.state.StateException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -52,15 +52,21 @@ public final class TaskKeys {
 
   private List<ScopedKeys> of(JobRequest request, StagePlan stage, int attempt) throws IOException {
     List<ScopedKeys> keys = new ArrayList<>();
-    for (StageInput input : stage.inputs()) {
-      for (TableRead table : input.tables()) {
-        if (table.vending() != null) {
-          keys.addAll(
-              vended
-                  .get()
-                  .of(request, table.vending(), attempt, () -> statements.apply(request).access()));
-        }
-      }
+    List<TableRead.Vending> tables =
+        stage.inputs().stream()
+            .flatMap(input -> input.tables().stream())
+            .map(TableRead::vending)
+            .filter(Objects::nonNull)
+            .toList();
+    if (!tables.isEmpty()) {
+      keys.addAll(
+          vended
+              .get()
+              .of(
+                  request,
+                  tables,
+                  attempt,
+                  Suppliers.memoize(() -> statements.apply(request).access())));
     }
     List<String> secrets = TaskTerms.of(stage).secrets();
     if (!secrets.isEmpty()) {

@@ -13,7 +13,11 @@ import io.mangonel.rights.DeniedException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
@@ -30,9 +34,9 @@ final class VendedKeys {
   /**
    * Launches share an answer this long after its first use. Credentials last minutes at the least.
    */
-  private static final Duration SHARED = Duration.ofSeconds(2);
+  private static final Duration SHARED = Duration.ofMinutes(1);
 
-  private static final Duration LAUNCH_WAIT = Duration.ofSeconds(1);
+  private static final Duration LAUNCH_WAIT = Duration.ofMillis(500);
 
   /** A catalogue is waited for as long as an object store. */
   private static final Duration PATIENCE =
@@ -53,31 +57,43 @@ final class VendedKeys {
    * @throws IOException while the catalogue has not answered
    * @throws DeniedException if the job has to end
    */
-  List<ScopedKeys> of(JobRequest job, TableRead.Vending table, int attempt, Supplier<Access> access)
+  List<ScopedKeys> of(
+      JobRequest job, List<TableRead.Vending> tables, int attempt, Supplier<Access> access)
       throws IOException {
-    var key = new Key(job, table, attempt);
-    List<ScopedKeys> keys = recent.getIfPresent(key);
-    if (keys != null) {
-      return keys;
+    List<ScopedKeys> keys = new ArrayList<>();
+    Map<Key, Request> asked = new HashMap<>();
+    for (TableRead.Vending table : tables) {
+      var key = new Key(job, table, attempt);
+      Optional.ofNullable(recent.getIfPresent(key))
+          .ifPresentOrElse(keys::addAll, () -> asked.put(key, ask(key, access.get())));
     }
-    Access user = access.get();
-    Request request =
-        pending
-            .asMap()
-            .computeIfAbsent(
-                key,
-                _ -> {
-                  var answer = new FutureTask<>(() -> renew(table, user));
-                  Thread.startVirtualThread(answer);
-                  return new Request(answer, System.nanoTime());
-                });
+    Map<Key, List<ScopedKeys>> answers = new HashMap<>();
+    for (var request : asked.entrySet()) {
+      answers.put(request.getKey(), await(request.getValue()));
+    }
+    recent.putAll(answers);
+    pending.invalidateAll(answers.keySet());
+    answers.values().forEach(keys::addAll);
+    return keys;
+  }
+
+  private Request ask(Key key, Access user) {
+    return pending
+        .asMap()
+        .computeIfAbsent(
+            key,
+            _ -> {
+              var answer = new FutureTask<>(() -> renew(key.table, user));
+              Thread.startVirtualThread(answer);
+              return new Request(answer, System.nanoTime());
+            });
+  }
+
+  private static List<ScopedKeys> await(Request request) throws IOException {
     try {
-      keys =
-          request.answer.get(
-              request.sinceNs + LAUNCH_WAIT.toNanos() - System.nanoTime(), TimeUnit.NANOSECONDS);
-      recent.put(key, keys);
-      pending.invalidate(key);
-      return keys;
+      return request.answer.get(
+          request.sinceNs + LAUNCH_WAIT.toNanos() - System.nanoTime(), TimeUnit.NANOSECONDS);
+
     } catch (ExecutionException refused) {
       throw new DeniedException(String.valueOf(Throwables.getRootCause(refused).getMessage()));
     } catch (TimeoutException slow) {

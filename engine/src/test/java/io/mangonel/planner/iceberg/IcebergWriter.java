@@ -171,8 +171,11 @@ public final class IcebergWriter implements TableOperations, FileIO {
   public DeleteFile positions(DataFile data, String query) throws SQLException, IOException {
     PartitionSpec spec = metadata.spec(data.specId());
     if (metadata.formatVersion() < 3) {
+      var builder =
+          FileMetadata.deleteFileBuilder(spec).ofPositionDeletes().withPartition(data.partition());
+      // Every other file applies to its whole partition.
       return deletes(
-          FileMetadata.deleteFileBuilder(spec).ofPositionDeletes().withPartition(data.partition()),
+          files % 2 == 0 ? builder.withReferencedDataFile(data.location()) : builder,
           "SELECT %s AS file_path, p::BIGINT AS pos FROM (%s) t(p) ORDER BY p"
               .formatted(Sql.literal(data.location()), query),
           List.of(MetadataColumns.DELETE_FILE_PATH, MetadataColumns.DELETE_FILE_POS));
