@@ -5,9 +5,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mangonel.core.task.JobId;
 import io.mangonel.objectstore.StoreSettings;
 import io.mangonel.objectstore.TestBucket;
+import io.mangonel.planner.PlanRequest;
+import io.mangonel.planner.PlanResult;
+import io.mangonel.planner.Planner;
+import io.mangonel.planner.names.Definitions;
+import io.mangonel.planner.stage.TaskTerms;
+import io.mangonel.rights.Access;
+import io.mangonel.rights.Asker;
+import io.mangonel.rights.ClusterKey;
+import io.mangonel.rights.Rights;
+import io.mangonel.rights.StoredSecret;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -110,6 +123,40 @@ final class DurableRightsTest {
       assertThat(cluster.run("ann", "SELECT 1")).isEqualTo("1");
       cluster.admin("DROP SECRET lake");
       assertThat(cluster.run("ann", read)).as("cached files do not answer").startsWith("!");
+    }
+  }
+
+  @Test
+  void aSecretIsUsedWithoutALogin(@TempDir Path directory)
+      throws IOException, InterruptedException {
+    var key = new ClusterKey(Files.writeString(directory.resolve("key"), "A".repeat(43) + "="));
+    var secret =
+        StoredSecret.seal(
+            "lake",
+            "s3",
+            List.of("s3://"),
+            Map.of("key_id", TestBucket.KEYS.id(), "secret", TestBucket.KEYS.secret()),
+            key);
+    var access =
+        new Access(
+            Asker.unchecked("anonymous"),
+            Rights.NONE.withSecrets(_ -> false, List.of(secret)),
+            key);
+    try (var bucket = new TestBucket();
+        var planner =
+            Planner.open(
+                List.of(),
+                bucket.settings().withKeys(new StoreSettings.AccessKeys("unknown", "unknown")))) {
+      String sql = "FROM '" + bucket.put("a.csv", "n\n1\n") + "'";
+      assertThat(
+              planner.plan(
+                  new PlanRequest(
+                      sql, new TreeMap<>(), Definitions.of(List.of()), "/", 1, 1, 0, true, access)))
+          .isInstanceOfSatisfying(
+              PlanResult.Query.class,
+              query ->
+                  assertThat(TaskTerms.of(query.plan().stages().getFirst()).secrets())
+                      .containsExactly("lake"));
     }
   }
 }
