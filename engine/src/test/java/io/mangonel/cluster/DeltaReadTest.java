@@ -60,7 +60,8 @@ class DeltaReadTest {
       lake.duckDb.execute(
           "COPY (%s) TO '%s' (FORMAT parquet, ROW_GROUP_SIZE 2048%s)"
               .formatted(query, root.resolve(name), ids.isEmpty() ? "" : ", FIELD_IDS " + ids));
-      return "{'add':{'path':'%s','size':%s,'modificationTime':1,'dataChange':true,'partitionValues':{%s},'stats':'{%s}'}}"
+      return ("{'add':{'path':'%s','size':%s,'modificationTime':1,"
+              + "'dataChange':true,'partitionValues':{%s},'stats':'{%s}'}}")
           .formatted(
               name.replace("%", "%25").replace(" ", "%20"),
               Files.size(root.resolve(name)),
@@ -70,12 +71,14 @@ class DeltaReadTest {
   }
 
   private static String protocol(String features) {
-    return "{'protocol':{'minReaderVersion':3,'minWriterVersion':7,'readerFeatures':[%1$s],'writerFeatures':[%1$s]}}"
+    return ("{'protocol':{'minReaderVersion':3,'minWriterVersion':7,"
+            + "'readerFeatures':[%1$s],'writerFeatures':[%1$s]}}")
         .formatted(features);
   }
 
   private static String field(int id, String name, String type) {
-    return "{'name':'%s','type':%s,'nullable':true,'metadata':{'delta.columnMapping.id':%s,'delta.columnMapping.physicalName':'p%s'}}"
+    return ("{'name':'%s','type':%s,'nullable':true,'metadata':{'delta.columnMapping.id':%s,"
+            + "'delta.columnMapping.physicalName':'p%s'}}")
         .formatted(name, type, id, id);
   }
 

@@ -252,6 +252,10 @@ class IcebergReadTest {
       for (String mode : List.of("auto", "hash")) {
         assertThat(lake.rows("SELECT count(*) FROM " + writer.scan("") + " WHERE s::INT = 7", mode))
             .containsExactly("[" + files + "]");
+        String join =
+            "SELECT count(*) FROM %1$s a JOIN %1$s b USING (s) WHERE a.s::INT = 7 AND b.s::INT > 1"
+                .formatted(writer.scan(""));
+        assertThat(lake.rows(join, mode)).containsExactly("[" + files * files + "]");
       }
     }
   }

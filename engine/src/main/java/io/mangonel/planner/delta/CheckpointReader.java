@@ -26,10 +26,6 @@ import java.util.stream.LongStream;
  */
 public record CheckpointReader(PlanningDatabase database, CopyCache cache) {
   private static final long WINDOW_ROWS = 50_000;
-  private static final String WINDOW =
-      """
-      SELECT to_json(struct_pack(%s))::VARCHAR %s
-      WHERE file_row_number BETWEEN %s AND %s AND (%s IS NOT NULL)""";
 
   /** Returns the actions of these kinds, as they would be written in a commit. */
   Iterator<JsonNode> actions(StoredObject file, List<String> kinds) {
@@ -49,12 +45,15 @@ public record CheckpointReader(PlanningDatabase database, CopyCache cache) {
                     column(
                             file,
                             from ->
-                                WINDOW.formatted(
-                                    String.join(", ", present),
-                                    from,
-                                    first,
-                                    first + WINDOW_ROWS - 1,
-                                    String.join(" IS NOT NULL OR ", present)))
+                                """
+      SELECT to_json(struct_pack(%s))::VARCHAR %s
+      WHERE file_row_number BETWEEN %s AND %s AND (%s IS NOT NULL)"""
+                                    .formatted(
+                                        String.join(", ", present),
+                                        from,
+                                        first,
+                                        first + WINDOW_ROWS - 1,
+                                        String.join(" IS NOT NULL OR ", present)))
                         .iterator())
             .iterator();
     return Iterators.transform(Iterators.concat(windows), CheckpointReader::action);

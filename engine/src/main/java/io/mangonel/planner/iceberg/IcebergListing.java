@@ -45,9 +45,9 @@ final class IcebergListing {
   private final List<FilePin> files = new ArrayList<>();
   private final Map<String, TableRead.Rules> rules = new HashMap<>();
   private final List<TableRead.KeyFile> positions = new ArrayList<>();
-  private final Map<DeleteFile, Integer> named = new IdentityHashMap<>();
+  private final IdentityHashMap<DeleteFile, Integer> named = new IdentityHashMap<>();
   private final Map<List<Integer>, Map<FilePin, TableRead.KeyFile>> keys = new LinkedHashMap<>();
-  private final Map<DeleteFile, FilePin> deletePins = new IdentityHashMap<>();
+  private final IdentityHashMap<DeleteFile, FilePin> deletePins = new IdentityHashMap<>();
   private final PartitionMap<Integer> partitions;
   private int partitionCount;
   private double rows;

@@ -153,7 +153,7 @@ public final class SnapshotShadows {
 
   private static RowFilter filter(Shadow shadow, @Nullable Relation statement) {
     return statement == null
-        ? RowFilter.EVERYTHING
+        ? RowFilter.everything()
         : RowFilters.of(statement, shadow.source().name(), snapshot(shadow).fields());
   }
 
@@ -308,7 +308,7 @@ public final class SnapshotShadows {
 
   /** Returns a query over all rows, for a statement whose columns depend on them. */
   public String allRows(Shadow shadow, TableFiles files, TableSql sql) {
-    Listing listing = listing(snapshot(shadow), RowFilter.EVERYTHING);
+    Listing listing = listing(snapshot(shadow), RowFilter.everything());
     TableRead table = listing.read();
     try {
       probe(shadow, listing);
@@ -348,7 +348,7 @@ public final class SnapshotShadows {
       var statistics = new TableStatistics(rows, new TreeMap<>());
       try {
         Listing whole =
-            listing.pruned() ? snapshot.list(RowFilter.EVERYTHING, OPENED_FILES_MAX) : listing;
+            listing.pruned() ? snapshot.list(RowFilter.everything(), OPENED_FILES_MAX) : listing;
         statistics =
             fill(
                 builder,

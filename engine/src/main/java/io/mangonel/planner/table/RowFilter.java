@@ -8,7 +8,9 @@ import java.util.stream.Stream;
  * A condition that all rows meet which a statement uses of a table. It only ever excludes files.
  */
 public sealed interface RowFilter {
-  RowFilter EVERYTHING = new All(List.of());
+  static RowFilter everything() {
+    return new All(List.of());
+  }
 
   /** All of these hold. */
   record All(List<RowFilter> filters) implements RowFilter {}

@@ -68,13 +68,13 @@ public final class RowFilters {
 
   private static RowFilter all(Stream<RowFilter> filters) {
     return new RowFilter.All(
-        filters.filter(filter -> !filter.equals(RowFilter.EVERYTHING)).toList());
+        filters.filter(filter -> !filter.equals(RowFilter.everything())).toList());
   }
 
   private static RowFilter any(Stream<RowFilter> filters) {
     List<RowFilter> some = filters.toList();
-    return some.isEmpty() || some.size() > ALTERNATIVES_MAX || some.contains(RowFilter.EVERYTHING)
-        ? RowFilter.EVERYTHING
+    return some.isEmpty() || some.size() > ALTERNATIVES_MAX || some.contains(RowFilter.everything())
+        ? RowFilter.everything()
         : new RowFilter.Any(some);
   }
 
@@ -104,7 +104,7 @@ public final class RowFilters {
                         .skip(1)
                         .map(value -> compare(operands.getFirst(), Kind.EQUAL, value)));
             case NOT -> check(operands.getFirst(), Kind.EQUAL, false);
-            case NOT_IN, COALESCE, TRY -> RowFilter.EVERYTHING;
+            case NOT_IN, COALESCE, TRY -> RowFilter.everything();
           };
       case Expression.Call call when List.of("prefix", "starts_with").contains(call.name()) ->
           compare(call.arguments().getFirst(), Kind.PREFIX, call.arguments().getLast());
@@ -123,7 +123,7 @@ public final class RowFilters {
       case LESS_OR_EQUAL -> compare(column, turned ? Kind.AT_LEAST : Kind.AT_MOST, value);
       case GREATER -> compare(column, turned ? Kind.LESS : Kind.GREATER, value);
       case GREATER_OR_EQUAL -> compare(column, turned ? Kind.AT_MOST : Kind.AT_LEAST, value);
-      case DISTINCT -> RowFilter.EVERYTHING;
+      case DISTINCT -> RowFilter.everything();
     };
   }
 
@@ -134,7 +134,7 @@ public final class RowFilters {
     boolean keepsNan =
         value instanceof Double
             && List.of(Kind.GREATER, Kind.AT_LEAST, Kind.NOT_EQUAL).contains(kind);
-    return value == null || keepsNan ? RowFilter.EVERYTHING : check(column, kind, value);
+    return value == null || keepsNan ? RowFilter.everything() : check(column, kind, value);
   }
 
   private static @Nullable String text(Expression expression) {
@@ -155,7 +155,7 @@ public final class RowFilters {
     return path.isEmpty()
             || !path.getLast().type().equals(column.type().sql())
             || path.getLast().type().equals("VARIANT")
-        ? RowFilter.EVERYTHING
+        ? RowFilter.everything()
         : new RowFilter.Check(path, kind, value);
   }
 

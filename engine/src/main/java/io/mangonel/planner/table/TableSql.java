@@ -27,14 +27,6 @@ public final class TableSql {
   private static final long MASK_ROWS = 1L << 28;
 
   /**
-   * DuckDB's profiler prints every bit of a mask that stands in a filter, which takes as long as
-   * the scan. The volatile {@code error} keeps it in a projection, of which only the alias is
-   * printed.
-   */
-  private static final String MASKED =
-      "(SELECT *, file_index, coalesce(%s, system.main.error('no mask')) AS gone FROM %s) WHERE gone = 0";
-
-  /**
    * What is read of an opened file.
    *
    * @param rows null for all
@@ -108,7 +100,7 @@ public final class TableSql {
 
           if (branch.mask >= 0) {
             rows =
-                MASKED.formatted(
+                masked(
                     isDeleted(
                         alike.stream()
                             .map(file -> Objects.requireNonNull(deleted.get(file)))
@@ -134,6 +126,20 @@ public final class TableSql {
     return fields.stream()
         .map(field -> "CAST(NULL AS " + field.typeSql() + ") AS " + Sql.identifier(field.name()))
         .collect(Collectors.joining(", ", "SELECT ", " WHERE false"));
+  }
+
+  /**
+   * DuckDB's profiler prints every bit of a mask that stands in a filter, which takes as long as
+   * the scan. The volatile {@code error} keeps it in a projection, of which only the alias is
+   * printed. The second one keeps the statement's conditions that can fail above the filter, away
+   * from deleted rows.
+   */
+  private static String masked(String isDeleted, String rows) {
+    return """
+      (SELECT *, coalesce(gone, system.main.error('no mask')) AS barrier
+      FROM (SELECT *, file_index, coalesce(%s, system.main.error('no mask')) AS gone FROM %s)
+      WHERE gone = 0)"""
+        .formatted(isDeleted, rows);
   }
 
   private String isDeleted(List<Deleted> deleted) {

@@ -33,7 +33,7 @@ public final class TableValues {
       return switch (type) {
         case "TINYINT", "SMALLINT", "INTEGER", "BIGINT" -> Long.valueOf(text);
         case "BOOLEAN" ->
-            text.equals("true") || text.equals("false") ? Boolean.valueOf(text) : null;
+            (text.equals("true") || text.equals("false")) ? Boolean.valueOf(text) : null;
         case "VARCHAR" -> text;
         case "DOUBLE" -> ordinary(Double.parseDouble(text));
         case "DATE" -> LocalDate.parse(text).toEpochDay();

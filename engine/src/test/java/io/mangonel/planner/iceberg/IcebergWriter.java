@@ -11,13 +11,13 @@ import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.iceberg.BaseTable;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.DataFiles;
 import org.apache.iceberg.DeleteFile;
+import org.apache.iceberg.FileFormat;
 import org.apache.iceberg.FileMetadata;
 import org.apache.iceberg.LocationProviders;
 import org.apache.iceberg.MetadataColumns;
@@ -37,6 +37,7 @@ import org.apache.iceberg.io.FileIO;
 import org.apache.iceberg.io.InputFile;
 import org.apache.iceberg.io.LocationProvider;
 import org.apache.iceberg.io.OutputFile;
+import org.apache.iceberg.io.OutputFileFactory;
 import org.apache.iceberg.io.PositionOutputStream;
 import org.apache.iceberg.types.Type;
 import org.apache.iceberg.types.Types;
@@ -180,7 +181,7 @@ public final class IcebergWriter implements TableOperations, FileIO {
               .formatted(Sql.literal(data.location()), query),
           List.of(MetadataColumns.DELETE_FILE_PATH, MetadataColumns.DELETE_FILE_POS));
     }
-    Supplier<OutputFile> file = () -> newOutputFile(location + "/data/" + ++files + ".puffin");
+    var file = OutputFileFactory.builderFor(table(), 0, ++files).format(FileFormat.PUFFIN).build();
     var writer = new BaseDVFileWriter(file, _ -> PositionDeleteIndex.empty());
     try (writer) {
       for (var row : duckDb.rows(query)) {
