@@ -12,3 +12,4 @@ true, false, NULL::bool, (-32768)::int2, 2147483647, '-9223372036854775808'::int
 '-1 day 1 hour'::interval, 'ffffffff-0000-4000-8000-000000000001'::uuid
 ARRAY[1, NULL], '{}'::int8[], ARRAY['', 'null', 'a b', '"\', '{,}', NULL], ARRAY[1.25, 2.50], NULL::text[]
 ARRAY['2024-01-01 01:00:00'::timestamp], ARRAY['\x01'::bytea], ARRAY[true], '{ a , "b " }'::text[]
+(-0.05)::float8, 9999999999.9999::float8, 0.1::float8 + 0.2::float8, 0.00005::float8, 'NaN'::float8

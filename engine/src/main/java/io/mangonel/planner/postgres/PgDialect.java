@@ -318,7 +318,7 @@ public final class PgDialect {
         ? null
         : new Replacement(
             end,
-            "CAST('{' || string_agg(CAST(json_object((%s)::VARCHAR, %s) AS VARCHAR)[2:-2], ',' %s || '}' AS JSON)"
+            "('{' || string_agg(CAST(json_object((%s)::VARCHAR, %s) AS TEXT)[2:-2], ',' %s || '}')::JSON"
                 .formatted(
                     translated(tokens.items(pair).getFirst()),
                     translated(tokens.items(pair).getLast()),

@@ -107,4 +107,14 @@ public final class PgBuffer {
     }
     return this;
   }
+
+  /** Writes decimal places without the zeros at their end, and nothing if all are zero. */
+  public void fraction(long value, int places) {
+    if (value != 0) {
+      put('.').digits(value, places);
+      while (bytes[size - 1] == '0') {
+        size--;
+      }
+    }
+  }
 }

@@ -9,7 +9,7 @@ import io.netty.channel.ChannelFuture;
  * Writes the server's messages, no faster than the client reads. The connection's thread uses it.
  */
 public final class PgOutput {
-  private static final int FLUSH_BYTES = 128 << 10;
+  private static final int FLUSH_BYTES = 64 << 10;
   private static final long LAST_MESSAGE_MS = 1_000;
 
   private final Channel channel;

@@ -72,4 +72,18 @@ final class PgNumbers {
           .digits(exponent, 2);
     }
   }
+
+  /**
+   * Writes a double. Most have a few decimal places, and below 16 digits those are its shortest
+   * form.
+   */
+  static void floating(double value, PgBuffer out) {
+    double size = Math.abs(value);
+    long scaled = Math.round(size * 10_000);
+    if (scaled == 0 || size >= 1e10 || (double) scaled / 10_000 != size) {
+      floating(Double.toString(value), 15, out);
+      return;
+    }
+    (value < 0 ? out.put('-') : out).digits(scaled / 10_000, 1).fraction(scaled % 10_000, 4);
+  }
 }

@@ -45,14 +45,7 @@ final class PgTimes {
         .digits(seconds / 60 % 60, 2)
         .put(':')
         .digits(seconds % 60, 2);
-    long fraction = micros % SECOND_US;
-    if (fraction != 0) {
-      int width = 6;
-      for (; fraction % 10 == 0; width--) {
-        fraction /= 10;
-      }
-      out.put('.').digits(fraction, width);
-    }
+    out.fraction(micros % SECOND_US, 6);
   }
 
   static void timestamp(long micros, @Nullable ZoneId zone, PgBuffer out) {

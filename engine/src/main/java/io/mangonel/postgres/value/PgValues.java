@@ -82,9 +82,7 @@ final class PgValues {
       case FLOAT4 ->
           (out, row) ->
               PgNumbers.floating(Float.toString(((Float4Vector) vector).get(row)), 6, out);
-      case FLOAT8 ->
-          (out, row) ->
-              PgNumbers.floating(Double.toString(((Float8Vector) vector).get(row)), 15, out);
+      case FLOAT8 -> (out, row) -> PgNumbers.floating(((Float8Vector) vector).get(row), out);
       case NUMERIC -> (out, row) -> out.text(decimal(row).toPlainString());
       case BYTEA ->
           (out, row) ->
