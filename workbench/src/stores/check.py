@@ -3,8 +3,9 @@
 
 The archive beside this file holds a RocksDB directory and an etcd snapshot, the work directories of
 two executors, and the answers of that commit. Its processes were killed while a job was running.
-The check needs etcd, etcdctl and faketime.
+A copy of the RocksDB directory is also put behind a login. The check needs etcd, etcdctl and faketime.
 """
+import base64
 import contextlib
 import hashlib
 import json
@@ -12,6 +13,7 @@ import os
 import shutil
 import signal
 import socket
+import ssl
 import subprocess
 import sys
 import tempfile
@@ -26,6 +28,9 @@ LAUNCHER = sys.argv[1] if len(sys.argv) > 1 else HERE.parents[2] / "mangonel"
 # The stored views and plans name their files by absolute paths below this directory.
 FILES = Path("/tmp") / NAME
 WAIT_S = 180
+PASSWORD = "of the check"
+# Certificates must be valid both at the servers' date and today.
+LIFETIME = "10000d"
 HASH_JOINS = ("hash-join", "interrupted")
 
 # The release showed this value in UTC, although the session's time zone is Asia/Tokyo.
@@ -79,25 +84,43 @@ def start_etcd(cleanup, folder):
     return url
 
 
-def start_cluster(cleanup, folder, made_ms):
+def launcher(made_ms):
+    # Sessions expire, so commands run an hour after the store was written, whatever today's date is.
+    return ["faketime", "-m", "-f", f"{made_ms / 1000 + 3600 - time.time():+.0f}", LAUNCHER]
+
+
+def start_cluster(cleanup, folder, made_ms, *options):
     """Returns the address of the REST interface."""
     state = f"etcd:{start_etcd(cleanup, folder)}" if folder.name == "etcd" else f"rocksdb:{folder / 'state'}"
-    # Sessions expire, so the servers run an hour after the store was written, whatever today's date is.
-    mangonel = ["faketime", "-m", "-f", f"{made_ms / 1000 + 3600 - time.time():+.0f}", LAUNCHER]
+    mangonel = launcher(made_ms)
     # The first data directory is the base of relative paths, and so a part of each stored statement.
-    common = ["--port", "0", "--dir", folder, "--data-dirs", f"{FILES / 'data'},{FILES / folder.name / 'out'}"]
+    common = ["--port", "0", "--dir", folder, "--data-dirs", f"{FILES / 'data'},{FILES / folder.name / 'out'}",
+              *options]
     ready = start_server(cleanup, folder / "scheduler.log", *mangonel, "scheduler", *common,
                          "--state", state, "--http-port", "0")
     for i in (1, 2):
         start_server(cleanup, folder / f"executor-{i}.log", *mangonel, "executor", *common,
-                     "--schedulers", ready["flight"].removeprefix("grpc://"), "--work-dir", folder / f"work-{i}",
+                     "--schedulers", ready["flight"].split("://")[1], "--work-dir", folder / f"work-{i}",
                      "--memory", "300MB", "--slots", "1", "--threads", "1")
     return ready["http"] + "/api"
 
 
-def call(url, body=None):
-    request = urllib.request.Request(url, body and json.dumps(body).encode(), {"Content-Type": "application/json"})
-    with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=WAIT_S) as answer:
+class Api:
+    """The REST interface as one user sees it."""
+
+    def __init__(self, url, user=None, authority=None):
+        self.url = url
+        self.opener = urllib.request.build_opener(
+            urllib.request.ProxyHandler({}),
+            urllib.request.HTTPSHandler(context=ssl.create_default_context(cafile=authority)))
+        self.headers = {"Content-Type": "application/json"}
+        if user:
+            self.headers["Authorization"] = "Basic " + base64.b64encode(f"{user}:{PASSWORD}".encode()).decode()
+
+
+def call(api, path, body=None):
+    request = urllib.request.Request(api.url + path, body and json.dumps(body).encode(), api.headers)
+    with api.opener.open(request, timeout=WAIT_S) as answer:
         return json.load(answer) if answer.status != 202 or body else None
 
 
@@ -105,7 +128,7 @@ def result(api, job):
     rows = []
     end = time.monotonic() + WAIT_S
     while time.monotonic() < end:
-        page = call(f"{api}/jobs/{job}/result?wait_ms=20000&offset={len(rows)}&limit=1000")
+        page = call(api, f"/jobs/{job}/result?wait_ms=20000&offset={len(rows)}&limit=1000")
         if page is None:
             continue
         rows += page["rows"]
@@ -117,7 +140,7 @@ def result(api, job):
 
 def ask(api, **statement):
     try:
-        told = call(f"{api}/statements", {name: value for name, value in statement.items() if value})
+        told = call(api, "/statements", {name: value for name, value in statement.items() if value})
         if told.get("job"):
             return result(api, told["job"])
         return {"rows": len(told["rows"] or []), "values": told["rows"]}
@@ -125,10 +148,11 @@ def ask(api, **statement):
         return json.load(refusal)
 
 
-def comparisons(api, expected):
+def comparisons(cleanup, folder, expected):
     """Yields a name, this version's answer, and the fields that the answer must have."""
+    api = Api(start_cluster(cleanup, folder, expected["made_ms"]))
     listed = {job["id"]: {**job, "sql": job["sql"][:100], "error": job["error"] and job["error"][:200]}
-              for job in call(f"{api}/jobs?limit=200")["jobs"]}
+              for job in call(api, "/jobs?limit=200")["jobs"]}
     for job, line in expected["jobs"].items():
         if line["state"] not in ("QUEUED", "RUNNING"):
             yield f"listed job {job}", listed.get(job, {}), line
@@ -141,18 +165,49 @@ def comparisons(api, expected):
         yield sql, ask(api, sql=sql, session=question["session"]), CORRECTED.get(sql, question["answer"])
 
 
-def check(unpacked, kind):
+def secured_comparisons(cleanup, folder, expected):
+    """Secures the store. An admin then reads what anonymous stored, and another user does not."""
+    (folder / "password").write_text(PASSWORD)
+    for command in (["cert", "create-ca", "--lifetime", LIFETIME, "--certs-dir", folder],
+                    ["cert", "create-node", "--lifetime", LIFETIME, "--certs-dir", folder],
+                    ["users", "add", "ada", "--admin", "--state", f"rocksdb:{folder / 'state'}",
+                     "--new-password-file", folder / "password"]):
+        subprocess.run([*launcher(expected["made_ms"]), *command], env=ENVIRONMENT, stdout=subprocess.DEVNULL,
+                       check=True)
+    url = start_cluster(cleanup, folder, expected["made_ms"], "--tls-ca", folder / "ca.crt",
+                        "--tls-cert", folder / "node.crt", "--tls-key", folder / "node.key")
+    ada, bob = (Api(url, user, folder / "ca.crt") for user in ("ada", "bob"))
+    yield "a second user", ask(ada, sql=f"CREATE USER bob PASSWORD '{PASSWORD}'"), {"error": None}
+    yield "bob's jobs", call(bob, "/jobs"), {"jobs": []}
+    for key, sent in expected["keys"].items():
+        if sent["job"] and "error" not in sent["answer"]:
+            yield f"ada reads the result of {key}", result(ada, sent["job"]), sent["answer"]
+            try:
+                answer = result(bob, sent["job"])
+            except urllib.error.HTTPError as refusal:
+                answer = json.load(refusal)
+            yield f"bob reads the result of {key}", {"hidden": "there is no job" in str(answer)}, {"hidden": True}
+    for question in expected["questions"]:
+        if not question["session"]:
+            yield f"ada: {question['sql']}", ask(ada, sql=question["sql"]), question["answer"]
+    views = ask(ada, sql="SELECT table_schema, table_name FROM information_schema.tables")["values"]
+    yield "ada's views", {"any": bool(views)}, {"any": True}
+    for schema, view in views:
+        answer = ask(bob, sql=f'FROM "{schema}"."{view}"')
+        yield f"bob reads {view}", {"denied": "permission denied" in str(answer), **answer}, {"denied": True}
+
+
+def check(unpacked, kind, compare):
     expected = json.loads((unpacked / f"expect-{kind}.json").read_text(encoding="utf-8"))
     right = wrong = 0
     with contextlib.ExitStack() as cleanup:
-        api = start_cluster(cleanup, unpacked / kind, expected["made_ms"])
-        for name, answer, wanted in comparisons(api, expected):
+        for name, answer, wanted in compare(cleanup, unpacked / kind, expected):
             if all(answer.get(field) == value for field, value in wanted.items()):
                 right += 1
             else:
                 wrong += 1
                 print(f"WRONG {name}\n  got    {str(answer)[:600]}\n  wanted {str(wanted)[:600]}")
-    print(f"{kind}: {right} right, {wrong} wrong", flush=True)
+    print(f"{unpacked.name}/{kind}: {right} right, {wrong} wrong", flush=True)
     return wrong == 0
 
 
@@ -167,7 +222,9 @@ def main():
             cleanup.callback(shutil.rmtree, FILES)
             for files in ("data", "rocksdb/out", "etcd/out"):
                 shutil.copytree(unpacked / files, FILES / files)
-        passed = [check(unpacked, kind) for kind in ("rocksdb", "etcd")]
+        secured = shutil.copytree(unpacked, unpacked.with_name("secured"))
+        passed = [check(unpacked, kind, comparisons) for kind in ("rocksdb", "etcd")]
+        passed.append(check(secured, "rocksdb", secured_comparisons))
     return 0 if all(passed) else 1
 
 
