@@ -125,7 +125,7 @@ sealed interface Handle {
         ? ByteString.copyFrom(bytes.toByteArray())
         : SEALED.concat(
             ByteString.copyFrom(
-                login.tickets().seal(bytes.toByteArray(), login.identity().name())));
+                login.tickets().seal(bytes.toByteArray(), login.identity().uniqueName())));
   }
 
   private static byte[] unsealed(ByteString handle) {
@@ -137,7 +137,9 @@ sealed interface Handle {
             login ->
                 login
                     .tickets()
-                    .open(handle.substring(SEALED.size()).toByteArray(), login.identity().name()))
+                    .open(
+                        handle.substring(SEALED.size()).toByteArray(),
+                        login.identity().uniqueName()))
         .orElseThrow(
             () ->
                 CallStatus.UNAUTHORIZED

@@ -12,21 +12,27 @@ import org.jspecify.annotations.Nullable;
  * @param verifier null for a user who logs in only by certificate or OIDC
  * @param stamp a random text that the user's tokens repeat; a new password changes it, which
  *     revokes them
+ * @param account a random text that tells this user from removed users of the same name; empty for
+ *     the first user of a name
  */
 public record StoredUser(
-    String name, boolean admin, @Nullable ScramVerifier verifier, String stamp) {
+    String name, boolean admin, @Nullable ScramVerifier verifier, String stamp, String account) {
   private static final int VERSION = 1;
 
   public static StoredUser of(String name, boolean admin, @Nullable ScramVerifier verifier) {
-    return new StoredUser(name, admin, verifier, UUID.randomUUID().toString());
+    return new StoredUser(name, admin, verifier, UUID.randomUUID().toString(), "");
   }
 
   public StoredUser withAdmin(boolean value) {
-    return new StoredUser(name, value, verifier, stamp);
+    return new StoredUser(name, value, verifier, stamp, account);
   }
 
   public StoredUser withVerifier(@Nullable ScramVerifier value) {
-    return of(name, admin, value);
+    return new StoredUser(name, admin, value, UUID.randomUUID().toString(), account);
+  }
+
+  StoredUser withNewAccount() {
+    return new StoredUser(name, admin, verifier, stamp, UUID.randomUUID().toString());
   }
 
   Bytes encode() {
@@ -36,6 +42,7 @@ public record StoredUser(
         .flag(admin)
         .text(verifier == null ? "" : verifier.text())
         .text(stamp)
+        .text(account)
         .toBytes();
   }
 
@@ -47,7 +54,11 @@ public record StoredUser(
     String verifier = in.text();
     var user =
         new StoredUser(
-            name, admin, verifier.isEmpty() ? null : ScramVerifier.of(verifier), in.text());
+            name,
+            admin,
+            verifier.isEmpty() ? null : ScramVerifier.of(verifier),
+            in.text(),
+            in.text());
     in.end();
     return user;
   }

@@ -22,6 +22,7 @@ import java.util.regex.Pattern;
  */
 public final class UserStore {
   private static final String PREFIX = "user/";
+  private static final String REMOVED = "removed-user/";
   private static final String DECOY_SEED = "decoy-seed";
   private static final int PAGE = 500;
   private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{N}_][\\p{L}\\p{N}_.@+|-]{0,127}");
@@ -94,8 +95,10 @@ public final class UserStore {
     if (entry(user.name()).isPresent()) {
       return new Edit.Wrong("user \"" + user.name() + "\" already exists");
     }
+    boolean reused = backend.get(Keyspace.CLUSTER, REMOVED + user.name()).isPresent();
+    StoredUser stored = reused ? user.withNewAccount() : user;
     List<Operation> puts = new ArrayList<>();
-    puts.add(new Operation.Put(Keyspace.CLUSTER, PREFIX + user.name(), user.encode()));
+    puts.add(new Operation.Put(Keyspace.CLUSTER, PREFIX + user.name(), stored.encode()));
     if (backend.get(Keyspace.CLUSTER, DECOY_SEED).isEmpty()) {
       puts.add(
           new Operation.Put(
@@ -103,33 +106,44 @@ public final class UserStore {
               DECOY_SEED,
               new RecordWriter().number(1).bytes(ScramVerifier.randomKey()).toBytes()));
     }
-    return new Edit.Ready(
-        puts.stream().<Guard>map(put -> new Guard.Absent(put.keyspace(), put.key())).toList(),
-        puts);
+    List<Guard> guards = new ArrayList<>();
+    puts.forEach(put -> guards.add(new Guard.Absent(put.keyspace(), put.key())));
+    if (!reused) {
+      guards.add(new Guard.Absent(Keyspace.CLUSTER, REMOVED + user.name()));
+    }
+    return new Edit.Ready(guards, puts);
   }
 
   public Edit alter(String name, UnaryOperator<StoredUser> change) {
     return edit(
         name,
         entry ->
-            new Operation.Put(
-                Keyspace.CLUSTER,
-                entry.key(),
-                change.apply(StoredUser.decode(entry.value())).encode()));
+            List.of(
+                new Operation.Put(
+                    Keyspace.CLUSTER,
+                    entry.key(),
+                    change.apply(StoredUser.decode(entry.value())).encode())));
   }
 
+  /** Removes a user, and marks the name so that its next user inherits no job or session. */
   public Edit drop(String name) {
-    return edit(name, entry -> new Operation.Delete(Keyspace.CLUSTER, entry.key()));
+    return edit(
+        name,
+        entry ->
+            List.of(
+                new Operation.Delete(Keyspace.CLUSTER, entry.key()),
+                new Operation.Put(
+                    Keyspace.CLUSTER, REMOVED + name, new RecordWriter().number(1).toBytes())));
   }
 
-  private Edit edit(String name, Function<Entry, Operation> operation) {
+  private Edit edit(String name, Function<Entry, List<Operation>> operations) {
     Entry entry = entry(name).orElse(null);
     if (entry == null) {
       return new Edit.Wrong("user \"" + name + "\" does not exist");
     }
     return new Edit.Ready(
         List.of(new Guard.ModifyRevision(Keyspace.CLUSTER, entry.key(), entry.modifyRevision())),
-        List.of(operation.apply(entry)));
+        operations.apply(entry));
   }
 
   private Optional<Entry> entry(String name) {

@@ -163,7 +163,9 @@ public final class Logins {
     Optional<StoredUser> admin = stored.filter(StoredUser::admin);
     // The stamp lets an open connection notice when the store takes the admin's rights back.
     return new LoginOutcome.Accepted(
-        origin.identity(user.name(), user.admin() || admin.isPresent(), user.groups()),
+        origin
+            .identity(user.name(), user.admin() || admin.isPresent(), user.groups())
+            .withAccount(stored.map(StoredUser::account).orElse("")),
         user.admin() ? "" : admin.map(StoredUser::stamp).orElse(""),
         unexpired);
   }
@@ -242,7 +244,9 @@ public final class Logins {
         withStore(() -> stamped(login.identity().name(), login.stamp(), "connection", origin));
     return now instanceof LoginOutcome.Accepted(Identity user, String stamp, _)
         ? new LoginOutcome.Accepted(
-            origin.identity(user.name(), user.admin(), login.identity().groups()),
+            origin
+                .identity(user.name(), user.admin(), login.identity().groups())
+                .withAccount(user.account()),
             stamp,
             login.unexpired())
         : now;
@@ -264,7 +268,8 @@ public final class Logins {
 
   private static LoginOutcome.Accepted accepted(StoredUser user, ClientOrigin origin) {
     return new LoginOutcome.Accepted(
-        origin.identity(user.name(), user.admin(), List.of()), user.stamp());
+        origin.identity(user.name(), user.admin(), List.of()).withAccount(user.account()),
+        user.stamp());
   }
 
   LoginOutcome audited(LoginOutcome.Accepted login, String method, ClientOrigin origin) {

@@ -135,7 +135,7 @@ final class RestApi {
 
   /** Only admins share the snapshot of a job. A user's name is never empty, and has no slash. */
   private static String snapshotOf(String job, Identity user) {
-    return "job/" + (user.admin() ? "" : user.name()) + "/" + job;
+    return "job/" + (user.admin() ? "" : user.uniqueName()) + "/" + job;
   }
 
   private Answer<JsonNode> cancel(String id, Identity user) {
@@ -197,7 +197,9 @@ final class RestApi {
         .then(
             all ->
                 new Answer.Ok<>(
-                    all.stream().filter(job -> user.mayActFor(job.principal())).toList()));
+                    all.stream()
+                        .filter(job -> user.mayActFor(job.principal(), job.account()))
+                        .toList()));
   }
 
   /** The newest jobs first, those that fit the filter, one page of them. */

@@ -73,4 +73,19 @@ class LoginRecordsTest {
       assertThat(users.list()).isEmpty();
     }
   }
+
+  @Test
+  void aLateCreationDoesNotTakeTheAccountOfARemovedUser() {
+    try (StateBackend store = MemoryStateBackend.open()) {
+      var users = new UserStore(store);
+      var create = (UserStore.Edit.Ready) users.create(StoredUser.of("bob", false, null));
+      var _ = store.commit(create.guards(), create.operations());
+      var late = (UserStore.Edit.Ready) users.create(StoredUser.of("ada", false, null));
+      var _ = store.commit(late.guards(), late.operations());
+      var drop = (UserStore.Edit.Ready) users.drop("ada");
+      var _ = store.commit(drop.guards(), drop.operations());
+      assertThat(store.commit(late.guards(), late.operations()))
+          .isInstanceOf(StateBackend.CommitOutcome.Refused.class);
+    }
+  }
 }

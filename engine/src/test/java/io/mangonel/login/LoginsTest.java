@@ -21,6 +21,9 @@ import io.mangonel.client.ClientLogin;
 import io.mangonel.client.MangonelClient;
 import io.mangonel.client.QueryResult;
 import io.mangonel.identity.ScramVerifier;
+import io.mangonel.planner.database.PlanningConnection;
+import io.mangonel.planner.iceberg.IcebergWriter;
+import io.mangonel.planner.iceberg.TestCatalog;
 import io.mangonel.scheduler.query.StatementRequest;
 import io.mangonel.tls.NodeGate;
 import io.mangonel.tls.NodeTls;
@@ -32,9 +35,11 @@ import io.mangonel.wire.HostPort;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Date;
 import java.util.List;
 import java.util.Map;
@@ -455,6 +460,79 @@ class LoginsTest {
       assertThat(browser.requests())
           .noneMatch(url -> url.contains("eyJ") || url.contains("-of-ada"));
       assertThat(browser.complaints()).isEmpty();
+    }
+  }
+
+  @Test
+  void aNewUserInheritsNothingFromARemovedUserOfTheSameName() throws Exception {
+    String kim = SecureCluster.basic("kim");
+    String password = " USER kim PASSWORD '" + SecureCluster.password("kim") + "'";
+    List<String> earlier = new ArrayList<>();
+    for (int i = 0; i < 3; i++) {
+      cluster.run("root", "CREATE" + password);
+      assertThat(askAsKim("FROM hers", "before").toString()).contains("hers does not exist");
+      assertThat(askAsKim("CREATE TEMP VIEW hers AS SELECT 1", "create").has("error")).isFalse();
+      String job = askAsKim("FROM hers", "read").required("job").asText();
+      assertThat(earlier).doesNotContain(job);
+
+      cluster.run("root", "ALTER" + password);
+      assertThat(askAsKim("FROM hers", "read").required("job").asText()).isEqualTo(job);
+      assertThat(cluster.send(kim, "/api/jobs/" + job + "/result?wait_ms=30000", "").statusCode())
+          .isEqualTo(200);
+      String listed =
+          await()
+              .atMost(SecureCluster.WAIT)
+              .until(() -> cluster.send(kim, "/api/jobs", "").body(), body -> body.contains(job));
+      for (String old : earlier) {
+        assertThat(listed).doesNotContain(old);
+        for (String path : List.of("/api/jobs/" + old, "/api/jobs/" + old + "/result")) {
+          assertThat(cluster.send(SecureCluster.basic("root"), path, "").statusCode())
+              .isEqualTo(200);
+          assertThat(cluster.send(kim, path, "").body()).contains("there is no job");
+        }
+      }
+      assertThat(cluster.send(kim, "/api/jobs/" + job, "").statusCode()).isEqualTo(200);
+      earlier.add(job);
+      cluster.run("root", "DROP USER kim");
+    }
+  }
+
+  private JsonNode askAsKim(String sql, String key) throws Exception {
+    String body =
+        SecureCluster.JSON.writeValueAsString(
+            Map.of("sql", sql, "session", "nightly", "idempotency_key", key));
+    return SecureCluster.JSON.readTree(
+        cluster.send(SecureCluster.basic("kim"), "/api/statements", body).body());
+  }
+
+  @Test
+  void attachedTablesAreAudited() throws Exception {
+    try (var catalog = new TestCatalog();
+        var duckDb = new PlanningConnection(DriverManager.getConnection("jdbc:duckdb:"))) {
+      Path path = cluster.data.resolve("orders");
+      var orders =
+          new IcebergWriter(path, path.toString(), IcebergWriter.schema("id int"), 2, duckDb);
+      orders.append("SELECT 1 AS id");
+      catalog.add(orders, "sales", "orders");
+      // The catalogue reads a missing token as this text.
+      catalog.tokens.add("null");
+      cluster.run("root", catalog.attach("lake", ", AUTHORIZATION_TYPE 'none'"));
+      cluster.run("root", "CREATE VIEW sold AS FROM lake.sales.orders");
+      cluster.run("root", "GRANT SELECT ON sold TO ada");
+      cluster.run("root", "GRANT SELECT ON lake.sales.orders TO ada");
+      for (String sql :
+          List.of("FROM lake.sales.orders", "FROM sold", "COPY lake.sales.orders TO 'sold.csv'")) {
+        String job = cluster.run(sql.startsWith("COPY") ? "root" : "ada", sql);
+        assertThat(cluster.audited("statement", job).path("tables"))
+            .as(sql)
+            .map(JsonNode::asText)
+            .containsOnlyOnce("lake.sales.orders");
+        assertThat(cluster.audited("job", job).at("/files_read/0").asText())
+            .as(sql)
+            .startsWith(path.toString());
+      }
+      cluster.run("root", "DROP VIEW sold");
+      cluster.run("root", "DETACH lake");
     }
   }
 }

@@ -35,6 +35,7 @@ public record JobRequest(
   public static final String TERM = "@";
 
   public static final String STANDING = TERM + "standing";
+  public static final String ACCOUNT = TERM + "account";
   public static final String RUNNING_JOBS = TERM + "running_jobs";
   public static final String QUEUED_JOBS = TERM + "queued_jobs";
 
@@ -93,6 +94,11 @@ public record JobRequest(
     var asked = new TreeMap<>(settings);
     asked.keySet().removeIf(name -> name.startsWith(TERM));
     return asked;
+  }
+
+  /** Returns what tells the job's user from other users who have had the same name. */
+  public String account() {
+    return settings.getOrDefault(ACCOUNT, "");
   }
 
   public boolean hasLogin() {

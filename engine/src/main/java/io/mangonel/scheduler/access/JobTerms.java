@@ -63,11 +63,14 @@ public final class JobTerms {
   }
 
   /** Puts the terms into a job's settings, in place of any that a client has sent. */
-  public static void impose(Access access, SortedMap<String, String> settings) {
+  public static void impose(Access access, String account, SortedMap<String, String> settings) {
     settings.keySet().removeIf(name -> name.startsWith(JobRequest.TERM));
     if (access.isChecked()) {
       Privileges mine = access.privileges();
       settings.put(JobRequest.STANDING, access.asker().standing().name());
+      if (!account.isEmpty()) {
+        settings.put(JobRequest.ACCOUNT, account);
+      }
       access.asker().groups().forEach(group -> settings.put(GROUP + group, ""));
       Map.of(
               JobRequest.RUNNING_JOBS,

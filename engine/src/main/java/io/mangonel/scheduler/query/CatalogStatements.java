@@ -76,12 +76,12 @@ public final class CatalogStatements {
 
   /** What the names in a statement, and its session, mean now. */
   Meaning meaning(StatementRequest statement) {
-    return meanings.now(statement.sessionId(), statement.principal(), clock.nowMs());
+    return meanings.now(statement.storedSession(), statement.principal(), clock.nowMs());
   }
 
   /** What they meant when it was last asked; empty before. */
   Optional<Meaning> meaningBefore(StatementRequest statement) {
-    return meanings.before(statement.sessionId(), statement.principal());
+    return meanings.before(statement.storedSession(), statement.principal());
   }
 
   /** The session's settings, and over them the statement's own. */
@@ -113,7 +113,7 @@ public final class CatalogStatements {
   }
 
   boolean knowsSession(StatementRequest statement) {
-    return session(statement.sessionId(), statement.principal()).isPresent();
+    return session(statement.storedSession(), statement.principal()).isPresent();
   }
 
   private Optional<Session> session(@Nullable String id, String principal) {
@@ -177,11 +177,11 @@ public final class CatalogStatements {
           catalog.create(
               definition,
               asker(statement),
-              Objects.requireNonNullElse(statement.idempotencyKey(), ""),
+              Objects.requireNonNullElse(statement.storedKey(), ""),
               create.orReplace(),
               create.ifNotExists()));
     }
-    String session = statement.sessionId();
+    String session = statement.storedSession();
     return session == null
         ? needsSession("a temporary " + definition.kind().title())
         : answer(
@@ -195,7 +195,7 @@ public final class CatalogStatements {
   }
 
   Answer<Submission> drop(StatementRequest statement, PlanResult.Drop drop) {
-    String session = statement.sessionId();
+    String session = statement.storedSession();
     boolean temporary =
         (drop.schema().isEmpty() || drop.schema().equalsIgnoreCase("temp"))
             && session(session, statement.principal())
@@ -205,7 +205,7 @@ public final class CatalogStatements {
                 .anyMatch(each -> each.isNamed(drop.kind(), Definition.MAIN, drop.name()));
     var by =
         new Catalog.Dropper(
-            asker(statement), Objects.requireNonNullElse(statement.idempotencyKey(), ""));
+            asker(statement), Objects.requireNonNullElse(statement.storedKey(), ""));
     if (catalog.wasDropped(drop.kind(), drop.name(), by)) {
       return answer(new CatalogOutcome.Done()); // Not the next one of the name.
     }
@@ -232,7 +232,7 @@ public final class CatalogStatements {
   }
 
   Answer<Submission> set(StatementRequest statement, PlanResult.Set set) {
-    String session = statement.sessionId();
+    String session = statement.storedSession();
     return session == null
         ? needsSession("a setting")
         : answer(
@@ -240,7 +240,7 @@ public final class CatalogStatements {
   }
 
   Answer<Submission> closeSession(StatementRequest statement) {
-    String session = statement.sessionId();
+    String session = statement.storedSession();
     return session == null
         ? needsSession("the end of a session")
         : answer(transaction(session, statement.principal()).commit())

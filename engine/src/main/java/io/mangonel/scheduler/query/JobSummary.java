@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One line of a list of jobs. Times are milliseconds since 1970.
  *
+ * @param account tells the user from others who have had the same name
  * @param application what the client calls itself, or an empty text
  * @param startedMs when the plan was ready, or null
  * @param endedMs null while it runs
@@ -23,6 +24,7 @@ public record JobSummary(
     JobState state,
     String sql,
     String principal,
+    String account,
     String application,
     long submittedMs,
     @Nullable Long startedMs,
@@ -52,6 +54,7 @@ public record JobSummary(
         state,
         sql,
         principal,
+        account,
         application,
         submittedMs,
         started,

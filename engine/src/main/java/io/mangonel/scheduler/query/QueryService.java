@@ -98,16 +98,20 @@ public final class QueryService {
 
   private Optional<TrackedJob> find(Serving now, JobId job) {
     Optional<TrackedJob> seen =
-        now.jobs.find(job).filter(found -> maySee(job, found.request().principal()));
+        now.jobs
+            .find(job)
+            .filter(found -> maySee(job, found.request().principal(), found.request().account()));
     String owner = seen.map(found -> found.request().principal()).orElse(asker.name());
-    if (!asker.isAnonymous() && !owner.equals(asker.name())) {
+    if (!asker.isAnonymous()
+        && seen.isPresent()
+        && !asker.is(owner, seen.get().request().account())) {
       audit.write("admin_access", asker, line -> line.put("job", job.value()).put("owner", owner));
     }
     return seen;
   }
 
-  private boolean maySee(JobId job, String owner) {
-    boolean allowed = asker.mayActFor(owner);
+  private boolean maySee(JobId job, String owner, String account) {
+    boolean allowed = asker.mayActFor(owner, account);
     if (!allowed) {
       audit.refusal(asker, "job " + job + " belongs to another user");
     }
@@ -266,7 +270,7 @@ public final class QueryService {
                 .map(
                     all ->
                         all.stream()
-                            .filter(job -> asker.mayActFor(job.principal()))
+                            .filter(job -> asker.mayActFor(job.principal(), job.account()))
                             .limit(limit)
                             .toList())
                 .<Answer<List<JobSummary>>>map(Answer.Ok::new)
@@ -300,7 +304,8 @@ public final class QueryService {
             now.reports
                 .job(job)
                 .or(() -> now.jobs.find(job).flatMap(_ -> now.reports.job(job)))
-                .filter(detail -> maySee(job, detail.summary().principal()))
+                .filter(
+                    detail -> maySee(job, detail.summary().principal(), detail.summary().account()))
                 .map(detail -> asker.admin() ? detail : now.reports.restricted(detail))
                 .<Answer<JobDetail>>map(Answer.Ok::new)
                 .orElseGet(() -> unknown(job)));
@@ -369,7 +374,7 @@ public final class QueryService {
    * about to change.
    */
   public void moveOn(String session) {
-    serving().jobs.moveOn(asker.name(), session);
+    serving().jobs.moveOn(asker.name(), asker.scoped(session));
   }
 
   /** Forgets the request's session: a statement in it begins a new one. */

@@ -78,6 +78,14 @@ public record StatementRequest(
     return identity.name();
   }
 
+  @Nullable String storedSession() {
+    return sessionId == null ? null : identity.scoped(sessionId);
+  }
+
+  @Nullable String storedKey() {
+    return idempotencyKey == null ? null : identity.scoped(idempotencyKey);
+  }
+
   /** Returns the same statement as another user's. */
   public StatementRequest withIdentity(Identity other) {
     return new StatementRequest(

@@ -350,17 +350,17 @@ public final class Submissions {
       return new Answer.UserFault<>(SessionSettings.timeoutError(timeout));
     }
     Access access = catalog.access(statement, meaning);
-    JobTerms.impose(access, settings);
+    JobTerms.impose(access, statement.identity().account(), settings);
     var request =
         new JobRequest(
             sql,
             settings,
             statement.workingDirectory(),
-            Objects.requireNonNullElse(statement.sessionId(), ""),
+            Objects.requireNonNullElse(statement.storedSession(), ""),
             statement.principal(),
             engineVersion,
             clock.nowMs(),
-            Objects.requireNonNullElse(statement.idempotencyKey(), ""),
+            Objects.requireNonNullElse(statement.storedKey(), ""),
             JobTerms.timeoutMs(access, timeoutMs.get()));
     return new Answer.Ok<>(new Planning.Statement(request, meaning.definitions(), access));
   }
