@@ -98,8 +98,6 @@ final class Job {
   /** The number of tasks that could be launched if no inventory were awaited. */
   int awaited;
 
-  TaskManager.@Nullable Place place;
-
   @Nullable ExecutionGraph graph;
   @Nullable TerminalRecord end;
 

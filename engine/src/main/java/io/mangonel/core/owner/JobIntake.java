@@ -67,6 +67,11 @@ final class JobIntake {
                   + OwnerLimits.JOBS_MAX
                   + " open jobs; try again later",
               true));
+    } else if (exceedsShare(request)) {
+      var message =
+          "you have %d open jobs, and the remaining places are kept for others; try again later"
+              .formatted(tasks.openCount(request.principal()));
+      effects.add(new Effect.JobRefused(id, message, true));
     } else if (noPlace.isPresent()) {
       effects.add(new Effect.JobRefused(id, noPlace.get(), true));
     } else if (committer.full()) {
@@ -82,6 +87,12 @@ final class JobIntake {
     } else {
       create(queued, nowMs);
     }
+  }
+
+  /** A user's jobs, including small ones, may take half of the places that other users leave. */
+  private boolean exceedsShare(JobRequest request) {
+    int free = OwnerLimits.JOBS_MAX - tasks.openCount();
+    return request.hasLogin() && tasks.openCount(request.principal()) >= free;
   }
 
   private void create(Event.JobQueued queued, long nowMs) {

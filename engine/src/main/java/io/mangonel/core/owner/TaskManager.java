@@ -3,6 +3,7 @@ package io.mangonel.core.owner;
 import io.mangonel.core.RecordWriter;
 import io.mangonel.core.graph.ExecutionGraph;
 import io.mangonel.core.graph.GraphTransition;
+import io.mangonel.core.owner.FairOrder.Place;
 import io.mangonel.core.record.JobRequest;
 import io.mangonel.core.record.TerminalRecord;
 import io.mangonel.core.task.ExecutorId;
@@ -39,15 +40,6 @@ final class TaskManager {
    */
   record Assignments(List<Assignment> assigned, List<ExecutorReservation> left) {}
 
-  /** A job's place in the fair order. */
-  record Place(int runningTasks, long order, JobId job) implements Comparable<Place> {
-    @Override
-    public int compareTo(Place other) {
-      int byTasks = Integer.compare(runningTasks, other.runningTasks);
-      return byTasks != 0 ? byTasks : Long.compare(order, other.order); // It is kept for one job.
-    }
-  }
-
   /**
    * A reservation that looks for a task.
    *
@@ -61,12 +53,13 @@ final class TaskManager {
   private final Committer committer;
   private final Admission admission;
   private final Map<JobId, Job> jobs = new TreeMap<>();
-  private final TreeSet<Place> fairOrder = new TreeSet<>(); // Jobs with a task to launch.
-  private final TreeSet<Place> smallOrder = new TreeSet<>(); // These jobs may use a lane.
+  private final FairOrder fairOrder = new FairOrder(); // Jobs with a task to launch.
+  private final FairOrder smallOrder = new FairOrder(); // These jobs may use a lane.
   private final Map<JobId, Long> choosy =
       new TreeMap<>(); // These have tasks that avoid an executor.
   private final TreeSet<JobId> open = new TreeSet<>(); // Jobs that have not ended.
   private final Map<String, Integer> openOf = new TreeMap<>(); // It counts jobs by fingerprint.
+  private final Map<String, Integer> openOfUser = new TreeMap<>();
   private int demand;
   private int awaited;
   private final Map<String, JobId> submits =
@@ -84,6 +77,7 @@ final class TaskManager {
     var job = new Job(id, submitted++, epoch, request);
     jobs.put(id, job);
     open.add(id);
+    openOfUser.merge(request.principal(), 1, Integer::sum);
     openOf.merge(request.fingerprint(), 1, Integer::sum);
     submitKey(request).ifPresent(key -> submits.put(key, id));
     return job;
@@ -117,7 +111,11 @@ final class TaskManager {
     return open.size();
   }
 
-  /** The engine versions that they were planned for. */
+  int openCount(String user) {
+    return openOfUser.getOrDefault(user, 0);
+  }
+
+  /** The engine versions that the open jobs were planned for. */
   Set<String> openFingerprints() {
     return openOf.keySet();
   }
@@ -184,32 +182,22 @@ final class TaskManager {
     place(job);
     if (job.ended() && open.remove(job.id)) {
       openOf.computeIfPresent(job.request.fingerprint(), (_, n) -> n == 1 ? null : n - 1);
+      openOfUser.computeIfPresent(job.request.principal(), (_, n) -> n == 1 ? null : n - 1);
       admission.leave(job).flatMap(this::find).ifPresent(this::place);
     }
   }
 
   private void place(Job job) {
-    Place before = job.place;
-    if (before != null) {
-      fairOrder.remove(before);
-      smallOrder.remove(before);
-      job.place = null;
-    }
     int pending = mayRun(job) && job.graph != null ? job.graph.pendingTasks() : 0;
     int now = job.adopting() ? 0 : pending;
     demand += now - job.demand;
     job.demand = now;
     awaited += pending - now - job.awaited;
     job.awaited = pending - now;
-    if (now > 0 && job.graph != null) {
-      var place = new Place(job.graph.runningTasks(), job.order, job.id);
-      job.place = place;
-      fairOrder.add(place);
-      if (job.small) {
-        smallOrder.add(place);
-      }
-    }
-    if (job.place != null && job.graph != null && job.graph.choosy()) {
+    int running = job.ended() || job.graph == null ? 0 : job.graph.runningTasks();
+    fairOrder.update(job, running, now > 0);
+    smallOrder.update(job, job.small ? running : 0, job.small && now > 0);
+    if (now > 0 && job.graph != null && job.graph.choosy()) {
       choosy.putIfAbsent(job.id, 0L);
     } else {
       choosy.remove(job.id);
@@ -232,8 +220,8 @@ final class TaskManager {
   }
 
   /**
-   * Assigns tasks to reservations. A reservation that is tied to a job tries that job first. Any
-   * other tries the jobs touched in this call, and then all jobs, fewest running tasks first. A
+   * Assigns tasks to reservations. A reservation tries the job that it is tied to and the jobs
+   * touched in this call, if it is their user's turn, and then all jobs in the {@link FairOrder}. A
    * lane is only for small jobs.
    */
   Assignments fillReservations(
@@ -255,14 +243,16 @@ final class TaskManager {
     var first = new ArrayList<Job>();
     slot.reservation.job().flatMap(this::find).ifPresent(first::add);
     first.addAll(touched);
+    FairOrder order = slot.reservation.lane() ? smallOrder : fairOrder;
+    first.removeIf(job -> !order.hasTurn(job));
     for (Job job : first) {
       var launch = launch(job, slot, nowMs);
       if (launch.isPresent()) {
         return touch(job, touched, launch);
       }
     }
-    for (Place place : slot.reservation.lane() ? smallOrder : fairOrder) {
-      var job = find(place.job).orElseThrow();
+    for (Place place : order) {
+      var job = find(place.job()).orElseThrow();
       var launch = launch(job, slot, nowMs);
       if (launch.isPresent()) { // The job has moved in the order, so the iteration must end.
         return touch(job, touched, launch);
@@ -370,6 +360,8 @@ final class TaskManager {
 
   void encode(RecordWriter out) {
     out.number(submitted);
+    fairOrder.encode(out);
+    smallOrder.encode(out);
     out.list(choosy.entrySet(), (o, e) -> o.text(e.getKey().value()).number(e.getValue()));
     out.list(jobs.values(), (o, job) -> job.encode(o));
   }

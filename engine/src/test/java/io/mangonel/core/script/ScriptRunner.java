@@ -1,5 +1,6 @@
 package io.mangonel.core.script;
 
+import io.mangonel.state.MemoryStateBackend;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,8 +22,17 @@ public final class ScriptRunner {
 
   /** The script with what its commands caused. */
   static String run(Path script, String text) {
-    boolean owner = Objects.requireNonNull(script.getParent()).endsWith("owner");
-    UnaryOperator<String> core = owner ? new OwnerScript()::apply : new AgentScript()::apply;
+    Path directory = Objects.requireNonNull(script.getParent());
+    if (directory.endsWith("catalog")) {
+      try (var store = MemoryStateBackend.open()) {
+        return run(new CatalogScript(store)::apply, text);
+      }
+    }
+    return run(
+        directory.endsWith("owner") ? new OwnerScript()::apply : new AgentScript()::apply, text);
+  }
+
+  private static String run(UnaryOperator<String> core, String text) {
     var out = new StringBuilder();
     for (String block : text.strip().split("\n\n", -1)) {
       String command = block.split("\n----", -1)[0];
@@ -31,11 +41,24 @@ public final class ScriptRunner {
               .filter(l -> !l.startsWith("#"))
               .findFirst()
               .orElseThrow();
-      String caused = core.apply(line).strip();
+      String caused = apply(core, line).strip();
       out.append(command).append("\n----\n").append(caused.isEmpty() ? "(nothing)" : caused);
       out.append("\n\n");
     }
     return out.toString().strip() + "\n";
+  }
+
+  /** {@code repeat N COMMAND} puts 1 to N in place of %, and shows what the last command caused. */
+  private static String apply(UnaryOperator<String> core, String line) {
+    if (!line.startsWith("repeat ")) {
+      return core.apply(line);
+    }
+    String[] words = line.split(" ", 3);
+    String caused = "";
+    for (int i = 1; i <= Integer.parseInt(words[1]); i++) {
+      caused = core.apply(words[2].replace("%", Integer.toString(i)));
+    }
+    return caused;
   }
 
   /**
