@@ -1,5 +1,6 @@
 package io.mangonel.executor.task;
 
+import io.mangonel.planner.database.DuckDbError;
 import io.mangonel.planner.database.EngineBuild;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.stage.EngineSettings;
@@ -33,6 +34,9 @@ public final class DuckDbEngine implements AutoCloseable {
   private final Config config;
   private final String version;
   private Instance instance;
+
+  /** The present limit, which is below the configured one while other engines have a share. */
+  private long memoryBytes;
 
   /**
    * The next task's connection. Turning its profiler on takes as long as a small task, so that is
@@ -69,12 +73,13 @@ public final class DuckDbEngine implements AutoCloseable {
 
   private DuckDbEngine(Config config, Instance instance, String version) {
     this.config = config;
+    this.memoryBytes = config.memoryBytes();
     this.instance = instance;
     this.version = version;
   }
 
   public static DuckDbEngine open(Config config) throws SQLException {
-    Instance instance = openInstance(config);
+    Instance instance = openInstance(config, config.memoryBytes());
     try (Statement statement = instance.connection.createStatement();
         ResultSet row = statement.executeQuery("SELECT version()")) {
       row.next();
@@ -82,10 +87,10 @@ public final class DuckDbEngine implements AutoCloseable {
     }
   }
 
-  private static Instance openInstance(Config config) throws SQLException {
+  private static Instance openInstance(Config config, long memoryBytes) throws SQLException {
     Properties properties = new Properties();
     properties.setProperty("threads", "1");
-    properties.setProperty("memory_limit", bytes(config.memoryBytes()));
+    properties.setProperty("memory_limit", bytes(memoryBytes));
     properties.setProperty("temp_directory", config.spill().toString());
     // An interrupted COPY to Parquet can deadlock with these threads (DuckDB 2.0.0.1). Without them
     // the query's own threads write the file.
@@ -115,6 +120,7 @@ public final class DuckDbEngine implements AutoCloseable {
       statement.execute("SET enable_external_access = false");
       List<String> allowed = new ArrayList<>(EngineSettings.OF_SESSIONS);
       allowed.addAll(EngineSettings.OF_MEASURING);
+      allowed.add("memory_limit");
       statement.execute("SET allowed_configs = " + names(allowed));
       // Kind and place of an error then come apart from its text, which may quote the user's data.
       statement.execute("SET GLOBAL errors_as_json = true");
@@ -190,6 +196,32 @@ public final class DuckDbEngine implements AutoCloseable {
     return config;
   }
 
+  synchronized long memoryBytes() {
+    return memoryBytes;
+  }
+
+  /**
+   * Changes the limit on memory, and spills what exceeds it. Returns false, and keeps the limit, if
+   * running tasks hold more than that and cannot spill it.
+   */
+  synchronized boolean limitMemory(long limitBytes) throws SQLException {
+    try (Statement statement = instance.connection.createStatement()) {
+      statement.execute("SET memory_limit = " + Sql.literal(bytes(limitBytes)));
+      memoryBytes = limitBytes;
+    } catch (SQLException failed) {
+      var error = DuckDbError.of(failed);
+      if (error.kind().equals("Out of Memory")) {
+        return false;
+      }
+      if (!error.isFatal()) {
+        throw failed;
+      }
+      memoryBytes = limitBytes;
+      replace(instance.connection);
+    }
+    return true;
+  }
+
   /**
    * A task's connection and the instance it is on.
    *
@@ -254,7 +286,7 @@ public final class DuckDbEngine implements AutoCloseable {
       return;
     }
     LOG.error("DuckDB failed fatally: its instance is replaced, its running tasks fail");
-    Instance fresh = openInstance(config);
+    Instance fresh = openInstance(config, memoryBytes);
     closeInstance();
     instance = fresh;
   }

@@ -288,7 +288,7 @@ public final class TaskRunner {
       TaskStop stop,
       boolean nullable)
       throws IOException {
-    try (var loan = engines.borrow(id.job(), TaskTerms.of(plan))) {
+    try (var loan = engines.borrow(id.job(), TaskTerms.of(plan), stop)) {
       DuckDbEngine.Session session = loan.engine().connect();
       try (session) {
         return new TaskOutcome.Succeeded(
@@ -304,7 +304,8 @@ public final class TaskRunner {
         return failed(classify(error, executed, plan, inputs));
       }
     } catch (SQLException failed) {
-      return failed(new Failure.Io("cannot connect to DuckDB: " + failed.getMessage()));
+      return failed(
+          stop.reason().orElse(new Failure.Io("cannot connect to DuckDB: " + failed.getMessage())));
     }
   }
 

@@ -54,7 +54,8 @@ final class TermsCheck {
       case Failure.ResourceExhausted(String message)
           when LimitedEngines.areNeededBy(terms) && message.startsWith("Out of Memory") ->
           new Failure.ResourceExhausted(
-              "the statement exceeds your limit on memory or spill (see SHOW LIMITS): "
+              "the statement exceeds your limit on memory or spill (see SHOW LIMITS), or its"
+                  + " share of the executor's --memory: "
                   + message.lines().findFirst().orElse(""));
       case Failure.UserError(String message) when terms.concealed() ->
           new Failure.UserError(TaskTerms.withheld(message) + place(message));
