@@ -114,6 +114,10 @@ public final class Planner implements AutoCloseable {
 
   /** Plans a statement. A wrong one gives {@link PlanResult.Rejected}, never an exception. */
   public PlanResult plan(PlanRequest request) {
+    Optional<String> refusal = SettingStatements.refusalOfVariables(request.settings());
+    if (refusal.isPresent()) {
+      return new PlanResult.Rejected(refusal.get());
+    }
     try (var _ = binder.directories().stores().using(List.of())) {
       PlanResult result =
           binder.keepingTables(
@@ -141,6 +145,9 @@ public final class Planner implements AutoCloseable {
    *     the statement with values explains
    */
   public List<@Nullable String> parameterTypes(PlanRequest request) {
+    if (SettingStatements.refusalOfVariables(request.settings()).isPresent()) {
+      return List.of();
+    }
     try (var _ = binder.directories().stores().using(List.of())) {
       return request.access().isOpen()
           ? typesOf(request)

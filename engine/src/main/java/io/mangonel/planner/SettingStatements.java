@@ -3,7 +3,9 @@ package io.mangonel.planner;
 import io.mangonel.planner.bind.StatementBinder;
 import io.mangonel.planner.bind.StatementBinder.Rows;
 import io.mangonel.planner.bind.StatementBinder.SettingValue;
+import io.mangonel.planner.database.RejectedException;
 import io.mangonel.planner.database.SessionSettings;
+import io.mangonel.planner.source.NestedWrites;
 import io.mangonel.planner.stage.StageInput.Column;
 import io.mangonel.planner.text.StatementHead.Setting;
 import io.mangonel.planner.text.Token;
@@ -60,6 +62,26 @@ final class SettingStatements {
     return values.isEmpty()
         ? result(name.get(), binder.evaluateSetting(name.get(), expression))
         : oneOf(name.get(), expression, values);
+  }
+
+  /**
+   * A client can send variables beside its statement. Their values are SQL that every task runs.
+   */
+  static Optional<String> refusalOfVariables(SortedMap<String, String> settings) {
+    for (var setting : settings.entrySet()) {
+      if (setting.getKey().startsWith(SessionSettings.VARIABLE_PREFIX)) {
+        List<Token> tokens = Tokens.of(setting.getValue());
+        if (tokens.stream().anyMatch(token -> token.isSymbol(';'))) {
+          return Optional.of("the value of " + setting.getKey() + " must be one expression");
+        }
+        try {
+          NestedWrites.refuse(tokens);
+        } catch (RejectedException writes) {
+          return Optional.of(writes.text());
+        }
+      }
+    }
+    return Optional.empty();
   }
 
   /** The answer to {@code SHOW name} of a setting that DuckDB does not know. */

@@ -19,10 +19,12 @@ import io.mangonel.planner.names.HiddenColumns;
 import io.mangonel.planner.names.ParsedStatement;
 import io.mangonel.planner.source.DataDirectories;
 import io.mangonel.planner.source.ListingGuard;
+import io.mangonel.planner.source.NestedWrites;
 import io.mangonel.planner.stage.StageInput.Column;
 import io.mangonel.planner.text.SharedText;
 import io.mangonel.planner.text.TextEdits;
 import io.mangonel.planner.text.TextEdits.Range;
+import io.mangonel.planner.text.Tokens;
 import io.mangonel.planner.text.UserNames;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -251,6 +253,7 @@ public final class StatementBinder implements AutoCloseable {
     try {
       return with(
           (here, _) -> {
+            NestedWrites.refuse(Tokens.of(expression));
             // The expression runs, and may leave temporary tables on its connection.
             try (PlanningConnection connection = here.database.connect()) {
               connection.apply(settings);

@@ -193,15 +193,20 @@ final class TextUses {
             mentions));
   }
 
-  private static @Nullable List<String> texts(JsonNode expression) {
+  private @Nullable List<String> texts(JsonNode expression) {
     String kind = expression.path("class").asText();
-    // A bound parameter is a string with a cast. An unbound one is only ever prepared.
+    // A bound parameter is a string with a cast. An unbound $1 is only ever prepared.
     JsonNode value = kind.equals("CAST") ? expression.path("child") : expression;
     if (value.at("/literal/kind").asText().equals("STRING")) {
       return List.of(value.at("/literal/text").asText());
     }
     if (kind.equals("PARAMETER")) {
-      return List.of();
+      // DuckDB gives a named parameter the value of the variable of that name. A quoted name may be
+      // a number.
+      return expression.path("identifier").asText().matches("\\d+")
+              && !quotes(expression.path("identifier").asText())
+          ? List.of()
+          : null;
     }
     if (!strings(expression.at("/qualified_name/path")).equals(List.of("list_value"))) {
       return null;
@@ -215,6 +220,12 @@ final class TextUses {
       all.addAll(texts);
     }
     return all;
+  }
+
+  private boolean quotes(String name) {
+    return Tokens.of(sql).stream()
+        .anyMatch(
+            token -> token.kind() == Token.Kind.QUOTED_IDENTIFIER && token.value().equals(name));
   }
 
   private static List<String> path(JsonNode node, String... fields) {

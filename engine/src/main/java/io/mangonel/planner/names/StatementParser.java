@@ -10,6 +10,7 @@ import io.mangonel.planner.names.ParsedStatement.NestedQuery;
 import io.mangonel.planner.names.ParsedStatement.Qualifier;
 import io.mangonel.planner.names.ParsedStatement.TableCall;
 import io.mangonel.planner.source.FileFormats;
+import io.mangonel.planner.source.NestedWrites;
 import io.mangonel.planner.text.ErrorText;
 import io.mangonel.planner.text.SharedText;
 import io.mangonel.planner.text.TextEdits.Range;
@@ -74,6 +75,7 @@ public final class StatementParser {
   private ParsedStatement read(PlanningConnection connection, String sql)
       throws RejectedException, SQLException {
     Walk walk = new Walk(sql, ownFunctions(connection));
+    NestedWrites.refuse(walk.tokens);
     ParsedStatement parsed = walk.read(Json.parse(connection.serializeSql(sql)));
     List<NestedQuery> nested = new ArrayList<>();
     for (Token text : walk.queries) {

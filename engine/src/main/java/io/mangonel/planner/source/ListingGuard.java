@@ -26,7 +26,7 @@ public final class ListingGuard {
   private static final Set<String> LISTING = Set.of("glob", "read_text", "read_blob");
 
   /** Functions that run a statement which they get as a text. */
-  private static final Set<String> RUNNING = Set.of("query", "json_execute_serialized_sql");
+  private static final Set<String> RUNNING = Set.of("query", NestedWrites.EXECUTING);
 
   private static final List<String> BEFORE_A_TABLE =
       List.of("FROM", "JOIN", "LATERAL", "PIVOT", "PIVOT_WIDER", "UNPIVOT", "PIVOT_LONGER", "CALL");
@@ -118,6 +118,7 @@ public final class ListingGuard {
           if (++depth > DEPTH_MAX) {
             throw new RejectedException("calls of query() nest more than " + DEPTH_MAX + " deep");
           }
+          NestedWrites.refuse(Tokens.of(String.valueOf(row.getFirst())));
           check(String.valueOf(row.getFirst()));
           depth--;
         }
@@ -125,6 +126,13 @@ public final class ListingGuard {
     } catch (SQLException e) {
       if (Errors.isFatal(e)) {
         throw e;
+      }
+      if (function.equals(NestedWrites.EXECUTING)) {
+        throw new RejectedException(
+            "the statement of "
+                + function
+                + " is not known before it runs, and could write:"
+                + " use query(json_deserialize_sql(...))");
       }
       // DuckDB refuses a forbidden path by itself. Any other argument, such as the parameter of a
       // macro, is not known here and may mean any directory.
