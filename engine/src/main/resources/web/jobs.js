@@ -4,6 +4,7 @@ import {announce, find, h, keyed, show, text, within} from './dom.js';
 import {get, messageOf, post, repeat, serverNow} from './api.js';
 import {cancellable, count, jobDuration, shownState, STATES, time, when} from './format.js';
 import {overview} from './overview.js';
+import {userTotals} from './users.js';
 
 /** @type {Record<string, string>} */
 const LABELS = {...STATES, STOPPING: 'Stopping'};
@@ -130,13 +131,15 @@ export function open(main) {
   const on = h('button', {type: 'button', class: 'small'}, 'Older');
   const skeleton = h('div', {class: 'loading', 'aria-label': 'Loading'}, h('i'), h('i'), h('i'));
   const summary = overview();
+  const users = userTotals();
   show(main,
     h('div', {class: 'page-head'}, h('h1', null, 'Jobs'),
         h('a', {class: 'button primary', href: '#/sql'}, 'New statement')),
     summary.element,
     h('div', {class: 'filters'}, search, chips),
     h('div', {class: 'card table-card'}, skeleton, h('div', {class: 'scroll'}, table), empty),
-    h('div', {class: 'pager'}, range, h('span', {class: 'grow'}), back, on));
+    h('div', {class: 'pager'}, range, h('span', {class: 'grow'}), back, on),
+    users.element);
   table.hidden = true;
 
   /**
@@ -168,6 +171,7 @@ export function open(main) {
     const [list, cluster] = await Promise.all([get('api/jobs?' + query, signal), get('api/cluster', signal)]);
     if (mine !== asked) return;
     summary.update(cluster);
+    users.update(cluster.users ?? []); // An older scheduler behind the same address sends none.
     const counts = [Object.values(cluster.jobs).reduce((a, b) => a + b, 0),
         ...Object.keys(STATES).map((state) => cluster.jobs[/** @type {keyof STATES} */ (state)])];
     [...chips.children].forEach((one, i) => text(one.children[0], count(counts[i])));

@@ -3,6 +3,7 @@ package io.mangonel.cli;
 import io.mangonel.cli.client.AdminReports;
 import io.mangonel.cli.client.SchedulerConnection;
 import io.mangonel.cli.options.ClientOptions;
+import io.mangonel.cli.options.CommandFailure;
 import io.mangonel.cli.terminal.Printable;
 import io.mangonel.flightsql.AdminActions;
 import picocli.CommandLine.Command;
@@ -28,9 +29,19 @@ final class JobsCommand {
               paramLabel = "FORMAT",
               defaultValue = "table",
               description = "${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
-          AdminFormat format) {
-    String json = SchedulerConnection.ask(client, AdminActions.JOBS_LIST, "");
-    print(format == AdminFormat.json ? Printable.json(json) : AdminReports.jobs(json));
+          AdminFormat format,
+      @Option(
+              names = "--by-user",
+              description =
+                  "Show each user's totals instead: jobs, running tasks, CPU time and bytes read.")
+          boolean byUser) {
+    String json =
+        SchedulerConnection.ask(client, AdminActions.JOBS_LIST, byUser ? AdminActions.BY_USER : "");
+    if (byUser && !AdminReports.read(json).has("users")) {
+      throw CommandFailure.failed("this scheduler is too old for --by-user: ask a newer one");
+    }
+    String table = byUser ? AdminReports.users(json) : AdminReports.jobs(json);
+    print(format == AdminFormat.json ? Printable.json(json) : table);
   }
 
   @Command(

@@ -23,9 +23,12 @@ public final class AdminActions {
   public static final String ABOUT = "mangonel.about";
   public static final String KEYS_ROTATE = "mangonel.keys.rotate";
 
+  /** The body with which {@link #JOBS_LIST} gives totals. Older schedulers ignore it. */
+  public static final String BY_USER = "by-user";
+
   static final List<ActionType> TYPES =
       List.of(
-          new ActionType(JOBS_LIST, "The newest jobs first, as JSON"),
+          new ActionType(JOBS_LIST, "The newest jobs first, as JSON; body by-user: totals"),
           new ActionType(JOBS_SHOW, "One job with its stages, as JSON; body: job id"),
           new ActionType(JOBS_CANCEL, "Asks for the end of a job; body: job id"),
           new ActionType(EXECUTORS_LIST, "The executors, as JSON"),
@@ -49,7 +52,7 @@ public final class AdminActions {
     String json =
         FlightCalls.value(
             switch (action.getType()) {
-              case JOBS_LIST -> api.jobs();
+              case JOBS_LIST -> body.equals(BY_USER) ? api.users() : api.jobs();
               case JOBS_SHOW -> api.job(body);
               case JOBS_CANCEL -> api.cancel(body);
               case EXECUTORS_LIST -> api.executors();

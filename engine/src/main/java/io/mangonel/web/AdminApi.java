@@ -32,6 +32,13 @@ public final class AdminApi {
             });
   }
 
+  /** An object: {@code users}, the totals of each user. */
+  public Answer<String> users() {
+    return queries
+        .jobs(WebLimits.JOBS_SEARCHED_MAX)
+        .then(jobs -> text(JobJson.object().set("users", JobJson.users(queries.totals(jobs)))));
+  }
+
   /** An object: the summary, {@code fallback}, {@code stages}, {@code owners}, {@code attempts}. */
   public Answer<String> job(String id) {
     return jobId(id).then(queries::job).then(job -> text(JobJson.detail(job)));

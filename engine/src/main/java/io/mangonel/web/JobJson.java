@@ -14,6 +14,7 @@ import io.mangonel.scheduler.query.ExecutorSummary;
 import io.mangonel.scheduler.query.JobDetail;
 import io.mangonel.scheduler.query.JobSummary;
 import io.mangonel.scheduler.query.SchedulerSummary;
+import io.mangonel.scheduler.query.UserTotals;
 import java.util.List;
 import java.util.Objects;
 
@@ -159,6 +160,22 @@ final class JobJson {
           .put("state", executor.state())
           .put("heartbeat_age_ms", executor.heartbeatAgeMs())
           .put("duckdb_version", executor.duckdbVersion());
+    }
+    return array;
+  }
+
+  static ArrayNode users(List<UserTotals> users) {
+    ArrayNode array = array();
+    for (UserTotals user : users) {
+      TaskUsage used = user.used();
+      array
+          .addObject()
+          .put("principal", user.user())
+          .put("running_jobs", user.runningJobs())
+          .put("queued_jobs", user.queuedJobs())
+          .put("running_tasks", user.runningTasks())
+          .put("cpu_micros", used == null ? null : Long.valueOf(used.cpuMicros()))
+          .put("read_bytes", used == null ? null : Long.valueOf(used.readBytes()));
     }
     return array;
   }

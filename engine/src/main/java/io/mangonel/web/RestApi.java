@@ -181,6 +181,7 @@ final class RestApi {
                           node.put(
                               "running_tasks",
                               executors.stream().mapToInt(ExecutorSummary::running).sum());
+                          node.set("users", JobJson.users(queries.as(user).totals(jobs)));
                           ObjectNode counts = node.putObject("jobs");
                           for (JobState state : JobState.values()) {
                             counts.put(

@@ -92,6 +92,8 @@ class SqlProcessTest {
     assertThat(sql.output()).as(sql.errors()).isEqualTo("[{\"x\":42}]\n");
     MangonelProcess jobs = finished("jobs", "list", "--url", url);
     assertThat(jobs.output()).contains("COMPLETED").contains("SELECT 42 AS x");
+    assertThat(finished("jobs", "list", "--by-user", "--url", url).output())
+        .containsPattern("anonymous +0 +0 ");
     MangonelProcess executors = finished("executors", "list", "--url", url);
     assertThat(executors.output().lines().filter(line -> line.contains("alive"))).hasSize(2);
 

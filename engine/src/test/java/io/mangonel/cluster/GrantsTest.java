@@ -1,7 +1,9 @@
 package io.mangonel.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.mangonel.cli.client.AdminReports;
 import io.mangonel.core.task.JobId;
 import io.mangonel.identity.Identity;
 import io.mangonel.objectstore.StoreSettings;
@@ -18,12 +20,14 @@ import io.mangonel.scheduler.query.StatementRequest;
 import io.mangonel.tpch.GenerationResult;
 import io.mangonel.tpch.TpchGenerator;
 import io.mangonel.tpch.TpchQueries;
+import io.mangonel.web.AdminApi;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -145,6 +149,86 @@ final class GrantsTest {
     assertThat(ann.definitions(byPath).toString())
         .contains("name=numbers")
         .doesNotContain("name=people");
+  }
+
+  @Test
+  void nobodyWritesFromInsideAQuery() throws IOException {
+    Path file = cluster.data.resolve("out/nested.csv");
+    String copy = "COPY (SELECT 1) TO '" + file + "'";
+    String write = "WITH c AS (" + copy + ")";
+    String serialized = "json_execute_serialized_sql(json_serialize_sql($$%s FROM c$$))";
+    var softly = new SoftAssertions();
+    for (String form :
+        List.of(
+            "%s FROM c",
+            "%s SELECT 1",
+            "%s PIVOT c ON Count",
+            "%s FROM duckdb_views()",
+            "EXPLAIN ANALYZE %s FROM c",
+            "DESCRIBE %s FROM c",
+            "COPY (%s FROM c) TO 'out/outer.csv'",
+            "CREATE TEMP VIEW w AS %s FROM c",
+            "CREATE TEMP MACRO w() AS TABLE %s FROM c",
+            "CREATE TEMP MACRO w() AS (%s FROM c)",
+            "SET VARIABLE w = (%s FROM c)",
+            "FROM query($$%s FROM c$$)",
+            "FROM " + serialized,
+            "SET VARIABLE w = (FROM " + serialized + ")",
+            "WITH c AS MATERIALIZED (DELETE FROM t) SELECT 1",
+            "WITH c AS (SELECT 1) INSERT INTO t FROM c")) {
+      for (String user : List.of(GuardedCluster.ADMIN, "olga")) {
+        softly
+            .assertThat(cluster.run(user, form.replace("%s", write)))
+            .as("%s> %s", user, form)
+            .contains("a query cannot write");
+        softly.assertThat(Files.deleteIfExists(file)).as("%s wrote by %s", user, form).isFalse();
+      }
+    }
+    String root = GuardedCluster.ADMIN;
+    softly
+        .assertThat(
+            cluster.run(
+                root, "FROM " + serialized.replace("%s", write.replace("COPY", "CO$$ || $$PY"))))
+        .contains("a query cannot write");
+    softly
+        .assertThat(
+            cluster.run(
+                root, cluster.request(root, "SELECT 1", null, Map.of("variable w", "1; " + copy))))
+        .contains("one expression");
+    softly.assertThat(file).doesNotExist();
+    softly
+        .assertThat(
+            cluster.run(
+                root, "WITH copy(update) AS (SELECT 1) SELECT (update) AS delete FROM copy"))
+        .isEqualTo("1");
+    softly
+        .assertThat(cluster.run(root, "FROM " + serialized.replace("%s", "WITH c AS (SELECT 7)")))
+        .isEqualTo("7");
+    softly.assertAll();
+  }
+
+  @Test
+  void totalsShowWhoUsesWhat() {
+    cluster.admin("CREATE USER uma IN ROLE readers", "ALTER USER uma SET running_jobs = 1");
+    assertThat(cluster.run("uma", "SELECT max(k % 7) FROM 'open/k.parquet'")).isEqualTo("6");
+    assertThat(cluster.run("bob", "FROM range(1)")).isEqualTo("0");
+    String slow = "SELECT count(sleep_ms((1 + range % 2)::INT)) FROM range(1000000000)";
+    List<JobId> jobs = List.of(cluster.start("uma", slow), cluster.start("uma", slow));
+    try {
+      var admin = new AdminApi(cluster.as("uma").as(Identity.ANONYMOUS));
+      await()
+          .atMost(Duration.ofSeconds(20))
+          .untilAsserted(
+              () ->
+                  assertThat(AdminReports.users(value(admin.users())))
+                      .containsPattern("uma +1 +1 +[1-3] +[1-9]\\d* ms +[1-9]\\d* KB")
+                      .containsPattern("bob +0 +0 +0"));
+      assertThat(AdminReports.users(value(new AdminApi(cluster.as("uma")).users())))
+          .containsPattern("uma +1 +1 +[1-3] +- +-")
+          .doesNotContain("bob");
+    } finally {
+      jobs.reversed().forEach(cluster.as("uma")::cancel);
+    }
   }
 
   @Test

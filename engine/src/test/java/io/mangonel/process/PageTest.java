@@ -170,6 +170,7 @@ class PageTest {
     page().awaitVisible("tr[data-key='" + failing + "'] .badge.failed");
     assertThat(page().text("tr[data-key='" + marked + "'] a")).contains("<img src=x");
     assertThat(page().count("img[src='x']")).as("markup in a statement is text").isZero();
+    page().awaitText("table.users tbody", "anonymous");
 
     page().click("#search");
     page().type("needle");

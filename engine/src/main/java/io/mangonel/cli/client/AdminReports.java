@@ -37,6 +37,22 @@ public final class AdminReports {
     return table.toString();
   }
 
+  /** One line per user. */
+  public static String users(String json) {
+    TextTable table = new TextTable("USER", "RUNNING", "QUEUED", "TASKS", "CPU", "READ");
+    for (JsonNode user : read(json).path("users")) {
+      boolean known = user.hasNonNull("cpu_micros");
+      table.row(
+          user.path("principal").asText(),
+          user.path("running_jobs").asText(),
+          user.path("queued_jobs").asText(),
+          user.path("running_tasks").asText(),
+          known ? Math.ceilDiv(user.path("cpu_micros").asLong(), 1_000) + " ms" : "-",
+          known ? Math.ceilDiv(user.path("read_bytes").asLong(), 1_024) + " KB" : "-");
+    }
+    return table.toString();
+  }
+
   /** With the reason why it goes on, if there is one to tell. */
   private static String state(JsonNode job) {
     String state = job.path("state").asText();

@@ -150,6 +150,12 @@ public final class JobHistories {
     return Optional.ofNullable(histories.get(job)).map(JobHistory::view);
   }
 
+  /** Returns zeros for a job that is not in memory. */
+  public JobHistory.Load loadOf(JobId job) {
+    JobHistory history = histories.get(job);
+    return history == null ? JobHistory.Load.NONE : history.load();
+  }
+
   /** Of a job that has ended, from its log. */
   public static JobHistory.View ofEnded(List<LogEntry> log, boolean whole, long endedAtMs) {
     JobHistory history = JobHistory.of(log, whole);

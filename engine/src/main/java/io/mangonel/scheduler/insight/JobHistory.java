@@ -5,6 +5,7 @@ import io.mangonel.core.record.LogEntry;
 import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.Failure;
 import io.mangonel.core.task.TaskAttemptId;
+import io.mangonel.core.task.TaskUsage;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -30,6 +31,13 @@ public final class JobHistory {
   private final Set<Long> logged = new HashSet<>();
 
   private boolean complete = true;
+  private boolean ended;
+  private TaskUsage used = Load.NONE.used();
+
+  /** The tasks of a job that run, and what those that succeeded have used. */
+  public record Load(int runningTasks, TaskUsage used) {
+    static final Load NONE = new Load(0, new TaskUsage(0, 0, 0));
+  }
 
   /**
    * A copy to show.
@@ -82,8 +90,11 @@ public final class JobHistory {
         attempts.put(id, AttemptLine.launched(id, executor, atMs));
         complete &= !trim(attempts, ATTEMPTS_MAX);
       }
-      case GraphTransition.TaskSucceeded(var id, var output) ->
-          attempts.computeIfPresent(id, (_, line) -> line.succeeded(atMs, output));
+      case GraphTransition.TaskSucceeded(var id, var output) -> {
+        attempts.computeIfPresent(id, (_, line) -> line.succeeded(atMs, output));
+        TaskUsage usage = output.usage();
+        used = usage == null ? used : used.plus(usage);
+      }
       case GraphTransition.TaskFailed(var id, var failure) ->
           attempts.computeIfPresent(
               id, (_, line) -> line.ended(atMs, kind(failure), failure.message()));
@@ -111,6 +122,7 @@ public final class JobHistory {
 
   /** Whatever ran was given up with the job. */
   synchronized void end(long atMs) {
+    ended = true;
     attempts.replaceAll(
         (_, line) -> line.endedMs() == null ? line.ended(atMs, "JOB_ENDED", null) : line);
   }
@@ -137,6 +149,12 @@ public final class JobHistory {
     K oldest = map.keySet().iterator().next();
     map.remove(oldest);
     return true;
+  }
+
+  synchronized Load load() {
+    long running =
+        ended ? 0 : attempts.values().stream().filter(line -> line.endedMs() == null).count();
+    return new Load((int) running, used);
   }
 
   /** A copy; attempts in order of launch. */

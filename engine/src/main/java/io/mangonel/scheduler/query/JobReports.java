@@ -74,6 +74,10 @@ public final class JobReports {
             });
   }
 
+  List<UserTotals> totals(List<JobSummary> listed, boolean admin) {
+    return UserTotals.of(listed, histories, admin);
+  }
+
   /** Those of other schedulers that have not ended. */
   private void addForeign(Map<JobId, JobSummary> found) {
     Map<JobId, StoredState.Header> foreign = new LinkedHashMap<>();

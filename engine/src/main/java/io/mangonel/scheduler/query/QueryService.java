@@ -277,6 +277,11 @@ public final class QueryService {
                 .orElseGet(() -> new Answer.Retryable<>(OVERLOADED)));
   }
 
+  /** Adds up, for each user, jobs that were listed for the asker. */
+  public List<UserTotals> totals(List<JobSummary> listed) {
+    return serving().reports.totals(listed, asker.admin());
+  }
+
   /**
    * A job as it is when it has ended, or after a wait.
    *
