@@ -66,6 +66,27 @@ final class DurableRightsTest {
   }
 
   @Test
+  void aJobDoesNotGetTheRightsOfTheNextUserOfItsName(@TempDir Path directory) throws IOException {
+    try (var cluster = new GuardedCluster(directory, StoreSettings.NONE)) {
+      String grant = "GRANT READ ON PATH 'a.parquet' TO gil";
+      cluster.admin(
+          "COPY (SELECT 1 AS n) TO 'a.parquet'",
+          "CREATE USER gil",
+          grant,
+          "ALTER USER gil SET running_jobs = 1");
+      JobId first = cluster.start("gil", ENDLESS);
+      JobId waiting = cluster.start("gil", "SELECT n FROM 'a.parquet', range(1)");
+      cluster.admin(
+          "DROP USER gil",
+          "CREATE USER gil",
+          grant,
+          "COPY (SELECT 22::INT AS n FROM range(2)) TO 'a.parquet'");
+      var _ = cluster.as("gil").cancel(first);
+      assertThat(cluster.result("gil", waiting)).contains("user gil lacks READ");
+    }
+  }
+
+  @Test
   void secretsSignTheRequestsOfThoseWhoMayUseThem(@TempDir Path directory)
       throws IOException, InterruptedException {
     try (var bucket = new TestBucket();

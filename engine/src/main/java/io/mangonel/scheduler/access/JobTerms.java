@@ -52,6 +52,11 @@ public final class JobTerms {
             .filter(term -> term.startsWith(GROUP))
             .map(term -> term.substring(GROUP.length()))
             .toList();
+    if (request.hasLogin()
+        && users.find(name).filter(now -> !now.account().equals(request.account())).isPresent()) {
+      // The job's user was removed, and the rights under this name are those of its next user.
+      return new Access(new Asker(name, Asker.Standing.RESTRICTED, List.of()), Rights.NONE, key);
+    }
     // An admin by a group or by a node's certificate is not in the store.
     boolean demoted =
         standing == Asker.Standing.ADMIN
