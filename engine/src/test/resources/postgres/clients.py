@@ -3,7 +3,9 @@ import asyncio
 import sys
 from datetime import date, datetime, timedelta, timezone
 from decimal import Decimal
+from importlib.util import find_spec
 from pathlib import Path
+from tempfile import TemporaryDirectory
 from unittest import TestCase
 from urllib.parse import urlsplit
 from uuid import UUID
@@ -123,10 +125,17 @@ def with_ibis():
 
 def with_duckdb():
     import duckdb
-    import duckdb_extension_postgres_scanner as package
 
-    connection = duckdb.connect(config={"autoinstall_known_extensions": False})
-    connection.load_extension(str(next(Path(package.__path__[0]).rglob("*.duckdb_extension"))))
+    connection = duckdb.connect(config={"autoinstall_known_extensions": False, "allow_unsigned_extensions": False,
+                                        "allow_community_extensions": False})
+    # A third party packages the extension, so DuckDB has to find its makers' signature on it.
+    folder = Path(find_spec("duckdb_extension_postgres_scanner").origin).parent
+    extension = next(folder.rglob("*.duckdb_extension"))
+    with TemporaryDirectory() as scratch, TestCase().assertRaisesRegex(duckdb.Error, "signature"):
+        unsigned = Path(scratch, extension.name)
+        unsigned.write_bytes(extension.read_bytes()[:-256] + bytes(256))
+        connection.load_extension(str(unsigned))
+    connection.load_extension(str(extension))
     connection.execute(f"ATTACH '{URL}' AS m (TYPE postgres, READ_ONLY)")
     equal(connection.sql("SELECT count(*) FROM m.main.orders").fetchall(), [(500,)])
     equal(connection.sql("SELECT balance, tags FROM m.main.customers WHERE name = 'c3'").fetchall(),

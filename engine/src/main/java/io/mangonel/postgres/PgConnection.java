@@ -55,7 +55,7 @@ final class PgConnection {
             .closeFuture()
             .addListener(
                 _ -> {
-                  input.end(new PgException(SqlState.CONNECTION_FAILURE, "the client has left"));
+                  input.closed();
                   Thread.startVirtualThread(interrupts::disconnect);
                 });
   }
@@ -150,6 +150,7 @@ final class PgConnection {
   private boolean handleWhileBusy(PgSession session, PgMessage first) {
     for (var next = Optional.of(first); next.isPresent(); next = input.next(PAUSE_MS)) {
       if (next.get().type() == 'X') {
+        session.terminate(next.get());
         return false;
       }
       session.handle(next.get());

@@ -286,6 +286,42 @@ class PgProtocolTest {
   }
 
   @Test
+  void aNamedSessionRepeatsOnlyWritesWhoseAnswersWereConfirmed() throws Exception {
+    String copy = "COPY (SELECT 1 AS a) TO 'named/' (FORMAT parquet, APPEND);";
+    try (Connection reader = cluster.connect("ada", "")) {
+      try (Raw client = named(0)) {
+        assertThat(client.send("Q", copy + copy + "\0").read()).isEqualTo("CCZ");
+        client.socket.setSoLinger(true, 0); // The connection breaks.
+      }
+      try (Raw client = named(1)) {
+        assertThat(client.send("Q", copy + copy + "\0").read()).isEqualTo("NCNCZ");
+        assertThat(run(reader, "FROM 'named/*.parquet'")).hasSize(2);
+        assertThat(client.send("Q", copy + "\0").read()).isEqualTo("CZ");
+        client.send("X", "");
+      }
+      try (Raw client = named(0)) {
+        assertThat(client.send("Q", copy + "\0").read()).isEqualTo("CZ");
+      }
+      try (Raw client = named(1)) {
+        // A Terminate that is sent ahead of the answer confirms nothing.
+        client.bytes("Q\0\0\0" + (char) (copy.length() + 5) + copy + "\0X\0\0\0\4");
+        assertThat(client.read()).isEqualTo("CZ");
+      }
+      try (Raw client = named(0)) {
+        assertThat(client.send("Q", copy + "\0").read()).isEqualTo("NCZ");
+      }
+      assertThat(run(reader, "FROM 'named/*.parquet'")).hasSize(5);
+    }
+  }
+
+  private Raw named(int scheduler) throws IOException {
+    var client = new Raw(cluster.ports.get(scheduler).port());
+    assertThat(client.send("", "\0\3\0\0user\0ada\0options\0-c mangonel_session=load\0\0").read())
+        .isEqualTo("RKZ");
+    return client;
+  }
+
+  @Test
   void aWriteUnderAKeyRunsOnce() throws Exception {
     for (int i = 0; i < 2; i++) {
       try (Connection client = cluster.connect("ada", "options=-c%20mangonel_write_key=monday")) {

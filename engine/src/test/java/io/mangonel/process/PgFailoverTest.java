@@ -34,18 +34,7 @@ class PgFailoverTest {
     Path data = Files.createDirectories(directory.resolve("data"));
     try (var clients = Executors.newVirtualThreadPerTaskExecutor();
         var cluster = new EtcdProcesses(directory, data, 2, 2, Build.current(), "--pg-port=0")) {
-      String url =
-          IntStream.range(0, 2)
-              .mapToObj(
-                  i ->
-                      URI.create(
-                              Server.part(cluster.scheduler(i).awaitReady().strip(), "postgres="))
-                          .getAuthority())
-              .collect(
-                  joining(
-                      ",",
-                      "jdbc:postgresql://",
-                      "/mangonel?user=ada&ApplicationName=board&socketTimeout=180"));
+      String url = url(cluster);
       var outdated =
           clients.submit(
               () -> assertThatThrownBy(() -> count(url + "&ApplicationName=pool", OUTDATED)));
@@ -78,6 +67,41 @@ class PgFailoverTest {
       assertThat(cluster.jobs(cluster.address(1), NAMED)).hasSize(1);
       assertThat(cluster.jobs(cluster.address(1), PLAIN)).hasSize(2);
     }
+  }
+
+  @Test
+  void unconfirmedWritesAreNotDoneAgain(@TempDir Path directory) throws Exception {
+    Path data = Files.createDirectories(directory.resolve("data"));
+    String ended = "COPY (SELECT 1) TO 'ended/' (FORMAT csv, APPEND)";
+    String running =
+        "COPY (" + SlowStatement.of("running", 5) + ") TO 'running/' (FORMAT csv, APPEND)";
+    try (var clients = Executors.newVirtualThreadPerTaskExecutor();
+        var cluster = new EtcdProcesses(directory, data, 2, 1, Build.current(), "--pg-port=0")) {
+      String url = url(cluster) + "&options=-c%20mangonel_session=nightly";
+      var broken =
+          clients.submit(() -> assertThatThrownBy(() -> count(url, ended + ";" + running)));
+      cluster.awaitRunning(1, running);
+      cluster.scheduler(0).kill();
+      broken.get();
+      assertThat(count(url, ended + ";" + running)).isOne();
+      assertThat(cluster.jobs(cluster.address(1), ended)).hasSize(1);
+      assertThat(cluster.jobs(cluster.address(1), running)).hasSize(1);
+      count(url, ended);
+      assertThat(cluster.jobs(cluster.address(1), ended)).hasSize(2);
+    }
+  }
+
+  private static String url(EtcdProcesses cluster) {
+    return IntStream.range(0, 2)
+        .mapToObj(
+            i ->
+                URI.create(Server.part(cluster.scheduler(i).awaitReady().strip(), "postgres="))
+                    .getAuthority())
+        .collect(
+            joining(
+                ",",
+                "jdbc:postgresql://",
+                "/mangonel?user=ada&ApplicationName=board&socketTimeout=180"));
   }
 
   private static int count(String url, String sql) throws SQLException {

@@ -47,6 +47,7 @@ import org.jspecify.annotations.Nullable;
 public final class PgCatalog implements AutoCloseable {
   private static final int TIMEOUT_SECONDS = 10;
   private static final long CHECK_EVERY_MS = 50;
+  private static final long LOAD_AHEAD_EVERY_NS = TimeUnit.MINUTES.toNanos(1);
   private static final long WAIT_MAX_MS = 30_000;
   private static final Set<String> OTHER_NAMES =
       PgTokens.words(
@@ -65,6 +66,7 @@ public final class PgCatalog implements AutoCloseable {
               .stackSize(EngineSettings.STACK_BYTES)
               .factory());
   private @Nullable PgDatabase database;
+  private volatile long loadedAheadNs = System.nanoTime() - LOAD_AHEAD_EVERY_NS;
 
   /** Tools ask many questions in a row, and a listing takes many requests. */
   private final Cache<List<?>, AttachedNames> listed =
@@ -148,10 +150,7 @@ public final class PgCatalog implements AutoCloseable {
     Set<String> needed = PgDatabase.needed(names.get());
     var contents =
         new PgContents(asker, tokens, columns, attached(asker, needed.contains("pg_attribute")));
-    Map<String, PgDatabase.Source> sources =
-        needed.stream()
-            .filter(PgContents.SOURCES::contains)
-            .collect(Collectors.toMap(name -> name, contents::source));
+    Map<String, PgDatabase.Source> sources = sources(needed, contents);
     T answer =
         await(
             () -> {
@@ -166,7 +165,7 @@ public final class PgCatalog implements AutoCloseable {
             running,
             edits);
     if (readsAhead && needed.contains("pg_class")) {
-      columns.refreshLater(asker, needed.contains("pg_attribute"));
+      columns.refreshLater(asker, needed.contains("pg_attribute"), () -> {});
     }
     return Optional.of(answer);
   }
@@ -176,7 +175,32 @@ public final class PgCatalog implements AutoCloseable {
    * them.
    */
   public void readAhead(Asker asker) {
-    columns.refreshLater(asker, false);
+    columns.refreshLater(asker, false, () -> loadAhead(asker));
+  }
+
+  /** Opens the database and fills the tables of columns, unless that was done a moment ago. */
+  private void loadAhead(Asker asker) {
+    if (System.nanoTime() - loadedAheadNs < LOAD_AHEAD_EVERY_NS) {
+      return;
+    }
+    loadedAheadNs = System.nanoTime();
+    Set<String> needed = PgDatabase.needed(Set.of("pg_class", "pg_attribute"));
+    var sources =
+        sources(needed, new PgContents(asker, new PgTokens(""), columns, AttachedNames.NONE));
+    await(
+        () -> {
+          database().provide(needed, sources, asker);
+          return database().names("FROM pg_attribute");
+        },
+        asker,
+        new AtomicReference<@Nullable Statement>(),
+        new TextEdits(""));
+  }
+
+  private static Map<String, PgDatabase.Source> sources(Set<String> needed, PgContents contents) {
+    return needed.stream()
+        .filter(PgContents.SOURCES::contains)
+        .collect(Collectors.toMap(name -> name, contents::source));
   }
 
   /** Whether the statement means a user's view or macro, which this database does not have. */

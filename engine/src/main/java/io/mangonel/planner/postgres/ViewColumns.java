@@ -86,17 +86,24 @@ final class ViewColumns {
 
   /**
    * Finds missing columns on another thread, and with {@code old} also those that may be outdated.
+   *
+   * @param afterNew runs on that thread if columns were missing
    */
-  void refreshLater(PgCatalog.Asker asker, boolean old) {
+  void refreshLater(PgCatalog.Asker asker, boolean old, Runnable afterNew) {
     if (refreshing.compareAndSet(false, true)) {
       Thread.startVirtualThread(
           () -> {
             try {
+              boolean missing = false;
               for (Key key : keys(asker)) {
                 Found known = found.getIfPresent(key);
                 if (known == null || (old && isOld(known))) {
+                  missing |= known == null;
                   find(key, asker);
                 }
+              }
+              if (missing) {
+                afterNew.run();
               }
             } catch (RuntimeException e) {
               LOG.debug("the columns of views are left to the next question", e);

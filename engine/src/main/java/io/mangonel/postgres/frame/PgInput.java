@@ -85,6 +85,18 @@ public final class PgInput extends ByteToMessageDecoder {
     }
   }
 
+  /**
+   * Acts on the end of the connection. Many scripts just exit, so an orderly end counts as a
+   * Terminate.
+   */
+  public void closed() {
+    if (!broken && messageBytesMax == PgLimits.MESSAGE_BYTES_MAX) {
+      var terminate = new PgMessage('X', new byte[0]);
+      waiting.add(() -> terminate);
+    }
+    end(new PgException(SqlState.CONNECTION_FAILURE, "the client has left"));
+  }
+
   /** Makes {@link #next} throw, behind the messages that wait. */
   public void end(PgException reason) {
     waiting.add(
@@ -122,7 +134,8 @@ public final class PgInput extends ByteToMessageDecoder {
       started = true;
       waitingBytes.addAndGet(body.length + MESSAGE_OVERHEAD_BYTES);
       throttle();
-      waiting.add(() -> new PgMessage(type, body));
+      var message = new PgMessage(type, body);
+      waiting.add(() -> message);
     } else if (partial || !negotiated.add(request)) {
       // Bytes that came before the handshake must not pass for encrypted ones.
       refuse("unexpected data after a request for encryption");
@@ -151,6 +164,7 @@ public final class PgInput extends ByteToMessageDecoder {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+    broken = true;
     var _ = context.close();
   }
 }

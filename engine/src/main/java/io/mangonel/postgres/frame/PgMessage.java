@@ -12,6 +12,7 @@ import java.nio.charset.CharacterCodingException;
  */
 public final class PgMessage {
   private final char type;
+  private final long arrivedNs = System.nanoTime();
   private final ByteBuffer body;
 
   PgMessage(char type, byte[] body) {
@@ -21,6 +22,10 @@ public final class PgMessage {
 
   public char type() {
     return type;
+  }
+
+  public long arrivedNs() {
+    return arrivedNs;
   }
 
   public int remaining() {

@@ -73,6 +73,11 @@ public final class PgOutput {
     message('N', "SNOTICE", "VNOTICE", "C00000", "M" + text, "");
   }
 
+  /** Whether the last bytes could not be sent. */
+  public boolean hasFailed() {
+    return written.cause() != null;
+  }
+
   public void flush() {
     write();
     buffer.shrink();

@@ -84,6 +84,7 @@ final class PgEngine {
   private final int processId;
   private final boolean named;
   private final String ownSession;
+  private final PgWrites writes;
   private Identity identity;
   private boolean ownState;
   private long readAheadNs = System.nanoTime() - READ_AHEAD_EVERY_NS;
@@ -108,6 +109,11 @@ final class PgEngine {
     this.identity = identity;
     this.named = session != null;
     this.ownSession = session == null ? UUID.randomUUID().toString() : session;
+    this.writes = new PgWrites(this::queries, ownSession);
+  }
+
+  PgWrites writes() {
+    return writes;
   }
 
   void identify(Identity present) {
@@ -183,8 +189,11 @@ final class PgEngine {
       queries().moveOn(sharedSession());
     }
     String sql = edits.edited();
-    Submission submission =
-        value(queries().submit(request(sql, reads ? readingSession() : ownSession)), edits);
+    StatementRequest request = request(sql, reads ? readingSession() : ownSession);
+    if (named && !reads && request.idempotencyKey() == null && StatementHead.writes(sql)) {
+      request = writes.keyed(request, output::notice);
+    }
+    Submission submission = value(queries().submit(request), edits);
     List<PgColumn> columns = PgColumnNames.of(tokens, columns(submission.columns()));
     if (tokens.at(0, "create")) {
       readAhead();

@@ -124,6 +124,7 @@ public final class PgSession implements AutoCloseable {
         engine.identify(login.get());
         identifiedNs = System.nanoTime();
       }
+      engine.writes().confirm(message.arrivedNs());
       dispatch(message);
     } catch (PgException e) {
       fail(e);
@@ -138,6 +139,13 @@ public final class PgSession implements AutoCloseable {
     sql = "";
     if (type == 'Q' || type == 'S' || type == 'F') {
       ready();
+    }
+  }
+
+  /** Acts on the client's Terminate. */
+  public void terminate(PgMessage message) {
+    if (!output.hasFailed()) {
+      engine.writes().confirm(message.arrivedNs());
     }
   }
 
@@ -164,6 +172,7 @@ public final class PgSession implements AutoCloseable {
       throw error;
     }
 
+    engine.writes().failed(error);
     skipsToSync = true;
     output.error("ERROR", transaction.fail(error), sql);
     output.flush();
@@ -177,6 +186,7 @@ public final class PgSession implements AutoCloseable {
     }
     skipsToSync = false;
     idle = true;
+    engine.writes().answered();
     settings.report();
     output.begin('Z').put(transaction.hasFailed() ? 'E' : transaction.isOpen() ? 'T' : 'I');
     output.end();

@@ -8,6 +8,7 @@ import io.mangonel.catalog.Meanings.Meaning;
 import io.mangonel.catalog.Sessions;
 import io.mangonel.catalog.Sessions.Session;
 import io.mangonel.catalog.TransactionLog;
+import io.mangonel.catalog.UnconfirmedWrites;
 import io.mangonel.core.record.JobRequest;
 import io.mangonel.identity.UserStore;
 import io.mangonel.planner.PlanResult;
@@ -245,6 +246,10 @@ public final class CatalogStatements {
         ? needsSession("the end of a session")
         : answer(transaction(session, statement.principal()).commit())
             .then(_ -> answer(sessions.close(session, statement.principal())));
+  }
+
+  UnconfirmedWrites writes(String session, String principal) {
+    return new UnconfirmedWrites(sessions, session, principal, clock::nowMs);
   }
 
   TransactionLog transaction(String session, String principal) {

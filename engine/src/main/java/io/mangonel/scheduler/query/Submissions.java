@@ -33,6 +33,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
@@ -259,6 +260,11 @@ public final class Submissions {
                 + ShellLimits.PARAMETERS_MAX
                 + " parameters, this one has "
                 + parameters.count());
+  }
+
+  Answer<WriteKeys.Choice> writeKey(StatementRequest statement, Set<String> held) {
+    return request(statement)
+        .then(asked -> new WriteKeys(jobs, stored).choose(asked.request(), catalog, held));
   }
 
   Answer<Submission> submit(StatementRequest statement) {

@@ -144,7 +144,15 @@ final class PostgresBenchCommand implements Callable<Integer> {
   }
 
   private static void idle(String url, ChildProcess scheduler) throws IOException, SQLException {
-    print("without idle connections: %s", memory(scheduler));
+    // Queries leave jobs in the history and code in the compilers, with or without their
+    // connections.
+    print("at first: %s", memory(scheduler));
+    for (int i = 0; i < CONNECTIONS; i++) {
+      try (Connection connection = DriverManager.getConnection(url)) {
+        timeMs(connection, "SELECT 1");
+      }
+    }
+    print("after %d connections, one at a time: %s", CONNECTIONS, memory(scheduler));
     var connections = new ArrayList<Connection>();
     while (connections.size() < CONNECTIONS) {
       connections.add(DriverManager.getConnection(url));
