@@ -50,6 +50,6 @@ public final class UnconfirmedWrites {
 
   public CatalogOutcome confirm(List<String> keys) {
     return sessions.edit(
-        id, principal, nowMs.getAsLong(), entries -> keys.forEach(entries::remove));
+        id, principal, nowMs.getAsLong(), entries -> entries.keySet().removeAll(keys));
   }
 }

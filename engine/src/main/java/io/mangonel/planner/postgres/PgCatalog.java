@@ -178,6 +178,13 @@ public final class PgCatalog implements AutoCloseable {
     columns.refreshLater(asker, false, () -> loadAhead(asker));
   }
 
+  /**
+   * Makes a client that creates many views help to find their columns, so that no backlog grows.
+   */
+  public void catchUp(Asker asker) {
+    columns.catchUp(asker);
+  }
+
   /** Opens the database and fills the tables of columns, unless that was done a moment ago. */
   private void loadAhead(Asker asker) {
     if (System.nanoTime() - loadedAheadNs < LOAD_AHEAD_EVERY_NS) {

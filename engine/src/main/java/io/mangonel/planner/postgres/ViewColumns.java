@@ -34,6 +34,7 @@ final class ViewColumns {
   private static final Logger LOG = LoggerFactory.getLogger(ViewColumns.class);
   private static final long COLUMNS_MAX = 1_000_000;
   private static final long PARSED_CHARACTERS_MAX = 8_000_000;
+  private static final long CATCH_UP_NS = TimeUnit.MILLISECONDS.toNanos(300);
   private static final long FRESH_NS = TimeUnit.MINUTES.toNanos(1);
 
   /** How long a question waits for views that it does not name and whose columns are only old. */
@@ -111,6 +112,16 @@ final class ViewColumns {
               refreshing.set(false);
             }
           });
+    }
+  }
+
+  /** Finds the missing columns of the newest views, and starts on none after a short time. */
+  void catchUp(PgCatalog.Asker asker) {
+    long startNs = System.nanoTime();
+    for (Key key : keys(asker).reversed()) {
+      if (System.nanoTime() - startNs < CATCH_UP_NS && found.getIfPresent(key) == null) {
+        find(key, asker);
+      }
     }
   }
 

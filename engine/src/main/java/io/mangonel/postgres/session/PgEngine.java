@@ -69,7 +69,7 @@ import org.jspecify.annotations.Nullable;
 final class PgEngine {
   private static final long BATCH_ROWS = 8_192;
   private static final int LARGE_CATALOG = 50;
-  private static final long READ_AHEAD_EVERY_NS = TimeUnit.MILLISECONDS.toNanos(250);
+  private static final long READ_AHEAD_EVERY_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /**
    * After a change, a connection takes no lost job for this long, because that job may not have
@@ -196,7 +196,7 @@ final class PgEngine {
     Submission submission = value(queries().submit(request), edits);
     List<PgColumn> columns = PgColumnNames.of(tokens, columns(submission.columns()));
     if (tokens.at(0, "create")) {
-      readAhead();
+      readAhead(true);
     }
     return switch (submission) {
       case Submission.Immediate immediate -> texts(columns, immediate.rows());
@@ -243,7 +243,7 @@ final class PgEngine {
    * Has a large catalogue prepared for questions. The first question about a small one is quick
    * anyway.
    */
-  void readAhead() {
+  void readAhead(boolean created) {
     if (System.nanoTime() - readAheadNs < READ_AHEAD_EVERY_NS) {
       return;
     }
@@ -251,6 +251,10 @@ final class PgEngine {
     try {
       if (definitions().size() >= LARGE_CATALOG) {
         services.catalog().readAhead(asker(() -> {}));
+        if (created) {
+          services.catalog().catchUp(asker(() -> {}));
+          readAheadNs = System.nanoTime();
+        }
       }
     } catch (PgException _) {
       // The next question finds the columns itself.
