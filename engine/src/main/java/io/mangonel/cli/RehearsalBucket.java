@@ -1,5 +1,6 @@
 package io.mangonel.cli;
 
+import java.net.InetAddress;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.mangonel.objectstore.StoreSettings;
@@ -20,7 +21,8 @@ final class RehearsalBucket implements AutoCloseable {
 
   private final Path directory;
   private final List<Path> files;
-  private final HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+  private final HttpServer server =
+      HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
 
   RehearsalBucket(Path directory) throws IOException {
     this.directory = directory;

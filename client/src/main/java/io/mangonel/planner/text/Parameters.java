@@ -107,12 +107,13 @@ public final class Parameters {
                     c > 0x7F
                         && (Character.isSpaceChar(c)
                             || Character.getType(c) == Character.FORMAT))) {
-      int end = 0;
+      int gapStart = 0;
       for (Token token : Tokens.of(sql)) {
-        if (sql.substring(end, token.start()).contains("/*")) {
-          edits.replace(end, token.start(), " ");
+        int gapEnd = token.start();
+        if (sql.substring(gapStart, gapEnd).contains("/*")) {
+          edits.replace(gapStart, gapEnd, " ");
         }
-        end = token.end();
+        gapStart = token.end();
       }
     }
     return edits;
