@@ -6,7 +6,9 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.mangonel.cli.Programs;
 import io.mangonel.cluster.SlowStatement;
+import io.mangonel.executor.task.SmallDisk;
 import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.iceberg.IcebergWriter;
 import io.mangonel.planner.iceberg.TestCatalog;
@@ -14,9 +16,11 @@ import io.mangonel.postgres.frame.PgLimits;
 import io.mangonel.scheduler.query.JobSummary;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -210,6 +214,45 @@ class PgProtocolTest {
       }
       assertThat(client.read()).isEqualTo("T[57014]Z");
       assertThat(client.send("Q", "SELECT 1\0").read()).isEqualTo("TDCZ");
+    }
+  }
+
+  @Test
+  void ctrlCInPsqlStopsAQueryAndACopy() throws Exception {
+    Programs.require("psql", "psql --version");
+    for (String sql :
+        List.of(
+            SlowStatement.of("interrupted", 200),
+            "COPY (SELECT repeat('x', 1000) FROM range(100000)) TO STDOUT")) {
+      Process psql = new ProcessBuilder("psql", "-Xw", "-c", sql, cluster.url("ada")).start();
+      try {
+        await()
+            .atMost(BOUND)
+            .until(
+                () ->
+                    psql.getInputStream().available() > 0
+                        || cluster.jobs(sql).stream().anyMatch(JobSummary::isOpen));
+        Programs.run(directory, "sh", "-c", "kill -INT " + psql.pid());
+        assertThat(psql.getInputStream().transferTo(OutputStream.nullOutputStream()))
+            .isLessThan(100_000_000);
+        assertThat(psql.errorReader().lines())
+            .anyMatch(line -> line.endsWith("canceling statement due to user request"));
+      } finally {
+        psql.destroyForcibly().waitFor();
+      }
+    }
+  }
+
+  @Test
+  void aFullDiskFailsOnlyItsStatement() throws Exception {
+    try (var disk = SmallDisk.mount(Files.createDirectory(cluster.data.resolve("small")), 1);
+        Connection client = cluster.connect("ada", "")) {
+      assertThat(error(client, "COPY (FROM range(1000000)) TO 'small/x.csv'"))
+          .startsWith("53100")
+          .doesNotContain("These stay");
+      await().atMost(BOUND).untilAsserted(() -> assertThat(disk.path()).isEmptyDirectory());
+      run(client, "COPY (SELECT 1 AS a) TO 'small/x.csv'");
+      assertThat(disk.path().resolve("x.csv")).hasContent("a\n1\n");
     }
   }
 

@@ -30,6 +30,7 @@ public enum SqlState {
   GROUPING_ERROR("42803", "must appear in the GROUP BY"),
   CARDINALITY_VIOLATION("21000", "More than one row returned"),
   NOT_SUPPORTED("0A000", "is not possible|Not implemented Error|about the catalogue"),
+  DISK_FULL("53100", "No space left on device|Disk quota exceeded|the state store is full"),
   OUT_OF_MEMORY("53200", "Out of Memory"),
   IO_ERROR("58030", "IO Error"),
   INTERNAL_ERROR("XX000", "INTERNAL Error"),
@@ -77,6 +78,12 @@ public enum SqlState {
         .filter(state -> state.message != null && state.message.matcher(text).find())
         .findFirst()
         .orElse(WRONG_STATEMENT);
+  }
+
+  /** Returns the code of a failure after which the statement may be tried again. */
+  public static SqlState ofRetryable(String text) {
+    SqlState known = of(text);
+    return known == DISK_FULL || known == OUT_OF_MEMORY ? known : INSUFFICIENT_RESOURCES;
   }
 
   public String code() {

@@ -94,7 +94,7 @@ final class PgJob {
       case Answer.Ok<T>(T value) -> value;
       case Answer.UserFault<T>(String message) -> throw PgException.of(message, sql);
       case Answer.Retryable<T>(String message) ->
-          throw new PgException(SqlState.INSUFFICIENT_RESOURCES, message);
+          throw new PgException(SqlState.ofRetryable(message), message);
       case Answer.NotFound<T>(String message) ->
           throw new PgException(SqlState.WRONG_STATE, message);
       case Answer.Leaving<T> _ -> throw PgException.shutdown();
