@@ -6,11 +6,17 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.mangonel.cli.demo.Server;
 import io.mangonel.cli.options.BuildVersion;
 import io.mangonel.client.MangonelClient;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,8 +32,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.yaml.snakeyaml.Yaml;
 
 /**
- * The files in {@code deploy/}. No container runs: a plain directory stands in for the root of the
- * file system, and users and mounts are only read.
+ * The files in {@code deploy/}, and the example that builds on them. No container runs: a plain
+ * directory stands in for the root of the file system, and users and mounts are only read.
  */
 class DeployTest {
   private static final Path DEPLOY = Path.of("").toAbsolutePath().resolveSibling("deploy");
@@ -100,8 +106,8 @@ class DeployTest {
     return Files.readString(DEPLOY.resolve("Dockerfile")).replace("\\\n", "").lines().toList();
   }
 
-  private static JsonNode services() throws IOException {
-    Object file = new Yaml().load(Files.readString(DEPLOY.resolve("compose.yaml")));
+  private static JsonNode services(Path folder) throws IOException {
+    Object file = new Yaml().load(Files.readString(folder.resolve("compose.yaml")));
     JsonNode tree = new JsonMapper().valueToTree(file);
     return tree.path("services");
   }
@@ -117,7 +123,7 @@ class DeployTest {
 
   @Test
   void allServicesShareDataDirectoriesThatTheyMayWriteTo() throws IOException {
-    assertThat(services())
+    assertThat(services(DEPLOY))
         .hasSize(3)
         .allSatisfy(
             service -> {
@@ -156,10 +162,11 @@ class DeployTest {
   }
 
   /** Runs a service's command on loopback and free ports, and returns its ready line. */
-  private String startService(String name, String scheduler) throws IOException {
+  private String startService(Path folder, String name, String scheduler) throws IOException {
     String arguments =
-        String.join(" ", texts(services().path(name).path("command")))
-            .replaceAll(" --(bind|port|http-port)=\\S+", "")
+        String.join(" ", texts(services(folder).path(name).path("command")))
+            .replaceAll(" --(bind|port|http-port|dir)=\\S+", "")
+            .replace("--pg-port=5432", "--pg-port=0")
             .replace("scheduler:32010", scheduler);
     Path output = root.resolve(name + ".txt");
     start("exec mangonel " + rooted(arguments) + " --port=0 --http-port=0 --dir=" + name, output);
@@ -169,13 +176,61 @@ class DeployTest {
     return Files.readString(output).replaceAll("(?s).*\n(ready [^\n]*).*", "$1");
   }
 
-  @Test
-  void theImageHasOneVersionAndItsServicesCopy() throws Exception {
+  private void provideArchive() throws IOException {
     Optional<Path> archive = DistributionTest.archive();
     need(archive.isPresent(), "the archive that 'mvn package' makes");
     Path target = Files.createDirectories(root.resolve("engine/target"));
     Files.createSymbolicLink(
         target.resolve(archive.orElseThrow().getFileName()), archive.orElseThrow());
+  }
+
+  @Test
+  void theMetabaseExampleServesItsViewToMetabasesDriver() throws Exception {
+    Path example = DEPLOY.resolveSibling("examples/metabase");
+    JsonNode service = services(example).path("mangonel");
+    Path context = example.resolve(service.at("/build/context").asText()).normalize();
+    assertThat(context).isEqualTo(DEPLOY.getParent());
+    assertThat(context.resolve(service.at("/build/dockerfile").asText())).isRegularFile();
+    assertThat(texts(service.path("command")))
+        .contains("--bind=0.0.0.0", "--insecure", "--pg-port=5432");
+    provideArchive();
+    buildImage();
+    run("cd data && mangonel sql <'" + example.resolveSibling("dbt/sample.sql") + "'");
+
+    String ready = startService(example, "mangonel", "");
+    URI postgres = URI.create(Server.part(ready, "postgres="));
+    String view =
+        Files.readString(example.resolve("README.md"))
+            .replaceAll("(?s).*\"(CREATE VIEW .*?)\".*", "$1");
+    try (Connection connection = DriverManager.getConnection("jdbc:" + postgres, "any", "");
+        Statement statement = connection.createStatement()) {
+      statement.execute(view);
+      assertThat(connection.getMetaData().getColumns(null, "main", "purchases", "amount").next())
+          .isTrue();
+      ResultSet sum = statement.executeQuery("SELECT sum(amount) FROM \"main\".\"purchases\"");
+      assertThat(sum.next()).isTrue();
+      assertThat(sum.getString(1)).isEqualTo("85500.00");
+    }
+    Files.writeString(
+        root.resolve("probe"),
+        texts(service.at("/healthcheck/test"))
+            .getLast()
+            .replace("$$", "$")
+            .replace("8080", "" + URI.create(Server.part(ready, "http=")).getPort()));
+    await().atMost(BOUND).untilAsserted(() -> run("bash probe"));
+
+    assertThat(
+            run(
+                "mangonel scheduler --port=0 --http-port=0 --dir=second --data-dirs=data --pg-port="
+                    + postgres.getPort()
+                    + "; echo exit $?"))
+        .contains("on port " + postgres.getPort(), "choose another with --pg-port")
+        .endsWith("exit 1\n");
+  }
+
+  @Test
+  void theImageHasOneVersionAndItsServicesCopy() throws Exception {
+    provideArchive();
     run("mkdir mangonel-0.0.1 && tar czf engine/target/mangonel-0.0.1.tar.gz mangonel-0.0.1");
     run(
         "cd engine/target && cp mangonel-0.0.1.tar.gz mangonel-%s-linux-x86_64.tar.gz"
@@ -184,8 +239,8 @@ class DeployTest {
     assertThat(run("ls opt/mangonel").lines())
         .containsExactly("mangonel-" + BuildVersion.read().version());
 
-    String scheduler = startService("scheduler", "").replaceAll(".*grpc://(\\S+) .*", "$1");
-    startService("executor-1", scheduler);
+    String scheduler = startService(DEPLOY, "scheduler", "").replaceAll(".*grpc://(\\S+) .*", "$1");
+    startService(DEPLOY, "executor-1", scheduler);
     try (MangonelClient client = MangonelClient.connect(scheduler)) {
       for (String directory : List.of("data", "output")) {
         Path file = root.resolve(directory).resolve("answer.csv");
