@@ -15,6 +15,7 @@ import io.mangonel.planner.postgres.PgDialect;
 import io.mangonel.planner.postgres.PgException;
 import io.mangonel.planner.postgres.PgTokens;
 import io.mangonel.planner.postgres.PgType;
+import io.mangonel.planner.postgres.ViewColumns;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -79,7 +80,7 @@ final class PostgresQuestions implements AutoCloseable {
                   schema,
                   context.definitions(),
                   context.access(),
-                  sql -> columns(sql, context),
+                  new ViewColumns.Finder(context.definitions(), sql -> columns(sql, context), null),
                   wanted ->
                       AttachedDatabases.neededBy(
                           wanted ? "pg_attribute" : "pg_tables", binder, context),
@@ -104,7 +105,7 @@ final class PostgresQuestions implements AutoCloseable {
 
   private synchronized PgCatalog catalog() {
     if (catalog == null) {
-      catalog = new PgCatalog(false);
+      catalog = new PgCatalog(new ViewColumns(binder.directories(), () -> {}), false);
     }
     return catalog;
   }

@@ -1,8 +1,8 @@
 package io.mangonel.postgres;
 
 import com.google.common.util.concurrent.Uninterruptibles;
-import io.mangonel.planner.postgres.PgCatalog;
 import io.mangonel.postgres.frame.PgLimits;
+import io.mangonel.postgres.session.PgColumnKeeper;
 import io.mangonel.postgres.session.PgServices;
 import io.mangonel.scheduler.SchedulerServer;
 import io.mangonel.scheduler.query.CancelKeys;
@@ -48,11 +48,12 @@ public final class PgServer implements AutoCloseable {
 
   private PgServer(
       InetSocketAddress address, SchedulerServer scheduler, Path directory, PgLimits limits) {
+    var allocator = new RootAllocator();
     this.services =
         new PgServices(
             scheduler.queries(),
-            new PgCatalog(true),
-            new RootAllocator(),
+            new PgColumnKeeper(scheduler, allocator),
+            allocator,
             directory,
             new Semaphore(PgLimits.HELD_BYTES_MAX));
     this.keys = scheduler.cancelKeys();
@@ -79,7 +80,7 @@ public final class PgServer implements AutoCloseable {
   }
 
   /**
-   * Starts to listen.
+   * Starts to listen, and loads the stored columns of views.
    *
    * @param directory the base of relative paths
    */
@@ -91,6 +92,7 @@ public final class PgServer implements AutoCloseable {
       server.close();
       throw new IOException(server.listener.cause().getMessage(), server.listener.cause());
     }
+    server.services.keeper().start();
     return server;
   }
 
@@ -135,7 +137,7 @@ public final class PgServer implements AutoCloseable {
     awaitConnections();
     network.shutdownGracefully(0, CLOSE_WAIT.toSeconds(), TimeUnit.SECONDS).awaitUninterruptibly();
     awaitConnections();
-    services.catalog().close();
+    services.keeper().close();
     try {
       services.allocator().close();
     } catch (IllegalStateException e) {

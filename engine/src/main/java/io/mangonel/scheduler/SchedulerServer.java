@@ -6,6 +6,7 @@ import io.mangonel.catalog.Catalog;
 import io.mangonel.catalog.ClusterTimeZone;
 import io.mangonel.catalog.Meanings;
 import io.mangonel.catalog.Sessions;
+import io.mangonel.catalog.StoredColumns;
 import io.mangonel.core.owner.OwnerLimits;
 import io.mangonel.identity.UserStore;
 import io.mangonel.login.Logins;
@@ -35,6 +36,7 @@ import io.mangonel.wire.peer.PeerClient;
 import io.mangonel.wire.peer.PeerService;
 import io.mangonel.wire.scheduler.SchedulerPeerService;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -55,6 +57,7 @@ public final class SchedulerServer implements AutoCloseable {
   private final QueryService queries;
   private final CancelKeys cancelKeys;
   private final GrpcServer server;
+  private final List<Path> dataDirectories;
 
   private SchedulerServer(
       Parts parts,
@@ -62,7 +65,9 @@ public final class SchedulerServer implements AutoCloseable {
       Incarnations incarnations,
       QueryService queries,
       CancelKeys cancelKeys,
-      GrpcServer server) {
+      GrpcServer server,
+      List<Path> dataDirectories) {
+    this.dataDirectories = dataDirectories;
     this.cancelKeys = cancelKeys;
     this.parts = parts;
     this.exchange = exchange;
@@ -247,7 +252,8 @@ public final class SchedulerServer implements AutoCloseable {
           incarnations.close();
           throw new IOException("cannot start on its store: " + e.getMessage(), e);
         }
-        yield new SchedulerServer(parts, exchange, incarnations, queries, cancelKeys, server);
+        yield new SchedulerServer(
+            parts, exchange, incarnations, queries, cancelKeys, server, config.dataDirectories());
       }
     };
   }
@@ -322,6 +328,14 @@ public final class SchedulerServer implements AutoCloseable {
 
   public QueryService queries() {
     return queries;
+  }
+
+  public StoredColumns storedColumns() {
+    return new StoredColumns(parts.state, parts.engine.version);
+  }
+
+  public List<Path> dataDirectories() {
+    return dataDirectories;
   }
 
   public CancelKeys cancelKeys() {

@@ -43,7 +43,7 @@ final class PgCluster implements AutoCloseable {
   final Path data;
   final List<SchedulerServer> schedulers = new ArrayList<>();
   final List<PgServer> ports = new ArrayList<>();
-  private final StateBackend store = MemoryStateBackend.open();
+  final StateBackend store = MemoryStateBackend.open();
   private final List<Throwable> fatal = new CopyOnWriteArrayList<>();
   private final ExecutorServer executor;
   private final String options;

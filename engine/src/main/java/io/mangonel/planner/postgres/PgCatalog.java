@@ -47,7 +47,6 @@ import org.jspecify.annotations.Nullable;
 public final class PgCatalog implements AutoCloseable {
   private static final int TIMEOUT_SECONDS = 10;
   private static final long CHECK_EVERY_MS = 50;
-  private static final long LOAD_AHEAD_EVERY_NS = TimeUnit.MINUTES.toNanos(1);
   private static final long WAIT_MAX_MS = 30_000;
   private static final Set<String> OTHER_NAMES =
       PgTokens.words(
@@ -56,7 +55,7 @@ public final class PgCatalog implements AutoCloseable {
 
   private final boolean readsAhead;
   private final Striped<Semaphore> turns = Striped.semaphore(256, 1);
-  private final ViewColumns columns = new ViewColumns();
+  private final ViewColumns columns;
   private final LruCache<String, Optional<Set<String>>> parsed = new LruCache<>(256);
   private final ExecutorService thread =
       Executors.newSingleThreadExecutor(
@@ -66,7 +65,6 @@ public final class PgCatalog implements AutoCloseable {
               .stackSize(EngineSettings.STACK_BYTES)
               .factory());
   private @Nullable PgDatabase database;
-  private volatile long loadedAheadNs = System.nanoTime() - LOAD_AHEAD_EVERY_NS;
 
   /** Tools ask many questions in a row, and a listing takes many requests. */
   private final Cache<List<?>, AttachedNames> listed =
@@ -77,7 +75,6 @@ public final class PgCatalog implements AutoCloseable {
    *
    * @param schema where names are looked up before main
    * @param definitions those that the user may see
-   * @param columns gives the columns of a query, and none if it is wrong
    * @param attached lists the tables of attached catalogues, with or without their columns
    * @param check throws if the answer is no longer wanted
    */
@@ -87,7 +84,7 @@ public final class PgCatalog implements AutoCloseable {
       String schema,
       List<Definition> definitions,
       Access access,
-      Function<String, List<PgColumn>> columns,
+      ViewColumns.Finder finder,
       Function<Boolean, AttachedNames> attached,
       Runnable check) {}
 
@@ -98,9 +95,10 @@ public final class PgCatalog implements AutoCloseable {
   }
 
   /**
-   * @param readsAhead whether {@link Asker#columns} may be called later, on another thread
+   * @param readsAhead whether {@link Asker#finder} may be called later, on another thread
    */
-  public PgCatalog(boolean readsAhead) {
+  public PgCatalog(ViewColumns columns, boolean readsAhead) {
+    this.columns = columns;
     this.readsAhead = readsAhead;
   }
 
@@ -135,6 +133,16 @@ public final class PgCatalog implements AutoCloseable {
    * @throws PgException if the question is wrong
    */
   public <T> Optional<T> ask(PgTokens tokens, Asker asker, Reading<T> reading) {
+    return answer(tokens, asker, reading, true);
+  }
+
+  /** Runs a question over the remembered columns, so that the next finds its tables filled. */
+  public void rehearse(PgTokens tokens, Asker asker, Reading<?> reading) {
+    var _ = answer(tokens, asker, reading, false);
+  }
+
+  private <T> Optional<T> answer(
+      PgTokens tokens, Asker asker, Reading<T> reading, boolean readsFiles) {
     TextEdits edits = PgDialect.translate(tokens, asker.surroundings, true).edits();
     String sql = edits.edited();
     var running = new AtomicReference<@Nullable Statement>();
@@ -149,7 +157,12 @@ public final class PgCatalog implements AutoCloseable {
     }
     Set<String> needed = PgDatabase.needed(names.get());
     var contents =
-        new PgContents(asker, tokens, columns, attached(asker, needed.contains("pg_attribute")));
+        new PgContents(
+            asker,
+            tokens,
+            columns,
+            readsFiles ? attached(asker, needed.contains("pg_attribute")) : AttachedNames.NONE,
+            readsFiles);
     Map<String, PgDatabase.Source> sources = sources(needed, contents);
     T answer =
         await(
@@ -164,44 +177,10 @@ public final class PgCatalog implements AutoCloseable {
             asker,
             running,
             edits);
-    if (readsAhead && needed.contains("pg_class")) {
-      columns.refreshLater(asker, needed.contains("pg_attribute"), () -> {});
+    if (readsAhead && readsFiles && needed.contains("pg_class")) {
+      columns.refreshLater(asker, needed.contains("pg_attribute"));
     }
     return Optional.of(answer);
-  }
-
-  /**
-   * Starts to find the columns that are not known yet, so that a later question need not wait for
-   * them.
-   */
-  public void readAhead(Asker asker) {
-    columns.refreshLater(asker, false, () -> loadAhead(asker));
-  }
-
-  /**
-   * Makes a client that creates many views help to find their columns, so that no backlog grows.
-   */
-  public void catchUp(Asker asker) {
-    columns.catchUp(asker);
-  }
-
-  /** Opens the database and fills the tables of columns, unless that was done a moment ago. */
-  private void loadAhead(Asker asker) {
-    if (System.nanoTime() - loadedAheadNs < LOAD_AHEAD_EVERY_NS) {
-      return;
-    }
-    loadedAheadNs = System.nanoTime();
-    Set<String> needed = PgDatabase.needed(Set.of("pg_class", "pg_attribute"));
-    var sources =
-        sources(needed, new PgContents(asker, new PgTokens(""), columns, AttachedNames.NONE));
-    await(
-        () -> {
-          database().provide(needed, sources, asker);
-          return database().names("FROM pg_attribute");
-        },
-        asker,
-        new AtomicReference<@Nullable Statement>(),
-        new TextEdits(""));
   }
 
   private static Map<String, PgDatabase.Source> sources(Set<String> needed, PgContents contents) {

@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -51,14 +52,25 @@ final class PgContents {
   private final PgCatalog.Asker asker;
   private final PgTokens question;
   private final ViewColumns cache;
+  private final boolean readsFiles;
   private final Privileges user;
   private final Map<Definition, List<PgColumn>> tables = new LinkedHashMap<>();
   private final Map<Securable, String> owners = new HashMap<>();
   private final Set<String> words = new HashSet<>();
+
+  /** The question's constants, and the names within those such as 'sales.orders' or '{a,b}'. */
+  private final Set<String> constants = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+
   private final Map<Definition, String> oids = new LinkedHashMap<>();
   private final Map<String, String> schemas = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
 
-  PgContents(PgCatalog.Asker asker, PgTokens question, ViewColumns cache, AttachedNames attached) {
+  PgContents(
+      PgCatalog.Asker asker,
+      PgTokens question,
+      ViewColumns cache,
+      AttachedNames attached,
+      boolean readsFiles) {
+    this.readsFiles = readsFiles;
     this.asker = asker;
     this.question = question;
     this.cache = cache;
@@ -68,6 +80,13 @@ final class PgContents {
         .forEach(grant -> owners.put(grant.on(), grant.to().name()));
     IntStream.range(0, question.size())
         .forEach(i -> words.add(question.get(i).value().replace("\\", "")));
+    for (int i = 0; i < question.size(); i++) {
+      if (question.get(i).kind() == Kind.STRING || question.get(i).kind() == Kind.NUMBER) {
+        String constant = question.get(i).value().replace("\\", "");
+        constants.add(constant);
+        constants.addAll(List.of(constant.split("[.,\"{}()^$]+", -1)));
+      }
+    }
     var taken = new HashSet<Integer>();
     var all = new ArrayList<>(asker.definitions());
     all.removeIf(Definition::isAttached);
@@ -202,12 +221,16 @@ final class PgContents {
                             tables.containsKey(view) ? "r" : "v",
                             view.temporary() ? "t" : "p",
                             Optional.ofNullable(counted.get(view)).map(List::size).orElse(null),
-                            showsText(view) ? cache.body(view) : "",
+                            showsText(view) && !tables.containsKey(view) ? cache.body(view) : "",
                             roleOid(owner(view)))));
   }
 
   private Map<Definition, List<PgColumn>> viewColumns() {
-    var columns = cache.of(asker, view -> words.contains(view.name()) || words.contains(oid(view)));
+    var columns =
+        readsFiles
+            ? cache.of(
+                asker, view -> constants.contains(view.name()) || constants.contains(oid(view)))
+            : cache.remembered(asker);
     columns.putAll(tables);
     return columns;
   }
@@ -294,7 +317,7 @@ final class PgContents {
         : FIRST_OID + (role.hashCode() & 0x3FFF_FFFF);
   }
 
-  private static Securable securable(Definition definition) {
+  static Securable securable(Definition definition) {
     return Securable.defined(definition.kind(), definition.schema(), definition.name());
   }
 

@@ -7,6 +7,7 @@ import com.google.common.hash.Hashing;
 import io.mangonel.identity.Identity;
 import io.mangonel.planner.bind.TypeText;
 import io.mangonel.planner.database.SessionSettings;
+import io.mangonel.planner.guard.VisibleCatalog;
 import io.mangonel.planner.iceberg.AttachedNames;
 import io.mangonel.planner.names.Definition;
 import io.mangonel.planner.postgres.PgCatalog;
@@ -27,6 +28,7 @@ import io.mangonel.postgres.frame.PgLimits;
 import io.mangonel.postgres.frame.PgOutput;
 import io.mangonel.postgres.value.PgRows;
 import io.mangonel.scheduler.query.Answer;
+import io.mangonel.scheduler.query.CatalogSnapshot;
 import io.mangonel.scheduler.query.Preparation;
 import io.mangonel.scheduler.query.QueryService;
 import io.mangonel.scheduler.query.StatementRequest;
@@ -50,8 +52,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.stream.Stream;
+import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.FieldVector;
 import org.apache.arrow.vector.ipc.ArrowReader;
 import org.apache.arrow.vector.ipc.ArrowStreamWriter;
@@ -68,8 +70,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class PgEngine {
   private static final long BATCH_ROWS = 8_192;
-  private static final int LARGE_CATALOG = 50;
-  private static final long READ_AHEAD_EVERY_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /**
    * After a change, a connection takes no lost job for this long, because that job may not have
@@ -87,7 +87,6 @@ final class PgEngine {
   private final PgWrites writes;
   private Identity identity;
   private boolean ownState;
-  private long readAheadNs = System.nanoTime() - READ_AHEAD_EVERY_NS;
   private long changedNs = System.nanoTime() - AFTER_CHANGE_NS;
 
   /** The parameters and columns of a statement that has not run. */
@@ -176,7 +175,7 @@ final class PgEngine {
             each ->
                 settings.set(
                     new PgCommand.Assign(each.name(), each.value(), each.local()), this::check));
-    return ask(tokens, question -> answer(tokens, question))
+    return ask(tokens, question -> answer(tokens, question, services.allocator()))
         .map(answer -> held(answer, tokens.sql()))
         .orElseGet(() -> submit(tokens, translation.edits()));
   }
@@ -195,9 +194,6 @@ final class PgEngine {
     }
     Submission submission = value(queries().submit(request), edits);
     List<PgColumn> columns = PgColumnNames.of(tokens, columns(submission.columns()));
-    if (tokens.at(0, "create")) {
-      readAhead(true);
-    }
     return switch (submission) {
       case Submission.Immediate immediate -> texts(columns, immediate.rows());
       case Submission.Job started -> {
@@ -236,50 +232,21 @@ final class PgEngine {
                 SqlState.QUERY_CANCELED, "canceling statement due to statement timeout");
           }
         };
-    return services.catalog().ask(tokens, asker(check), reading);
-  }
-
-  /**
-   * Has a large catalogue prepared for questions. The first question about a small one is quick
-   * anyway.
-   */
-  void readAhead(boolean created) {
-    if (System.nanoTime() - readAheadNs < READ_AHEAD_EVERY_NS) {
-      return;
-    }
-    readAheadNs = System.nanoTime();
-    try {
-      if (definitions().size() >= LARGE_CATALOG) {
-        services.catalog().readAhead(asker(() -> {}));
-        if (created) {
-          services.catalog().catchUp(asker(() -> {}));
-          readAheadNs = System.nanoTime();
-        }
-      }
-    } catch (PgException _) {
-      // The next question finds the columns itself.
-    }
+    return services.keeper().catalog().ask(tokens, asker(check), reading);
   }
 
   private PgCatalog.Asker asker(Runnable check) {
     QueryService queries = queries();
     Identity user = identity;
     String session = readingSession();
-    Function<String, List<PgColumn>> columns =
-        sql -> {
-          Answer<Submission.Header> header =
-              queries.describe(request(sql, user, session, new TreeMap<>()));
-          return header instanceof Answer.UserFault
-              ? List.of()
-              : columns(PgJob.value(header, "").columns());
-        };
+    CatalogSnapshot snapshot = PgJob.value(queries.snapshot(plain("")), "");
     return new PgCatalog.Asker(
         surroundings(),
         settings.all(),
         schema(),
-        definitions(),
-        PgJob.value(queries.access(plain("")), ""),
-        columns,
+        VisibleCatalog.of(snapshot.all(), snapshot.access().privileges()),
+        snapshot.access(),
+        services.keeper().finder(snapshot, sql -> request(sql, user, session, new TreeMap<>())),
         wanted -> {
           AttachedNames names = PgJob.value(queries.attached(plain(""), _ -> wanted), "");
           names.notices().forEach(output::notice);
@@ -289,7 +256,7 @@ final class PgEngine {
   }
 
   /** Takes the whole answer, so that a slow client does not hold up the questions of others. */
-  private Whole answer(PgTokens tokens, PreparedStatement question)
+  static Whole answer(PgTokens tokens, PreparedStatement question, BufferAllocator allocator)
       throws SQLException, IOException {
     var bytes = new ByteArrayOutputStream();
     try (DuckDBResultSet result = question.executeQuery().unwrap(DuckDBResultSet.class)) {
@@ -304,7 +271,7 @@ final class PgEngine {
               "in a question about the catalogue, cast " + type + " to text");
         }
       }
-      try (var reader = (ArrowReader) result.arrowExportStream(services.allocator(), BATCH_ROWS);
+      try (var reader = (ArrowReader) result.arrowExportStream(allocator, BATCH_ROWS);
           var writer = new ArrowStreamWriter(reader.getVectorSchemaRoot(), null, bytes)) {
         while (reader.loadNextBatch()) {
           PgLimits.check(
@@ -322,7 +289,7 @@ final class PgEngine {
   }
 
   @SuppressWarnings("ArrayRecordComponent")
-  private record Whole(List<PgColumn> columns, byte[] arrow) {}
+  record Whole(List<PgColumn> columns, byte[] arrow) {}
 
   private PgResult held(Whole answer, String sql) {
     queries()
@@ -443,7 +410,7 @@ final class PgEngine {
         false);
   }
 
-  private static List<PgColumn> columns(List<ResultColumn> columns) {
+  static List<PgColumn> columns(List<ResultColumn> columns) {
     return columns.stream()
         .map(column -> new PgColumn(column.name(), PgType.of(column.type())))
         .toList();

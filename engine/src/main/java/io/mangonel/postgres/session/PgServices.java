@@ -1,6 +1,5 @@
 package io.mangonel.postgres.session;
 
-import io.mangonel.planner.postgres.PgCatalog;
 import io.mangonel.scheduler.query.QueryService;
 import java.nio.file.Path;
 import java.util.concurrent.Semaphore;
@@ -14,7 +13,7 @@ import org.apache.arrow.memory.BufferAllocator;
  */
 public record PgServices(
     QueryService queries,
-    PgCatalog catalog,
+    PgColumnKeeper keeper,
     BufferAllocator allocator,
     Path directory,
     Semaphore heldBytes) {}

@@ -88,7 +88,7 @@ public final class PgSession implements AutoCloseable {
       }
     }
     settings.keepAsFirst();
-    engine.readAhead(false);
+    services.keeper().visit();
     settings.report();
   }
 

@@ -3,6 +3,7 @@ package io.mangonel.scheduler.query;
 import static java.util.Objects.requireNonNull;
 
 import io.mangonel.audit.AuditLog;
+import io.mangonel.catalog.Meanings.Meaning;
 import io.mangonel.core.task.JobId;
 import io.mangonel.identity.Identity;
 import io.mangonel.login.Logins;
@@ -11,7 +12,6 @@ import io.mangonel.planner.database.SessionSettings;
 import io.mangonel.planner.iceberg.AttachedNames;
 import io.mangonel.planner.iceberg.AttachedTable;
 import io.mangonel.planner.names.Definition;
-import io.mangonel.rights.Access;
 import io.mangonel.scheduler.cluster.ClientCall;
 import io.mangonel.scheduler.job.TrackedJob;
 import io.mangonel.scheduler.limits.ShellLimits;
@@ -409,9 +409,22 @@ public final class QueryService {
     return whenStarted(_ -> new Answer.Ok<>(catalog.definitions(request)));
   }
 
-  /** Returns the present rights of the request's user. */
-  public Answer<Access> access(StatementRequest request) {
-    return whenStarted(_ -> new Answer.Ok<>(catalog.access(request, catalog.meaning(request))));
+  /** Returns the present definitions and rights, for the request's user and session. */
+  public Answer<CatalogSnapshot> snapshot(StatementRequest request) {
+    return whenStarted(
+        _ -> {
+          Meaning own = catalog.meaning(request);
+          var shared = new Meaning(own.shared(), Optional.empty(), own.timeZone(), own.rights());
+          return new Answer.Ok<>(
+              new CatalogSnapshot(
+                  own.definitions(),
+                  catalog.access(request, own),
+                  query ->
+                      whenStarted(
+                          now ->
+                              now.submissions.describe(
+                                  query, query.sessionId() == null ? shared : own))));
+        });
   }
 
   /** Lists what the user sees of the attached catalogues, with the columns of some tables. */

@@ -123,12 +123,14 @@ public final class Submissions {
   }
 
   Answer<Submission.Header> describe(StatementRequest statement) {
-    return rights.describe(statement).orElseGet(() -> describePlanned(statement));
+    return rights
+        .describe(statement)
+        .orElseGet(() -> describe(statement, catalog.meaning(statement)));
   }
 
-  private Answer<Submission.Header> describePlanned(StatementRequest statement) {
+  Answer<Submission.Header> describe(StatementRequest statement, Meaning meaning) {
     ClusterSize size = planning.clusterSize().orElse(new ClusterSize(1, 1));
-    return request(statement)
+    return request(statement, meaning)
         .then(
             asked ->
                 planned(statement, planning.plan(asked, size))

@@ -77,15 +77,9 @@ final class PostgresBenchCommand implements Callable<Integer> {
                 () ->
                     CommandFailure.failed(
                         "the JDBC driver of Flight SQL is missing: run mvn package"));
-    try (var scheduler =
-        start(
-            directory,
-            "scheduler",
-            "--http-port=0",
-            "--pg-port=0",
-            "--state=rocksdb:" + directory.resolve("state"))) {
+    try (var scheduler = startScheduler(directory)) {
       String address = URI.create(Server.part(scheduler.awaitReady(), "flight=")).getAuthority();
-      String url = "jdbc:" + Server.part(scheduler.awaitReady(), "postgres=") + "?user=bench";
+      String url = url(scheduler);
       try (var executor =
               start(
                   directory,
@@ -108,7 +102,43 @@ final class PostgresBenchCommand implements Callable<Integer> {
         }
       }
     }
+    if (parts.contains(Part.CATALOG)) {
+      catalogAfterRestart(directory);
+    }
     return 0;
+  }
+
+  private static ChildProcess startScheduler(Path directory) {
+    return start(
+        directory,
+        "scheduler",
+        "--http-port=0",
+        "--pg-port=0",
+        "--state=rocksdb:" + directory.resolve("state"));
+  }
+
+  private static String url(ChildProcess scheduler) {
+    return "jdbc:" + Server.part(scheduler.awaitReady(), "postgres=") + "?user=bench";
+  }
+
+  private static void catalogAfterRestart(Path directory) throws SQLException {
+    long startNs = System.nanoTime();
+    try (var scheduler = startScheduler(directory);
+        Connection postgres = DriverManager.getConnection(url(scheduler))) {
+      print("a new scheduler is ready after %.0f ms", (System.nanoTime() - startNs) / 1e6);
+      allColumns(postgres);
+    }
+  }
+
+  private static void allColumns(Connection postgres) throws SQLException {
+    print(
+        "the first question, for all columns of %d views: %.0f ms",
+        VIEWS,
+        timeMs(
+            postgres, "SELECT table_name, column_name, data_type FROM information_schema.columns"));
+    long startNs = System.nanoTime();
+    postgres.getMetaData().getColumns(null, null, "%", "%").close();
+    print("then pgjdbc's getColumns for all: %.0f ms", (System.nanoTime() - startNs) / 1e6);
   }
 
   private static ChildProcess start(Path directory, String... arguments) {
@@ -197,9 +227,7 @@ final class PostgresBenchCommand implements Callable<Integer> {
     for (int i = 0; i < VIEWS; i++) {
       timeMs(postgres, "CREATE VIEW wide" + i + " AS FROM 'wide.parquet'");
     }
-    print(
-        "the first question about the columns of %d views: %.0f ms",
-        VIEWS, timeMs(postgres, "SELECT count(*) FROM pg_attribute"));
+    allColumns(postgres);
     var times = new ArrayList<Map.Entry<Double, String>>();
     var json = new ObjectMapper();
     for (String line :
