@@ -125,8 +125,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.5</version>
           <configuration>
-            <!-- Surefire makes this directory for its own files; the tests' files go there too. -->
-            <tempDir>tmp</tempDir>
+            <!-- The tests' files stay out of Surefire's own directory: it fails if one vanishes while it cleans up. -->
             <argLine>-Xmx3g ${mangonel.jvm.options} ${format.jvm.options} -Djava.io.tmpdir=${project.build.directory}/tmp</argLine>
             <forkedProcessTimeoutInSeconds>${mangonel.tests.maxSeconds}</forkedProcessTimeoutInSeconds>
             <forkedProcessExitTimeoutInSeconds>60</forkedProcessExitTimeoutInSeconds>
