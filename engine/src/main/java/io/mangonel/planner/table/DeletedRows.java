@@ -28,6 +28,9 @@ record DeletedRows(TableFiles files, TableRead table) {
   /** This bounds the positions that DuckDB hands over in one answer. */
   private static final long BATCH_ROWS = 16L << 20;
 
+  /** This bounds the length of the queries. */
+  private static final int BATCH_FILES = 2_048;
+
   private static final int FILE_ROWS_MAX = Integer.MAX_VALUE - Byte.SIZE;
 
   private static final List<TableField> POSITION_FIELDS =
@@ -61,7 +64,9 @@ record DeletedRows(TableFiles files, TableRead table) {
         }
         batch.put(file, new Deleted(new RoaringBitmap(), (int) rows));
         batchRows += rows;
-        if (batchRows >= BATCH_ROWS || file.equals(unknown.getLast())) {
+        if (batchRows >= BATCH_ROWS
+            || batch.size() == BATCH_FILES
+            || file.equals(unknown.getLast())) {
           fill(batch);
           found.putAll(batch);
           batch.clear();
@@ -215,7 +220,12 @@ record DeletedRows(TableFiles files, TableRead table) {
     files.fetch(table, read, fields);
     List<String> branches = new ArrayList<>();
     for (List<FilePin> alike :
-        read.stream().collect(Collectors.groupingBy(file -> files.kind(table, file))).values()) {
+        read.stream()
+            .collect(Collectors.groupingBy(file -> files.kind(table, file)))
+            .values()
+            .stream()
+            .flatMap(kind -> TableFiles.calls(kind).stream())
+            .toList()) {
       List<String> values = new ArrayList<>(List.of("file_row_number"));
       IntStream.range(0, numbers.apply(alike.getFirst()).size())
           .forEach(

@@ -102,11 +102,18 @@ record FieldMapping(
 
   /** Returns the expression that has one of these literals for each file of a call. */
   static String byFile(List<String> literals, String type) {
+    return byFile(literals, type, 0);
+  }
+
+  /** As above, for the files of a call from the one with this index on. */
+  static String byFile(List<String> literals, String type, int firstIndex) {
     return literals.stream().distinct().count() == 1
         ? cast(literals.getFirst(), type)
         : "system.main.list_extract("
             + cast("system.main.list_value(" + String.join(", ", literals) + ")", type + "[]")
-            + ", CAST(file_index AS BIGINT) + 1)";
+            + ", CAST(file_index AS BIGINT) + "
+            + (1 - firstIndex)
+            + ")";
   }
 
   private String pack(

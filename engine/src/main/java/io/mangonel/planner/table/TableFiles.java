@@ -87,7 +87,7 @@ public final class TableFiles {
           .ifPresentOrElse(layout -> layouts.put(file, layout), () -> unknown.add(file));
     }
     Map<String, List<StoredField>> shared = new HashMap<>();
-    for (List<FilePin> batch : Lists.partition(unknown, FILES_AT_ONCE)) {
+    for (List<FilePin> batch : calls(unknown)) {
       var old =
           ask(
               batch,
@@ -106,14 +106,24 @@ public final class TableFiles {
     }
   }
 
+  /**
+   * Divides files among calls. A call has lists with an item for each file, which DuckDB builds
+   * anew for every 2,048 rows.
+   */
+  static List<List<FilePin>> calls(List<FilePin> files) {
+    return Lists.partition(files, FILES_AT_ONCE);
+  }
+
   /** Returns for each file an aggregate over what a function tells of its footer. */
   Map<FilePin, String> ask(List<FilePin> files, String function, String aggregate)
       throws SQLException {
     Map<Path, String> byPath = new HashMap<>();
-    queries.forEachRow(
-        "SELECT file_name, %s FROM %s(%s) GROUP BY 1"
-            .formatted(aggregate, function, list(files.stream().map(this::path).distinct())),
-        row -> byPath.put(Path.of(row.getString(1)), row.getString(2)));
+    for (List<FilePin> call : calls(files)) {
+      queries.forEachRow(
+          "SELECT file_name, %s FROM %s(%s) GROUP BY 1"
+              .formatted(aggregate, function, list(call.stream().map(this::path).distinct())),
+          row -> byPath.put(Path.of(row.getString(1)), row.getString(2)));
+    }
     Map<FilePin, String> answers = new HashMap<>();
     files.forEach(
         file ->

@@ -15,16 +15,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Writes the queries that read data files as rows of their tables. Deleted rows are left out by
- * masks of one bit a row, which the queries find in variables of their connection.
- */
+/** Writes the queries that read data files as rows of their tables. */
 public final class TableSql {
-  /** Files share a call, and so a mask, up to this many rows. */
-  private static final long MASK_ROWS = 1L << 28;
 
   /**
    * What is read of an opened file.
@@ -38,7 +32,7 @@ public final class TableSql {
       Object kind, StageInput.@Nullable RowRange rows, String condition, long mask) {}
 
   private final TableFiles files;
-  private final Map<String, Supplier<byte[]>> masks = new LinkedHashMap<>();
+  private final DeleteMasks masks = new DeleteMasks();
 
   public TableSql(TableFiles files) {
     this.files = files;
@@ -46,7 +40,7 @@ public final class TableSql {
 
   /** Returns the bits that the queries need, by the names of their variables. */
   public Map<String, Supplier<byte[]>> masks() {
-    return masks;
+    return masks.variables();
   }
 
   /** Returns the query for some columns of the rows that are not deleted. */
@@ -80,45 +74,45 @@ public final class TableSql {
                   files.kind(table, piece.file),
                   piece.rows,
                   piece.condition,
-                  rows == null ? -1 : masked / MASK_ROWS),
+                  rows == null ? -1 : masked / DeleteMasks.CALL_ROWS),
               _ -> new ArrayList<>())
           .add(piece.file);
     }
     List<String> selects = new ArrayList<>();
     branches.forEach(
-        (branch, alike) -> {
-          FieldMapping mapping = files.mapping(table, alike);
-          mapping.requireIdentified(table.fields(), mapping.layout());
-          String rows = files.from(alike);
-          if (branch.rows != null) {
-            rows +=
-                " WHERE file_row_number BETWEEN "
-                    + branch.rows.first()
-                    + " AND "
-                    + branch.rows.last();
-          }
-
-          if (branch.mask >= 0) {
-            rows =
-                masked(
-                    isDeleted(
-                        alike.stream()
-                            .map(file -> Objects.requireNonNull(deleted.get(file)))
-                            .toList()),
-                    rows);
-          }
-          // The table's names are given outside, where they cannot be taken for the file's columns.
-          selects.add(
-              "FROM (SELECT %s FROM %s) AS r(%s)%s"
-                  .formatted(
-                      fields.stream().map(mapping::column).collect(Collectors.joining(", ")),
-                      rows,
-                      fields.stream()
-                          .map(field -> Sql.identifier(field.name()))
-                          .collect(Collectors.joining(", ")),
-                      branch.condition.isEmpty() ? "" : " WHERE " + branch.condition));
-        });
+        (branch, alike) ->
+            TableFiles.calls(alike)
+                .forEach(call -> selects.add(call(table, fields, branch, call, deleted))));
     return String.join("\n  UNION ALL ", selects);
+  }
+
+  private String call(
+      TableRead table,
+      List<TableField> fields,
+      Branch branch,
+      List<FilePin> alike,
+      Map<FilePin, Deleted> deleted) {
+    FieldMapping mapping = files.mapping(table, alike);
+    mapping.requireIdentified(table.fields(), mapping.layout());
+    String rows = files.from(alike);
+    if (branch.rows != null) {
+      rows +=
+          " WHERE file_row_number BETWEEN " + branch.rows.first() + " AND " + branch.rows.last();
+    }
+    if (branch.mask >= 0) {
+      List<Deleted> ofFiles =
+          alike.stream().map(file -> Objects.requireNonNull(deleted.get(file))).toList();
+      rows = masked(masks.isDeleted(ofFiles, branch.rows), rows);
+    }
+    // The table's names are given outside, where they cannot be taken for the file's columns.
+    return "FROM (SELECT %s FROM %s) AS r(%s)%s"
+        .formatted(
+            fields.stream().map(mapping::column).collect(Collectors.joining(", ")),
+            rows,
+            fields.stream()
+                .map(field -> Sql.identifier(field.name()))
+                .collect(Collectors.joining(", ")),
+            branch.condition.isEmpty() ? "" : " WHERE " + branch.condition);
   }
 
   /** Returns a query with these columns and no rows. */
@@ -130,44 +124,15 @@ public final class TableSql {
 
   /**
    * DuckDB's profiler prints every bit of a mask that stands in a filter, which takes as long as
-   * the scan. The volatile {@code error} keeps it in a projection, of which only the alias is
-   * printed. The second one keeps the statement's conditions that can fail above the filter, away
-   * from deleted rows.
+   * the scan. Being volatile, {@code isDeleted} stays in a projection, of which only the alias is
+   * printed. The volatile barrier keeps the statement's conditions that can fail above the filter,
+   * away from deleted rows.
    */
   private static String masked(String isDeleted, String rows) {
     return """
       (SELECT *, coalesce(gone, system.main.error('no mask')) AS barrier
-      FROM (SELECT *, file_index, coalesce(%s, system.main.error('no mask')) AS gone FROM %s)
+      FROM (SELECT *, file_index, %s AS gone FROM %s)
       WHERE gone = 0)"""
         .formatted(isDeleted, rows);
-  }
-
-  private String isDeleted(List<Deleted> deleted) {
-    int[] starts = new int[deleted.size() + 1];
-    for (int i = 0; i < deleted.size(); i++) {
-      starts[i + 1] = Math.addExact(starts[i], deleted.get(i).rows());
-    }
-    String variable = "mangonel_deleted_" + masks.size();
-    masks.put(variable, () -> bits(deleted, starts));
-    String start =
-        deleted.size() == 1
-            ? ""
-            : " + "
-                + FieldMapping.byFile(
-                    IntStream.of(starts).limit(deleted.size()).mapToObj(Integer::toString).toList(),
-                    "BIGINT");
-    return "system.main.get_bit(system.main.getvariable('%s'), CAST(file_row_number%s AS INTEGER))"
-        .formatted(variable, start);
-  }
-
-  private static byte[] bits(List<Deleted> deleted, int[] starts) {
-    byte[] bits = new byte[Math.ceilDiv(starts[deleted.size()], Byte.SIZE)];
-    for (int i = 0; i < deleted.size(); i++) {
-      for (var positions = deleted.get(i).positions().getIntIterator(); positions.hasNext(); ) {
-        int bit = starts[i] + positions.next();
-        bits[bit / Byte.SIZE] |= (byte) (0x80 >> (bit % Byte.SIZE));
-      }
-    }
-    return bits;
   }
 }
