@@ -22,7 +22,6 @@ import io.mangonel.core.task.TaskLaunch;
 import io.mangonel.executor.task.TaskWork;
 import io.mangonel.executor.work.WorkDirectory;
 import io.mangonel.planner.stage.KeyedStage;
-import io.mangonel.planner.stage.StagePlanCodec;
 import io.mangonel.shuffle.Checksums;
 import io.mangonel.shuffle.DiskGauge;
 import io.mangonel.shuffle.ShuffleDirectory;
@@ -61,6 +60,7 @@ final class AgentEndpoint implements ExecutorEndpoint {
   private final Checksums checksums;
   private final LongSupplier clockMs;
   private final SchedulerDirectory schedulers;
+  private final DecodedStages stages = new DecodedStages();
   private final AtomicLong calls = new AtomicLong();
   private final Map<Long, CompletableFuture<AgentEffect>> waiting = new ConcurrentHashMap<>();
 
@@ -144,7 +144,7 @@ final class AgentEndpoint implements ExecutorEndpoint {
     }
   }
 
-  private static Map<TaskAttemptId, TaskWork> works(LaunchBatch batch) {
+  private Map<TaskAttemptId, TaskWork> works(LaunchBatch batch) {
 
     Map<ExecutorId, HostPort> peers = new HashMap<>();
     for (Peer peer : batch.peers()) {
@@ -167,11 +167,11 @@ final class AgentEndpoint implements ExecutorEndpoint {
     return works;
   }
 
-  private static TaskWork decode(PlanBytes plan, Map<ExecutorId, HostPort> peers, String exchange) {
+  private TaskWork decode(PlanBytes plan, Map<ExecutorId, HostPort> peers, String exchange) {
     try {
       KeyedStage keyed = KeyedStage.decode(plan.plan());
       return new TaskWork(
-          StagePlanCodec.decodeStage(keyed.stage().toByteArray()),
+          stages.decode(keyed.stage().toByteArray()),
           peers,
           exchange,
           keyed.keys(),

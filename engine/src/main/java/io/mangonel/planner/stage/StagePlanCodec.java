@@ -3,7 +3,6 @@ package io.mangonel.planner.stage;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
@@ -13,13 +12,16 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.StdConverter;
 import io.mangonel.files.Conversion;
 import io.mangonel.input.FilePin;
-import java.io.ByteArrayOutputStream;
+import java.io.BufferedInputStream;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiFunction;
+import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The source maps of the stages follow as a second JSON value, and the {@link Extras} as a
  * third. A version that does not know them stops reading after the first, so it still runs the
- * plan.
+ * plan. Large plans are compressed with gzip.
  */
 public final class StagePlanCodec {
   /**
@@ -38,6 +40,9 @@ public final class StagePlanCodec {
    * store. A plan has the oldest version from 6 on that can run it.
    */
   public static final int FORMAT = 8;
+
+  /** A message of launches has room for a stage of this size behind a full batch. */
+  public static final int STAGE_BYTES_MAX = 23 << 20;
 
   private static final int FORMAT_OF_PARTS = 7;
 
@@ -83,11 +88,12 @@ public final class StagePlanCodec {
         plan.withStages(StageLogs::without),
         plan.stages(),
         plan.notices(),
-        plan.parts() > 1 ? HEAD_OF_PARTS : HEAD);
+        plan.parts() > 1 ? HEAD_OF_PARTS : HEAD,
+        Integer.MAX_VALUE);
   }
 
   public static byte[] encode(StagePlan plan) {
-    return write(StageLogs.without(plan), List.of(plan), List.of(), HEAD);
+    return write(StageLogs.without(plan), List.of(plan), List.of(), HEAD, STAGE_BYTES_MAX);
   }
 
   /**
@@ -115,24 +121,28 @@ public final class StagePlanCodec {
     }
   }
 
-  /** A JSON object whose first field is the format. */
+  /**
+   * Writes a JSON object whose first field is the format.
+   *
+   * @param plainBytesMax up to this size a plan of an older format is not compressed, so that older
+   *     versions read it
+   */
   private static byte[] write(
-      Object plan, List<StagePlan> stages, List<String> notices, byte[] head) {
-    try {
-      byte[] fields = MAPPER.writeValueAsBytes(plan);
-      var out = new ByteArrayOutputStream(head.length + fields.length);
-      out.writeBytes(needsNewestFormat(stages) ? HEAD_OF_COPIES : head);
-      out.write(fields, 1, fields.length - 1);
+      Object plan, List<StagePlan> stages, List<String> notices, byte[] head, int plainBytesMax) {
+    boolean newest = needsNewestFormat(stages);
+    try (var out = new PlanCompression(newest ? PlanCompression.BYTES_MIN : plainBytesMax)) {
+      out.begin(newest ? HEAD_OF_COPIES : head);
+      MAPPER.writeValue(out, plan);
       List<SourceMap> sources = stages.stream().map(StagePlan::source).toList();
       Extras extras = Extras.of(stages, notices);
       if (!extras.equals(Extras.NONE) || !sources.stream().allMatch(SourceMap.NONE::equals)) {
-        out.writeBytes(MAPPER.writeValueAsBytes(sources));
+        MAPPER.writeValue(out, sources);
       }
       if (!extras.equals(Extras.NONE)) {
-        out.writeBytes(MAPPER.writeValueAsBytes(extras));
+        MAPPER.writeValue(out, extras);
       }
-      return out.toByteArray();
-    } catch (JsonProcessingException e) {
+      return out.finish();
+    } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
@@ -153,7 +163,18 @@ public final class StagePlanCodec {
   }
 
   private static <T> T read(byte[] bytes, Class<T> type, BiFunction<T, Rest, T> completed) {
-    return isOfCurrentFormat(bytes) ? readFields(bytes, type, completed) : readOlder(bytes, type);
+    var stored = new ByteArrayInputStream(bytes);
+    try (InputStream json =
+        PlanCompression.isCompressed(bytes)
+            ? new BufferedInputStream(new GZIPInputStream(stored, PlanCompression.BUFFER_BYTES))
+            : stored) {
+      json.mark(HEAD.length + 1);
+      byte[] start = json.readNBytes(HEAD.length + 1);
+      json.reset();
+      return isOfCurrentFormat(start) ? readFields(json, type, completed) : readOlder(json, type);
+    } catch (IOException e) {
+      throw new IllegalArgumentException("not a plan: " + e.getMessage(), e);
+    }
   }
 
   private static boolean isOfCurrentFormat(byte[] bytes) {
@@ -167,8 +188,9 @@ public final class StagePlanCodec {
   }
 
   /** Reads the plan without building a JSON tree, because small queries wait for this. */
-  private static <T> T readFields(byte[] bytes, Class<T> type, BiFunction<T, Rest, T> completed) {
-    try (var parser = MAPPER.createParser(bytes)) {
+  private static <T> T readFields(InputStream json, Class<T> type, BiFunction<T, Rest, T> completed)
+      throws IOException {
+    try (var parser = MAPPER.createParser(json)) {
       T plan = MAPPER.readValue(parser, type);
       if (parser.nextToken() == null) {
         return plan;
@@ -177,32 +199,26 @@ public final class StagePlanCodec {
       Extras extras =
           parser.nextToken() == null ? Extras.NONE : MAPPER.readValue(parser, Extras.class);
       return completed.apply(plan, new Rest(sources, extras));
-    } catch (IOException e) {
-      throw new IllegalArgumentException("not a plan: " + e.getMessage(), e);
     }
   }
 
-  private static <T> T readOlder(byte[] bytes, Class<T> type) {
-    try {
-      if (!(MAPPER.readTree(bytes) instanceof ObjectNode node)) {
-        throw new IllegalArgumentException("not a plan: no JSON object");
-      }
-      JsonNode format = node.remove(FORMAT_FIELD);
-      if (format == null || !format.isInt()) {
-        throw new IllegalArgumentException("not a plan: no format version");
-      }
-      if (format.intValue() > FORMAT) {
-        throw new IllegalArgumentException(
-            "plan format " + format.intValue() + " is newer than " + FORMAT + ", the newest known");
-      }
-      if (format.intValue() < FORMAT_WITH_CATALOG) {
-        node.path("stages").forEach(StagePlanCodec::addCatalog);
-        addCatalog(node);
-      }
-      return MAPPER.treeToValue(node, type);
-    } catch (IOException e) {
-      throw new IllegalArgumentException("not a plan: " + e.getMessage(), e);
+  private static <T> T readOlder(InputStream json, Class<T> type) throws IOException {
+    if (!(MAPPER.readTree(json) instanceof ObjectNode node)) {
+      throw new IllegalArgumentException("not a plan: no JSON object");
     }
+    JsonNode format = node.remove(FORMAT_FIELD);
+    if (format == null || !format.isInt()) {
+      throw new IllegalArgumentException("not a plan: no format version");
+    }
+    if (format.intValue() > FORMAT) {
+      throw new IllegalArgumentException(
+          "plan format " + format.intValue() + " is newer than " + FORMAT + ", the newest known");
+    }
+    if (format.intValue() < FORMAT_WITH_CATALOG) {
+      node.path("stages").forEach(StagePlanCodec::addCatalog);
+      addCatalog(node);
+    }
+    return MAPPER.treeToValue(node, type);
   }
 
   @JsonIgnoreProperties({FORMAT_FIELD, "source", "notices"})

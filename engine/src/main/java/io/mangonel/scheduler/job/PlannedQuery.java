@@ -8,6 +8,7 @@ import io.mangonel.core.graph.StageSpec;
 import io.mangonel.core.record.JobPlan;
 import io.mangonel.input.FilePin;
 import io.mangonel.planner.source.ManyFiles;
+import io.mangonel.planner.stage.PlanCompression;
 import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.stage.StageOutput;
@@ -15,6 +16,7 @@ import io.mangonel.planner.stage.StagePlan;
 import io.mangonel.planner.stage.StagePlanCodec;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -49,6 +51,21 @@ public record PlannedQuery(QueryPlan plan, Bytes body, List<Bytes> stageBytes, i
         .anyMatch(pin -> pin.path().contains("/" + directory + "/"));
   }
 
+  /** Returns why the plan cannot be sent to executors, if it cannot. */
+  public Optional<String> refusal() {
+    return stageBytes.stream()
+        .filter(stage -> stage.length() > StagePlanCodec.STAGE_BYTES_MAX)
+        .findFirst()
+        .map(
+            stage ->
+                ("the plan for %s files has a stage of %s MB, and at most %s MB can be sent:"
+                        + " read fewer files at once, or compact them")
+                    .formatted(
+                        plan.pins().count(),
+                        Math.ceilDiv(stage.length(), 1 << 20),
+                        StagePlanCodec.STAGE_BYTES_MAX >> 20));
+  }
+
   PlannedQuery compressed() {
     return new PlannedQuery(plan, PlanCompression.compressed(body), stageBytes, number);
   }
@@ -62,7 +79,7 @@ public record PlannedQuery(QueryPlan plan, Bytes body, List<Bytes> stageBytes, i
    * @throws IllegalArgumentException when it is of a newer format
    */
   public static PlannedQuery decode(Bytes body) {
-    return of(StagePlanCodec.decodeQuery(PlanCompression.expanded(body)), body);
+    return of(StagePlanCodec.decodeQuery(body.toByteArray()), body);
   }
 
   /** Returns the part of the plan that the core needs. */

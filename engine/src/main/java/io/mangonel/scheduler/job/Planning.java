@@ -14,6 +14,7 @@ import io.mangonel.planner.guard.StatementReads;
 import io.mangonel.planner.names.Definition;
 import io.mangonel.planner.names.Definitions;
 import io.mangonel.planner.stage.EngineSettings;
+import io.mangonel.planner.stage.PlanCompression;
 import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.stage.StagePlanCodec;
 import io.mangonel.planner.stage.WriteTarget;
@@ -381,6 +382,10 @@ public final class Planning implements AutoCloseable {
               effect.job(), "its answer would have other columns; run it again", true);
         }
         PlannedQuery planned = encoded(plan).withNumber(effect.plan());
+        Optional<String> refusal = planned.refusal();
+        if (refusal.isPresent()) {
+          yield new Event.PlanningFailed(effect.job(), refusal.get(), false);
+        }
         if (old != null && planned.names(WriteTarget.HIDDEN + effect.job())) {
           yield new Event.PlanningFailed(
               effect.job(),

@@ -557,6 +557,10 @@ public final class Submissions {
   }
 
   private Answer<Submission> start(JobRequest request, PlannedQuery plan, boolean firstSend) {
+    Optional<String> refusal = plan.refusal();
+    if (refusal.isPresent()) {
+      return new Answer.UserFault<>(refusal.get());
+    }
     JobId id = ids.next(request.submittedAtMs(), plan.jobPlan().light());
     TrackedJob job = jobs.track(id, request, plan);
     var queued = new Event.JobQueued(id, request, plan.jobPlan(), firstSend);

@@ -1,0 +1,27 @@
+package io.mangonel.executor;
+
+import com.google.common.collect.MapMaker;
+import com.google.common.hash.HashCode;
+import com.google.common.hash.Hashing;
+import io.mangonel.planner.stage.PlanCompression;
+import io.mangonel.planner.stage.StagePlan;
+import io.mangonel.planner.stage.StagePlanCodec;
+import java.util.Map;
+
+/**
+ * Decodes the stages of launches. One of 100,000 files takes seconds and 100 MB, and comes again
+ * with each task and each repeated launch, so these share it. This class is thread-safe.
+ */
+final class DecodedStages {
+  private final Map<HashCode, StagePlan> large = new MapMaker().weakValues().makeMap();
+
+  StagePlan decode(byte[] bytes) {
+    if (bytes.length < PlanCompression.BYTES_MIN) {
+      return StagePlanCodec.decodeStage(bytes);
+    }
+    HashCode digest = Hashing.sha256().hashBytes(bytes);
+    synchronized (this) {
+      return large.computeIfAbsent(digest, _ -> StagePlanCodec.decodeStage(bytes));
+    }
+  }
+}
