@@ -175,7 +175,7 @@ final class StagePlanner {
     return new DistributeRequest(
         relation,
         bound.columns().stream().map(Column::name).toList(),
-        new Tables(tables, scan -> selectivity(bound, scan)),
+        new Tables(tables, scan -> selectivity(bound, tables, scan)),
         SessionSettings.statements(request.settings()),
         request.slots(),
         mode,
@@ -236,8 +236,11 @@ final class StagePlanner {
         : line;
   }
 
-  /** The part of a table's sample that its filters keep. */
-  private double selectivity(Bound bound, Relation relation) {
+  /**
+   * Returns the share of the rows in a table's listed files that its filters keep, judged by its
+   * sample.
+   */
+  private double selectivity(Bound bound, Map<String, TableSource> tables, Relation relation) {
     Relation below = relation;
     while (below instanceof Relation.Filter filter) {
       below = filter.input();
@@ -253,8 +256,15 @@ final class StagePlanner {
     double sampled = binder.count(bound, "SELECT count(*) FROM " + table);
     double kept =
         binder.count(bound, "SELECT count(*) FROM (" + SqlPrinter.print(relation) + "\n) AS kept");
+    // The sample of a snapshot is of all its files, but the rows that are kept lie in the listed
+    // ones.
+    TableSource listed = tables.getOrDefault(scan.table(), source);
+    double pruning =
+        listed.table() == null
+            ? 1
+            : Math.max(1, source.statistics().rows() / Math.max(1, listed.statistics().rows()));
     return sampled > 0 && !Double.isNaN(kept)
-        ? Math.min(1, Math.max(ROWS_KEPT_MIN, kept) / sampled)
+        ? Math.min(1, Math.max(ROWS_KEPT_MIN, kept) / sampled * pruning)
         : 1;
   }
 

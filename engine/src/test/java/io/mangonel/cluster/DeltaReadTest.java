@@ -237,6 +237,31 @@ class DeltaReadTest {
   }
 
   @Test
+  void floatsAndBlobsPrunePartitionsAndBoundsGiveEstimates() throws Exception {
+    var log = Log.of("ranges");
+    String rows = "SELECT i % 7 AS a FROM range(9000) t(i)";
+    String bounds = "'numRecords':9000,'minValues':{'a':0},'maxValues':{'a':6}";
+    log.commit(
+        0,
+        protocol("'timestampNtz'"),
+        metadata(
+            "none",
+            "'f','b'",
+            field(1, "a", "'long'"),
+            field(2, "f", "'float'"),
+            field(3, "b", "'binary'")),
+        log.add("kept", rows, "", "'f':'0.1','b':'a'", bounds),
+        log.add("gone", rows, "", "'f':'10.0','b':'ü'", ""));
+    Files.delete(log.root.resolve("gone"));
+    for (String condition : List.of("f = 0.1::FLOAT", "f < 2", "b < 'b'")) {
+      String query =
+          "SELECT a, count(*) FROM delta_scan('ranges') WHERE " + condition + " GROUP BY a";
+      assertThat(lake.rows(query)).hasSize(7);
+      assertThat(lake.explain(query)).contains("about 7 rows");
+    }
+  }
+
+  @Test
   void unknownFeaturesAreRefusedByName() throws Exception {
     Log.of("future")
         .commit(0, protocol("'hologram'"), metadata("none", "", field(1, "a", "'long'")));

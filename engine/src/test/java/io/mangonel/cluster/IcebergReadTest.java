@@ -16,14 +16,20 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.DataFiles;
 import org.apache.iceberg.DeleteFile;
+import org.apache.iceberg.Metrics;
 import org.apache.iceberg.PartitionSpec;
 import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.TableMetadataParser;
@@ -41,6 +47,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Iceberg tables, read by path, have the rows that were written and not deleted. */
 class IcebergReadTest {
@@ -324,6 +331,159 @@ class IcebergReadTest {
           .containsExactly("[2]");
     }
     lake.assertRefused("FROM " + writer.scan(""), "has expired");
+  }
+
+  @Test
+  void floatsBlobsAndUuidsPrunePartitions() throws Exception {
+    record Sample(String type, String sql, Object kept, Object gone) {}
+    // Signed and unsigned comparisons order these UUIDs and bytes differently.
+    UUID low = new UUID(1, 1);
+    for (Sample sample :
+        List.of(
+            new Sample("float", "0.1::FLOAT", 0.1f, 0.2f),
+            new Sample("uuid", "UUID '" + low + "'", low, new UUID(-1, 1)),
+            new Sample(
+                "binary",
+                "'$\\x5C\\x27'::BLOB",
+                ByteBuffer.wrap(new byte[] {'$', '\\', '\''}),
+                ByteBuffer.wrap(new byte[] {-1})))) {
+      var writer = create("pruned by " + sample.type, 2, "id int", "v " + sample.type);
+      writer.table().updateSpec().addField("v").commit();
+      var id = writer.current().schema().columns().subList(0, 1);
+      DataFile gone = writer.data("SELECT 2 AS id", id, sample.gone);
+      writer
+          .table()
+          .newAppend()
+          .appendFile(writer.data("SELECT 1 AS id", id, sample.kept))
+          .appendFile(gone)
+          .commit();
+      String query = "SELECT id FROM " + writer.scan("") + " WHERE v %s " + sample.sql;
+      assertThat(lake.rows(query.formatted(">"))).as(sample.type).containsExactly("[2]");
+      writer.deleteFile(gone.location());
+      assertThat(lake.rows(query.formatted("="))).as(sample.type).containsExactly("[1]");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void fixedPartitionsAndEqualityIdsAreReadAsEitherWriterEncodesThem(boolean python)
+      throws Exception {
+    var writer = create("fixed " + python, 2, "id long", "v fixed[2]");
+    writer.table().updateSpec().addField("v").commit();
+    var id = writer.current().schema().columns().subList(0, 1);
+    // The first byte of this value looks like its length.
+    DataFile first = writer.data("FROM range(2) t(id)", id, ByteBuffer.wrap(new byte[] {4, 'a'}));
+    writer
+        .table()
+        .newAppend()
+        .appendFile(first)
+        .appendFile(writer.data("FROM range(1) t(id)", id, ByteBuffer.wrap(new byte[] {'b', 'c'})))
+        .appendFile(writer.data("FROM range(1) t(id)", id))
+        .commit();
+    writer.delete(writer.keys(first, "FROM range(1) t(id)", id, 1));
+    if (python) {
+      writer.rewriteManifestsLikePyIceberg();
+    }
+    String all = "FROM " + writer.scan("");
+    assertThat(lake.rows(all)).containsExactly("[0, bc]", "[0, null]", "[1, \\x04a]");
+    assertThat(lake.rows(all + " WHERE v > 'b' AND v <= 'bc'")).containsExactly("[0, bc]");
+    assertThat(lake.rows(all.replace("iceberg_scan", "iceberg_metadata"))).hasSize(4);
+  }
+
+  @Test
+  void aManifestThatIsCutOffIsRefused() throws Exception {
+    var writer = create("cut", 2, "id int");
+    writer.append("SELECT 1 AS id");
+    Path manifest =
+        writer.local(writer.current().currentSnapshot().allManifests(writer).getFirst().path());
+    byte[] bytes = Files.readAllBytes(manifest);
+    Files.write(manifest, Arrays.copyOf(bytes, bytes.length - 20));
+    lake.assertRefused("FROM " + writer.scan(""), "is cut off");
+  }
+
+  /** Adds files of 1,000 rows that do not exist. Both columns have one value in each. */
+  private static void addListed(IcebergWriter writer, int files, IntFunction<String> names) {
+    var append = writer.table().newFastAppend();
+    for (int i = 0; i < files; i++) {
+      var bounds = Map.of(1, Literal.of(i).toByteBuffer(), 2, Literal.of(i % 7).toByteBuffer());
+      append.appendFile(
+          DataFiles.builder(PartitionSpec.unpartitioned())
+              .withPath(writer.current().location() + "/" + names.apply(i) + ".parquet")
+              .withFileSizeInBytes(9)
+              .withMetrics(new Metrics(1_000L, null, null, null, null, bounds, bounds))
+              .build());
+    }
+    append.commit();
+  }
+
+  @Test
+  void estimatesComeFromTheBoundsOfTheListedFiles() throws Exception {
+    var writer = create("bounds", 2, "a int", "b int");
+    addListed(writer, 600, Integer::toString);
+    assertThat(lake.explain("SELECT b, count(*) FROM " + writer.scan("") + " GROUP BY b"))
+        .contains("about 7 rows");
+    assertThat(
+            lake.explain(
+                "SELECT a, count(*) FROM " + writer.scan("") + " WHERE a < 300 GROUP BY a"))
+        .contains("about 300 rows");
+  }
+
+  @Test
+  void aFilterThatPrunesFilesIsNotCountedTwice() throws Exception {
+    var writer = create("twice", 2, "k int", "v long");
+    for (int k = 0; k < 4; k++) {
+      writer.append("SELECT " + k + " AS k, v FROM range(100) t(v)");
+    }
+    assertThat(lake.explain("SELECT k, v, count(*) FROM " + writer.scan("") + " GROUP BY ALL"))
+        .contains("about 400 rows");
+    assertThat(lake.explain("SELECT v FROM " + writer.scan("") + " WHERE k < 2"))
+        .contains("about 200 rows");
+  }
+
+  @Test
+  void aPlanThatNoMessageHoldsIsRefused() throws Exception {
+    var writer = create("long names", 2, "a int", "b int");
+    var random = new Random(1);
+    addListed(
+        writer,
+        5_000,
+        _ -> {
+          byte[] name = new byte[2_700];
+          random.nextBytes(name);
+          return Base64.getUrlEncoder().encodeToString(name);
+        });
+    lake.assertRefused("SELECT sum(a) FROM " + writer.scan(""), "read fewer files at once");
+  }
+
+  @Test
+  void aTaskReadsHundredsOfFilesFromACompressedPlan() throws Exception {
+    var writer = create("many" + "y".repeat(200), 2, "id long", "k int");
+    writer.table().updateSpec().addField("k").commit();
+    var id = writer.current().schema().columns().subList(0, 1);
+    DataFile first = writer.data("FROM range(3) t(id)", id, 0);
+    var append = writer.table().newFastAppend();
+    for (int k = 0; k < 600; k++) {
+      String copy = first.location() + k + ".parquet";
+      Files.copy(writer.local(first.location()), writer.local(copy));
+      append.appendFile(
+          DataFiles.builder(writer.current().spec())
+              .copy(first)
+              .withPath(copy)
+              .withPartitionPath("k=" + k)
+              .build());
+    }
+    append.commit();
+    writer.delete(
+        writer.keys(
+            null,
+            "SELECT k % 3 AS id, k::INT AS k FROM range(600) t(k)",
+            writer.current().schema().columns(),
+            1,
+            2));
+    lake.assertSame(
+        "SELECT count(*), sum(id * k) FROM $t, range(1)",
+        writer.scan(""),
+        "FROM range(3) a(id), range(600) b(k) WHERE id <> k % 3");
   }
 
   @Test

@@ -4,17 +4,24 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.mangonel.planner.stage.TableField;
 import io.mangonel.planner.table.RowFilter;
 import io.mangonel.planner.table.TableValues;
+import io.mangonel.planner.table.ValueRanges;
 import java.math.BigDecimal;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** What the log says of the values in one data file: its partition values, and its statistics. */
 record DeltaBounds(Map<Integer, @Nullable String> constants, JsonNode statistics) {
-  /** Some writers pass decimals through doubles, and others let NaN into the bounds of doubles. */
-  private static final Pattern INEXACT = Pattern.compile("DOUBLE|DECIMAL\\((1[6-9]|[23]\\d),.*");
+  /**
+   * Some writers pass decimals through doubles, and others let NaN into the bounds of
+   * floating-point numbers. Bounds of binary values have no agreed form.
+   */
+  private static final Pattern INEXACT =
+      Pattern.compile("BLOB|FLOAT|DOUBLE|DECIMAL\\((1[6-9]|[23]\\d),.*");
 
   /** The statistics have timestamps in milliseconds. */
   private static final long TRUNCATED_MICROS = 1_000;
@@ -30,6 +37,18 @@ record DeltaBounds(Map<Integer, @Nullable String> constants, JsonNode statistics
     };
   }
 
+  void addTo(ValueRanges ranges, TableField column) {
+    List<TableField> path = List.of(column);
+    String constant = constants.get(column.id());
+    if (constant != null) {
+      Object value = TableValues.parse(column.type(), constant);
+      ranges.add(column, value, value);
+    } else if (!constants.containsKey(column.id())
+        && statistic("nullCount", path).asLong(0) != statistics.path("numRecords").asLong(-1)) {
+      ranges.add(column, bound("minValues", path), bound("maxValues", path));
+    }
+  }
+
   private boolean byPartition(RowFilter.Check check) {
     TableField field = check.path().getLast();
     String text = constants.get(field.id());
@@ -42,11 +61,11 @@ record DeltaBounds(Map<Integer, @Nullable String> constants, JsonNode statistics
 
   private boolean byStatistics(RowFilter.Check check) {
     if (check.kind() == RowFilter.Kind.NULL) {
-      return check.path().size() > 1 || statistic("nullCount", check).asLong(-1) != 0;
+      return check.path().size() > 1 || statistic("nullCount", check.path()).asLong(-1) != 0;
     }
     String type = check.path().getLast().type();
-    Object low = bound("minValues", check);
-    Object high = bound("maxValues", check);
+    Object low = bound("minValues", check.path());
+    Object high = bound("maxValues", check.path());
     if (low == null || high == null || INEXACT.matcher(type).matches()) {
       return true;
     }
@@ -66,16 +85,16 @@ record DeltaBounds(Map<Integer, @Nullable String> constants, JsonNode statistics
     return overlaps(check, low, high);
   }
 
-  private @Nullable Object bound(String name, RowFilter.Check check) {
-    JsonNode value = statistic(name, check);
+  private @Nullable Object bound(String name, List<TableField> path) {
+    JsonNode value = statistic(name, path);
     return value.isValueNode() && !value.isNull()
-        ? TableValues.parse(check.path().getLast().type(), value.asText())
+        ? TableValues.parse(path.getLast().type(), value.asText())
         : null;
   }
 
-  private JsonNode statistic(String name, RowFilter.Check check) {
+  private JsonNode statistic(String name, List<TableField> path) {
     JsonNode value = statistics.path(name);
-    for (TableField field : check.path()) {
+    for (TableField field : path) {
       value = value.path(field.storedNames().getFirst());
     }
     return value;
@@ -97,10 +116,18 @@ record DeltaBounds(Map<Integer, @Nullable String> constants, JsonNode statistics
     };
   }
 
+  private static byte[] array(ByteBuffer buffer) {
+    byte[] bytes = new byte[buffer.remaining()];
+    buffer.duplicate().get(bytes);
+    return bytes;
+  }
+
   private static int compare(Object left, Object right) {
     return switch (left) {
       case Long number -> number.compareTo((Long) right);
       case Double number -> number.compareTo((Double) right);
+      case Float number -> number.compareTo((Float) right);
+      case ByteBuffer bytes -> Arrays.compareUnsigned(array(bytes), array((ByteBuffer) right));
       case BigDecimal number -> number.compareTo((BigDecimal) right);
       case Boolean truth -> truth.compareTo((Boolean) right);
       default ->

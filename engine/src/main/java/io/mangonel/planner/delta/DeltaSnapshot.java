@@ -23,6 +23,7 @@ import io.mangonel.planner.table.RowFilter;
 import io.mangonel.planner.table.TableException;
 import io.mangonel.planner.table.TableSnapshot;
 import io.mangonel.planner.table.TableStorage;
+import io.mangonel.planner.table.ValueRanges;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -169,7 +170,8 @@ public final class DeltaSnapshot implements TableSnapshot {
   }
 
   @Override
-  public Listing list(RowFilter filter, int filesMax) {
+  public Listing list(RowFilter filter, List<TableField> ranged, int filesMax) {
+    var ranges = new ValueRanges(ranged);
     List<FilePin> pins = new ArrayList<>();
     Map<String, TableRead.Rules> rules = new HashMap<>();
     double rows = 0;
@@ -197,6 +199,7 @@ public final class DeltaSnapshot implements TableSnapshot {
           throw TableException.unsupported(title, pin.path() + " twice");
         }
         pins.add(pin);
+        ranged.forEach(column -> bounds.addTo(ranges, column));
         rows += rows(file, bounds.statistics());
       }
     } catch (IOException | RuntimeException failed) {
@@ -208,7 +211,8 @@ public final class DeltaSnapshot implements TableSnapshot {
         pins,
         rows,
         pruned || pins.size() == filesMax,
-        new TableRead(title, identity(), fields, rules, List.of(), List.of(), null));
+        new TableRead(title, identity(), fields, rules, List.of(), List.of(), null),
+        ranges.distinctMax());
   }
 
   private String location(String uri) {

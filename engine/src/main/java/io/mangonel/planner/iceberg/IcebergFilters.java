@@ -1,30 +1,66 @@
 package io.mangonel.planner.iceberg;
 
 import io.mangonel.planner.table.RowFilter;
+import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.Predicate;
+import org.apache.iceberg.DataFile;
 import org.apache.iceberg.TableMetadata;
+import org.apache.iceberg.expressions.Evaluator;
 import org.apache.iceberg.expressions.Expression;
 import org.apache.iceberg.expressions.Expressions;
+import org.apache.iceberg.expressions.Projections;
 import org.apache.iceberg.types.Type;
 import org.apache.iceberg.types.Types;
 
 /** Translates filters for iceberg-core, which prunes manifests and files by them. */
 record IcebergFilters(TableMetadata metadata) {
   Expression of(RowFilter filter) {
+    return of(filter, check -> !(check.value() instanceof UUID));
+  }
+
+  /**
+   * Returns the test of a file's partition for UUIDs. Their bounds are not used, because
+   * iceberg-core orders UUIDs as signed numbers and Parquet does not.
+   */
+  Predicate<DataFile> byUuids(RowFilter filter) {
+    Expression equal =
+        of(filter, check -> check.value() instanceof UUID && check.kind() == RowFilter.Kind.EQUAL);
+    if (equal.op() == Expression.Operation.TRUE) {
+      return _ -> true;
+    }
+    Map<Integer, Evaluator> bySpec = new HashMap<>();
+    return file ->
+        bySpec
+            .computeIfAbsent(
+                file.specId(),
+                id ->
+                    new Evaluator(
+                        metadata.spec(id).partitionType(),
+                        Projections.inclusive(metadata.spec(id)).project(equal)))
+            .eval(file.partition());
+  }
+
+  private Expression of(RowFilter filter, Predicate<RowFilter.Check> used) {
     return switch (filter) {
       case RowFilter.All(var filters) ->
-          filters.stream().map(this::of).reduce(Expressions.alwaysTrue(), Expressions::and);
-      case RowFilter.Any(var filters) -> any(filters);
-      case RowFilter.Check check -> check(check);
+          filters.stream()
+              .map(each -> of(each, used))
+              .reduce(Expressions.alwaysTrue(), Expressions::and);
+      case RowFilter.Any(var filters) -> any(filters.stream().map(each -> of(each, used)).toList());
+      case RowFilter.Check check -> used.test(check) ? check(check) : Expressions.alwaysTrue();
     };
   }
 
   /** The tree is balanced, because iceberg-core walks it recursively. */
-  private Expression any(List<RowFilter> filters) {
+  private static Expression any(List<Expression> filters) {
     int half = filters.size() / 2;
     return half == 0
-        ? of(filters.getFirst())
+        ? filters.getFirst()
         : Expressions.or(any(filters.subList(0, half)), any(filters.subList(half, filters.size())));
   }
 
@@ -39,6 +75,11 @@ record IcebergFilters(TableMetadata metadata) {
       return Expressions.alwaysTrue();
     }
     Type type = metadata.schema().findType(id);
+    if (type instanceof Types.FixedType fixed
+        && check.value() instanceof ByteBuffer bytes
+        && bytes.remaining() != fixed.length()) {
+      return Expressions.alwaysTrue();
+    }
     Object value =
         type.typeId() == Type.TypeID.TIMESTAMP_NANO && check.value() instanceof Long nanos
             ? Instant.EPOCH

@@ -1,9 +1,12 @@
 package io.mangonel.planner.iceberg;
 
+import io.mangonel.planner.table.TableException;
 import io.mangonel.planner.table.TableStorage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Map;
+import org.apache.iceberg.ManifestContent;
+import org.apache.iceberg.ManifestFile;
 import org.apache.iceberg.inmemory.InMemoryInputFile;
 import org.apache.iceberg.io.FileIO;
 import org.apache.iceberg.io.InputFile;
@@ -35,6 +38,25 @@ record IcebergIo(TableStorage storage, String movedFrom) implements FileIO {
       return new InMemoryInputFile(location, storage.read(moved(location)));
     } catch (IOException failed) {
       throw new UncheckedIOException(failed.getMessage(), failed);
+    }
+  }
+
+  @Override
+  public InputFile newInputFile(ManifestFile manifest) {
+    if (manifest.keyMetadata() != null && manifest.keyMetadata().hasRemaining()) {
+      throw TableException.unsupported(manifest.path(), "encryption");
+    }
+    try {
+      byte[] bytes = storage.read(moved(manifest.path()));
+      if (bytes.length < manifest.length()) {
+        throw new IOException(
+            "it is cut off after " + bytes.length + " of " + manifest.length() + " bytes");
+      }
+      return new InMemoryInputFile(
+          manifest.path(),
+          AvroManifests.readable(bytes, manifest.content() == ManifestContent.DELETES));
+    } catch (IOException failed) {
+      throw new UncheckedIOException("the manifest " + manifest.path(), failed);
     }
   }
 

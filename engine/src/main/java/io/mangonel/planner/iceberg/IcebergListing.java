@@ -6,6 +6,9 @@ import io.mangonel.planner.stage.TableField;
 import io.mangonel.planner.stage.TableRead;
 import io.mangonel.planner.table.TableException;
 import io.mangonel.planner.table.TableSnapshot;
+import io.mangonel.planner.table.TableValues;
+import io.mangonel.planner.table.ValueRanges;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -27,8 +30,10 @@ import org.apache.iceberg.PartitionField;
 import org.apache.iceberg.PartitionSpec;
 import org.apache.iceberg.Schema;
 import org.apache.iceberg.TableMetadata;
+import org.apache.iceberg.types.Conversions;
 import org.apache.iceberg.types.Type;
 import org.apache.iceberg.types.TypeUtil;
+import org.apache.iceberg.types.Types;
 import org.apache.iceberg.util.ContentFileUtil;
 import org.apache.iceberg.util.PartitionMap;
 import org.jspecify.annotations.Nullable;
@@ -49,14 +54,23 @@ final class IcebergListing {
   private final Map<List<Integer>, Map<FilePin, TableRead.KeyFile>> keys = new LinkedHashMap<>();
   private final IdentityHashMap<DeleteFile, FilePin> deletePins = new IdentityHashMap<>();
   private final PartitionMap<Integer> partitions;
+  private final List<TableField> ranged;
+  private final ValueRanges ranges;
   private int partitionCount;
   private double rows;
 
-  IcebergListing(String title, TableMetadata metadata, IcebergIo io, IcebergFields fields) {
+  IcebergListing(
+      String title,
+      TableMetadata metadata,
+      IcebergIo io,
+      IcebergFields fields,
+      List<TableField> ranged) {
     this.title = title;
     this.metadata = metadata;
     this.io = io;
     this.fields = fields;
+    this.ranged = ranged;
+    this.ranges = new ValueRanges(ranged);
     this.partitions = PartitionMap.create(metadata.specsById());
   }
 
@@ -105,6 +119,29 @@ final class IcebergListing {
     }
     files.add(pin);
     rows += (double) data.recordCount();
+    for (TableField column : ranged) {
+      String constant = own.constants().get(column.id());
+      if (constant != null) {
+        Object value = TableValues.parse(column.type(), constant);
+        ranges.add(column, value, value);
+      } else if (!own.constants().containsKey(column.id()) && !isAllNull(data, column)) {
+        ranges.add(column, bound(data.lowerBounds(), column), bound(data.upperBounds(), column));
+      }
+    }
+  }
+
+  private static boolean isAllNull(DataFile data, TableField column) {
+    Map<Integer, Long> nulls = Objects.requireNonNullElse(data.nullValueCounts(), Map.of());
+    return nulls.getOrDefault(column.id(), 0L) == data.recordCount();
+  }
+
+  private static @Nullable Long bound(
+      @Nullable Map<Integer, ByteBuffer> bounds, TableField column) {
+    ByteBuffer bytes = bounds == null ? null : bounds.get(column.id());
+    // The conversion to a long also takes the four bytes of an int or a date.
+    return bytes == null || bytes.remaining() < Integer.BYTES
+        ? null
+        : Conversions.fromByteBuffer(Types.LongType.get(), bytes);
   }
 
   private FilePin register(DeleteFile delete) {
@@ -208,6 +245,7 @@ final class IcebergListing {
         rows,
         rows < snapshot.rows(),
         new TableRead(
-            title, snapshot.identity(), snapshot.fields(), rules, positions, byKey, vending));
+            title, snapshot.identity(), snapshot.fields(), rules, positions, byKey, vending),
+        ranges.distinctMax());
   }
 }

@@ -57,6 +57,11 @@ public final class IcebergPaths {
       try (InputStream json =
           file.url().matches(".*\\.gz(\\.metadata\\.json)?") ? new GZIPInputStream(bytes) : bytes) {
         metadata = TableMetadataParser.fromJson(file.url(), JsonUtil.mapper().readTree(json));
+      } catch (IllegalArgumentException invalid) {
+        throw new TableException(
+            file.url()
+                + " is not valid metadata of Iceberg's formats 1 to 3: "
+                + invalid.getMessage());
       }
       parsed.put(file, metadata);
     }

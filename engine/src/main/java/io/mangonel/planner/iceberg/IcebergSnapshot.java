@@ -12,12 +12,16 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Predicate;
 import org.apache.iceberg.BaseTable;
+import org.apache.iceberg.DataFile;
+import org.apache.iceberg.FileScanTask;
 import org.apache.iceberg.ManifestContent;
 import org.apache.iceberg.ManifestFile;
 import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.StaticTableOperations;
 import org.apache.iceberg.Table;
+import org.apache.iceberg.TableScan;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -103,25 +107,29 @@ public final class IcebergSnapshot implements TableSnapshot {
   }
 
   @Override
-  public Listing list(RowFilter filter, int filesMax) {
-    var listing = new IcebergListing(title(), table.metadata, table.io, types);
+  public Listing list(RowFilter filter, List<TableField> ranged, int filesMax) {
+    var listing = new IcebergListing(title(), table.metadata, table.io, types, ranged);
     if (snapshot == null) {
       return listing.finish(this, table.vending);
     }
+    TableScan scan = pinned(snapshot).newScan();
+    if (!ranged.isEmpty()) {
+      scan = scan.includeColumnStats(ranged.stream().map(TableField::name).toList());
+    }
+    var filters = new IcebergFilters(table.metadata);
     // Threads of its own inherit the statement's credentials.
     ExecutorService threads =
         Executors.newFixedThreadPool(
             MANIFESTS_AT_ONCE, Thread.ofPlatform().daemon().name("manifests").factory());
     // With residuals, iceberg-core would prune equality deletes by columns that are not their keys.
     try (var tasks =
-        pinned(snapshot)
-            .newScan()
-            .filter(new IcebergFilters(table.metadata).of(filter))
-            .ignoreResiduals()
-            .planWith(threads)
-            .planFiles()) {
+        scan.filter(filters.of(filter)).ignoreResiduals().planWith(threads).planFiles()) {
+      Predicate<DataFile> inPartition = filters.byUuids(filter);
       for (var next = tasks.iterator(); listing.size() < filesMax && next.hasNext(); ) {
-        listing.add(next.next());
+        FileScanTask task = next.next();
+        if (inPartition.test(task.file())) {
+          listing.add(task);
+        }
       }
       return listing.finish(this, table.vending);
     } catch (IOException | RuntimeException failed) {

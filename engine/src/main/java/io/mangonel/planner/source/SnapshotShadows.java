@@ -5,6 +5,7 @@ import io.mangonel.input.Copies;
 import io.mangonel.input.CopyCache;
 import io.mangonel.input.FilePin;
 import io.mangonel.planner.cost.TableSource;
+import io.mangonel.planner.cost.TableSource.ColumnStatistics;
 import io.mangonel.planner.cost.TableSource.SourceFile;
 import io.mangonel.planner.cost.TableSource.TableStatistics;
 import io.mangonel.planner.database.LruCache;
@@ -26,6 +27,7 @@ import io.mangonel.planner.table.TableFiles;
 import io.mangonel.planner.table.TableSnapshot;
 import io.mangonel.planner.table.TableSnapshot.Listing;
 import io.mangonel.planner.table.TableSql;
+import io.mangonel.planner.table.ValueRanges;
 import io.mangonel.rights.DeniedException;
 import java.io.IOException;
 import java.sql.SQLException;
@@ -57,7 +59,7 @@ public final class SnapshotShadows {
   private static final double LARGE_SHARE = 1.0 / 64;
   private static final long SAMPLED_BYTES_MAX = 32 << 20;
 
-  private record Question(String snapshot, RowFilter filter) {}
+  private record Question(String snapshot, RowFilter filter, List<TableField> ranged) {}
 
   /** A listing with the files outside the table's directory that were needed for it. */
   private record Known(Listing listing, List<String> foreign) {
@@ -157,28 +159,56 @@ public final class SnapshotShadows {
         : RowFilters.of(statement, shadow.source().name(), snapshot(shadow).fields());
   }
 
-  private Listing listing(TableSnapshot snapshot, RowFilter filter) {
-    var question = new Question(snapshot.identity(), filter);
+  /**
+   * Returns the columns whose ranges matter for estimates. Manifests are read faster without any.
+   */
+  private static List<TableField> ranged(Shadow shadow, @Nullable Relation statement) {
+    if (statement == null || !joinsOrGroups(statement)) {
+      return List.of();
+    }
+    Set<String> read = new HashSet<>();
+    statement.scans().stream()
+        .filter(scan -> scan.table().equals(shadow.source().name()))
+        .flatMap(scan -> scan.columns().stream())
+        .filter(Objects::nonNull)
+        .forEach(read::add);
+    return snapshot(shadow).fields().stream()
+        .filter(field -> read.contains(field.name()) && ValueRanges.isCountable(field))
+        .toList();
+  }
+
+  private static boolean joinsOrGroups(Relation relation) {
+    return relation instanceof Relation.Join
+        || (relation instanceof Relation.Aggregate aggregate && !aggregate.groups().isEmpty())
+        || relation.inputs().stream().anyMatch(SnapshotShadows::joinsOrGroups);
+  }
+
+  private Listing listing(Shadow shadow, @Nullable Relation statement) {
+    TableSnapshot snapshot = snapshot(shadow);
+    var question =
+        new Question(snapshot.identity(), filter(shadow, statement), ranged(shadow, statement));
     Known known =
         listings
             .get(question)
             .orElseGet(
                 () ->
                     new Known(
-                        snapshot.list(filter, PlannerLimits.TABLE_FILES_MAX + 1),
+                        snapshot.list(
+                            question.filter, question.ranged, PlannerLimits.TABLE_FILES_MAX + 1),
                         snapshot.storage().foreign()));
     try {
       known.foreign.forEach(snapshot.storage()::locate);
     } catch (DeniedException refused) {
       throw new TableException(refused.text());
     }
+    listings.put(question, known);
     Listing listing = known.listing;
     if (listing.files().size() > PlannerLimits.TABLE_FILES_MAX) {
       throw new TableException(
           "the statement reads more than %s files of %s: filter by its partitions, or compact it"
               .formatted(PlannerLimits.TABLE_FILES_MAX, listing.read().title()));
     }
-    listings.put(question, known);
+
     return listing;
   }
 
@@ -198,8 +228,7 @@ public final class SnapshotShadows {
    * @param divided whether tasks share the files, for which their row groups are looked up
    */
   public TableSource listed(Shadow shadow, @Nullable Relation statement, boolean divided) {
-    RowFilter filter = filter(shadow, statement);
-    Listing listing = listing(snapshot(shadow), filter);
+    Listing listing = listing(shadow, statement);
     boolean all = listing.files().size() <= OPENED_FILES_MAX;
     double largeBytes = ManyFiles.bytes(listing.files()) * LARGE_SHARE;
     Map<FilePin, Footer> footers;
@@ -228,10 +257,16 @@ public final class SnapshotShadows {
     }
     TableSource source = shadow.source();
     var columns = new TreeMap<>(source.statistics().columns());
-    if (listing.pruned()) {
-      // The sample is of the whole table, and would count these filters a second time.
-      filter.columns().forEach(columns::remove);
-    }
+    listing
+        .distinctMax()
+        .forEach(
+            (column, most) ->
+                columns.merge(
+                    column,
+                    new ColumnStatistics(Math.min(most, Math.max(1, listing.rows())), Long.BYTES),
+                    (sampled, bound) ->
+                        new ColumnStatistics(
+                            Math.min(sampled.distinct(), bound.distinct()), sampled.bytes())));
     return new TableSource(
         source.name(),
         FileFormats.PARQUET,
@@ -308,7 +343,7 @@ public final class SnapshotShadows {
 
   /** Returns a query over all rows, for a statement whose columns depend on them. */
   public String allRows(Shadow shadow, TableFiles files, TableSql sql) {
-    Listing listing = listing(snapshot(shadow), RowFilter.everything());
+    Listing listing = listing(shadow, null);
     TableRead table = listing.read();
     try {
       probe(shadow, listing);
@@ -330,7 +365,7 @@ public final class SnapshotShadows {
       return old;
     }
     TableSnapshot snapshot = snapshot(old);
-    Listing listing = listing(snapshot, filter(old, statement));
+    Listing listing = listing(old, statement);
     if (listing.files().isEmpty() || (listing.pruned() && statement.scans().size() == 1)) {
       return old;
     }
@@ -348,7 +383,9 @@ public final class SnapshotShadows {
       var statistics = new TableStatistics(rows, new TreeMap<>());
       try {
         Listing whole =
-            listing.pruned() ? snapshot.list(RowFilter.everything(), OPENED_FILES_MAX) : listing;
+            listing.pruned()
+                ? snapshot.list(RowFilter.everything(), List.of(), OPENED_FILES_MAX)
+                : listing;
         statistics =
             fill(
                 builder,
@@ -362,9 +399,7 @@ public final class SnapshotShadows {
       }
       long held = sample.rows();
       double valueBytes =
-          statistics.columns().values().stream()
-              .mapToDouble(TableSource.ColumnStatistics::bytes)
-              .sum();
+          statistics.columns().values().stream().mapToDouble(ColumnStatistics::bytes).sum();
       var sampled =
           new Shadow(
               old.call(),

@@ -2,7 +2,6 @@ package io.mangonel.planner.table;
 
 import io.mangonel.planner.stage.TableField;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * A condition that all rows meet which a statement uses of a table. It only ever excludes files.
@@ -35,14 +34,5 @@ public sealed interface RowFilter {
     PREFIX,
     NULL,
     NOT_NULL
-  }
-
-  /** Returns the names of the columns that it looks at. */
-  default Stream<String> columns() {
-    return switch (this) {
-      case All(var filters) -> filters.stream().flatMap(RowFilter::columns);
-      case Any(var filters) -> filters.stream().flatMap(RowFilter::columns);
-      case Check check -> Stream.of(check.path.getFirst().name());
-    };
   }
 }

@@ -132,7 +132,7 @@ public final class RowFilters {
     Object value = text == null ? null : TableValues.parse(column.type().sql(), text);
     // NaN is above all numbers in DuckDB, and is left out of the bounds of files.
     boolean keepsNan =
-        value instanceof Double
+        (value instanceof Double || value instanceof Float)
             && List.of(Kind.GREATER, Kind.AT_LEAST, Kind.NOT_EQUAL).contains(kind);
     return value == null || keepsNan ? RowFilter.everything() : check(column, kind, value);
   }

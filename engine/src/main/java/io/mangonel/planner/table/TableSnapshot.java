@@ -4,6 +4,7 @@ import io.mangonel.input.FilePin;
 import io.mangonel.planner.stage.TableField;
 import io.mangonel.planner.stage.TableRead;
 import java.util.List;
+import java.util.Map;
 
 /**
  * One version of a table, as one statement may read it. Its methods throw {@link TableException}.
@@ -12,8 +13,14 @@ public interface TableSnapshot {
   /**
    * @param rows of the files, with the deleted ones
    * @param pruned whether the table has more files
+   * @param distinctMax see {@link ValueRanges#distinctMax}
    */
-  record Listing(List<FilePin> files, double rows, boolean pruned, TableRead read) {}
+  record Listing(
+      List<FilePin> files,
+      double rows,
+      boolean pruned,
+      TableRead read,
+      Map<String, Double> distinctMax) {}
 
   /** Returns a text that is equal only for snapshots with the same columns and files. */
   String identity();
@@ -25,8 +32,10 @@ public interface TableSnapshot {
 
   /**
    * Lists the files that may have rows for a filter, and stops at {@code filesMax}. It opens none.
+   *
+   * @param ranged the columns whose ranges are wanted
    */
-  Listing list(RowFilter filter, int filesMax);
+  Listing list(RowFilter filter, List<TableField> ranged, int filesMax);
 
   TableStorage storage();
 }

@@ -1,6 +1,8 @@
 package io.mangonel.planner.table;
 
 import java.math.BigDecimal;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -9,6 +11,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.util.HexFormat;
+import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -21,10 +24,13 @@ public final class TableValues {
   private static final Pattern INSTANT =
       Pattern.compile("(\\d{4}-\\d\\d-\\d\\d)(?:[ T]([\\d:.]+) ?(Z|[+-][\\d:]+)?)?");
 
+  private static final Pattern ESCAPED_BYTE = Pattern.compile("\\\\x(\\p{XDigit}{2})");
+
   private TableValues() {}
 
   /**
-   * Returns a Long for integers, dates and times, else a BigDecimal, Double, Boolean or String.
+   * Returns a Long for integers, dates and times, else a BigDecimal, Float, Double, Boolean, UUID,
+   * ByteBuffer or String.
    *
    * @return null if the formats may order the value differently from DuckDB
    */
@@ -35,21 +41,35 @@ public final class TableValues {
         case "BOOLEAN" ->
             (text.equals("true") || text.equals("false")) ? Boolean.valueOf(text) : null;
         case "VARCHAR" -> text;
-        case "DOUBLE" -> ordinary(Double.parseDouble(text));
+        case "FLOAT" -> ordinary(Float.valueOf(text));
+        case "DOUBLE" -> ordinary(Double.valueOf(text));
+        case "UUID" -> UUID.fromString(text);
+        case "BLOB" -> blob(text);
         case "DATE" -> LocalDate.parse(text).toEpochDay();
         case "TIME" -> LocalTime.parse(text).toNanoOfDay() / 1_000;
         case "TIMESTAMP", ZONED -> ChronoUnit.MICROS.between(Instant.EPOCH, instant(text));
         case "TIMESTAMP_NS", ZONED_NS -> ChronoUnit.NANOS.between(Instant.EPOCH, instant(text));
         default -> type.startsWith("DECIMAL") ? new BigDecimal(text) : null;
       };
-    } catch (NumberFormatException | DateTimeException | ArithmeticException unusual) {
+    } catch (IllegalArgumentException | DateTimeException | ArithmeticException unusual) {
       return null;
     }
   }
 
   /** Java tells 0.0 from -0.0, and SQL does not. */
-  private static @Nullable Double ordinary(double value) {
-    return Double.isFinite(value) && value != 0 ? value : null;
+  private static @Nullable Number ordinary(Number value) {
+    return Double.isFinite(value.doubleValue()) && value.doubleValue() != 0 ? value : null;
+  }
+
+  private static ByteBuffer blob(String text) {
+    String bytes =
+        ESCAPED_BYTE
+            .matcher(text)
+            .replaceAll(
+                hex ->
+                    Matcher.quoteReplacement(
+                        Character.toString(HexFormat.fromHexDigits(hex.group(1)))));
+    return ByteBuffer.wrap(bytes.getBytes(StandardCharsets.ISO_8859_1));
   }
 
   /** Reads a date or timestamp, which is in UTC unless it has an offset. */

@@ -2,6 +2,7 @@ package io.mangonel.planner.iceberg;
 
 import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.ir.Sql;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -13,6 +14,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.avro.file.DataFileStream;
+import org.apache.avro.file.DataFileWriter;
+import org.apache.avro.generic.GenericData;
+import org.apache.avro.generic.GenericDatumReader;
+import org.apache.avro.generic.GenericDatumWriter;
+import org.apache.avro.generic.GenericRecord;
 import org.apache.iceberg.BaseTable;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.DataFiles;
@@ -20,6 +27,7 @@ import org.apache.iceberg.DeleteFile;
 import org.apache.iceberg.FileFormat;
 import org.apache.iceberg.FileMetadata;
 import org.apache.iceberg.LocationProviders;
+import org.apache.iceberg.ManifestFile;
 import org.apache.iceberg.MetadataColumns;
 import org.apache.iceberg.Metrics;
 import org.apache.iceberg.PartitionData;
@@ -41,6 +49,7 @@ import org.apache.iceberg.io.OutputFileFactory;
 import org.apache.iceberg.io.PositionOutputStream;
 import org.apache.iceberg.types.Type;
 import org.apache.iceberg.types.Types;
+import org.apache.iceberg.util.ByteBuffers;
 import org.jspecify.annotations.Nullable;
 
 /** Makes an Iceberg table: DuckDB writes its Parquet files, and iceberg-core its metadata. */
@@ -212,6 +221,42 @@ public final class IcebergWriter implements TableOperations, FileIO {
         .withFileSizeInBytes(newInputFile(file).getLength())
         .withMetrics(metrics(query, fields))
         .build();
+  }
+
+  /**
+   * Writes the manifests again with Avro's own encoding of fixed values, and with equality ids as
+   * longs.
+   */
+  public void rewriteManifestsLikePyIceberg() throws IOException {
+    for (ManifestFile manifest : metadata.currentSnapshot().allManifests(this)) {
+      byte[] bytes = Files.readAllBytes(local(manifest.path()));
+      var values = new GenericDatumWriter<GenericRecord>();
+      try (var original = avro(bytes);
+          var entries = avro(AvroManifests.readable(bytes, false));
+          var out = new DataFileWriter<>(values)) {
+        var schema =
+            new org.apache.avro.Schema.Parser()
+                .parse(
+                    original
+                        .getSchema()
+                        .toString()
+                        .replace("\"items\":\"int\"", "\"items\":\"long\""));
+        var fixed = org.apache.avro.Schema.createFixed("fixed_2", null, null, 2);
+        // The list of manifests has the old length, which the file must not fall short of.
+        out.setMeta("padding", bytes).create(schema, local(manifest.path()).toFile());
+        for (GenericRecord entry : entries) {
+          var partition = (GenericRecord) ((GenericRecord) entry.get("data_file")).get("partition");
+          if (partition.get(0) instanceof ByteBuffer value) {
+            partition.put(0, new GenericData.Fixed(fixed, ByteBuffers.toByteArray(value)));
+          }
+          out.append(entry);
+        }
+      }
+    }
+  }
+
+  private static DataFileStream<GenericRecord> avro(byte[] bytes) throws IOException {
+    return new DataFileStream<>(new ByteArrayInputStream(bytes), new GenericDatumReader<>());
   }
 
   public void delete(DeleteFile file) {
