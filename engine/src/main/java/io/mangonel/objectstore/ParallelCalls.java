@@ -7,6 +7,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ThreadFactory;
 
 /** Makes several calls to a store at once, to hide its latency. */
 public final class ParallelCalls {
@@ -51,15 +52,19 @@ public final class ParallelCalls {
 
   /** As {@link #map(List, Call)}, with this many calls at once. */
   public static <T, R> List<R> map(List<T> items, int atOnce, Call<T, R> call) throws IOException {
+    return map(items, atOnce, Thread.ofPlatform().daemon().name("store-call").factory(), call);
+  }
+
+  /** As {@link #map(List, int, Call)}, on threads of this kind. */
+  public static <T, R> List<R> map(List<T> items, int atOnce, ThreadFactory kind, Call<T, R> call)
+      throws IOException {
     if (items.isEmpty()) {
       return List.of();
     }
     if (items.size() == 1) {
       return List.of(call.make(items.getFirst()));
     }
-    try (ExecutorService threads =
-        Executors.newFixedThreadPool(
-            atOnce, Thread.ofPlatform().daemon().name("store-call").factory())) {
+    try (ExecutorService threads = Executors.newFixedThreadPool(atOnce, kind)) {
       try {
         var ended = new ExecutorCompletionService<R>(threads);
         var results = items.stream().map(item -> ended.submit(() -> call.make(item))).toList();

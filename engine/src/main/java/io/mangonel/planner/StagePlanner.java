@@ -57,6 +57,7 @@ final class StagePlanner {
 
   private final StatementBinder binder;
   private final PlanReader reader;
+  private final StageCache cache = new StageCache();
 
   StagePlanner(StatementBinder binder) {
     this.binder = binder;
@@ -78,6 +79,10 @@ final class StagePlanner {
     String reason = bound.whole();
     if (reason != null) {
       return whole(request, bound, reason, root);
+    }
+    Optional<QueryPlan> known = cache.find(request, bound, root);
+    if (known.isPresent()) {
+      return withSources(known.get(), bound);
     }
     if (hasLongConstants(bound)) {
       return whole(request, bound, "its constants are far longer than its text", root);
@@ -147,17 +152,21 @@ final class StagePlanner {
       case DistributeOutcome.Stages stages
           when !PartitionPruning.tasksAgree(binder, stages.plan()) ->
           whole(request, bound, "its files differ in their columns", root);
-      case DistributeOutcome.Stages stages ->
-          stages
-              .plan()
-              .withSources(
-                  stage ->
-                      stage.source().casts().isEmpty()
-                          ? SourceMap.NONE
-                          : stage.source().in(bound.planned(), bound.plannedStartBytes()));
+      case DistributeOutcome.Stages stages -> {
+        cache.keep(request, bound, root, stages.plan());
+        yield withSources(stages.plan(), bound);
+      }
       case DistributeOutcome.Unsupported unsupported ->
           whole(request, bound, unsupported.reason(), root);
     };
+  }
+
+  private static QueryPlan withSources(QueryPlan plan, Bound bound) {
+    return plan.withSources(
+        stage ->
+            stage.source().casts().isEmpty()
+                ? SourceMap.NONE
+                : stage.source().in(bound.planned(), bound.plannedStartBytes()));
   }
 
   private DistributeRequest wanted(

@@ -1,6 +1,7 @@
 package io.mangonel.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.SimpleFileServer;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
@@ -372,5 +374,48 @@ class ObjectReadTest {
 
       assertThat(small.rows("SELECT bit_xor(h) FROM '" + fresh() + "'", Map.of())).isEqualTo(first);
     }
+  }
+
+  @Test
+  void aCopyThatDoesNotFitOnTheDiskLeavesNothingAndTheNextOneWorks() throws Exception {
+    String copy = "COPY (SELECT hash(range) FROM range(%s)) TO '%s'";
+    String target = bucket.url("full/out.parquet");
+    try (var disk = SmallDisk.mount(directory.resolve("written"), 48);
+        var small = TestCluster.withStores(disk.path(), data, 1, bucket.settings())) {
+      assertThatThrownBy(() -> small.rows(copy.formatted(10_000_000, target), Map.of()))
+          .hasMessageContaining("space");
+      assertThat(bucket.relay().requests())
+          .noneMatch(request -> request.beginsUpload() && request.target().contains("/full/"));
+
+      small.rows(copy.formatted(1_000_000, target), Map.of());
+
+      assertThat(small.rows("SELECT count(*) FROM '" + target + "'", Map.of()))
+          .isEqualTo(Rows.ofPlainDuckDb("SELECT count(*) FROM range(1000000)"));
+    }
+  }
+
+  @Test
+  void theTablesOfAStatementAreLookedUpSideBySide() throws Exception {
+    String sql = "SELECT count(*) FROM '%s' JOIN '%s' USING (id)".formatted(fresh(), fresh());
+    var gate = new CountDownLatch(1);
+    int before = bucket.relay().requests().size();
+    bucket.relay().disturb(Integer.MAX_VALUE, _ -> true, new Relay.Hold(gate));
+    var answer = new FutureTask<>(() -> cluster.rows(sql, Map.of()));
+    Thread.ofPlatform().start(answer);
+    try {
+      await()
+          .atMost(Duration.ofSeconds(60))
+          .until(
+              () ->
+                  bucket.relay().requests().stream()
+                          .skip(before)
+                          .map(Relay.Request::target)
+                          .distinct()
+                          .count()
+                      >= 2);
+    } finally {
+      gate.countDown();
+    }
+    assertThat(answer.get()).isEqualTo(Rows.ofPlainDuckDb("SELECT count(*) FROM range(1000000)"));
   }
 }

@@ -82,6 +82,9 @@ record Prepared(
   static Prepared of(
       String sql, ParsedStatement parsed, String workingDirectory, Names names, Rewriting rewriting)
       throws RejectedException, SQLException {
+    List<ParsedStatement> texts = new ArrayList<>(List.of(parsed));
+    names.needed().forEach(needed -> needed.bodies().forEach(body -> texts.add(body.parsed())));
+    rewriting.lookAhead(texts, workingDirectory);
     Form planning = form(sql, parsed, workingDirectory, names, rewriting, Rewriting::forPlanning);
     Form executable =
         form(

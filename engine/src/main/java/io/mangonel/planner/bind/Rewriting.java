@@ -25,9 +25,12 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -40,11 +43,11 @@ final class Rewriting {
   private final DataDirectories directories;
   private final Workspace here;
   private final StatementContext context;
-  private final PlanningConnection connection;
+  private final ResolvedFiles files;
   private final DefinitionSet definitions;
   private final List<String> retired;
 
-  /** A statement that names a log twice reads one length of it. */
+  /** A statement that names a table twice reads one snapshot of it. */
   private final Map<FileCall, Shadow> resolved;
 
   private final Map<String, Shadow> used;
@@ -67,7 +70,7 @@ final class Rewriting {
     this.context = context;
     this.reports = new HashMap<>();
     this.seen = new HashMap<>();
-    this.connection = connection;
+    this.files = new ResolvedFiles(here, connection, retired);
     this.definitions = definitions;
     this.retired = retired;
   }
@@ -78,7 +81,7 @@ final class Rewriting {
     this.context = shared.context;
     this.reports = shared.reports;
     this.seen = shared.seen;
-    this.connection = shared.connection;
+    this.files = shared.files;
     this.definitions = shared.definitions;
     this.retired = shared.retired;
     this.resolved = shared.resolved;
@@ -333,18 +336,12 @@ final class Rewriting {
       throws RejectedException, SQLException {
     String function = FileFormats.canonicalFunction(file.function()).orElse(file.function());
     try {
-      var call =
+      return files.get(
           new FileCall(
               function,
               patterns,
               file.options() + moreOptions,
-              looks && FileFormats.isText(function));
-      Shadow shadow = resolved.get(call);
-      if (shadow == null) {
-        shadow = here.tables.resolve(connection, call, retired);
-        resolved.put(call, shadow);
-      }
-      return shadow;
+              looks && FileFormats.isText(function)));
     } catch (RejectedException e) {
       throw at(file, e);
     } catch (SQLException e) {
@@ -362,5 +359,33 @@ final class Rewriting {
   /** Makes the statement read these tables, without another look at their files. */
   void reuse(List<Shadow> known) {
     known.forEach(shadow -> resolved.put(shadow.call(), shadow));
+    known.forEach(files::add);
+  }
+
+  /**
+   * Looks at the Parquet files of a statement and its definitions side by side. Text files take
+   * turns, because sniffing takes much memory.
+   */
+  void lookAhead(List<ParsedStatement> texts, String workingDirectory) throws RejectedException {
+    List<FileReference> all = texts.stream().flatMap(text -> text.files().stream()).toList();
+    if (all.size() < 2) {
+      return;
+    }
+    Set<FileCall> calls = new LinkedHashSet<>();
+    try {
+      for (FileReference file : all) {
+        if (!isView(file)
+            && FileFormats.canonicalFunction(file.function())
+                .equals(Optional.of(FileFormats.PARQUET))) {
+          List<String> patterns = absolute(file, workingDirectory);
+          if (!patterns.isEmpty() && patterns.stream().noneMatch(FileListing::isDirectory)) {
+            calls.add(new FileCall(FileFormats.PARQUET, patterns, file.options(), false));
+          }
+        }
+      }
+    } catch (RejectedException reportedInItsText) {
+      return;
+    }
+    files.ahead(calls);
   }
 }

@@ -1,6 +1,5 @@
 package io.mangonel.planner.bind;
 
-import io.mangonel.objectstore.ParallelCalls;
 import io.mangonel.planner.bind.Binding.Bound;
 import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.database.RejectedException;
@@ -8,7 +7,6 @@ import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.prune.ColumnPruning;
 import io.mangonel.planner.source.ShadowTables.Shadow;
 import io.mangonel.planner.table.TableException;
-import java.io.IOException;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -26,12 +24,11 @@ import org.jspecify.annotations.Nullable;
  * statement.
  */
 public final class Sampling {
-  private static final int TABLES_AT_ONCE = 4;
 
   private Sampling() {}
 
   /**
-   * Samples the columns by which the statement filters, joins, groups or sorts.
+   * Samples the columns by which the statement filters, joins or groups.
    *
    * @return the statement bound over the new samples; empty if its tables have not changed
    */
@@ -42,7 +39,7 @@ public final class Sampling {
     }
     // These are the columns that are read even if nobody wants a value of the answer.
     List<Relation.Scan> scans =
-        ColumnPruning.prune(new Relation.Project(relation, List.of())).scans();
+        ColumnPruning.prune(new Relation.Project(withoutLastOrder(relation), List.of())).scans();
     Map<String, Set<String>> wanted = new TreeMap<>();
     for (Relation.Scan scan : scans) {
       Set<String> columns = wanted.computeIfAbsent(scan.table(), _ -> new TreeSet<>());
@@ -74,14 +71,18 @@ public final class Sampling {
 
   /** An aggregate over one table has the same plan whatever its filters keep. */
   private static boolean givesOneRow(Relation relation) {
-    return source(relation) instanceof Relation.Aggregate all
+    return relation.source() instanceof Relation.Aggregate all
         && all.groups().isEmpty()
-        && source(all.input()) instanceof Relation.Scan;
+        && all.input().source() instanceof Relation.Scan;
   }
 
-  private static Relation source(Relation relation) {
-    return relation instanceof Relation.Project || relation instanceof Relation.Filter
-        ? source(relation.inputs().getFirst())
+  /** No estimate depends on the values by which the answer is sorted. */
+  private static Relation withoutLastOrder(Relation relation) {
+    return relation instanceof Relation.Project
+            || relation instanceof Relation.Sort
+            || relation instanceof Relation.TopN
+            || relation instanceof Relation.Limit
+        ? withoutLastOrder(relation.inputs().getFirst())
         : relation;
   }
 
@@ -93,13 +94,10 @@ public final class Sampling {
           (here, _) -> {
             List<String> retired = Collections.synchronizedList(new ArrayList<>());
             try {
-              return ParallelCalls.map(
+              return TableThreads.map(
                   bound.shadows(),
-                  TABLES_AT_ONCE,
                   table ->
                       sample(here, table, wanted.get(table.source().name()), relation, retired));
-            } catch (IOException e) {
-              throw e.getCause() instanceof SQLException failure ? failure : new SQLException(e);
             } finally {
               here.retireTables(retired);
             }
@@ -114,17 +112,15 @@ public final class Sampling {
       Shadow table,
       @Nullable Set<String> columns,
       Relation relation,
-      List<String> retired)
-      throws IOException {
+      List<String> retired) {
     try {
       if (columns != null && table.reading().snapshot() != null) {
         return here.opener.get().shadows.sample(table, columns, relation, retired);
       }
       return columns == null ? table : here.tables.sample(table, columns, retired);
-    } catch (TableException reportedWhenItsFilesAreListed) {
+    } catch (TableException | SQLException failed) {
+      // What matters beyond the estimates fails again in a later step, which reports it.
       return table;
-    } catch (SQLException e) {
-      throw new IOException(e);
     }
   }
 }

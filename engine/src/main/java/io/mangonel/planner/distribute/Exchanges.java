@@ -137,18 +137,11 @@ final class Exchanges {
   /** Returns the cost for one more task to join with rows that {@link #broadcast} gave. */
   double rebuildCost(Located rows) {
     TableSource source =
-        source(rows.relation()) instanceof Relation.Scan scan
+        rows.relation().source() instanceof Relation.Scan scan
             ? tables.sources().get(ReplicatedScans.table(scan.table()))
             : null;
     return CostModel.rebuild(
         source == null ? rows.estimate().rows() : source.statistics().rows(), rows.estimate());
-  }
-
-  /** The relation below all filters and projections. */
-  private static Relation source(Relation relation) {
-    return relation instanceof Relation.Filter || relation instanceof Relation.Project
-        ? source(relation.inputs().getFirst())
-        : relation;
   }
 
   /** Whether it is the output of a stage whose readers get all rows anyway. */
@@ -199,7 +192,7 @@ final class Exchanges {
    * cannot.
    */
   private double replicationCost(Located rows) {
-    Relation relation = source(rows.relation());
+    Relation relation = rows.relation().source();
     if (!Determinism.isDeterministic(rows.relation())) {
       return Double.POSITIVE_INFINITY;
     }

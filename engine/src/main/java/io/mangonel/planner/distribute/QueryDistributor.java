@@ -36,11 +36,12 @@ public final class QueryDistributor {
 
   public static DistributeOutcome distribute(DistributeRequest request) {
     try {
-      int tasksMax = tasksMax(request);
+      int tasksToFetch = tasksToFetch(request);
+      int tasksMax = tasksMax(request, tasksToFetch);
       boolean cheap =
           request.joinMode() == JoinMode.AUTO
               && scanMs(request) < request.oneStageBelowMs()
-              && tasksToFetch(request) <= 1;
+              && tasksToFetch <= 1;
       int tasks = cheap ? 1 : tasksMax;
       Optional<AnswerCut> cut = AnswerCut.of(request, tasks);
       if (cut.isPresent()) {
@@ -113,7 +114,7 @@ public final class QueryDistributor {
    * A stage has the same number of tasks for each slot, but no more tasks than the largest table
    * has parts.
    */
-  private static int tasksMax(DistributeRequest request) {
+  private static int tasksMax(DistributeRequest request, int tasksToFetch) {
     int parts = 1;
     for (Relation.Scan scan : request.relation().scans()) {
       TableSource source = request.tables().sources().get(scan.table());
@@ -123,7 +124,7 @@ public final class QueryDistributor {
     }
     int rounds =
         Math.clamp(
-            Math.ceilDiv(tasksToFetch(request), request.slots()),
+            Math.ceilDiv(tasksToFetch, request.slots()),
             1,
             Math.max(1, AnswerCut.PARTS_MAX / request.slots()));
     return Math.min(rounds * request.slots(), parts);

@@ -301,4 +301,9 @@ public sealed interface Relation {
     }
     relation.inputs().forEach(input -> collectScans(input, scans));
   }
+
+  /** Returns the relation below all filters and projections. */
+  default Relation source() {
+    return this instanceof Filter || this instanceof Project ? inputs().getFirst().source() : this;
+  }
 }

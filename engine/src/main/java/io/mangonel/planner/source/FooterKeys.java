@@ -1,12 +1,16 @@
 package io.mangonel.planner.source;
 
+import com.google.common.primitives.Longs;
 import io.mangonel.planner.cost.TableSource.KeyBounds;
+import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,15 +19,34 @@ import org.jspecify.annotations.Nullable;
  * is left out.
  */
 final class FooterKeys {
-  /**
-   * Bounds as 64 bit integers, NULL where they are not exactly that: a decimal, a time stamp or an
-   * infinite date is no key, nor is a leaf of a nested column.
-   */
+  /** The columns of {@code parquet_metadata} that {@link Statistics#of} takes. */
   static final String COLUMNS =
-      bound("stats_min_value", "min_is_exact")
-          + ", "
-          + bound("stats_max_value", "max_is_exact")
-          + ", stats_null_count, num_values";
+      "CASE WHEN type IN ('INT32', 'INT64') THEN stats_min_value END, stats_max_value,"
+          + " coalesce(min_is_exact AND max_is_exact, true), stats_null_count, num_values";
+
+  private static final Pattern DATE =
+      Pattern.compile("([0-9]{4,7})-([0-9]{2})-([0-9]{2})( \\(BC\\))?");
+
+  /**
+   * The statistics of a column in one row group. A bound is null unless it is an integer of 64 bits
+   * or a date: a decimal fraction, a time stamp or an infinite date is no key.
+   */
+  record Statistics(
+      @Nullable Long smallest,
+      @Nullable Long largest,
+      boolean exact,
+      @Nullable Long nulls,
+      @Nullable Long rows) {
+    static Statistics of(List<@Nullable String> values) {
+      Long smallest = number(values.get(0));
+      return new Statistics(
+          smallest,
+          smallest == null ? null : number(values.get(1)),
+          Boolean.parseBoolean(values.get(2)),
+          number(values.get(3)),
+          number(values.get(4)));
+    }
+  }
 
   /**
    * A row group may overlap this many, itself included, on average. Those of a sorted file overlap
@@ -36,41 +59,40 @@ final class FooterKeys {
 
   private final Map<String, List<@Nullable KeyBounds>> columns = new TreeMap<>();
 
-  private static String bound(String value, String exact) {
-    return "CASE WHEN type NOT IN ('INT32', 'INT64') OR NOT coalesce("
-        + exact
-        + ", true) THEN NULL WHEN regexp_full_match("
-        + value
-        + ", '-?[0-9]+') THEN try_cast("
-        + value
-        + " AS BIGINT) WHEN regexp_full_match("
-        + value
-        + ", '[0-9]{4,7}-[0-9]{2}-[0-9]{2}( \\(BC\\))?') THEN"
-        + " date_diff('day', DATE '1970-01-01', try_cast("
-        + value
-        + " AS DATE)) END";
-  }
-
-  /**
-   * @param values of {@link #COLUMNS}, of the file's next row group
-   */
-  void add(String column, List<@Nullable String> values) {
-    columns.computeIfAbsent(column, name -> new ArrayList<>()).add(bounds(values));
-  }
-
-  private static @Nullable KeyBounds bounds(List<@Nullable String> values) {
-    String smallest = values.get(0);
-    String largest = values.get(1);
-    String nulls = values.get(2);
-    String rows = values.get(3);
-    if (nulls == null || rows == null) {
+  /** Reads an integer, or a date as days. DuckDB's own casts are slow wherever they fail. */
+  private static @Nullable Long number(@Nullable String text) {
+    if (text == null) {
       return null;
     }
-    if (smallest != null && largest != null) {
-      return new KeyBounds(
-          Long.parseLong(smallest), Long.parseLong(largest), Long.parseLong(nulls));
+    Long integer = Longs.tryParse(text);
+    if (integer != null) {
+      return integer;
     }
-    return nulls.equals(rows) ? KeyBounds.allNull(Long.parseLong(nulls)) : null;
+    Matcher date = DATE.matcher(text);
+    if (!date.matches()) {
+      return null;
+    }
+    int year = Integer.parseInt(date.group(1));
+    return LocalDate.of(
+            date.group(4) == null ? year : 1 - year,
+            Integer.parseInt(date.group(2)),
+            Integer.parseInt(date.group(3)))
+        .toEpochDay();
+  }
+
+  /** Adds the file's next row group. */
+  void add(String column, Statistics chunk) {
+    columns.computeIfAbsent(column, name -> new ArrayList<>()).add(bounds(chunk));
+  }
+
+  private static @Nullable KeyBounds bounds(Statistics chunk) {
+    if (chunk.nulls == null || chunk.rows == null) {
+      return null;
+    }
+    if (chunk.smallest != null && chunk.largest != null && chunk.exact) {
+      return new KeyBounds(chunk.smallest, chunk.largest, chunk.nulls);
+    }
+    return chunk.nulls.equals(chunk.rows) ? KeyBounds.allNull(chunk.nulls) : null;
   }
 
   /** By column, one entry per row group. */

@@ -86,12 +86,7 @@ public final class ParquetFooters {
   public static String query(List<String> paths) {
     String list =
         paths.stream().distinct().map(Sql::literal).collect(Collectors.joining(", ", "[", "]"));
-    return "SELECT file_name, row_group_id, row_group_num_rows, path_in_schema,"
-        + " coalesce(try_cast(stats_min_value AS DOUBLE),"
-        + " date_diff('day', DATE '1970-01-01', try_cast(stats_min_value AS DATE)))"
-        + " AS smallest, coalesce(try_cast(stats_max_value AS DOUBLE),"
-        + " date_diff('day', DATE '1970-01-01', try_cast(stats_max_value AS DATE)))"
-        + " AS largest, total_uncompressed_size > "
+    return "SELECT file_name, row_group_id, row_group_num_rows, path_in_schema, total_uncompressed_size > "
         + HEAVY_VALUE_BYTES
         + " * greatest(2048, row_group_num_rows), "
         + FooterKeys.COLUMNS
@@ -115,16 +110,17 @@ public final class ParquetFooters {
       groups
           .computeIfAbsent(file, name -> new TreeMap<>())
           .put(Long.valueOf(row.get(1)), Long.valueOf(row.get(2)));
-      String smallest = row.get(4);
-      String largest = row.get(5);
+      var chunk = FooterKeys.Statistics.of(row.subList(5, row.size()));
+      Long smallest = chunk.smallest();
+      Long largest = chunk.largest();
       if (smallest != null && largest != null) {
-        var range = new Range(Double.parseDouble(smallest), Double.parseDouble(largest));
+        var range = new Range(smallest.doubleValue(), largest.doubleValue());
         ranges.computeIfAbsent(file, name -> new TreeMap<>()).merge(column, range, Range::and);
       }
-      if (Boolean.parseBoolean(row.get(6))) {
+      if (Boolean.parseBoolean(row.get(4))) {
         heavy.computeIfAbsent(file, _ -> new TreeSet<>()).add(column);
       }
-      keys.computeIfAbsent(file, name -> new FooterKeys()).add(column, row.subList(7, row.size()));
+      keys.computeIfAbsent(file, name -> new FooterKeys()).add(column, chunk);
     }
     var result = new HashMap<String, Footer>();
     groups.forEach(

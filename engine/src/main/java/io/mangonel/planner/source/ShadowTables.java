@@ -264,7 +264,8 @@ public final class ShadowTables {
     }
   }
 
-  Optional<Shadow> known(FileCall call) {
+  /** Returns the last table of these files, which may have changed. */
+  public Optional<Shadow> known(FileCall call) {
     return shadows.get(call);
   }
 
@@ -387,7 +388,8 @@ public final class ShadowTables {
     try {
       var sample = new TableSample(builder, qualified(name));
       boolean complete =
-          sample.fill(readable.call(), source, columns, copies) && !copies.isPartial();
+          sample.fill(readable.call(), source, columns, old.qualifiedName(), copies)
+              && !copies.isPartial();
       long held = sample.rows();
       double rows = complete ? (double) held : Math.max((double) held, source.statistics().rows());
       var measured = new TreeMap<>(source.statistics().columns());

@@ -13,6 +13,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -65,9 +66,11 @@ final class TableSample {
    * Reads the sample within a bounded time.
    *
    * @param sampled may be empty: the number of rows still decides the order of joins
+   * @param earlier the table with the sample that {@code source} has statistics of
    * @return whether it has all rows of the files
    */
-  boolean fill(FileCall call, TableSource source, List<Column> sampled, Copies copies)
+  boolean fill(
+      FileCall call, TableSource source, List<Column> sampled, String earlier, Copies copies)
       throws SQLException {
     long rowsMax = rowsMax(source, sampled);
     String select = "SELECT " + values(source, sampled) + " FROM ";
@@ -87,14 +90,33 @@ final class TableSample {
             && call.function().equals(FileFormats.PARQUET)
             && call.options().isEmpty()
             && source.statistics().rows() > rowsMax;
-    String rows =
-        inPlaces
-            ? places(source).stream().map(select::concat).collect(Collectors.joining(" UNION ALL "))
-            : select + call.sql();
+    String rows = inPlaces ? fromPlaces(source, sampled, earlier) : select + call.sql();
     connection.execute(
         "INSERT INTO " + table + " BY NAME " + rows + " LIMIT " + rowsMax,
         PlannerLimits.SAMPLE_TIMEOUT_SECONDS);
     return !inPlaces && !many && rows() < rowsMax;
+  }
+
+  /**
+   * The places are the same each time, so only the columns that the earlier sample lacks are read.
+   */
+  private static String fromPlaces(TableSource source, List<Column> sampled, String earlier) {
+    Set<String> held = source.statistics().columns().keySet();
+    List<Column> old = sampled.stream().filter(column -> held.contains(column.name())).toList();
+    List<Column> added = sampled.stream().filter(column -> !held.contains(column.name())).toList();
+    boolean widens = !old.isEmpty() && !added.isEmpty() && old.size() == held.size();
+    String select = "SELECT " + values(source, widens ? added : sampled) + " FROM ";
+    String rows =
+        places(source).stream().map(select::concat).collect(Collectors.joining(" UNION ALL "));
+    return widens
+        ? "SELECT * FROM ("
+            + rows
+            + ") POSITIONAL JOIN (SELECT "
+            + values(source, old)
+            + " FROM "
+            + earlier
+            + ")"
+        : rows;
   }
 
   /** Returns how many rows a sample of these columns may have. */
@@ -208,16 +230,16 @@ final class TableSample {
           + table
           + " GROUP BY 1)";
     }
-    // Grouped twice instead of count(DISTINCT chunk), which keeps a set for each value.
-    return "count(*), count(*) FILTER (n = 1), sum(chunks), "
+    // A bit for each chunk is cheaper than count(DISTINCT chunk), which keeps a set for each value.
+    return "count(*), count(*) FILTER (n = 1), sum(bit_count(chunks)), "
         + bytes
-        + " FROM (SELECT the_value, sum(n) AS n, count(*) AS chunks FROM (SELECT "
+        + " FROM (SELECT "
         + value
-        + ", rowid // "
+        + ", count(*) AS n, bit_or(1 << (rowid // "
         + CHUNK_ROWS
-        + " AS chunk, count(*) AS n FROM "
+        + " & 15)) AS chunks FROM "
         + table
-        + " GROUP BY 1, 2) GROUP BY 1)";
+        + " GROUP BY 1)";
   }
 
   private static double number(@Nullable String value) {

@@ -1,0 +1,65 @@
+package io.mangonel.planner;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mangonel.planner.database.SessionSettings;
+import io.mangonel.planner.stage.StagePlan;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What the planner keeps of one statement serves the next only where it fits. */
+class RepeatedPlanningTest {
+  private static final String SQL = "SELECT customer, count(*) FROM 'orders/*.parquet' GROUP BY 1";
+
+  @TempDir Path directory;
+
+  private StagePlan firstStage(Planner planner, String mode, int slots) {
+    var settings = new TreeMap<>(Map.of(SessionSettings.JOIN_MODE, mode));
+    var request = new PlanRequest(SQL, settings, List.of(), directory.toString(), slots, slots);
+    return ((PlanResult.Query) planner.plan(request)).plan().stages().getFirst();
+  }
+
+  @Test
+  void settingsSlotsAndFilesEachGiveNewStages() throws Exception {
+    PlannerFiles.write(directory);
+    try (var planner = Planner.open(List.of(directory))) {
+      StagePlan first = firstStage(planner, "hash", 2);
+      assertThat(first.tasks()).isEqualTo(2);
+      assertThat(firstStage(planner, "hash", 2).sql()).isSameAs(first.sql());
+
+      assertThat(firstStage(planner, "auto", 2).tasks()).isOne();
+      assertThat(firstStage(planner, "hash", 1).tasks()).isOne();
+      Files.copy(directory.resolve("orders/1.parquet"), directory.resolve("orders/3.parquet"));
+      assertThat(firstStage(planner, "hash", 2).inputs().getFirst().pins()).hasSize(3);
+    }
+  }
+
+  @Test
+  void aSampleThatGainsAColumnGivesTheEstimatesOfANewOne() throws Exception {
+    PlannerFiles.write(directory);
+    var settings = new TreeMap<>(Map.of(SessionSettings.JOIN_MODE, "hash"));
+    Function<String, PlanRequest> where =
+        filter ->
+            new PlanRequest(
+                "SELECT price FROM 'big.parquet' WHERE " + filter,
+                settings,
+                List.of(),
+                directory.toString(),
+                2,
+                2);
+    try (var planner = Planner.open(List.of(directory))) {
+      var _ = planner.plan(where.apply("id % 2 = 0"));
+
+      // The two conditions hold in the same rows, one in seven.
+      var both = (PlanResult.Query) planner.plan(where.apply("id % 7 = 0 AND customer = 0"));
+
+      assertThat(both.plan().stages().getFirst().estimatedRows()).isBetween(42_000.0, 44_000.0);
+    }
+  }
+}
