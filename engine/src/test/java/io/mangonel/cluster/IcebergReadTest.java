@@ -391,14 +391,22 @@ class IcebergReadTest {
   }
 
   @Test
-  void aManifestThatIsCutOffIsRefused() throws Exception {
+  void manifestsAndTheirListsAreRefusedIfCutOff() throws Exception {
     var writer = create("cut", 2, "id int");
     writer.append("SELECT 1 AS id");
-    Path manifest =
-        writer.local(writer.current().currentSnapshot().allManifests(writer).getFirst().path());
-    byte[] bytes = Files.readAllBytes(manifest);
-    Files.write(manifest, Arrays.copyOf(bytes, bytes.length - 20));
-    lake.assertRefused("FROM " + writer.scan(""), "is cut off");
+    Snapshot snapshot = writer.current().currentSnapshot();
+    Path manifest = writer.local(snapshot.allManifests(writer).getFirst().path());
+    for (Path file : List.of(writer.local(snapshot.manifestListLocation()), manifest)) {
+      byte[] bytes = Files.readAllBytes(file);
+      Files.write(file, Arrays.copyOf(bytes, bytes.length - 20));
+      lake.assertRefused("FROM " + writer.scan(""), "is cut off inside a block");
+      Files.write(file, bytes);
+    }
+    String whole = Files.readString(manifest, StandardCharsets.ISO_8859_1);
+    String marker = whole.substring(whole.length() - 16);
+    Files.writeString(
+        manifest, whole.substring(0, whole.indexOf(marker)) + marker, StandardCharsets.ISO_8859_1);
+    lake.assertRefused("FROM " + writer.scan(""), "is cut off after 0 of 1 entries");
   }
 
   /** Adds files of 1,000 rows that do not exist. Both columns have one value in each. */

@@ -2,11 +2,14 @@ package io.mangonel.planner.iceberg;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.zip.Deflater;
 import org.apache.avro.Schema;
 import org.apache.avro.file.CodecFactory;
+import org.apache.avro.file.DataFileConstants;
 import org.apache.avro.file.DataFileStream;
 import org.apache.avro.file.DataFileWriter;
 import org.apache.avro.generic.GenericDatumReader;
@@ -17,8 +20,8 @@ import org.apache.avro.io.EncoderFactory;
 import org.apache.iceberg.util.ByteBuffers;
 
 /**
- * Evens out two differences between the writers of manifests, so that both iceberg-core and Avro
- * read them all.
+ * Checks that manifests are complete, and evens out two differences between the writers, so that
+ * both iceberg-core and Avro read them all.
  *
  * <ul>
  *   <li>pyiceberg has declared the field ids of equality deletes as longs, where iceberg-core
@@ -45,6 +48,38 @@ final class AvroManifests {
       return copy(manifest, wanted, true);
     } catch (IOException | RuntimeException noLengths) {
       return copy(manifest, wanted, false);
+    }
+  }
+
+  /**
+   * Avro takes the end of a file inside a block for the end of its entries, which would lose rows.
+   */
+  static void requireWholeBlocks(byte[] file) throws IOException {
+    byte[] marker = new byte[DataFileConstants.SYNC_SIZE];
+    try {
+      Decoder header = DecoderFactory.get().binaryDecoder(file, null);
+      header.skipFixed(DataFileConstants.MAGIC.length);
+      GenericDatumReader.skip(Schema.createMap(Schema.create(Schema.Type.BYTES)), header);
+      header.readFixed(marker);
+    } catch (EOFException inHeader) {
+      throw new IOException("it is cut off, or is not an Avro file");
+    }
+    if (!Arrays.equals(
+        marker, Arrays.copyOfRange(file, file.length - marker.length, file.length))) {
+      throw new IOException("it is cut off inside a block");
+    }
+  }
+
+  static void requireEntries(byte[] manifest, long listed) throws IOException {
+    long entries = 0;
+    try (var in = open(manifest)) {
+      while (in.hasNext()) {
+        entries += in.getBlockCount();
+        in.nextBlock();
+      }
+    }
+    if (entries < listed) {
+      throw new IOException("it is cut off after " + entries + " of " + listed + " entries");
     }
   }
 

@@ -5,15 +5,17 @@ import io.mangonel.planner.table.TableStorage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.iceberg.ManifestContent;
 import org.apache.iceberg.ManifestFile;
 import org.apache.iceberg.inmemory.InMemoryInputFile;
 import org.apache.iceberg.io.FileIO;
 import org.apache.iceberg.io.InputFile;
 import org.apache.iceberg.io.OutputFile;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Lets iceberg-core read a table's metadata.
+ * Lets iceberg-core read a table's manifests and their lists.
  *
  * @param movedFrom the directory, with its slash, that the metadata names in place of the table's;
  *     or empty
@@ -35,9 +37,11 @@ record IcebergIo(TableStorage storage, String movedFrom) implements FileIO {
   @Override
   public InputFile newInputFile(String location) {
     try {
-      return new InMemoryInputFile(location, storage.read(moved(location)));
+      byte[] bytes = storage.read(moved(location));
+      AvroManifests.requireWholeBlocks(bytes);
+      return new InMemoryInputFile(location, bytes);
     } catch (IOException failed) {
-      throw new UncheckedIOException(failed.getMessage(), failed);
+      throw new UncheckedIOException(location, failed);
     }
   }
 
@@ -48,9 +52,17 @@ record IcebergIo(TableStorage storage, String movedFrom) implements FileIO {
     }
     try {
       byte[] bytes = storage.read(moved(manifest.path()));
+      AvroManifests.requireWholeBlocks(bytes);
+      // Tools that rewrite the paths in a manifest often leave its old length in the list.
       if (bytes.length < manifest.length()) {
-        throw new IOException(
-            "it is cut off after " + bytes.length + " of " + manifest.length() + " bytes");
+        AvroManifests.requireEntries(
+            bytes,
+            Stream.<@Nullable Integer>of(
+                    manifest.addedFilesCount(),
+                    manifest.existingFilesCount(),
+                    manifest.deletedFilesCount())
+                .mapToLong(count -> count == null ? 0 : count)
+                .sum());
       }
       return new InMemoryInputFile(
           manifest.path(),

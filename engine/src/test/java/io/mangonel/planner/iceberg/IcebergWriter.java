@@ -242,8 +242,7 @@ public final class IcebergWriter implements TableOperations, FileIO {
                         .toString()
                         .replace("\"items\":\"int\"", "\"items\":\"long\""));
         var fixed = org.apache.avro.Schema.createFixed("fixed_2", null, null, 2);
-        // The list of manifests has the old length, which the file must not fall short of.
-        out.setMeta("padding", bytes).create(schema, local(manifest.path()).toFile());
+        out.create(schema, local(manifest.path()).toFile());
         for (GenericRecord entry : entries) {
           var partition = (GenericRecord) ((GenericRecord) entry.get("data_file")).get("partition");
           if (partition.get(0) instanceof ByteBuffer value) {
