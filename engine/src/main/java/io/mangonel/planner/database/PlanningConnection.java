@@ -26,7 +26,11 @@ public final class PlanningConnection implements AutoCloseable {
   private static final int UNTRUSTED_SECONDS_MAX = 5;
 
   private final Connection connection;
-  private SortedMap<String, String> applied = new TreeMap<>();
+
+  /** All settings that the connection has, also after DuckDB has refused one of a session's. */
+  private final SortedMap<String, String> applied = new TreeMap<>();
+
+  private boolean partlyApplied;
   private String searchPath = "";
   private int querySeconds = PlannerLimits.STATEMENT_TIMEOUT_SECONDS;
   private @Nullable PreparedStatement serializeSql;
@@ -39,19 +43,21 @@ public final class PlanningConnection implements AutoCloseable {
   /** Brings the connection to a session's settings; does nothing when it has them. */
   public void apply(SortedMap<String, String> settings) throws SQLException {
     SortedMap<String, String> wanted = SessionSettings.ofDuckDb(settings);
-    if (wanted.equals(applied)) {
+    if (!partlyApplied && wanted.equals(applied)) {
       return;
     }
+    partlyApplied = true;
     for (String name : applied.keySet()) {
       if (!wanted.containsKey(name)) {
         execute(SessionSettings.resetStatement(name));
       }
     }
-    applied = new TreeMap<>();
+    applied.keySet().retainAll(wanted.keySet());
     for (var entry : wanted.entrySet()) {
-      applied.put(entry.getKey(), entry.getValue());
       execute(SessionSettings.setStatement(entry.getKey(), entry.getValue()));
+      applied.put(entry.getKey(), entry.getValue());
     }
+    partlyApplied = false;
   }
 
   /**
