@@ -113,7 +113,8 @@ public final class Planner implements AutoCloseable {
   }
 
   /** Plans a statement. A wrong one gives {@link PlanResult.Rejected}, never an exception. */
-  public PlanResult plan(PlanRequest request) {
+  public PlanResult plan(PlanRequest sent) {
+    PlanRequest request = SettingStatements.withCheckedVariables(sent);
     Optional<String> refusal = SettingStatements.refusalOfVariables(request.settings());
     if (refusal.isPresent()) {
       return new PlanResult.Rejected(refusal.get());
@@ -140,11 +141,12 @@ public final class Planner implements AutoCloseable {
   /**
    * Returns the types of a statement's parameters.
    *
-   * @param request with parameters {@code $1}, {@code $2}, ... in its statement
+   * @param sent with parameters {@code $1}, {@code $2}, ... in its statement
    * @return one for each, null where DuckDB takes any; empty when it cannot be told, which planning
    *     the statement with values explains
    */
-  public List<@Nullable String> parameterTypes(PlanRequest request) {
+  public List<@Nullable String> parameterTypes(PlanRequest sent) {
+    PlanRequest request = SettingStatements.withCheckedVariables(sent);
     if (SettingStatements.refusalOfVariables(request.settings()).isPresent()) {
       return List.of();
     }

@@ -6,6 +6,7 @@ import io.mangonel.planner.bind.StatementBinder.SettingValue;
 import io.mangonel.planner.database.RejectedException;
 import io.mangonel.planner.database.SessionSettings;
 import io.mangonel.planner.source.NestedWrites;
+import io.mangonel.planner.source.SerializedStatements;
 import io.mangonel.planner.stage.StageInput.Column;
 import io.mangonel.planner.text.StatementHead.Setting;
 import io.mangonel.planner.text.Token;
@@ -82,6 +83,20 @@ final class SettingStatements {
       }
     }
     return Optional.empty();
+  }
+
+  /** Returns the request with variables whose serialized statements cannot write. */
+  static PlanRequest withCheckedVariables(PlanRequest sent) {
+    PlanRequest request = sent;
+    for (var setting : sent.settings().entrySet()) {
+      if (setting.getKey().startsWith(SessionSettings.VARIABLE_PREFIX)) {
+        String value = SerializedStatements.checked(setting.getValue());
+        if (!value.equals(setting.getValue())) {
+          request = request.withSetting(setting.getKey(), value);
+        }
+      }
+    }
+    return request;
   }
 
   /** The answer to {@code SHOW name} of a setting that DuckDB does not know. */

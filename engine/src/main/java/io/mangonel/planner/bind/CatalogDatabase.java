@@ -9,6 +9,7 @@ import io.mangonel.planner.iceberg.AttachedNames;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.names.Definition;
 import io.mangonel.planner.source.DataDirectories;
+import io.mangonel.planner.source.SerializedStatements;
 import io.mangonel.planner.stage.StageInput.Column;
 import io.mangonel.planner.text.DefinitionKind;
 import io.mangonel.planner.text.StatementHead;
@@ -66,7 +67,7 @@ public final class CatalogDatabase implements AutoCloseable {
       open.apply(context.settings());
       open.limitTime(context.settings());
       open.execute("SET schema = " + Sql.literal("mangonel." + quoted(context.currentSchema())));
-      Rows answer = bounded(open, sql);
+      Rows answer = bounded(open, SerializedStatements.checked(sql));
       return new Rows(answer.columns(), answer.rows(), answer.invalid(), names.notices());
     } catch (SQLException e) {
       if (Errors.isFatal(e)) {
@@ -178,7 +179,12 @@ public final class CatalogDatabase implements AutoCloseable {
                         ? Definition.MAIN
                         : quoted(definition.schema()))));
     try {
-      open.execute(columns.isEmpty() ? create(definition) : withColumns(definition, columns));
+      // A question can call a scalar macro, but reads no view or table macro.
+      String sql =
+          definition.kind() == DefinitionKind.MACRO
+              ? SerializedStatements.checked(create(definition))
+              : create(definition);
+      open.execute(columns.isEmpty() ? sql : withColumns(definition, columns));
     } catch (SQLException e) {
       if (Errors.isFatal(e)) {
         throw e;

@@ -107,6 +107,7 @@ record Prepared(
         !names.asks(parsed, statement -> !statement.repeatable()),
         used,
         used.stream().allMatch(shadow -> shadow.reading().asWritten())
+                && !Rewriting.executes(parsed)
             ? executable.text.edited()
             : rewriting.withAbsolutePaths(sql, parsed, workingDirectory).edited(),
         used.stream().anyMatch(shadow -> shadow.reading().logs())

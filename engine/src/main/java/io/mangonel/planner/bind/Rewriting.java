@@ -10,11 +10,14 @@ import io.mangonel.planner.names.FileReference;
 import io.mangonel.planner.names.ParsedStatement;
 import io.mangonel.planner.names.ParsedStatement.NestedQuery;
 import io.mangonel.planner.names.ParsedStatement.Qualifier;
+import io.mangonel.planner.names.Reference;
 import io.mangonel.planner.names.TableName;
 import io.mangonel.planner.source.DataDirectories;
 import io.mangonel.planner.source.FileCall;
 import io.mangonel.planner.source.FileFormats;
 import io.mangonel.planner.source.FileListing;
+import io.mangonel.planner.source.NestedWrites;
+import io.mangonel.planner.source.SerializedStatements;
 import io.mangonel.planner.source.ShadowTables.Shadow;
 import io.mangonel.planner.table.TableException;
 import io.mangonel.planner.text.TextEdits;
@@ -169,11 +172,24 @@ final class Rewriting {
     if (naming != null && !parsed.names().isEmpty()) {
       replaceAttached(edits, parsed, naming);
     }
+    if (naming != null && executes(parsed)) {
+      SerializedStatements.addChecks(edits);
+    }
     for (NestedQuery query : parsed.queries()) {
       String text = rewritten(query.text(), query.parsed(), workingDirectory, naming).edited();
       edits.replace(query.start(), query.end(), Sql.literal(text));
     }
     return edits;
+  }
+
+  /** Returns whether a statement runs a serialized one, for which its text gets a check. */
+  static boolean executes(ParsedStatement parsed) {
+    for (Reference function : parsed.functions()) {
+      if (function.name().equals(NestedWrites.EXECUTING)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private void replaceTableCall(

@@ -20,6 +20,7 @@ import io.mangonel.planner.names.ParsedStatement;
 import io.mangonel.planner.source.DataDirectories;
 import io.mangonel.planner.source.ListingGuard;
 import io.mangonel.planner.source.NestedWrites;
+import io.mangonel.planner.source.SerializedStatements;
 import io.mangonel.planner.stage.StageInput.Column;
 import io.mangonel.planner.text.SharedText;
 import io.mangonel.planner.text.TextEdits;
@@ -268,7 +269,7 @@ public final class StatementBinder implements AutoCloseable {
                           "SELECT CASE WHEN v IS NULL THEN 'NULL' ELSE 'CAST(' || chr(39) ||"
                               + " replace(v::VARCHAR, chr(39), chr(39) || chr(39)) || chr(39) ||"
                               + " ' AS ' || typeof(v) || ')' END FROM (SELECT "
-                              + expression
+                              + SerializedStatements.checked(expression)
                               + "\n) AS t(v)")
                       .getFirst()
                       .getFirst();

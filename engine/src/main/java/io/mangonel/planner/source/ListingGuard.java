@@ -75,7 +75,7 @@ public final class ListingGuard {
   /**
    * Returns whether these are the columns of a common table expression: {@code query(a, b) AS (}.
    */
-  private static boolean definesTable(List<Token> tokens, int first) {
+  static boolean definesTable(List<Token> tokens, int first) {
     int end = first;
     while (end + 3 < tokens.size() && (tokens.get(end).isName() || tokens.get(end).isSymbol(','))) {
       end++;
@@ -92,7 +92,7 @@ public final class ListingGuard {
         || BEFORE_A_TABLE.stream().anyMatch(token::is);
   }
 
-  private static int argumentEnd(List<Token> tokens, int first) {
+  static int argumentEnd(List<Token> tokens, int first) {
     int open = 0;
     for (Token token : tokens.subList(first, tokens.size())) {
       if (open == 0 && (token.closes() || token.isSymbol(','))) {
@@ -126,13 +126,6 @@ public final class ListingGuard {
     } catch (SQLException e) {
       if (Errors.isFatal(e)) {
         throw e;
-      }
-      if (function.equals(NestedWrites.EXECUTING)) {
-        throw new RejectedException(
-            "the statement of "
-                + function
-                + " is not known before it runs, and could write:"
-                + " use query(json_deserialize_sql(...))");
       }
       // DuckDB refuses a forbidden path by itself. Any other argument, such as the parameter of a
       // macro, is not known here and may mean any directory.

@@ -2,7 +2,6 @@ package io.mangonel.planner.source;
 
 import io.mangonel.planner.database.RejectedException;
 import io.mangonel.planner.text.Token;
-import io.mangonel.planner.text.Tokens;
 import java.util.ArrayDeque;
 import java.util.List;
 
@@ -15,7 +14,7 @@ public final class NestedWrites {
   /**
    * Unlike {@code query}, this function runs its text as a statement of its own, which may write.
    */
-  static final String EXECUTING = "json_execute_serialized_sql";
+  public static final String EXECUTING = "json_execute_serialized_sql";
 
   private static final List<String> WRITING =
       List.of("COPY", "INSERT", "UPDATE", "DELETE", "TRUNCATE", "MERGE");
@@ -25,21 +24,13 @@ public final class NestedWrites {
   public static void refuse(List<Token> tokens) throws RejectedException {
     var bodies = new ArrayDeque<Boolean>(); // Whether each open bracket holds a WITH query.
     boolean with = false;
-    boolean executing = false;
     boolean startsStatement = false;
     for (int i = 0; i < tokens.size(); i++) {
       Token token = tokens.get(i);
       if (startsStatement && WRITING.stream().anyMatch(token::is)) {
         throw refusal(token.is("COPY"));
       }
-      if (executing && token.kind() == Token.Kind.STRING) {
-        if (token.value().contains("COPY_QUERY_NODE")) {
-          throw refusal(true);
-        }
-        refuse(Tokens.of(token.value()));
-      }
       with |= token.value().equalsIgnoreCase("WITH");
-      executing |= token.value().equalsIgnoreCase(EXECUTING);
       if (token.isSymbol('(')) {
         startsStatement = with && opensBody(tokens, i);
         bodies.push(startsStatement);
@@ -55,7 +46,7 @@ public final class NestedWrites {
         && (tokens.get(at - 1).is("AS") || tokens.get(at - 1).is("MATERIALIZED"));
   }
 
-  private static RejectedException refusal(boolean copy) {
+  static RejectedException refusal(boolean copy) {
     return new RejectedException(
         "a query cannot write, because "
             + (copy ? "it may run more than once" : "tables are read-only")
