@@ -23,9 +23,10 @@ export function userTotals() {
   const head = h('tr', null, h('th', {scope: 'col'}, 'User'),
       FIGURES.map((name) => h('th', {scope: 'col', class: 'num'}, name)));
   const table = h('table', {class: 'list users'}, h('thead', null, head), body);
-  const element = h('section', {hidden: true}, h('h2', null, 'By user'),
+  const element = h('section', {class: 'by-user', hidden: true}, h('h2', null, 'By user'),
       h('div', {class: 'card table-card'}, h('div', {class: 'scroll', tabindex: '0'}, table)),
-      h('p', {class: 'note'}, 'Tasks, CPU time and bytes cover this scheduler’s recent jobs.'));
+      h('p', {class: 'note'},
+          'Tasks are those of this scheduler’s recent jobs. CPU time and bytes count when a task ends.'));
   /** @param {Api['UserTotals'][]} users */
   function update(users) {
     element.hidden = users.length === 0;

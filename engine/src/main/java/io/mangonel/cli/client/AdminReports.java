@@ -48,7 +48,9 @@ public final class AdminReports {
           user.path("queued_jobs").asText(),
           user.path("running_tasks").asText(),
           known ? Math.ceilDiv(user.path("cpu_micros").asLong(), 1_000) + " ms" : "-",
-          known ? Math.ceilDiv(user.path("read_bytes").asLong(), 1_024) + " KB" : "-");
+          known
+              ? String.format(Locale.ROOT, "%.1f MB", user.path("read_bytes").asDouble() / 1e6)
+              : "-");
     }
     return table.toString();
   }
