@@ -47,8 +47,17 @@ public record Access(
    * owner.
    */
   public Consumer<String> outsideFilesOf(List<String> table) {
-    List<Privileges> readers = tableReaders.getOrDefault(table, List.of(privileges()));
+    List<Privileges> readers = readers(table);
     return path -> readers.forEach(reader -> reader.requirePath(Privilege.READ, path));
+  }
+
+  /** Returns whether somebody who is no admin reads a table. */
+  public boolean restricts(List<String> table) {
+    return !readers(table).stream().allMatch(Privileges::isAdmin);
+  }
+
+  private List<Privileges> readers(List<String> table) {
+    return tableReaders.getOrDefault(table, List.of(privileges()));
   }
 
   /** Returns whether the user may read a table, whose name begins with its database. */

@@ -77,10 +77,7 @@ public final class TableOpener {
         throw new TableException("the version of a Delta table is a number from 0 on");
       }
       return DeltaSnapshot.open(
-          storage(
-              call.patterns().getFirst(),
-              context,
-              context.access().outsideFilesOf(call.patterns())),
+          storageByPath(call.patterns().getFirst(), call, context),
           new CheckpointReader(here.database, here.copies),
           options.get("version").map(Long::valueOf).orElse(null),
           options.get("timestamp").map(TableValues::instant).orElse(null));
@@ -140,12 +137,13 @@ public final class TableOpener {
               context,
               table.keys().isEmpty()
                   ? context.access().outsideFilesOf(call.patterns())
-                  : table::requireVended));
+                  : table::requireVended,
+              false));
     }
     String root = root(path);
     return paths.open(
         path,
-        storage(root, context, context.access().outsideFilesOf(call.patterns())),
+        storageByPath(root, call, context),
         options.get("version").orElse(""),
         options.get("allow_moved_paths").filter(List.of("true", "1")::contains).isPresent());
   }
@@ -158,9 +156,16 @@ public final class TableOpener {
     return IcebergPaths.isMetadata(path) ? path.replaceFirst("(/metadata)?/[^/]*$", "") : path;
   }
 
-  private TableStorage storage(String root, StatementContext context, Consumer<String> outside) {
+  private TableStorage storageByPath(String root, FileCall call, StatementContext context) {
+    List<String> table = call.patterns();
+    return storage(
+        root, context, context.access().outsideFilesOf(table), context.access().restricts(table));
+  }
+
+  private TableStorage storage(
+      String root, StatementContext context, Consumer<String> outside, boolean restricted) {
     return new TableStorage(
-        root, directories.stores(), location -> allowed(location, context), outside);
+        root, directories.stores(), location -> allowed(location, context), outside, restricted);
   }
 
   private String allowed(String location, StatementContext context) {

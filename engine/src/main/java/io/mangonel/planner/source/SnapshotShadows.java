@@ -59,9 +59,10 @@ public final class SnapshotShadows {
   private static final double LARGE_SHARE = 1.0 / 64;
   private static final long SAMPLED_BYTES_MAX = 32 << 20;
 
-  private record Question(String snapshot, RowFilter filter, List<TableField> ranged) {}
+  private record Question(
+      String snapshot, RowFilter filter, List<TableField> ranged, boolean checksLinks) {}
 
-  /** A listing with the files outside the table's directory that were needed for it. */
+  /** A listing with those of its files that each statement must check again. */
   private record Known(Listing listing, List<String> foreign) {
     long weight() {
       TableRead read = listing.read();
@@ -186,7 +187,11 @@ public final class SnapshotShadows {
   private Listing listing(Shadow shadow, @Nullable Relation statement) {
     TableSnapshot snapshot = snapshot(shadow);
     var question =
-        new Question(snapshot.identity(), filter(shadow, statement), ranged(shadow, statement));
+        new Question(
+            snapshot.identity(),
+            filter(shadow, statement),
+            ranged(shadow, statement),
+            snapshot.storage().checksLinks());
     Known known =
         listings
             .get(question)
@@ -197,7 +202,7 @@ public final class SnapshotShadows {
                             question.filter, question.ranged, PlannerLimits.TABLE_FILES_MAX + 1),
                         snapshot.storage().foreign()));
     try {
-      known.foreign.forEach(snapshot.storage()::locate);
+      known.foreign.forEach(snapshot.storage()::locateParquet);
     } catch (DeniedException refused) {
       throw new TableException(refused.text());
     }

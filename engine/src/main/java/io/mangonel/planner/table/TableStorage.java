@@ -26,19 +26,34 @@ public final class TableStorage {
   private final ObjectStores stores;
   private final UnaryOperator<String> allowed;
   private final Consumer<String> outside;
+  private final boolean checksLinks;
+  private final Set<Path> plainDirectories = ConcurrentHashMap.newKeySet();
   private final Set<String> foreign = ConcurrentHashMap.newKeySet();
 
   /**
    * @param root the table's directory, which the statement may read
    * @param allowed makes a location absolute, and throws if it is not in the data directories
    * @param outside throws unless the statement may read this file outside the root
+   * @param restricted whether a file behind a symbolic link counts as outside the root
    */
   public TableStorage(
-      String root, ObjectStores stores, UnaryOperator<String> allowed, Consumer<String> outside) {
+      String root,
+      ObjectStores stores,
+      UnaryOperator<String> allowed,
+      Consumer<String> outside,
+      boolean restricted) {
     this.root = root.replaceFirst("/+$", "") + "/";
     this.stores = stores;
     this.allowed = allowed;
     this.outside = outside;
+    this.checksLinks = restricted && root.startsWith("/");
+  }
+
+  /**
+   * Returns whether the files below the root are checked, too, and so are among {@link #foreign}.
+   */
+  public boolean checksLinks() {
+    return checksLinks;
   }
 
   /** Returns the table's directory with a final slash. */
@@ -53,20 +68,41 @@ public final class TableStorage {
 
   /** Returns the path of a location in the metadata, if the statement may read it. */
   public String locate(String location) {
-    String path = allowed.apply(plain(location));
-    if (!path.startsWith(root) && !foreign.contains(path)) {
-      outside.accept(path);
+    return admitted(allowed.apply(plain(location)));
+  }
+
+  private String admitted(String path) {
+    boolean inside = path.startsWith(root);
+    if ((!inside || checksLinks) && !foreign.contains(path)) {
+      // DuckDB's globs take a backslash for a separator.
+      if (!inside || path.contains("\\") || isLinked(Path.of(path))) {
+        outside.accept(path);
+      }
       foreign.add(path);
     }
     return path;
   }
 
+  /** Returns whether there is a symbolic link between the root and a path below it. */
+  private boolean isLinked(Path path) {
+    Path parent = path.getParent();
+    if (parent == null || path.toString().length() < root.length()) {
+      return false;
+    }
+    if (!plainDirectories.contains(parent) && isLinked(parent)) {
+      return true;
+    }
+    plainDirectories.add(parent);
+    return Files.isSymbolicLink(path);
+  }
+
   /**
-   * As {@link #locate}, for a file that only DuckDB opens, which checks symbolic links by itself.
+   * As {@link #locate}, for a file that only DuckDB opens, which refuses by itself a link out of
+   * the data directories.
    */
   public String locateParquet(String location) {
     String path = plain(location);
-    return path.startsWith(root) && !path.contains("/..") ? path : locate(location);
+    return path.startsWith(root) && !path.contains("/..") ? admitted(path) : locate(location);
   }
 
   private String plain(String location) {
@@ -111,7 +147,7 @@ public final class TableStorage {
 
   /** Returns the files in a directory, which ends with a slash, in the order of their names. */
   public List<StoredObject> list(String directory) throws IOException {
-    String path = allowed.apply(directory);
+    String path = checksLinks ? locate(directory) : allowed.apply(directory);
     List<StoredObject> found = new ArrayList<>();
     if (!path.startsWith("/")) {
       stores.list(directory, false, found::add);
