@@ -7,6 +7,8 @@ import io.mangonel.cli.client.AdminReports;
 import io.mangonel.core.task.JobId;
 import io.mangonel.identity.Identity;
 import io.mangonel.objectstore.StoreSettings;
+import io.mangonel.planner.database.PlanningConnection;
+import io.mangonel.planner.iceberg.IcebergWriter;
 import io.mangonel.planner.ir.Barrier;
 import io.mangonel.planner.text.Confidential;
 import io.mangonel.planner.text.StatementHead;
@@ -23,9 +25,11 @@ import io.mangonel.tpch.TpchQueries;
 import io.mangonel.web.AdminApi;
 import java.io.IOException;
 import java.io.InputStream;
+import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -83,7 +87,7 @@ final class GrantsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"paths", "views", "policies", "accounts", "limits"})
+  @ValueSource(strings = {"paths", "views", "names", "policies", "accounts", "limits"})
   void script(String name) throws IOException {
     var wrong = new ArrayList<String>();
     for (String line : lines(name)) {
@@ -180,7 +184,10 @@ final class GrantsTest {
         softly
             .assertThat(cluster.run(user, form.replace("%s", write)))
             .as("%s> %s", user, form)
-            .contains("a query cannot write");
+            .contains(
+                user.equals("olga") && form.contains(serialized)
+                    ? "only an admin"
+                    : "a query cannot write");
         softly.assertThat(Files.deleteIfExists(file)).as("%s wrote by %s", user, form).isFalse();
       }
     }
@@ -221,7 +228,7 @@ final class GrantsTest {
           .untilAsserted(
               () ->
                   assertThat(AdminReports.users(value(admin.users())))
-                      .containsPattern("uma +1 +1 +[1-3] +[1-9]\\d* ms +[1-9]\\d* KB")
+                      .containsPattern("uma +1 +1 +[1-3] +[1-9]\\d* ms +(?!0\\.0)[0-9.]+ MB")
                       .containsPattern("bob +0 +0 +0"));
       assertThat(AdminReports.users(value(new AdminApi(cluster.as("uma")).users())))
           .containsPattern("uma +1 +1 +[1-3] +- +-")
@@ -373,8 +380,67 @@ final class GrantsTest {
     assertThat(cluster.run("ann", "FROM base.delta")).isEqualTo("1");
     assertThat(cluster.run("ann", "FROM delta_scan('open/delta')")).contains("ann lacks READ");
     assertThat(cluster.run("ann", "FROM base.delta, delta_scan('open/delta')")).startsWith("!");
+    Path linked = Files.createDirectories(cluster.data.resolve("open/linked/_delta_log"));
+    Files.writeString(
+        linked.resolve("0".repeat(20) + ".json"),
+        log.replace(file.toUri().toString(), "a.parquet").replace('\'', '"'));
+    Files.createSymbolicLink(linked.resolveSibling("a.parquet"), file);
+    cluster.admin(
+        "CREATE VIEW base.linked AS FROM delta_scan('open/linked')",
+        "GRANT SELECT ON base.linked TO ann");
+    assertThat(cluster.run("ann", "FROM base.linked")).isEqualTo("1;2;3");
+    assertThat(cluster.run("ann", "FROM delta_scan('open/linked')")).contains("ann lacks READ");
+    assertThat(cluster.run("ann", "SELECT count(*) FROM delta_scan('open/linked')"))
+        .contains("ann lacks READ");
     cluster.admin("ALTER VIEW base.delta OWNER TO olga");
     assertThat(cluster.run(GuardedCluster.ADMIN, "FROM base.delta")).contains("olga lacks READ");
+  }
+
+  @Test
+  void onlyTheLinksThatATableReadsAreChecked() throws IOException, SQLException {
+    Path table = cluster.data.resolve("open/iceberg");
+    try (var duckDb = new PlanningConnection(DriverManager.getConnection("jdbc:duckdb:"))) {
+      var writer =
+          new IcebergWriter(table, table.toString(), IcebergWriter.schema("id int"), 2, duckDb);
+      Path file = writer.local(writer.append("SELECT 1 AS id").location());
+      String sql = "FROM " + writer.scan(", version = '?'");
+      // A listing of the table's directory would find this link.
+      Files.createSymbolicLink(
+          table.resolve("data/stray.parquet"), cluster.data.resolve("closed/a.parquet"));
+      for (Path part : List.of(file, table.resolve("data"), table.resolve("metadata"), table)) {
+        assertThat(cluster.run("ann", sql)).isEqualTo("1");
+        for (String place : List.of("open", "closed")) {
+          Path moved = Files.move(part, cluster.data.resolve(place + "/moved"));
+          Files.createSymbolicLink(part, moved);
+          assertThat(cluster.run("ann", sql))
+              .as("%s in %s", part, place)
+              .matches(place.equals("open") ? "1" : "(?s)!.*ann lacks READ.*");
+          Files.delete(part);
+          Files.move(moved, part);
+        }
+      }
+    }
+  }
+
+  @Test
+  void aStringCannotNameATypeOfAnotherStatement() {
+    assertThat(cluster.run("bob", "CREATE TEMP TYPE mood AS ENUM ('HIDDEN')")).isEmpty();
+    assertThat(cluster.run("bob", "SELECT NULL::mood IS NULL")).isEqualTo("true");
+    assertThat(cluster.run("nobody", "CREATE TEMP TYPE mood AS ENUM ('own')")).isEmpty();
+    String path =
+        cluster.run("nobody", "SELECT current_setting('search_path'), NULL::mood IS NULL");
+    assertThat(path).startsWith("mangonel_scope_");
+    var own = new BigInteger(path.replaceFirst("(?s)\\D*(\\d+).*", "$1"));
+    String type =
+        "SET VARIABLE t = typeof(from_json('null', '\"mangonel_scope_%s.mangonel_temporary.mood\"'))";
+    assertThat(cluster.run("nobody", type.replace("%s", own.toString()))).isEmpty();
+    for (int back = 1; back <= 5; back++) {
+      assertThat(
+              cluster.run(
+                  "nobody", type.replace("%s", own.subtract(BigInteger.valueOf(back)).toString())))
+          .startsWith("!")
+          .doesNotContainPattern("mangonel_scope_\\d");
+    }
   }
 
   private static <T> T value(Answer<T> answer) {
@@ -388,24 +454,18 @@ final class GrantsTest {
    * Scalar functions are allowed unless they are listed, so those of a new DuckDB must be reviewed.
    */
   @Test
-  void duckDbHasNoUnreviewedFunctionThatLooksBeyondItsArguments() throws IOException, SQLException {
+  void duckDbHasNoUnreviewedFunctionOrOption() throws IOException, SQLException {
     Rows found =
         Rows.ofPlainDuckDb(
             """
-        SELECT DISTINCT function_name FROM duckdb_functions()
-        WHERE (function_type = 'macro' AND macro_definition ILIKE '%from %')
-           OR (function_type = 'scalar'
-               AND (stability = 'VOLATILE' OR regexp_matches(function_name, 'sql|plan|file|env|secret')))
+        SELECT function_name FROM duckdb_functions()
+        WHERE function_type NOT IN ('table', 'table_macro', 'pragma')
+          AND NOT regexp_matches(function_name, '^(__internal|(icu_)?collate_|[^A-Za-z_]|IS )')
+        UNION
+        SELECT unnest(parameters) || '=' FROM duckdb_functions()
+        WHERE function_type = 'table' AND regexp_matches(function_name, '^read_|^parquet_|glob|sniff')
         """);
-    String reviewed =
-        """
-        current_connection_id current_query current_query_id current_transaction_id currval error
-        format_type gen_random_uuid get_block_size json_deserialize_sql json_serialize_plan
-        json_serialize_sql nextval parse_filename pg_get_constraintdef pg_get_viewdef random setseed
-        setval sleep_ms stats uuid uuidv4 uuidv7 vector_type write_log
-        """;
     assertThat(found.values().stream().map(row -> String.valueOf(row.getFirst())))
-        .isNotEmpty()
-        .isSubsetOf(reviewed.split("\\s", -1));
+        .containsExactlyInAnyOrder(String.join(" ", lines("functions")).split(" ", -1));
   }
 }

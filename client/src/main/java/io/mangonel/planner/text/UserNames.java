@@ -1,5 +1,6 @@
 package io.mangonel.planner.text;
 
+import java.util.UUID;
 import java.util.regex.Pattern;
 
 /**
@@ -24,6 +25,14 @@ public final class UserNames {
   private static final Pattern PRIVATE = Pattern.compile(DATABASE + "\\b");
 
   private UserNames() {}
+
+  /**
+   * Returns a name for a new database. It cannot be guessed, because a string that names a type
+   * reaches every database of the same DuckDB.
+   */
+  public static String newDatabase(String prefix) {
+    return prefix + Long.toUnsignedString(UUID.randomUUID().getLeastSignificantBits());
+  }
 
   /** A message or a name of DuckDB's with the names that users know. */
   public static String in(String text) {

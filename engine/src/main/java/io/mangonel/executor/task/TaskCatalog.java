@@ -7,7 +7,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,7 +16,6 @@ import org.slf4j.LoggerFactory;
  */
 final class TaskCatalog implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TaskCatalog.class);
-  private static final AtomicLong NUMBERS = new AtomicLong();
 
   private final Connection connection;
 
@@ -38,7 +36,7 @@ final class TaskCatalog implements AutoCloseable {
     if (statements.isEmpty()) {
       return new TaskCatalog(connection, "");
     }
-    String database = UserNames.TASK_PREFIX + NUMBERS.incrementAndGet();
+    String database = UserNames.newDatabase(UserNames.TASK_PREFIX);
     var catalog = new TaskCatalog(connection, database);
     try {
       catalog.execute("ATTACH ':memory:' AS " + database);

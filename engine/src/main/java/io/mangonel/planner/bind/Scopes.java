@@ -74,7 +74,6 @@ final class Scopes {
   private final LruCache<List<Scope.Step>, String> databases =
       new LruCache<>(PlannerLimits.SCOPES_MAX);
   private final ReentrantLock building = new ReentrantLock();
-  private int made;
 
   Scopes(PlanningDatabase database) {
     this.database = database;
@@ -99,7 +98,7 @@ final class Scopes {
       if (known.isPresent()) {
         return path(known.get(), scope.searchPath);
       }
-      String name = UserNames.SCOPE_PREFIX + made++;
+      String name = UserNames.newDatabase(UserNames.SCOPE_PREFIX);
       build(name, scope);
       retired.addAll(databases.put(scope.steps, name));
       return path(name, scope.searchPath);

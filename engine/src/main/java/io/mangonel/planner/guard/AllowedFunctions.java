@@ -1,5 +1,7 @@
 package io.mangonel.planner.guard;
 
+import io.mangonel.planner.names.CatalogNames;
+import io.mangonel.planner.names.Reference;
 import io.mangonel.planner.source.FileFormats;
 import java.util.Set;
 
@@ -56,6 +58,11 @@ public final class AllowedFunctions {
 
   static boolean readsFiles(String name) {
     return OF_FILES.contains(name) || FileFormats.canonicalFunction(name).isPresent();
+  }
+
+  /** Returns whether a scalar function reads the catalogue of the DuckDB that runs it. */
+  static boolean readsCatalog(String name) {
+    return name.equals("format_type") || CatalogNames.isFunction(new Reference("", name));
   }
 
   public static boolean reveals(String name) {

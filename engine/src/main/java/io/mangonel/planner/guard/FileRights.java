@@ -2,6 +2,7 @@ package io.mangonel.planner.guard;
 
 import io.mangonel.objectstore.ObjectUrl;
 import io.mangonel.planner.bind.Inspection;
+import io.mangonel.planner.bind.TableOpener;
 import io.mangonel.planner.database.RejectedException;
 import io.mangonel.planner.source.DataDirectories;
 import io.mangonel.planner.source.FileFormats;
@@ -82,6 +83,13 @@ final class FileRights {
     for (String file : ObjectUrl.isUrl(path) ? List.<String>of() : inspection.glob(path)) {
       inspection.directories().requireInside(Path.of(file));
     }
+  }
+
+  /** Checks the directory of an Iceberg or Delta table, without listing it. */
+  void requireTable(Privileges reader, String written, String directory) {
+    String table = require(reader, Privilege.READ, written, directory);
+    require(reader, Privilege.READ, TableOpener.root(table), "/");
+    noteTable(List.of(table), reader);
   }
 
   /**

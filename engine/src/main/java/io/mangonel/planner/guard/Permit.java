@@ -37,12 +37,17 @@ public record Permit(
   private static final Pattern OF_DATA =
       Pattern.compile("(view|macro|table macro) \"|[A-Z][A-Za-z ]{1,30} Error: ");
 
+  /** DuckDB also suggests the macros and types that other users' statements have bound. */
+  private static final Pattern FOREIGN_SUGGESTION =
+      Pattern.compile("(?<=does not exist!)\nDid you mean [^\n]*\\.[^\n]*");
+
   Permit with(Definitions others) {
     return new Permit(others, secrets, concealed, question, untrusted, tableReaders);
   }
 
   /** Returns an error of planning as the user may read it. */
-  public String told(String message) {
+  public String told(String error) {
+    String message = untrusted ? FOREIGN_SUGGESTION.matcher(error).replaceAll("") : error;
     if (!concealed || !OF_DATA.matcher(message).lookingAt()) {
       return message;
     }

@@ -1,7 +1,6 @@
 package io.mangonel.planner.guard;
 
 import io.mangonel.planner.bind.Inspection;
-import io.mangonel.planner.bind.TableOpener;
 import io.mangonel.planner.database.LruCache;
 import io.mangonel.planner.database.PlannerLimits;
 import io.mangonel.planner.database.RejectedException;
@@ -12,7 +11,6 @@ import io.mangonel.planner.names.FileReference;
 import io.mangonel.planner.names.ParsedStatement;
 import io.mangonel.planner.names.Reference;
 import io.mangonel.planner.names.TableName;
-import io.mangonel.planner.source.DataDirectories;
 import io.mangonel.planner.source.FileFormats;
 import io.mangonel.planner.source.ListingGuard;
 import io.mangonel.planner.text.DefinitionKind;
@@ -51,11 +49,13 @@ final class ReadCheck {
   private final NameLookup session;
   private final FileRights files;
   private final ReachedDefinitions reached = new ReachedDefinitions();
+  private final Namesakes namesakes = new Namesakes();
   private final Set<List<Object>> expanded = new HashSet<>();
   private boolean concealed;
   private boolean question;
   private boolean untrusted;
   private boolean mistyped;
+  private boolean readsStatistics;
 
   /**
    * Where a text stands.
@@ -94,8 +94,13 @@ final class ReadCheck {
     return files;
   }
 
-  Permit permit() {
+  Permit permit() throws RejectedException, SQLException {
+    if (concealed && readsStatistics) {
+      throw DeniedException.because(
+          "give bitstring_agg a minimum and a maximum, because it would take them from hidden rows");
+    }
     Definitions permitted = reached.permitted(session.definitions(), session.schema());
+    namesakes.requireUnmistakable(permitted, inspection);
     if (mistyped && user.isAdmin()) {
       // The binder's error suggests one of the views that it has.
       permitted =
@@ -123,9 +128,17 @@ final class ReadCheck {
     text(sql, session.schema(), directory);
   }
 
-  /** Checks a text of the statement's own user. */
+  /**
+   * Checks a text of the statement's own user.
+   *
+   * @param directory null for a text that DuckDB gets as it is, without views and macros
+   */
   void text(String sql, String home, @Nullable String directory)
       throws RejectedException, SQLException {
+    if (directory != null) {
+      namesakes.noteText(sql, session.schema());
+      namesakes.noteText(sql, home);
+    }
     check(sql, new Site(user, session, home, directory, null, true));
   }
 
@@ -193,6 +206,7 @@ final class ReadCheck {
 
   private void requireUnderstood(String sql, TextUses uses) {
     untrusted = true;
+    readsStatistics |= uses.readsStatistics;
     TokenCheck.requireUnambiguous(sql);
     if (uses.listsCatalog && !question) {
       throw DeniedException.because("only a statement of its own can read the catalogue");
@@ -216,11 +230,16 @@ final class ReadCheck {
   }
 
   private List<Definition> find(List<String> path, DefinitionKind kind, Site site) {
-    return Stream.concat(
-            reached.find(site.names, path, kind).stream(),
-            site.names.in(site.home).find(path, kind).stream())
-        .distinct()
-        .toList();
+    List<Definition> found =
+        Stream.concat(
+                reached.find(site.names, path, kind).stream(),
+                site.names.in(site.home).find(path, kind).stream())
+            .distinct()
+            .toList();
+    if (!site.reader.isAdmin() && kind != DefinitionKind.TYPE) {
+      found.forEach(meant -> namesakes.noteUse(path, meant));
+    }
+    return found;
   }
 
   private void table(TextUses.Table table, Site site) throws RejectedException, SQLException {
@@ -372,16 +391,32 @@ final class ReadCheck {
 
   private void function(List<String> path, Site site) throws RejectedException, SQLException {
     String name = TextUses.folded(path.getLast());
-    if (AllowedFunctions.reveals(name)
-        || (!question && CatalogNames.isFunction(new Reference("", name)))) {
+    if (AllowedFunctions.reveals(name) || (!question && AllowedFunctions.readsCatalog(name))) {
       site.reader.requireAdmin("call " + name);
     }
     for (DefinitionKind kind : List.of(DefinitionKind.MACRO, DefinitionKind.TABLE_MACRO)) {
       List<Definition> found = find(path, kind, site);
+      found.forEach(macro -> requireNoMethod(path, macro, site));
       // The first part of x.f() may be a column.
       for (Definition macro : found.isEmpty() ? find(List.of(path.getLast()), kind, site) : found) {
         macro(macro, site);
       }
+    }
+  }
+
+  /** Whoever creates a schema x must not take over the call x.f() on a column of another's view. */
+  private void requireNoMethod(List<String> path, Definition macro, Site site) {
+    if (path.size() == 1 || macro.kind() != DefinitionKind.MACRO || !site.names.shared()) {
+      return;
+    }
+    Privileges owner = user.ofOwner(NameLookup.securable(macro));
+    if (!owner.isAdmin()
+        && !site.reader.includes(owner.self())
+        && site.names
+            .find(List.of(macro.name()), macro.kind())
+            .filter(other -> !other.equals(macro))
+            .isPresent()) {
+      throw DeniedException.because(String.join(".", path) + " could mean two macros: rename one");
     }
   }
 
@@ -404,6 +439,9 @@ final class ReadCheck {
         List.of(macro, reader.self(), caller.names.schema(), caller.names.shared(), counts))) {
       for (String body : bodies(macro.createSql())) {
         check(body, new Site(reader, caller.names, macro.schema(), "/", null, counts));
+        if (!reader.isAdmin()) {
+          TokenCheck.requireNoParameter(uses(body).options, macro.createSql());
+        }
       }
     }
   }
@@ -427,12 +465,13 @@ final class ReadCheck {
         continue;
       }
       for (String pattern : file.patterns()) {
-        files.requireRead(site.reader, pattern, Objects.requireNonNullElse(directory, "/"));
+        if (!admin && directory == null) {
+          requireAbsolute(pattern);
+        }
         if (FileFormats.isOfTable(file.function())) {
-          String table =
-              DataDirectories.resolved(pattern, Objects.requireNonNullElse(directory, "/"));
-          files.requireRead(site.reader, TableOpener.root(table), "/");
-          files.noteTable(List.of(table), site.reader);
+          files.requireTable(site.reader, pattern, Objects.requireNonNullElse(directory, "/"));
+        } else {
+          files.requireRead(site.reader, pattern, Objects.requireNonNullElse(directory, "/"));
         }
       }
     }
@@ -446,10 +485,16 @@ final class ReadCheck {
                             sql, session.definitions(), Objects.requireNonNull(directory)))
                     : uses)
             .toList()) {
-      if (!admin && !FileRights.isAbsolute(path)) {
-        throw DeniedException.because("write '" + path + "' as an absolute path without .. here");
+      if (!admin) {
+        requireAbsolute(path);
       }
       files.requireRead(site.reader, path, "/");
+    }
+  }
+
+  private static void requireAbsolute(String path) {
+    if (!FileRights.isAbsolute(path)) {
+      throw DeniedException.because("write '" + path + "' as an absolute path without .. here");
     }
   }
 

@@ -41,21 +41,20 @@ import java.util.stream.Stream;
  */
 public final class StatementGuard {
   /**
-   * The settings that could change which rows a view lets through, with the spellings of their
-   * defaults.
+   * The values that DuckDB's settings may have while a view hides something. Another value, or a
+   * setting that is not listed, could change which rows the view lets through.
    */
-  private static final Map<String, String> DECISIVE =
-      Map.of(
-          "default_order",
-          "asc(ending)?",
-          "default_null_order",
-          "(nulls[ _])?last",
-          "Calendar",
-          "gregorian",
-          "integer_division",
-          "false",
-          "scalar_subquery_error_on_multiple_rows",
-          "true");
+  private static final Map<String, String> HARMLESS =
+      Map.ofEntries(
+          Map.entry("Calendar", "gregorian"),
+          Map.entry("default_null_order", "(nulls[ _])?last"),
+          Map.entry("default_order", "asc(ending)?"),
+          Map.entry("error_on_division_by_zero", "true"),
+          Map.entry("ieee_floating_point_ops", "true"),
+          Map.entry("integer_division", "false"),
+          Map.entry("order_by_non_integer_literal", ".*"),
+          Map.entry("scalar_subquery_error_on_multiple_rows", "true"),
+          Map.entry(SessionSettings.TIME_ZONE, ".*"));
 
   private final StatementBinder binder;
   private final LruCache<String, TextUses> uses = new LruCache<>(PlannerLimits.CACHE_ENTRIES_MAX);
@@ -113,7 +112,7 @@ public final class StatementGuard {
               return check.permit();
             });
     if (permit.concealed()) {
-      asked.settings.forEach(StatementGuard::requireDefault);
+      SessionSettings.ofDuckDb(asked.settings).forEach(StatementGuard::requireDefault);
     }
     Definitions permitted = permit.definitions();
     if (permit.question()) {
@@ -126,7 +125,8 @@ public final class StatementGuard {
   }
 
   private static void requireDefault(String setting, String value) {
-    if (DECISIVE.containsKey(setting) && !value.matches("(?i)" + DECISIVE.get(setting))) {
+    if (!setting.startsWith(SessionSettings.VARIABLE_PREFIX)
+        && !(HARMLESS.containsKey(setting) && value.matches("(?i)" + HARMLESS.get(setting)))) {
       throw DeniedException.because(
           "a setting could change what a view hides from you: RESET " + setting);
     }

@@ -23,6 +23,10 @@ final class TextUses {
   private static final Set<String> READING =
       Set.of("SELECT_NODE", "SET_OPERATION_NODE", "RECURSIVE_CTE_NODE");
 
+  /** The kinds of tables that read only what their child nodes name. */
+  private static final Set<String> DERIVED =
+      Set.of("EMPTY", "EXPRESSION_LIST", "JOIN", "PIVOT", "SUBQUERY");
+
   /**
    * A table that is no common table expression.
    *
@@ -54,6 +58,12 @@ final class TextUses {
 
   /** The names of its common table expressions. */
   final Set<String> commons = new HashSet<>();
+
+  /** The names of file readers' options that are written with =, and so are expressions. */
+  final Set<String> options = new HashSet<>();
+
+  /** Whether a result depends on a column's statistics, which cover the rows that a view drops. */
+  boolean readsStatistics;
 
   /** Why the lists may be incomplete, or null. */
   @Nullable String doubt;
@@ -128,10 +138,17 @@ final class TextUses {
         }
       }
       case "TABLE_FUNCTION" -> call(node.path("function"));
-      default -> {}
+      default -> {
+        if (node.has("alias") && node.has("sample") && !DERIVED.contains(type)) {
+          doubt = "rights cannot be checked for a table of the kind " + type;
+        }
+      }
     }
     if (node.has("function_name")) {
       functions.add(path(node, "catalog", "schema", "function_name"));
+      readsStatistics |=
+          folded(node.path("function_name").asText()).equals("bitstring_agg")
+              && node.path("arguments").size() < 2;
     } else if (node.has("type_name")) {
       types.add(path(node, "catalog", "schema", "type_name"));
     }
@@ -166,14 +183,24 @@ final class TextUses {
     }
   }
 
+  private void option(JsonNode argument) {
+    String name = folded(argument.path("name").asText());
+    List<String> left = strings(argument.at("/expression/left/column_names"));
+    if (name.isEmpty() && left.size() == 1) {
+      name = folded(left.getFirst());
+      options.add(name);
+    }
+    if (name.isEmpty()) {
+      doubt = "an option of a file reader has no name";
+    } else if (name.contains("rejects")) {
+      doubt = "the options for rejected lines create tables";
+    }
+  }
+
   private void call(JsonNode function) {
-    for (JsonNode argument : function.path("arguments")) {
-      String option =
-          argument.path("name").asText()
-              + argument.at("/expression/alias").asText()
-              + argument.at("/expression/left/column_names");
-      if (folded(option).contains("rejects")) {
-        doubt = "the options for rejected lines create tables";
+    if (AllowedFunctions.readsFiles(folded(function.path("function_name").asText()))) {
+      for (int i = 1; i < function.path("arguments").size(); i++) {
+        option(function.path("arguments").path(i));
       }
     }
     JsonNode first = function.at("/arguments/0");
@@ -196,7 +223,11 @@ final class TextUses {
   private @Nullable List<String> texts(JsonNode expression) {
     String kind = expression.path("class").asText();
     // A bound parameter is a string with a cast. An unbound $1 is only ever prepared.
-    JsonNode value = kind.equals("CAST") ? expression.path("child") : expression;
+    JsonNode value =
+        kind.equals("CAST")
+                && expression.at("/type_expr/type_name").asText().matches("(?i)varchar|text")
+            ? expression.path("child")
+            : expression;
     if (value.at("/literal/kind").asText().equals("STRING")) {
       return List.of(value.at("/literal/text").asText());
     }

@@ -1,10 +1,12 @@
 package io.mangonel.planner.guard;
 
 import io.mangonel.planner.text.StatementHead;
+import io.mangonel.planner.text.TextEdits;
 import io.mangonel.planner.text.Token;
 import io.mangonel.planner.text.Tokens;
 import io.mangonel.rights.DeniedException;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Checks the parts of a statement that are cut out by tokens, and that no syntax tree covers. */
@@ -44,6 +46,22 @@ final class TokenCheck {
     }
     if (sql.contains("\0")) {
       throw DeniedException.because("rights cannot be checked in a text with a NUL character");
+    }
+  }
+
+  /** Refuses a macro whose caller could choose the name of a file reader's option. */
+  static void requireNoParameter(Set<String> options, String createMacro) {
+    var head = (StatementHead.CreateMacro) StatementHead.of(createMacro);
+    int at = head.parametersStart();
+    for (TextEdits.Range body : head.bodies()) {
+      for (Token token : Tokens.of(createMacro.substring(at, body.start()))) {
+        if (options.contains(TextUses.folded(token.value()))) {
+          throw DeniedException.because(
+              token.value()
+                  + " is both a parameter of a macro and an option: write the option with :=");
+        }
+      }
+      at = body.end();
     }
   }
 
