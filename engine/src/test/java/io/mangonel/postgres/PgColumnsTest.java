@@ -120,6 +120,16 @@ class PgColumnsTest {
     }
   }
 
+  @Test
+  void pgjdbcListsColumnsWithoutAJob() throws Exception {
+    try (Connection connection = cluster.connect("analyst", "currentSchema=sales")) {
+      assertThat(connection.getCatalog() + "." + connection.getSchema())
+          .isEqualTo("mangonel.sales");
+      assertThat(connection.getMetaData().getColumns(null, null, "%", "%").next()).isTrue();
+    }
+    assertThat(cluster.jobs("current_")).isEmpty();
+  }
+
   /** The pattern keeps the question from naming the view, which would have it read again. */
   private static String columnsOf(String view) {
     return "SELECT column_name FROM information_schema.columns WHERE table_name LIKE '"

@@ -48,6 +48,8 @@ public final class PgCatalog implements AutoCloseable {
   private static final int TIMEOUT_SECONDS = 10;
   private static final long CHECK_EVERY_MS = 50;
   private static final long WAIT_MAX_MS = 30_000;
+  private static final Set<String> PLACES =
+      PgTokens.words("current_catalog current_database current_schema");
   private static final Set<String> OTHER_NAMES =
       PgTokens.words(
           "format_type current_schemas obj_description col_description shobj_description"
@@ -106,6 +108,8 @@ public final class PgCatalog implements AutoCloseable {
   public static boolean isNamedIn(PgTokens tokens) {
     return IntStream.range(0, tokens.size())
             .anyMatch(i -> tokens.name(i).equals("information_schema"))
+        // Drivers ask these between their questions, which must not wait for an executor.
+        || (tokens.size() <= 4 && tokens.at(0, "select") && PLACES.contains(tokens.word(1)))
         || isOnlyPostgres(tokens);
   }
 

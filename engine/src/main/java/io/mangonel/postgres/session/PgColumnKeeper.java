@@ -48,6 +48,7 @@ public final class PgColumnKeeper implements AutoCloseable {
 
   private static final Duration START_WAIT = Duration.ofSeconds(5);
   private static final Duration PAUSE = Duration.ofMillis(100);
+  private static final Duration CATCH_UP_MAX = Duration.ofSeconds(1);
   private static final Duration RETRY_PAUSE = Duration.ofSeconds(5);
   private static final Duration CLOSE_WAIT = Duration.ofSeconds(2);
   private static final String FIRST_QUESTION = "SELECT * FROM information_schema.columns LIMIT 1";
@@ -63,7 +64,11 @@ public final class PgColumnKeeper implements AutoCloseable {
   private final CountDownLatch closed = new CountDownLatch(1);
   private final AtomicBoolean visited = new AtomicBoolean();
   private final Thread thread = Thread.ofVirtual().name("pg-columns").unstarted(this::run);
+  private volatile Pass pass = new Pass(0, new CountDownLatch(0));
   private boolean warm;
+
+  /** One search for the columns of new views. */
+  private record Pass(long startNs, CountDownLatch done) {}
 
   public PgColumnKeeper(SchedulerServer scheduler, BufferAllocator allocator) {
     this.queries = scheduler.queries();
@@ -90,6 +95,15 @@ public final class PgColumnKeeper implements AutoCloseable {
   void visit() {
     if (visited.compareAndSet(false, true)) {
       changes.release();
+    }
+  }
+
+  /** Briefly holds up a client that creates views faster than their columns are found. */
+  void catchUp() {
+    Pass present = pass;
+    long ageNs = System.nanoTime() - present.startNs;
+    if (ageNs > PAUSE.toNanos()) {
+      var _ = Uninterruptibles.awaitUninterruptibly(present.done, CATCH_UP_MAX.minusNanos(ageNs));
     }
   }
 
@@ -140,7 +154,12 @@ public final class PgColumnKeeper implements AutoCloseable {
       if (asker.definitions().size() < LARGE_CATALOG) {
         stored.save(Map.of());
       } else {
-        columns.findMissing(asker, visited.get() ? Set.of() : missingAtStart);
+        pass = new Pass(System.nanoTime(), new CountDownLatch(1));
+        try {
+          columns.findMissing(asker, visited.get() ? Set.of() : missingAtStart);
+        } finally {
+          pass.done.countDown();
+        }
         stored.save(columns.shared(asker));
         warmUp(asker);
       }

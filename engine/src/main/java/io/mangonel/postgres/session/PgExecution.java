@@ -33,13 +33,16 @@ final class PgExecution {
   private final PgTransaction transaction;
   private final PgNamed named;
   private final PgOutput output;
+  private final PgColumnKeeper keeper;
 
   PgExecution(
       PgEngine engine,
       PgSettings settings,
       PgTransaction transaction,
       PgNamed named,
-      PgOutput output) {
+      PgOutput output,
+      PgColumnKeeper keeper) {
+    this.keeper = keeper;
     this.engine = engine;
     this.settings = settings;
     this.transaction = transaction;
@@ -288,6 +291,9 @@ final class PgExecution {
     if (!variable && settings.get(PgSettings.READ_ONLY).equals("on")) {
       throw new PgException(
           SqlState.READ_ONLY_TRANSACTION, "cannot execute " + tag + " in a read-only transaction");
+    }
+    if (tag.equals("CREATE VIEW")) {
+      keeper.catchUp();
     }
     PgResult result = engine.start(tokens);
     boolean done = false;

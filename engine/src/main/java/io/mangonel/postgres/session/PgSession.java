@@ -79,7 +79,7 @@ public final class PgSession implements AutoCloseable {
             processId,
             identity,
             session.isEmpty() ? null : session);
-    execution = new PgExecution(engine, settings, transaction, named, output);
+    execution = new PgExecution(engine, settings, transaction, named, output, services.keeper());
     engine.identify(identity);
     settings.setDefault(SessionSettings.TIME_ZONE, engine.timeZone());
     for (var option : options.entrySet()) {

@@ -124,7 +124,7 @@ final class PostgresBenchCommand implements Callable<Integer> {
   private static void catalogAfterRestart(Path directory) throws SQLException {
     long startNs = System.nanoTime();
     try (var scheduler = startScheduler(directory);
-        Connection postgres = DriverManager.getConnection(url(scheduler))) {
+        Connection postgres = DriverManager.getConnection(url(scheduler) + "&socketTimeout=20")) {
       print("a new scheduler is ready after %.0f ms", (System.nanoTime() - startNs) / 1e6);
       allColumns(postgres);
     }
