@@ -15,6 +15,8 @@ import io.mangonel.planner.text.Parameters;
 import io.mangonel.workbench.chaos.load.ClientCalls;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -137,8 +139,12 @@ final class PostgresBenchCommand implements Callable<Integer> {
         timeMs(
             postgres, "SELECT table_name, column_name, data_type FROM information_schema.columns"));
     long startNs = System.nanoTime();
+    ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+    long cpuNs = threads.getCurrentThreadCpuTime();
     postgres.getMetaData().getColumns(null, null, "%", "%").close();
-    print("then pgjdbc's getColumns for all: %.0f ms", (System.nanoTime() - startNs) / 1e6);
+    print(
+        "then pgjdbc's getColumns for all: %.0f ms, of which the driver computes for %.0f ms",
+        (System.nanoTime() - startNs) / 1e6, (threads.getCurrentThreadCpuTime() - cpuNs) / 1e6);
   }
 
   private static ChildProcess start(Path directory, String... arguments) {
