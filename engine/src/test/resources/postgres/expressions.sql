@@ -31,3 +31,4 @@ to_char(INTERVAL '-90 minutes', 'HH24:MI'), to_char('0044-03-15 BC'::date, 'YYYY
 set_config('a.b', '2', true), current_setting('a.b'), date_bin('1 day', DATE '2024-01-02', '2001-01-01 06:00')::timestamp
 replace((json_object_agg(id, note ORDER BY id) FILTER (WHERE id < 3))::text, ' ', '') FROM orders
 count, t.* FROM (SELECT count(*), max(id), to_char(min(placed), 'YYYY') FROM orders) t
+'a_b' LIKE 'a\_b' = true AS a, 'a_b' LIKE 'a\_b' <> false AS b, ARRAY['a_b' LIKE 'a\_b'] AS c

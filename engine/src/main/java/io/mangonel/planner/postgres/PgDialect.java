@@ -531,7 +531,7 @@ public final class PgDialect {
     } while (tokens.at(end, "|", "|"));
     var pattern = new Part(i + 1, Math.min(end, tokens.size()));
     boolean complete =
-        end == tokens.size() || tokens.word(end).matches("[,)]|(?!escape|collate)\\w+");
+        end == tokens.size() || tokens.word(end).matches("[,)\\]}=<>!]|(?!escape|collate)\\w+");
     boolean mayEscape =
         tokens.text(pattern).contains("\\")
             || IntStream.range(i + 1, end)
