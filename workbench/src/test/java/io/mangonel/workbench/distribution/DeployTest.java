@@ -221,7 +221,8 @@ class DeployTest {
 
     assertThat(
             run(
-                "mangonel scheduler --port=0 --http-port=0 --dir=second --data-dirs=data --pg-port="
+                "mangonel scheduler --port=0 --http-port=0 --state=memory --dir=second"
+                    + " --data-dirs=data --pg-port="
                     + postgres.getPort()
                     + "; echo exit $?"))
         .contains("on port " + postgres.getPort(), "choose another with --pg-port")
