@@ -45,14 +45,24 @@ public final class Sessions {
 
   private final StateBackend backend;
   private final String engine;
+  private final int entriesMax;
 
   /**
    * @param engine fingerprint of the engine that settings and views are checked with: DuckDB's
    *     version
    */
   public Sessions(StateBackend backend, String engine) {
+    this(backend, engine, ENTRIES_MAX);
+  }
+
+  private Sessions(StateBackend backend, String engine, int entriesMax) {
     this.backend = backend;
     this.engine = engine;
+    this.entriesMax = entriesMax;
+  }
+
+  Sessions withEntriesMax(int count) {
+    return new Sessions(backend, engine, count);
   }
 
   /**
@@ -214,11 +224,11 @@ public final class Sessions {
       return Optional.of(new CatalogOutcome.Wrong("the session belongs to someone else"));
     }
     Session changed = change.apply(session);
-    if (changed.settings.size() + changed.temporary.size() > ENTRIES_MAX) {
+    if (changed.settings.size() + changed.temporary.size() > entriesMax) {
       return Optional.of(
           new CatalogOutcome.Wrong(
               "a session has at most "
-                  + ENTRIES_MAX
+                  + entriesMax
                   + " settings, temporary views, macros and types"));
     }
     Guard guard =

@@ -357,6 +357,19 @@ class PgProtocolTest {
     }
   }
 
+  @Test
+  void aNamedSessionsOlderConnectionCannotWriteAfterANewerOne() throws Exception {
+    String copy = "COPY (SELECT 1 AS a) TO 'fenced/' (FORMAT parquet, APPEND)\0";
+    try (Raw older = named(0);
+        Raw newer = named(1);
+        Connection reader = cluster.connect("ada", "")) {
+      assertThat(newer.send("Q", copy).read()).isEqualTo("CZ");
+      assertThat(newer.send("Q", "SELECT 1\0").read()).isEqualTo("TDCZ");
+      assertThat(older.send("Q", copy).read()).isEqualTo("[57P01].");
+      assertThat(run(reader, "FROM 'fenced/*.parquet'")).hasSize(1);
+    }
+  }
+
   private Raw named(int scheduler) throws IOException {
     var client = new Raw(cluster.ports.get(scheduler).port());
     assertThat(client.send("", "\0\3\0\0user\0ada\0options\0-c mangonel_session=load\0\0").read())

@@ -109,6 +109,9 @@ final class PgEngine {
     this.named = session != null;
     this.ownSession = session == null ? UUID.randomUUID().toString() : session;
     this.writes = new PgWrites(this::queries, ownSession);
+    if (named) {
+      writes.connect();
+    }
   }
 
   PgWrites writes() {

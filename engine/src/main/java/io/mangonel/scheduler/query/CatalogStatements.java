@@ -8,8 +8,8 @@ import io.mangonel.catalog.Meanings.Meaning;
 import io.mangonel.catalog.Sessions;
 import io.mangonel.catalog.Sessions.Session;
 import io.mangonel.catalog.TransactionLog;
-import io.mangonel.catalog.UnconfirmedWrites;
 import io.mangonel.core.record.JobRequest;
+import io.mangonel.identity.Identity;
 import io.mangonel.identity.UserStore;
 import io.mangonel.planner.PlanResult;
 import io.mangonel.planner.database.SessionSettings;
@@ -27,6 +27,7 @@ import io.mangonel.scheduler.access.AccessControl;
 import io.mangonel.scheduler.access.JobTerms;
 import io.mangonel.scheduler.job.Planning;
 import io.mangonel.scheduler.loop.Clock;
+import io.mangonel.scheduler.store.StoredState;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -248,8 +249,8 @@ public final class CatalogStatements {
             .then(_ -> answer(sessions.close(session, statement.principal())));
   }
 
-  UnconfirmedWrites writes(String session, String principal) {
-    return new UnconfirmedWrites(sessions, session, principal, clock::nowMs);
+  WriteKeys writeKeys(Identity user, String session, StoredState stored) {
+    return WriteKeys.of(sessions, user, session, stored, clock::nowMs);
   }
 
   TransactionLog transaction(String session, String principal) {

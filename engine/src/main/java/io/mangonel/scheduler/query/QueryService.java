@@ -18,7 +18,6 @@ import io.mangonel.scheduler.limits.ShellLimits;
 import io.mangonel.state.StateException;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
@@ -383,20 +382,20 @@ public final class QueryService {
     serving().jobs.moveOn(asker.name(), asker.scoped(session));
   }
 
-  /**
-   * Returns the idempotency key for a session's write: that of an equal unconfirmed write, or a new
-   * one.
-   *
-   * @param held the keys of the unconfirmed writes on the same connection
-   */
-  public Answer<WriteKeys.Choice> writeKey(StatementRequest write, Set<String> held) {
-    return whenStarted(now -> now.submissions.writeKey(write, held));
+  /** See {@link WriteKeys#connect}. */
+  public Answer<Long> connectWriter(String session) {
+    return whenStarted(now -> now.submissions.writeKeys(asker, session).connect());
   }
 
-  /** Notes that the client has the answers of these writes, so that equal ones run anew. */
-  public Answer<Submission> confirmWrites(String session, List<String> keys) {
-    return whenStarted(
-        _ -> CatalogStatements.answer(catalog.writes(session, asker.name()).confirm(keys)));
+  /** See {@link WriteKeys#choose}. */
+  public Answer<Optional<WriteKeys.Choice>> writeKey(
+      StatementRequest write, WriteKeys.Writer writer) {
+    return whenStarted(now -> now.submissions.writeKey(write, writer));
+  }
+
+  /** See {@link WriteKeys#confirm}. */
+  public Answer<Submission> confirmWrites(String session, long connection, List<String> keys) {
+    return whenStarted(now -> now.submissions.writeKeys(asker, session).confirm(connection, keys));
   }
 
   /** Forgets the request's session: a statement in it begins a new one. */

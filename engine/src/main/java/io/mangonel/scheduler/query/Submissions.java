@@ -5,6 +5,7 @@ import io.mangonel.core.owner.Event;
 import io.mangonel.core.record.JobRequest;
 import io.mangonel.core.record.TerminalRecord;
 import io.mangonel.core.task.JobId;
+import io.mangonel.identity.Identity;
 import io.mangonel.planner.PlanResult;
 import io.mangonel.planner.database.SessionSettings;
 import io.mangonel.planner.stage.QueryPlan;
@@ -33,7 +34,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
@@ -264,9 +264,13 @@ public final class Submissions {
                 + parameters.count());
   }
 
-  Answer<WriteKeys.Choice> writeKey(StatementRequest statement, Set<String> held) {
-    return request(statement)
-        .then(asked -> new WriteKeys(jobs, stored).choose(asked.request(), catalog, held));
+  WriteKeys writeKeys(Identity user, String session) {
+    return catalog.writeKeys(user, session, stored);
+  }
+
+  Answer<Optional<WriteKeys.Choice>> writeKey(StatementRequest write, WriteKeys.Writer writer) {
+    WriteKeys keys = writeKeys(write.identity(), Objects.requireNonNull(write.sessionId()));
+    return request(write).then(asked -> keys.choose(asked.request(), writer));
   }
 
   Answer<Submission> submit(StatementRequest statement) {
