@@ -58,6 +58,11 @@ public final class UserStore {
     return entry(name).map(entry -> StoredUser.decode(entry.value()));
   }
 
+  /** Returns the user of a login, unless they were removed or have a new password. */
+  public Optional<StoredUser> findStamped(String name, String stamp) {
+    return find(name).filter(user -> user.stamp().equals(stamp));
+  }
+
   /** Returns all users, ordered by name. */
   public List<StoredUser> list() {
     List<StoredUser> users = new ArrayList<>();

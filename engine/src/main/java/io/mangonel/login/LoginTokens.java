@@ -16,7 +16,7 @@ import java.util.Date;
 import java.util.Optional;
 
 /** Issues and verifies our own tokens, which are JWTs signed with ES256. It is thread-safe. */
-final class LoginTokens {
+public final class LoginTokens {
 
   private static final String ISSUER = "mangonel";
   private static final int VERIFIED_MAX = 10_000;
@@ -28,7 +28,7 @@ final class LoginTokens {
   private final Cache<String, Boolean> verified =
       CacheBuilder.newBuilder().maximumSize(VERIFIED_MAX).build();
 
-  LoginTokens(TokenKeys keys, long lifetimeMs) {
+  public LoginTokens(TokenKeys keys, long lifetimeMs) {
     this.keys = keys;
     this.lifetimeMs = lifetimeMs;
   }
@@ -37,9 +37,9 @@ final class LoginTokens {
    * @param stamp see {@link io.mangonel.identity.StoredUser}
    * @param loginMs when the password was given
    */
-  record Claims(String user, String stamp, String session, long loginMs, long expiresMs) {}
+  public record Claims(String user, String stamp, String session, long loginMs, long expiresMs) {}
 
-  String issue(LoginOutcome.Accepted login, String session, long nowMs) {
+  public String issue(LoginOutcome.Accepted login, String session, long nowMs) {
     return sign(
         new Claims(login.identity().name(), login.stamp(), session, nowMs, nowMs + lifetimeMs),
         nowMs);
@@ -91,7 +91,7 @@ final class LoginTokens {
   }
 
   /** Returns the claims of a token that a stored key has signed. The caller checks the expiry. */
-  Optional<Claims> verify(String text) {
+  public Optional<Claims> verify(String text) {
     try {
       SignedJWT token = parse(text);
       Optional<String> key = keys.verifying(token.getHeader().getKeyID());

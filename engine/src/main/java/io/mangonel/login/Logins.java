@@ -254,8 +254,7 @@ public final class Logins {
 
   LoginOutcome stamped(String name, String stamp, String method, ClientOrigin origin) {
     return users
-        .find(name)
-        .filter(user -> user.stamp().equals(stamp))
+        .findStamped(name, stamp)
         .<LoginOutcome>map(user -> accepted(user, origin))
         .orElseGet(
             () ->

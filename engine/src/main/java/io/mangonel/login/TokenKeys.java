@@ -18,6 +18,7 @@ import io.mangonel.state.StateLimits;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,11 +31,20 @@ public final class TokenKeys {
   private static final long SIGNS_MS = 24 * 3_600_000L;
 
   private final StateBackend backend;
+  private final Supplier<UUID> ids;
   private @Nullable ECKey own;
   private long madeMs;
 
   public TokenKeys(StateBackend backend) {
+    this(backend, UUID::randomUUID);
+  }
+
+  /**
+   * @param ids names new keys
+   */
+  public TokenKeys(StateBackend backend, Supplier<UUID> ids) {
     this.backend = backend;
+    this.ids = ids;
   }
 
   /**
@@ -68,7 +78,7 @@ public final class TokenKeys {
         change(entry, new Operation.Delete(Keyspace.CLUSTER, entry.key()));
       }
     }
-    key = new ECKeyGenerator(Curve.P_256).keyID(UUID.randomUUID().toString()).generate();
+    key = new ECKeyGenerator(Curve.P_256).keyID(ids.get().toString()).generate();
     var half =
         new PublicHalf(key.toPublicJWK().toJSONString(), false, nowMs + SIGNS_MS + tokenLifetimeMs);
     String address = PREFIX + key.getKeyID();

@@ -17,7 +17,7 @@ final class MutantTable {
   /** Every rule of the design. */
   static final List<String> RULES =
       Stream.concat(
-              IntStream.rangeClosed(1, 14).mapToObj(i -> "D" + i),
+              IntStream.rangeClosed(1, 16).mapToObj(i -> "D" + i),
               IntStream.rangeClosed(1, 17).mapToObj(i -> "T" + i))
           .toList();
 

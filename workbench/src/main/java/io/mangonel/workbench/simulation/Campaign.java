@@ -1,5 +1,6 @@
 package io.mangonel.workbench.simulation;
 
+import io.mangonel.workbench.simulation.access.AccessSimulation;
 import io.mangonel.workbench.simulation.world.Fault;
 import java.util.EnumMap;
 import java.util.Map;
@@ -94,8 +95,10 @@ public record Campaign(
       var simulation = new Simulation(seed, verbose);
       String failure = "";
       try {
-        long decided = simulation.run();
-        if (seed % REPEAT_EVERY == 0 && new Simulation(seed, false).run() != decided) {
+        long decided = simulation.run() ^ new AccessSimulation(seed, verbose).run();
+        if (seed % REPEAT_EVERY == 0
+            && (new Simulation(seed, false).run() ^ new AccessSimulation(seed, false).run())
+                != decided) {
           failure = "not deterministic";
         }
       } catch (AssertionError | RuntimeException broken) {

@@ -37,14 +37,14 @@ public final class FaultyStateBackend implements StateBackend {
   private long fullUntilMs;
 
   /** Told of each commit that reached the store. */
-  interface OnCommit {
+  public interface OnCommit {
     void reached(List<Guard> guards, List<Operation> operations, CommitOutcome outcome);
   }
 
   /**
    * @param name of the scheduler, in the network
    */
-  FaultyStateBackend(
+  public FaultyStateBackend(
       StateBackend store, World world, Network network, String name, OnCommit onCommit) {
     this.store = store;
     this.world = world;
