@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.mangonel.identity.Identity;
 import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -29,6 +30,9 @@ public final class AuditLog {
   private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
 
   private final @Nullable Path file;
+
+  /** Whether a full disk or a crash may have left part of a line at the file's end. */
+  private boolean mayBeTorn = true;
 
   private AuditLog(@Nullable Path file) {
     this.file = file;
@@ -59,7 +63,10 @@ public final class AuditLog {
     String text = line + "\n";
     try {
       synchronized (this) {
-        append(file, text);
+        String whole = mayBeTorn && endsWithinLine(file) ? "\n" + text : text;
+        mayBeTorn = true;
+        append(file, whole);
+        mayBeTorn = false;
       }
     } catch (IOException e) {
       LOG.error("cannot write to the audit log ({}): {}", e.getMessage(), line);
@@ -74,6 +81,19 @@ public final class AuditLog {
   private static void putIfKnown(ObjectNode line, String field, String value) {
     if (!value.isEmpty()) {
       line.put(field, value);
+    }
+  }
+
+  private static boolean endsWithinLine(Path file) {
+    if (!Files.isRegularFile(file)) {
+      return false;
+    }
+    try (var in = new RandomAccessFile(file.toFile(), "r")) {
+      in.seek(Math.max(0, in.length() - 1));
+      int last = in.read();
+      return last >= 0 && last != '\n';
+    } catch (IOException _) {
+      return false; // The log may be writable without being readable.
     }
   }
 

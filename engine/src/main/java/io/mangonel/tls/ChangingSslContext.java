@@ -43,12 +43,12 @@ public final class ChangingSslContext extends SSLContext {
 
     @Override
     protected SSLEngine engineCreateSSLEngine() {
-      return tls.current().jdk().createSSLEngine();
+      return new HttpsEngine(tls.current().jdk().createSSLEngine());
     }
 
     @Override
     protected SSLEngine engineCreateSSLEngine(String host, int port) {
-      return tls.current().jdk().createSSLEngine(host, port);
+      return new HttpsEngine(tls.current().jdk().createSSLEngine(host, port));
     }
 
     @Override

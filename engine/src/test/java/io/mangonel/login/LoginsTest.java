@@ -17,9 +17,11 @@ import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.PlainJWT;
 import com.nimbusds.jwt.SignedJWT;
 import com.sun.net.httpserver.HttpServer;
+import io.mangonel.audit.AuditLog;
 import io.mangonel.client.ClientLogin;
 import io.mangonel.client.MangonelClient;
 import io.mangonel.client.QueryResult;
+import io.mangonel.identity.Identity;
 import io.mangonel.identity.ScramVerifier;
 import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.iceberg.IcebergWriter;
@@ -34,6 +36,8 @@ import io.mangonel.wire.GrpcServer;
 import io.mangonel.wire.HostPort;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -44,6 +48,7 @@ import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Properties;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
@@ -53,6 +58,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -495,6 +502,57 @@ class LoginsTest {
       earlier.add(job);
       cluster.run("root", "DROP USER kim");
     }
+  }
+
+  @Test
+  void theSecondUserOfANameLosesNoWriteInANamedSession() throws Exception {
+    cluster.addUser("lee");
+    cluster.run("root", "DROP USER lee");
+    cluster.run("root", "CREATE USER lee SUPERUSER PASSWORD 'second'");
+    var options = new Properties();
+    options.setProperty("options", "-c mangonel_session=load");
+    try (var connection = cluster.postgres("lee", "second", "", options);
+        var statement = connection.createStatement()) {
+      for (int i = 0; i < 2; i++) {
+        statement.execute("COPY (SELECT 1 AS a) TO 'lee/' (FORMAT csv, APPEND)");
+      }
+      try (var rows = statement.executeQuery("SELECT count(*) FROM 'lee/*.csv'")) {
+        assertThat(rows.next()).isTrue();
+        assertThat(rows.getInt(1)).isEqualTo(2);
+      }
+    }
+  }
+
+  @Test
+  void plainHttpIsToldToUseHttps() throws Exception {
+    var answer =
+        cluster.send(
+            SecureCluster.basic("root"),
+            cluster.page().replace("https:", "http:") + "/api/jobs",
+            "");
+    assertThat(answer.statusCode()).isEqualTo(400);
+    assertThat(answer.body())
+        .isEqualTo("This port requires TLS: use https:// in place of http://\n");
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void theAuditLogGoesOnWithWholeLinesAfterAFullDisk() throws Exception {
+    Path file = Files.writeString(cluster.file("full.jsonl"), "{\"torn by a crash");
+    AuditLog log = AuditLog.open(file);
+    log.refusal(Identity.ANONYMOUS, "before");
+    Path kept = Files.move(file, cluster.file("kept.jsonl"));
+    Files.writeString(kept, "{\"torn by the disk", StandardOpenOption.APPEND);
+    Files.createSymbolicLink(file, Path.of("/dev/full"));
+    log.refusal(Identity.ANONYMOUS, "meanwhile");
+    Files.move(kept, file, StandardCopyOption.REPLACE_EXISTING);
+    log.refusal(Identity.ANONYMOUS, "after");
+    List<String> lines = Files.readAllLines(file);
+    assertThat(lines).hasSize(4);
+    assertThat(SecureCluster.JSON.readTree(lines.get(1)).path("reason").asText())
+        .isEqualTo("before");
+    assertThat(SecureCluster.JSON.readTree(lines.get(3)).path("reason").asText())
+        .isEqualTo("after");
   }
 
   private JsonNode askAsKim(String sql, String key) throws Exception {

@@ -263,7 +263,11 @@ public final class SecureCluster implements AutoCloseable {
   /** Connects to the PostgreSQL port. A password that is a JWT is sent as a token. */
   Connection postgres(String user, String password, String certificate)
       throws IOException, SQLException {
-    var options = new Properties();
+    return postgres(user, password, certificate, new Properties());
+  }
+
+  Connection postgres(String user, String password, String certificate, Properties options)
+      throws IOException, SQLException {
     options.putAll(
         Map.of(
             "user",
