@@ -70,6 +70,24 @@ class DemoProcessTest {
   }
 
   @Test
+  void ctrlCInTheSecureDemoLeavesNoKeyOrPassword() throws Exception {
+    MangonelProcess demo = demo("--secure");
+    await()
+        .atMost(DEMO_MAX)
+        .until(() -> demo.output().contains("admin> CREATE USER") || !demo.process().isAlive());
+    // A terminal signals the servers, too.
+    var kill = new ArrayList<>(List.of("kill", "-INT", "" + demo.process().pid()));
+    demo.process().descendants().forEach(child -> kill.add("" + child.pid()));
+    new ProcessBuilder(kill).start().waitFor();
+    assertThat(demo.process().waitFor(DEMO_MAX)).isTrue();
+    assertThat(demo.errors()).isEmpty();
+    assertThat(demo.process().exitValue()).isEqualTo(130);
+    assertNothingRuns();
+    assertThat(directory.resolve("demo").toFile().list())
+        .containsExactlyInAnyOrder("demo.lock", "logs", "tpch-sf0.1");
+  }
+
+  @Test
   void aKilledOwnerIsSucceededByAnotherSchedulerAndNothingRunsTwice() throws Exception {
     if (LocalEtcd.executable().isEmpty()) {
       String message = "no etcd on the PATH (Debian: etcd-server)";

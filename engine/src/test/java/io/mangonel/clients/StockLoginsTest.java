@@ -107,6 +107,38 @@ class StockLoginsTest {
   }
 
   @Test
+  void goAdbc() throws Exception {
+    String program = Programs.run(Programs.CHECKOUT, "scripts/go-adbc").strip();
+    String option = "adbc.flight.sql.client_option.";
+    String uri = "uri=grpc+tls://" + cluster.address(1);
+    String trust = option + "tls_root_certs=@ca.crt";
+    Files.writeString(cluster.file("password"), PASSWORD);
+    assertThat(
+            List.of(
+                Programs.run(directory, program, uri, trust, "username=ada", "password=@password"),
+                Programs.run(
+                    directory,
+                    program,
+                    uri,
+                    trust,
+                    "adbc.flight.sql.authorization_header=Bearer " + token()),
+                Programs.run(
+                    directory,
+                    program,
+                    uri,
+                    trust,
+                    option + "mtls_cert_chain=@client.ada.crt",
+                    option + "mtls_private_key=@client.ada.key",
+                    "adbc.flight.sql.rpc.with_cookie_middleware=true")))
+        .containsOnly("ada 42\n");
+    assertThat(
+            Programs.attempt(directory, program, uri, trust, "username=ada", "password=wrong")
+                .errors())
+        .contains("wrong user name or password");
+    assertThat(Programs.attempt(directory, program, uri, trust).errors()).contains("log in with");
+  }
+
+  @Test
   void curlLogsIn() throws Exception {
     Files.writeString(cluster.file("curlrc"), "user = \"ada:" + PASSWORD + "\"");
     assertThat(

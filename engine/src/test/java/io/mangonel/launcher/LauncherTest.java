@@ -207,6 +207,19 @@ class LauncherTest {
         .endsWith(" io.mangonel.cli.Main sql -c a b\n");
   }
 
+  @Test
+  void dumpsAreOffUnlessAskedFor() throws Exception {
+    executable(jdk("25").resolve("bin/java"), "#!/bin/sh\necho core $(ulimit -c) \"$@\"\n");
+    built();
+    assertThat(run(Map.of(), "scheduler").out())
+        .startsWith("core 0 ")
+        .contains("-XX:-CreateCoredumpOnCrash")
+        .doesNotContain("+HeapDump");
+    assertThat(run(Map.of("MANGONEL_CORE_DUMPS", "1"), "scheduler").out())
+        .startsWith("core ")
+        .doesNotContain("Coredump");
+  }
+
   /** Java would take every other file name for broken. */
   @Test
   void withoutALocaleFileNamesAreUtf8() throws Exception {

@@ -45,6 +45,7 @@ class TestCommandTest {
       program("bin/" + tool, "echo " + tool + " \"$@\"");
     }
     program("scripts/postgres-clients", "true");
+    program("scripts/go-adbc", "true");
     program("bin/id", "echo 0");
     program("bin/mvn", "echo \"$@\"; " + REPORT);
     program("mangonel", "echo 2 of 2 mutants caught");
