@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class StageCache {
   private static final long BYTES_MAX = 32L << 20;
+
+  /** A plan may have been made while a sample could not be read. */
+  private static final long AGE_NS_MAX = TimeUnit.MINUTES.toNanos(5);
 
   /** Estimates of the heap that an entry holds on to. */
   private static final long FILE_BYTES = 1_024;
@@ -48,7 +52,7 @@ final class StageCache {
     }
   }
 
-  private record Kept(Map<String, TableSource> tables, QueryPlan plan, long bytes) {}
+  private record Kept(Map<String, TableSource> tables, QueryPlan plan, long bytes, long madeNs) {}
 
   private final LruCache<Key, Kept> plans =
       new LruCache<>(PlannerLimits.CACHED_PLANS_MAX, BYTES_MAX, Kept::bytes);
@@ -60,6 +64,7 @@ final class StageCache {
   Optional<QueryPlan> find(PlanRequest request, Bound bound, StageOutput root) {
     return plans
         .get(new Key(request, bound, root))
+        .filter(kept -> System.nanoTime() - kept.madeNs < AGE_NS_MAX)
         .filter(kept -> kept.tables.equals(bound.tables()))
         .map(Kept::plan);
   }
@@ -67,6 +72,10 @@ final class StageCache {
   /** Keeps the stages, unless they name files that were chosen after binding. */
   void keep(PlanRequest request, Bound bound, StageOutput root, QueryPlan plan) {
     long bytes = String.valueOf(bound.planJson()).length() * BYTES_PER_PLAN_CHARACTER;
+    for (var setting : request.settings().entrySet()) {
+      // A variable is in the key and in the stages' prelude.
+      bytes += 2L * Character.BYTES * (setting.getKey().length() + setting.getValue().length());
+    }
     for (Shadow table : bound.shadows()) {
       if (table.reading().snapshot() != null || !table.source().partitions().isEmpty()) {
         return;
@@ -76,7 +85,8 @@ final class StageCache {
       }
     }
     if (bytes <= BYTES_MAX / 4) {
-      plans.put(new Key(request, bound, root), new Kept(bound.tables(), plan, bytes));
+      plans.put(
+          new Key(request, bound, root), new Kept(bound.tables(), plan, bytes, System.nanoTime()));
     }
   }
 }
