@@ -116,16 +116,20 @@ sealed interface Handle {
                   + " bytes in a ticket")
           .toRuntimeException();
     }
-    // A job's ticket holds only its id, and the job knows its owner.
-    var login =
-        SchedulerGate.current()
-            .filter(_ -> this instanceof Rows || this instanceof Prepared)
-            .orElse(null);
+    var login = SchedulerGate.current().filter(_ -> needsSeal()).orElse(null);
     return login == null
         ? ByteString.copyFrom(bytes.toByteArray())
         : SEALED.concat(
             ByteString.copyFrom(
                 login.tickets().seal(bytes.toByteArray(), login.identity().uniqueName())));
+  }
+
+  /**
+   * With a login, clients can neither read nor make the contents of a handle. A job's ticket holds
+   * only its id, and the job knows its owner.
+   */
+  private boolean needsSeal() {
+    return !(this instanceof Job) && SchedulerGate.current().isPresent();
   }
 
   private static byte[] unsealed(ByteString handle) {
@@ -167,7 +171,9 @@ sealed interface Handle {
     try (InflaterInputStream json =
         new InflaterInputStream(new ByteArrayInputStream(unsealed(handle)))) {
       @Nullable Handle found = Json.MAPPER.readValue(json, Handle.class);
-      if (type.isInstance(found)) {
+      if (found != null
+          && type.isInstance(found)
+          && (handle.startsWith(SEALED) || !found.needsSeal())) {
         return type.cast(found);
       }
       throw foreign();

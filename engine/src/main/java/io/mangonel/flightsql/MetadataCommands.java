@@ -297,14 +297,15 @@ final class MetadataCommands {
 
   /** SQL's LIKE, with a backslash as escape. Names do not know case. */
   static Predicate<String> like(String pattern) {
-    StringBuilder regex = new StringBuilder();
+    // Each part between two % keeps its first match. Backtracking would take exponential time.
+    StringBuilder regex = new StringBuilder("(?>");
     for (int i = 0; i < pattern.length(); i++) {
       char c = pattern.charAt(i);
       if (c == '\\' && i + 1 < pattern.length()) {
         i++;
         regex.append(Pattern.quote(String.valueOf(pattern.charAt(i))));
       } else if (c == '%') {
-        regex.append(".*");
+        regex.append(")(?>.*?");
       } else if (c == '_') {
         regex.append('.');
       } else {
@@ -313,7 +314,7 @@ final class MetadataCommands {
     }
     Pattern compiled =
         Pattern.compile(
-            regex.toString(), Pattern.CASE_INSENSITIVE | Pattern.UNICODE_CASE | Pattern.DOTALL);
+            regex + "\\z)", Pattern.CASE_INSENSITIVE | Pattern.UNICODE_CASE | Pattern.DOTALL);
     return name -> compiled.matcher(name).matches();
   }
 

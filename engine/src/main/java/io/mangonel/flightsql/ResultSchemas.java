@@ -58,6 +58,11 @@ final class ResultSchemas implements AutoCloseable {
       connection = DriverManager.getConnection("jdbc:duckdb:").unwrap(DuckDBConnection.class);
       try (Statement statement = connection.createStatement()) {
         statement.execute("SET threads = 1");
+        // Without a login, a client can write any text into the types of a handle.
+        statement.execute("SET autoinstall_known_extensions = false");
+        statement.execute("SET autoload_known_extensions = false");
+        statement.execute("SET temp_directory = ''");
+        statement.execute("SET enable_external_access = false");
       }
     } catch (SQLException e) {
       throw new IllegalStateException("cannot open the DuckDB that knows Arrow types", e);

@@ -3,6 +3,8 @@ package io.mangonel.flightsql;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.channels.Channels;
 import java.util.Base64;
 import org.apache.arrow.flight.CallStatus;
@@ -44,6 +46,13 @@ final class SchemaBytes {
 
   /** Refuses what is no schema as the client's error. */
   static Schema decode(byte[] bytes) {
+    // A message starts with a marker and its length, which Arrow allocates before it reads on.
+    ByteBuffer start = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
+    if (bytes.length < 2 * Integer.BYTES
+        || start.getInt() != MessageSerializer.IPC_CONTINUATION_TOKEN
+        || Integer.toUnsignedLong(start.getInt()) > bytes.length) {
+      throw Handle.foreign();
+    }
     try {
       return MessageSerializer.deserializeSchema(
           new ReadChannel(Channels.newChannel(new ByteArrayInputStream(bytes))));

@@ -87,12 +87,17 @@ final class PostgresQuestions implements AutoCloseable {
                   () -> {}),
               question ->
                   CatalogDatabase.bounded(
-                      new PlanningConnection(question.getConnection()),
+                      timed(new PlanningConnection(question.getConnection()), context),
                       PgDialect.translate(tokens, surroundings, true).edits().edited()));
     } catch (PgException e) {
       return Optional.of(
           new StatementBinder.Rows(List.of(), List.of(), new Binding.Invalid(e.text(), null)));
     }
+  }
+
+  private static PlanningConnection timed(PlanningConnection connection, StatementContext context) {
+    connection.limitTime(context.settings());
+    return connection;
   }
 
   private List<PgColumn> columns(String sql, StatementContext context) {

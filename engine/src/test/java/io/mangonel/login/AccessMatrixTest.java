@@ -46,6 +46,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import java.util.zip.DeflaterInputStream;
 import org.apache.arrow.flight.FlightClient;
 import org.apache.arrow.flight.FlightDescriptor;
 import org.apache.arrow.flight.FlightGrpcUtils;
@@ -55,6 +56,7 @@ import org.apache.arrow.flight.impl.Flight;
 import org.apache.arrow.flight.impl.FlightServiceGrpc;
 import org.apache.arrow.flight.sql.FlightSqlClient;
 import org.apache.arrow.flight.sql.impl.FlightSql;
+import org.apache.arrow.flight.sql.impl.FlightSql.CommandPreparedStatementQuery;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.RootAllocator;
 import org.jspecify.annotations.Nullable;
@@ -423,6 +425,20 @@ class AccessMatrixTest {
         var prepared = ada.prepare("SELECT 1")) {
       FlightDescriptor command = prepared.execute().getDescriptor();
       assertThatThrownBy(() -> bob.getInfo(command)).hasMessageContaining("another user");
+    }
+  }
+
+  @Test
+  void aHandleThatAClientMadeIsRefused() throws Exception {
+    String json = "{'kind':'prepared','sql':'SELECT 1','session':'','types':[],'values':[]}";
+    ByteString handle =
+        ByteString.readFrom(
+            new DeflaterInputStream(ByteString.copyFromUtf8(json.replace('\'', '"')).newInput()));
+    var query = CommandPreparedStatementQuery.newBuilder().setPreparedStatementHandle(handle);
+    var command = FlightDescriptor.command(Any.pack(query.build()).toByteArray());
+    try (var memory = new RootAllocator();
+        FlightClient bob = flight(memory, 0, "bob")) {
+      assertThatThrownBy(() -> bob.getInfo(command)).hasMessageContaining("not made by Mangonel");
     }
   }
 

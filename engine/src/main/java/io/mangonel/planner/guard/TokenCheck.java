@@ -13,7 +13,18 @@ import java.util.stream.Stream;
 final class TokenCheck {
   private static final String OPERATORS = "+-*/<>=~!@#%^&|`?:";
   private static final List<String> TYPES =
-      List.of("DECIMAL", "NUMERIC", "VARCHAR", "STRUCT", "MAP", "ENUM", "AS");
+      List.of(
+          "DECIMAL",
+          "NUMERIC",
+          "VARCHAR",
+          "STRUCT",
+          "MAP",
+          "ENUM",
+          "UNION",
+          "CHAR",
+          "TIMESTAMP",
+          "CAST",
+          "AS");
 
   private TokenCheck() {}
 
