@@ -110,6 +110,20 @@ class PgColumnsTest {
   }
 
   @Test
+  void columnsComeBackWithTheGrantOfTheirPath() throws Exception {
+    Path file = Files.writeString(cluster.data.resolve("lent.csv"), "a\n1\n");
+    String right = " READ ON PATH '" + cluster.data + "' ";
+    as("analyst", "GRANT" + right + "TO ann");
+    as("ann", "CREATE VIEW lent AS FROM '" + file + "'; GRANT SELECT ON lent TO bob");
+    as("analyst", "REVOKE" + right + "FROM ann");
+    assertThat(as("bob", columnsOf("lent").replace("%", ""))).isEmpty();
+    as("analyst", "GRANT" + right + "TO ann");
+    await()
+        .atMost(Duration.ofSeconds(45)) // After a minute, every entry is read again anyway.
+        .untilAsserted(() -> assertThat(as("bob", columnsOf("lent"))).containsExactly("a"));
+  }
+
+  @Test
   void columnsThatDependOnTheUserAreNotShared() throws Exception {
     as(
         "analyst",

@@ -7,6 +7,7 @@ import io.mangonel.planner.names.Definitions;
 import io.mangonel.planner.source.DataDirectories;
 import io.mangonel.rights.Access;
 import io.mangonel.rights.Privileges;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -16,9 +17,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +36,8 @@ public final class ViewColumns {
   private static final Logger LOG = LoggerFactory.getLogger(ViewColumns.class);
   private static final long COLUMNS_MAX = 1_000_000;
   private static final long FRESH_NS = TimeUnit.MINUTES.toNanos(1);
+
+  private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(1);
 
   /** How long a question spends on columns that it could also leave to the background. */
   private static final long REFRESH_NS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -51,11 +56,38 @@ public final class ViewColumns {
   /** The columns that a view had with this fingerprint and stamp of its {@link ViewBasis}. */
   public record Known(String fingerprint, long stamp, List<PgColumn> columns) {}
 
-  private record Found(Known known, long atNs) {
-    boolean isOld() {
-      return System.nanoTime() - atNs > FRESH_NS;
+  /**
+   * @param failure is null unless the view is broken, and so has no columns
+   */
+  private record Found(Known known, long atNs, @Nullable Failure failure) {
+    boolean isOld(long nowNs) {
+      return nowNs - atNs > FRESH_NS;
+    }
+
+    /** Whether a question can afford to try a broken view again. */
+    boolean isQuickToRetry(long nowNs) {
+      return failure != null && failure.tookNs < REFRESH_NS && nowNs - atNs >= RETRY_NS;
+    }
+
+    /** The background pauses for as long as the view has been broken, so its pauses double. */
+    long untilRetryNs(long nowNs) {
+      return failure == null
+          ? Long.MAX_VALUE
+          : Math.max(RETRY_NS, atNs - failure.sinceNs) - (nowNs - atNs);
+    }
+
+    Known lastGood() {
+      return failure == null ? known : failure.before;
     }
   }
+
+  /**
+   * A series of failed readings. Its cause may pass without a change of the view or its files.
+   *
+   * @param tookNs how long the last of them took
+   * @param before has no columns if the view was never read
+   */
+  private record Failure(long sinceNs, long tookNs, Known before) {}
 
   /**
    * @param reader the user with their rights, or empty for the shared entry
@@ -88,17 +120,29 @@ public final class ViewColumns {
 
   private final ViewBases bases;
   private final Runnable onChange;
-  private final Cache<Key, Found> entries =
-      CacheBuilder.newBuilder()
-          .maximumWeight(COLUMNS_MAX)
-          .<Key, Found>weigher((_, value) -> value.known.columns.size() + 20)
-          .build();
+  private final LongSupplier clockNs;
+  private final Cache<Key, Found> entries;
   private final AtomicBoolean refreshing = new AtomicBoolean();
+
+  /** The present views that {@link #findMissing} has found, even if they were evicted later. */
+  private final Set<Key> foundAhead = ConcurrentHashMap.newKeySet();
 
   /**
    * @param onChange is called when a shared entry has changed
    */
   public ViewColumns(DataDirectories directories, Runnable onChange) {
+    this(directories, onChange, COLUMNS_MAX, System::nanoTime);
+  }
+
+  ViewColumns(
+      DataDirectories directories, Runnable onChange, long columnsMax, LongSupplier clockNs) {
+    this.clockNs = clockNs;
+    this.entries =
+        CacheBuilder.newBuilder()
+            .concurrencyLevel(1) // Several segments would each evict at their share of the limit.
+            .maximumWeight(columnsMax)
+            .<Key, Found>weigher((_, value) -> value.lastGood().columns.size() + 20)
+            .build();
     this.bases = new ViewBases(directories);
     this.onChange = onChange;
   }
@@ -117,18 +161,22 @@ public final class ViewColumns {
             .filter(view -> view.name().length() > 1)
             .noneMatch(named);
     long leftNs = REFRESH_NS;
+    long retriesLeftNs = REFRESH_NS;
     // The background goes forwards, so that the two do not find the same columns.
     for (Use use : uses.reversed()) {
       asker.check().run();
       Found found = entries.getIfPresent(use.key);
-      long startNs = System.nanoTime();
+      long startNs = clockNs.getAsLong();
       if (found == null
           || ((aboutAll || leftNs > 0) && hasChanged(use, found))
-          || (leftNs > 0 && found.isOld() && !refreshing.get())
+          || (leftNs > 0 && found.isOld(startNs) && !refreshing.get())
           || (named.test(use.basis.view())
               && !use.visible(found).equals(asker.finder().asUser().apply(use.query())))) {
         found = find(use);
-        leftNs -= System.nanoTime() - startNs;
+        leftNs -= clockNs.getAsLong() - startNs;
+      } else if (retriesLeftNs > 0 && found.isQuickToRetry(startNs)) {
+        found = find(use);
+        retriesLeftNs -= clockNs.getAsLong() - startNs;
       }
       columns.putFirst(use.basis.view(), use.visible(found));
     }
@@ -155,7 +203,9 @@ public final class ViewColumns {
             try {
               for (Use use : uses(asker)) {
                 Found found = entries.getIfPresent(use.key);
-                if (found == null || (old && found.isOld())) {
+                long nowNs = clockNs.getAsLong();
+                if (found == null
+                    || (old && (found.isOld(nowNs) || found.untilRetryNs(nowNs) <= 0))) {
                   tryToFind(use);
                 }
               }
@@ -166,16 +216,48 @@ public final class ViewColumns {
     }
   }
 
-  /** Finds the missing shared entries, except for those with these fingerprints. */
+  /**
+   * Finds the missing shared entries, except for those with these fingerprints. It finds each only
+   * once, because in a full cache one would evict the next without end.
+   */
   public void findMissing(PgCatalog.Asker admin, Set<String> except) {
-    for (Use use : uses(admin)) {
+    List<Use> uses = uses(admin);
+    foundAhead.retainAll(uses.stream().map(Use::key).collect(Collectors.toSet()));
+    for (Use use : uses) {
       admin.check().run();
       if (use.isShared()
           && !except.contains(use.key.fingerprint)
-          && entries.getIfPresent(use.key) == null) {
-        tryToFind(use);
+          && !foundAhead.contains(use.key)
+          && (entries.getIfPresent(use.key) != null || tryToFind(use))) {
+        foundAhead.add(use.key);
       }
     }
+  }
+
+  /**
+   * Reads the broken shared views whose pause is over.
+   *
+   * @param limit after this time it starts no further reading
+   * @return the nanoseconds until the next is due, or {@link Long#MAX_VALUE} if none is broken
+   */
+  public long retryBroken(PgCatalog.Asker admin, Duration limit) {
+    long startNs = clockNs.getAsLong();
+    long nextNs = Long.MAX_VALUE;
+    for (Use use : uses(admin)) {
+      admin.check().run();
+      if (use.isShared()) {
+        if (untilRetryNs(use) <= 0 && clockNs.getAsLong() - startNs < limit.toNanos()) {
+          tryToFind(use);
+        }
+        nextNs = Math.min(nextNs, untilRetryNs(use));
+      }
+    }
+    return nextNs;
+  }
+
+  private long untilRetryNs(Use use) {
+    Found found = entries.getIfPresent(use.key);
+    return found == null ? Long.MAX_VALUE : found.untilRetryNs(clockNs.getAsLong());
   }
 
   /** Returns the fingerprints of the views whose columns are unknown. */
@@ -186,13 +268,13 @@ public final class ViewColumns {
         .collect(Collectors.toUnmodifiableSet());
   }
 
-  /** Returns the shared entries of the views that are not broken, by the views' names. */
+  /** Returns the last shared entries that had columns, by the views' names. */
   public Map<String, Known> shared(PgCatalog.Asker admin) {
     var shared = new HashMap<String, Known>();
     for (Use use : uses(admin)) {
       Found found = entries.getIfPresent(use.key);
-      if (use.isShared() && found != null && !found.known.columns.isEmpty()) {
-        shared.put(use.basis.name(), found.known);
+      if (use.isShared() && found != null && !found.lastGood().columns.isEmpty()) {
+        shared.put(use.basis.name(), found.lastGood());
       }
     }
     return shared;
@@ -204,7 +286,7 @@ public final class ViewColumns {
       Known known = stored.get(use.basis.name());
       if (known != null && use.isShared() && known.fingerprint.equals(use.key.fingerprint)) {
         long ageNs = use.basis.changesUnseen() ? FRESH_NS : 0;
-        entries.asMap().putIfAbsent(use.key, new Found(known, System.nanoTime() - ageNs));
+        entries.asMap().putIfAbsent(use.key, new Found(known, clockNs.getAsLong() - ageNs, null));
       }
     }
   }
@@ -218,20 +300,40 @@ public final class ViewColumns {
     return found.known.stamp != use.basis.stamp();
   }
 
-  private void tryToFind(Use use) {
+  private boolean tryToFind(Use use) {
     try {
       find(use);
+      return true;
     } catch (RuntimeException e) {
       LOG.debug("the columns of {} are left to the next question", use.basis.name(), e);
+      // For a broken view, this attempt also starts the next pause.
+      entries
+          .asMap()
+          .computeIfPresent(
+              use.key,
+              (_, found) ->
+                  found.failure == null
+                      ? found
+                      : new Found(found.known, clockNs.getAsLong(), found.failure));
+      return false;
     }
   }
 
   private Found find(Use use) {
+    long startNs = clockNs.getAsLong();
     long stamp = use.basis.stamp(); // It comes first, so that a change during the reading is seen.
-    var fresh =
-        new Found(
-            new Known(use.key.fingerprint, stamp, use.finder.apply(use.query())),
-            System.nanoTime());
+    var known = new Known(use.key.fingerprint, stamp, use.finder.apply(use.query()));
+    long nowNs = clockNs.getAsLong();
+    Failure failure = null;
+    if (known.columns.isEmpty()) {
+      Found last = entries.getIfPresent(use.key);
+      failure =
+          new Failure(
+              last == null || last.failure == null ? nowNs : last.failure.sinceNs,
+              nowNs - startNs,
+              last == null ? known : last.lastGood());
+    }
+    var fresh = new Found(known, nowNs, failure);
     Found before = entries.asMap().put(use.key, fresh);
     if (use.isShared() && (before == null || !before.known.equals(fresh.known))) {
       onChange.run();

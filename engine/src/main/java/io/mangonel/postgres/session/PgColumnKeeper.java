@@ -50,6 +50,7 @@ public final class PgColumnKeeper implements AutoCloseable {
   private static final Duration PAUSE = Duration.ofMillis(100);
   private static final Duration CATCH_UP_MAX = Duration.ofSeconds(1);
   private static final Duration RETRY_PAUSE = Duration.ofSeconds(5);
+  private static final Duration RETRIES_MAX = Duration.ofSeconds(1);
   private static final Duration CLOSE_WAIT = Duration.ofSeconds(2);
   private static final String FIRST_QUESTION = "SELECT * FROM information_schema.columns LIMIT 1";
 
@@ -163,7 +164,8 @@ public final class PgColumnKeeper implements AutoCloseable {
         stored.save(columns.shared(asker));
         warmUp(asker);
       }
-      changes.acquireUninterruptibly();
+      long retryNs = columns.retryBroken(asker, RETRIES_MAX);
+      var _ = Uninterruptibles.tryAcquireUninterruptibly(changes, Duration.ofNanos(retryNs));
       changes.drainPermits();
     }
   }

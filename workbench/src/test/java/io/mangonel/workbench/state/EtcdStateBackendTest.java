@@ -10,8 +10,12 @@ import static org.junit.jupiter.api.Assumptions.abort;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.options.CompactOption;
+import io.mangonel.catalog.StoredColumns;
 import io.mangonel.cli.demo.LocalEtcd;
 import io.mangonel.core.Bytes;
+import io.mangonel.planner.postgres.PgColumn;
+import io.mangonel.planner.postgres.PgType;
+import io.mangonel.planner.postgres.ViewColumns.Known;
 import io.mangonel.state.StateBackend;
 import io.mangonel.state.StateBackend.Change;
 import io.mangonel.state.StateBackend.CommitOutcome;
@@ -24,7 +28,9 @@ import io.mangonel.state.etcd.EtcdStateBackend;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -92,6 +98,25 @@ class EtcdStateBackendTest implements StateBackendContract, ScanContract {
         .pollDelay(Duration.ofMillis(ms))
         .atMost(Duration.ofMillis(ms).plus(BOUND))
         .until(() -> true);
+  }
+
+  @Test
+  void theLargestStoredColumnsFitIntoCommitsAndScans() {
+    var known = new Known("f", 1, List.of(new PgColumn("c".repeat(32_700), PgType.TEXT)));
+    var views = new HashMap<String, Known>();
+    IntStream.range(0, 150).forEach(i -> views.put("表".repeat(997) + i, known));
+    try (StateBackend store = open()) {
+      var writer = new StoredColumns(store, "engine");
+      for (Map<String, Known> wanted : List.of(views, Map.<String, Known>of())) {
+        await()
+            .atMost(BOUND)
+            .until(
+                () -> {
+                  writer.save(wanted); // A commit that takes too long is left to the next call.
+                  return new StoredColumns(store, "engine").load().equals(wanted);
+                });
+      }
+    }
   }
 
   @Test
