@@ -117,7 +117,10 @@ public final class Sampling {
       if (columns != null && table.reading().snapshot() != null) {
         return here.opener.get().shadows.sample(table, columns, relation, retired);
       }
-      return columns == null ? table : here.tables.sample(table, columns, retired);
+      // Joins that are ordered without estimates can take hundreds of times as long.
+      return columns == null
+          ? table
+          : here.tables.sample(table, columns, relation.joins() > 1, retired);
     } catch (TableException | SQLException failed) {
       // What matters beyond the estimates fails again in a later step, which reports it.
       return table;

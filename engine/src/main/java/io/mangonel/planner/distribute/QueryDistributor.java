@@ -58,14 +58,15 @@ public final class QueryDistributor {
   }
 
   /**
-   * Returns false if the statement is one task whatever its samples show. That task orders its own
-   * joins.
+   * Returns false if the statement is one task whatever its samples show, and has no joins to
+   * order. A task's DuckDB does not undo every bad order.
    */
   public static boolean needsSamples(DistributeRequest request) {
     // The files of a snapshot are listed later, so its size is not certain.
     boolean unlisted =
         request.tables().sources().values().stream().anyMatch(table -> table.files().isEmpty());
     return unlisted
+        || request.relation().joins() > 1
         || request.joinMode() != JoinMode.AUTO
         || scanMs(request) >= request.oneStageBelowMs() * ESTIMATED_FROM_SHARE
         || tasksToFetch(request) > 1

@@ -306,4 +306,9 @@ public sealed interface Relation {
   default Relation source() {
     return this instanceof Filter || this instanceof Project ? inputs().getFirst().source() : this;
   }
+
+  /** Returns the number of joins in it. */
+  default int joins() {
+    return (this instanceof Join ? 1 : 0) + inputs().stream().mapToInt(Relation::joins).sum();
+  }
 }

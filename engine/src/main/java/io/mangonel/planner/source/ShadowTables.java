@@ -241,14 +241,19 @@ public final class ShadowTables {
   /**
    * Replaces a table by one that has a sample of these columns, too.
    *
+   * @param urgent whether it is taken even while another statement samples the same files
    * @return the new table, which the statement may use even if the files have changed again; else
    *     {@code old}
    */
-  public Shadow sample(Shadow old, Set<String> columns, List<String> retired) throws SQLException {
+  public Shadow sample(Shadow old, Set<String> columns, boolean urgent, List<String> retired)
+      throws SQLException {
     String table = old.source.name();
     if ((old.tried != null && old.tried.containsAll(columns))
-        || old.failed.stream().anyMatch(columns::containsAll)
-        || !sampling.add(old.call)) {
+        || old.failed.stream().anyMatch(columns::containsAll)) {
+      return old;
+    }
+    boolean first = sampling.add(old.call);
+    if (!first && !urgent) {
       return old;
     }
     try (PlanningConnection builder = database.connect();
@@ -260,7 +265,9 @@ public final class ShadowTables {
       LOG.debug("{} is planned without a sample: {}", table, e.getMessage());
       return old;
     } finally {
-      sampling.remove(old.call);
+      if (first) {
+        sampling.remove(old.call);
+      }
     }
   }
 
