@@ -7,36 +7,25 @@ import io.mangonel.core.record.JobRequest;
 import io.mangonel.planner.PlanRequest;
 import io.mangonel.planner.PlanResult;
 import io.mangonel.planner.Planner;
-import io.mangonel.planner.database.PlannerLimits;
 import io.mangonel.planner.database.SessionSettings;
 import io.mangonel.planner.guard.StatementGuard;
 import io.mangonel.planner.guard.StatementReads;
 import io.mangonel.planner.names.Definition;
 import io.mangonel.planner.names.Definitions;
-import io.mangonel.planner.stage.EngineSettings;
 import io.mangonel.planner.stage.PlanCompression;
 import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.stage.StagePlanCodec;
 import io.mangonel.planner.stage.WriteTarget;
-import io.mangonel.planner.text.Confidential;
 import io.mangonel.rights.Access;
-import io.mangonel.rights.Asker;
 import io.mangonel.scheduler.insight.SchedulerMetrics;
 import io.mangonel.scheduler.limits.ShellLimits;
 import io.mangonel.scheduler.loop.EventQueue;
 import io.mangonel.state.StateException;
-import io.mangonel.wire.Waits;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -57,10 +46,8 @@ public final class Planning implements AutoCloseable {
   private final SchedulerMetrics metrics;
   private final BooleanSupplier parted;
   private final BooleanSupplier mixed;
-  private final ThreadPoolExecutor threads;
-  private final PlanningTurns turns = new PlanningTurns();
+  private final PlannerThreads threads = new PlannerThreads(ShellLimits.PLANNING_DEADLINE_MS);
   private volatile @Nullable Seen seen;
-  private int slowStatements;
 
   /** The outcome of planning. */
   public sealed interface Outcome {
@@ -115,18 +102,6 @@ public final class Planning implements AutoCloseable {
     this.statements = statements;
     this.jobs = jobs;
     this.events = events;
-    this.threads =
-        new ThreadPoolExecutor(
-            ShellLimits.PLANNERS,
-            ShellLimits.PLANNERS,
-            0,
-            TimeUnit.MILLISECONDS,
-            new ArrayBlockingQueue<>(ShellLimits.PLANNING_QUEUE_MAX),
-            Thread.ofPlatform()
-                .name("planner-", 0)
-                .daemon()
-                .stackSize(EngineSettings.STACK_BYTES)
-                .factory());
   }
 
   private record Seen(ClusterSize size, long atNs) {}
@@ -185,12 +160,12 @@ public final class Planning implements AutoCloseable {
 
   /** Finds what a query reads. The result is empty if that cannot be told. */
   public CompletableFuture<Optional<StatementReads>> reads(StatementGuard.Asked query) {
-    return CompletableFuture.supplyAsync(() -> planner.reads(query), threads);
+    return threads.start(() -> planner.reads(query));
   }
 
   /** Statements that wait for a planner. */
   public int waiting() {
-    return threads.getQueue().size();
+    return threads.waiting();
   }
 
   /** Encodes a plan in the smallest form that all schedulers can read. */
@@ -203,7 +178,10 @@ public final class Planning implements AutoCloseable {
 
   private Outcome measured(Statement statement, ClusterSize size) {
     PlanRequest planRequest = planRequest(statement, size);
-    return inTurn(planRequest, () -> new Outcome.Planned(forAllVersions(planRequest)));
+    return threads.run(
+        planRequest.access().asker(),
+        planRequest.sql(),
+        () -> new Outcome.Planned(forAllVersions(planRequest)));
   }
 
   /** While a server of an older version is alive, files are read as that version reads them. */
@@ -231,8 +209,10 @@ public final class Planning implements AutoCloseable {
    */
   public Outcome parameterTypes(Statement statement) {
     PlanRequest planRequest = planRequest(statement, new ClusterSize(1, 1));
-    return inTurn(
-        planRequest, () -> new Outcome.ParameterTypes(planner.parameterTypes(planRequest)));
+    return threads.run(
+        planRequest.access().asker(),
+        planRequest.sql(),
+        () -> new Outcome.ParameterTypes(planner.parameterTypes(planRequest)));
   }
 
   private PlanRequest planRequest(Statement statement, ClusterSize size) {
@@ -250,87 +230,6 @@ public final class Planning implements AutoCloseable {
         request.submittedAtMs(),
         parted.getAsBoolean(),
         statement.access());
-  }
-
-  private Outcome inTurn(PlanRequest request, Supplier<Outcome> step) {
-    Asker user = request.access().asker();
-    if (user.standing() != Asker.Standing.RESTRICTED) {
-      return onPlannerThread(request.sql(), step);
-    }
-    try {
-      if (!turns.begin(user.name(), ShellLimits.PLANNING_DEADLINE_MS)) {
-        return new Outcome.Overloaded(
-            "too many of your statements wait to be planned; try again later");
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return new Outcome.Overloaded("the scheduler is shutting down");
-    }
-    try {
-      return onPlannerThread(request.sql(), step);
-    } finally {
-      turns.end(user.name());
-    }
-  }
-
-  private Outcome onPlannerThread(String sql, Supplier<Outcome> step) {
-    CompletableFuture<Outcome> result;
-    var started = new AtomicBoolean();
-    try {
-      result =
-          CompletableFuture.supplyAsync(
-              () -> {
-                started.set(true);
-                return step.get();
-              },
-              threads);
-    } catch (RejectedExecutionException e) {
-      return new Outcome.Overloaded("too many statements wait to be planned; try again later");
-    }
-    try {
-      return await(result, started);
-    } catch (TimeoutException e) {
-      result.cancel(false);
-      return new Outcome.Overloaded("planning took too long; try again later");
-    } catch (InterruptedException e) {
-      result.cancel(false);
-      Thread.currentThread().interrupt();
-      return new Outcome.Overloaded("the scheduler is shutting down");
-    } catch (ExecutionException e) {
-      throw new IllegalStateException(
-          "planning failed: " + Confidential.redacted(sql), e.getCause());
-    }
-  }
-
-  /**
-   * While a statement is slow, as one is that waits for a store, another thread takes its place.
-   */
-  private Outcome await(CompletableFuture<Outcome> result, AtomicBoolean started)
-      throws InterruptedException, ExecutionException, TimeoutException {
-    long leftMs = ShellLimits.PLANNING_DEADLINE_MS;
-    boolean slow = false;
-    while (!slow && leftMs > ShellLimits.PLANNING_SLOW_MS) {
-      slow = started.get();
-      try {
-        return Waits.get(result, ShellLimits.PLANNING_SLOW_MS);
-      } catch (TimeoutException notYet) {
-        leftMs -= ShellLimits.PLANNING_SLOW_MS;
-      }
-    }
-    countSlow(1);
-    try {
-      return Waits.get(result, leftMs);
-    } finally {
-      countSlow(-1);
-    }
-  }
-
-  private synchronized void countSlow(int change) {
-    slowStatements += change;
-    int size = ShellLimits.PLANNERS + Math.min(slowStatements, PlannerLimits.SLOW_STATEMENTS_MAX);
-    threads.setMaximumPoolSize(Math.max(size, threads.getCorePoolSize()));
-    threads.setCorePoolSize(size);
-    threads.setMaximumPoolSize(size);
   }
 
   /** Answers the effect with an event. A job that was just submitted has its plan already. */
@@ -410,12 +309,6 @@ public final class Planning implements AutoCloseable {
 
   @Override
   public void close() {
-    threads.shutdownNow();
-    try {
-      // Native code does not hear the interrupt: the planner must not be closed under it.
-      var _ = threads.awaitTermination(ShellLimits.CLOSE_GRACE_MS, TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    threads.close();
   }
 }
