@@ -77,7 +77,7 @@ public final class QueryDistributor {
   private static Optional<QueryPlan> forItsOperators(DistributeRequest request, int tasks) {
     if (tasks == 1
         || scanMs(request) < request.oneStageBelowMs() * ESTIMATED_FROM_SHARE
-        || !buildsTables(request.relation())) {
+        || !request.relation().joinsOrGroups()) {
       return Optional.empty();
     }
     try {
@@ -87,12 +87,6 @@ public final class QueryDistributor {
     } catch (Undistributable onlyInOneStage) {
       return Optional.empty();
     }
-  }
-
-  private static boolean buildsTables(Relation relation) {
-    return relation instanceof Relation.Join
-        || (relation instanceof Relation.Aggregate aggregate && !aggregate.groups().isEmpty())
-        || relation.inputs().stream().anyMatch(QueryDistributor::buildsTables);
   }
 
   private static boolean isWorthwhile(

@@ -311,4 +311,11 @@ public sealed interface Relation {
   default int joins() {
     return (this instanceof Join ? 1 : 0) + inputs().stream().mapToInt(Relation::joins).sum();
   }
+
+  /** Returns whether it has a join, or an aggregate with groups. */
+  default boolean joinsOrGroups() {
+    return this instanceof Join
+        || (this instanceof Aggregate aggregate && !aggregate.groups().isEmpty())
+        || inputs().stream().anyMatch(Relation::joinsOrGroups);
+  }
 }

@@ -164,7 +164,7 @@ public final class SnapshotShadows {
    * Returns the columns whose ranges matter for estimates. Manifests are read faster without any.
    */
   private static List<TableField> ranged(Shadow shadow, @Nullable Relation statement) {
-    if (statement == null || !joinsOrGroups(statement)) {
+    if (statement == null || !statement.joinsOrGroups()) {
       return List.of();
     }
     Set<String> read = new HashSet<>();
@@ -176,12 +176,6 @@ public final class SnapshotShadows {
     return snapshot(shadow).fields().stream()
         .filter(field -> read.contains(field.name()) && ValueRanges.isCountable(field))
         .toList();
-  }
-
-  private static boolean joinsOrGroups(Relation relation) {
-    return relation instanceof Relation.Join
-        || (relation instanceof Relation.Aggregate aggregate && !aggregate.groups().isEmpty())
-        || relation.inputs().stream().anyMatch(SnapshotShadows::joinsOrGroups);
   }
 
   private Listing listing(Shadow shadow, @Nullable Relation statement) {
