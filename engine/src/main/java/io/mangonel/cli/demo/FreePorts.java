@@ -9,7 +9,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Ports are chosen before the processes start, so that all can start at once. */
-final class FreePorts {
+public final class FreePorts {
   static final String LOOPBACK = "127.0.0.1";
 
   /**
@@ -24,6 +24,11 @@ final class FreePorts {
       new AtomicInteger(ThreadLocalRandom.current().nextInt(COUNT));
 
   private FreePorts() {}
+
+  /** Returns a free port, and another one at each call. */
+  public static int next() {
+    return claim("", 0);
+  }
 
   /**
    * The port itself, or a free one for 0, each time another; refuses one in use.

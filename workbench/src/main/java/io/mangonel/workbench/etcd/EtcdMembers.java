@@ -1,9 +1,8 @@
 package io.mangonel.workbench.etcd;
 
+import io.mangonel.cli.demo.FreePorts;
 import io.mangonel.cli.demo.LocalEtcd;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -82,18 +81,8 @@ public final class EtcdMembers implements AutoCloseable {
     return named.isEmpty() ? LocalEtcd.executable() : Optional.of(Path.of(named));
   }
 
-  private static List<Integer> freePorts(int count) throws IOException {
-    List<ServerSocket> open = new ArrayList<>();
-    try {
-      for (int i = 0; i < count; i++) {
-        open.add(new ServerSocket(0, 1, InetAddress.ofLiteral(HOST)));
-      }
-      return open.stream().map(ServerSocket::getLocalPort).toList();
-    } finally {
-      for (ServerSocket socket : open) {
-        socket.close();
-      }
-    }
+  private static List<Integer> freePorts(int count) {
+    return IntStream.generate(FreePorts::next).limit(count).boxed().toList();
   }
 
   public int count() {

@@ -2,6 +2,9 @@ package io.mangonel.workbench.trouble;
 
 import static io.mangonel.state.Keyspace.ACTIVE_JOBS;
 import static io.mangonel.state.Keyspace.SCHEDULERS;
+import static io.mangonel.workbench.trouble.StoreAnswers.known;
+import static io.mangonel.workbench.trouble.StoreAnswers.renewed;
+import static io.mangonel.workbench.trouble.StoreAnswers.space;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -10,6 +13,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.options.GetOption;
+import io.mangonel.cli.demo.FreePorts;
 import io.mangonel.core.Bytes;
 import io.mangonel.state.StateBackend;
 import io.mangonel.state.StateBackend.Change;
@@ -23,8 +27,6 @@ import io.mangonel.state.etcd.EtcdAccess;
 import io.mangonel.state.etcd.EtcdStateBackend;
 import io.mangonel.workbench.etcd.EtcdMembers;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,7 +35,6 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,7 +48,12 @@ class EtcdSetupsTest {
   private static final Duration BOUND = Duration.ofSeconds(60);
   private static final String USER = "worker";
   private static final String PASSWORD = "s3cret";
-  private static final long TOKENS_MS = 3_500;
+  private static final int ROUNDS = 6;
+  private static final long LEASE_MS = 600_000;
+
+  /** At the usual cost, a login to an unoptimized etcd can take as long as a token lives. */
+  private static final String QUICK_LOGINS = "--bcrypt-cost=4";
+
   private static final long QUOTA_BYTES = 8L << 20;
 
   @TempDir private static Path shared;
@@ -71,11 +77,12 @@ class EtcdSetupsTest {
 
     List<String> options() throws IOException {
       return switch (this) {
-        case SIMPLE_OF_DEBIAN, SIMPLE -> List.of("--auth-token-ttl=1");
+        case SIMPLE_OF_DEBIAN, SIMPLE -> List.of(QUICK_LOGINS, "--auth-token-ttl=1");
         case JWT -> {
           Path secret =
               Files.writeString(shared.resolve("jwt"), "a secret of at least 32 bytes....");
-          yield List.of("--auth-token=jwt,sign-method=HS256,ttl=1s,priv-key=" + secret);
+          yield List.of(
+              QUICK_LOGINS, "--auth-token=jwt,sign-method=HS256,ttl=1s,priv-key=" + secret);
         }
       };
     }
@@ -117,6 +124,41 @@ class EtcdSetupsTest {
     return new Operation.PutLeased(SCHEDULERS, key, Bytes.of(new byte[1]), lease.id());
   }
 
+  /**
+   * Changes the roles, which outdates every JWT. etcd rounds a JWT's expiry down to a whole second,
+   * so a new token may have expired already. jetcd does not log in again for this call.
+   */
+  private static void addRole(EtcdMembers etcd) {
+    await()
+        .atMost(BOUND)
+        .ignoreExceptionsMatching(e -> e.toString().contains("invalid auth token"))
+        .until(
+            () -> {
+              try (Client root = root(etcd)) {
+                return EtcdUsers.done(root.getAuthClient().roleAdd(EtcdUsers.text("another")));
+              }
+            });
+  }
+
+  /**
+   * A watch whose token is refused begins again at the present, so it may miss the first writes.
+   */
+  private static void writeUntilHeard(
+      StateBackend store, List<Guard> fence, Operation write, Queue<Change> changes) {
+    await()
+        .atMost(BOUND)
+        .untilAsserted(
+            () -> {
+              assertThat(store.commit(fence, List.of(write)))
+                  .isInstanceOf(CommitOutcome.Done.class);
+              assertThat(changes)
+                  .anyMatch(
+                      change ->
+                          change instanceof Change.Put put
+                              && put.entry().key().equals(write.key()));
+            });
+  }
+
   @ParameterizedTest
   @EnumSource
   void aTokenThatEndsStopsNothing(Tokens tokens) throws Exception {
@@ -124,23 +166,21 @@ class EtcdSetupsTest {
     try (EtcdMembers etcd = start(tokens.executable(), 0, tokens.options());
         Client admin = admin(etcd)) {
       EtcdUsers.closeToOthers(admin, USER, PASSWORD);
-      try (StateBackend store = open(etcd, true);
-          Client root = root(etcd)) {
-        Lease lease = store.grantLease(5_000);
-        assertThat(store.commit(List.of(), List.of(put("me", lease))))
+      try (StateBackend store = open(etcd, true)) {
+        Lease lease = store.grantLease(LEASE_MS);
+        assertThat(known(() -> store.commit(List.of(), List.of(put("me", lease)))))
             .isInstanceOf(CommitOutcome.Done.class);
         long created = store.get(SCHEDULERS, "me").orElseThrow().createRevision();
         List<Guard> fence = List.of(new Guard.CreateRevision(SCHEDULERS, "me", created));
-        long untilNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TOKENS_MS);
-        for (int i = 0; System.nanoTime() < untilNs; i++) {
-          assertThat(lease.keepAlive()).isTrue();
+        for (int i = 0; i < ROUNDS; i++) {
+          assertThat(renewed(lease)).isTrue();
           if (i % 3 == 0) { // Each kind of call is now and then the first to show an old token.
-            assertThat(store.commit(fence, List.of(put("me", lease))))
+            assertThat(known(() -> store.commit(fence, List.of(put("me", lease)))))
                 .isInstanceOf(CommitOutcome.Done.class);
           }
-          if (i == 1) { // Which ends all tokens of users at once.
-            EtcdUsers.done(root.getAuthClient().roleAdd(EtcdUsers.text("another")));
-            assertThat(lease.keepAlive()).isTrue();
+          if (i == 1) {
+            addRole(etcd);
+            assertThat(renewed(lease)).isTrue();
           }
           if (i % 3 == 1) {
             store.watch(SCHEDULERS, "", changes::add).close();
@@ -148,11 +188,8 @@ class EtcdSetupsTest {
           await().pollDelay(Duration.ofMillis(600)).until(() -> true);
         }
         try (var _ = store.watch(SCHEDULERS, "", changes::add)) {
-          assertThat(store.commit(fence, List.of(put("you", lease))))
-              .isInstanceOf(CommitOutcome.Done.class);
-          await()
-              .atMost(BOUND)
-              .until(() -> changes.stream().anyMatch(Change.Put.class::isInstance));
+          writeUntilHeard(store, fence, put("you", lease), changes);
+          changes.clear();
           etcd.kill(0); // Simple tokens end with the process, and watches break.
           etcd.startAgain(0);
           await()
@@ -160,15 +197,8 @@ class EtcdSetupsTest {
               .ignoreExceptionsInstanceOf(StateException.class)
               .until(lease::keepAlive);
           await().atMost(BOUND).until(() -> changes.contains(new Change.Lost()));
-          changes.clear();
-          await()
-              .atMost(BOUND)
-              .until(
-                  () ->
-                      lease.keepAlive()
-                          && store.commit(fence, List.of(put("her", lease)))
-                              instanceof CommitOutcome.Done
-                          && changes.stream().anyMatch(Change.Put.class::isInstance));
+          writeUntilHeard(store, fence, put("her", lease), changes);
+          assertThat(renewed(lease)).isTrue();
         }
       }
     }
@@ -202,7 +232,9 @@ class EtcdSetupsTest {
   }
 
   private static List<String> told(ListAppender<ILoggingEvent> log) {
-    return List.copyOf(log.list).stream().map(ILoggingEvent::getFormattedMessage).toList();
+    synchronized (log) { // Other tests log through the same logger, which appends under this lock.
+      return log.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
+    }
   }
 
   @Test
@@ -211,14 +243,15 @@ class EtcdSetupsTest {
     log.start();
     var logger = (Logger) LoggerFactory.getLogger("io.mangonel.state.etcd");
     logger.addAppender(log);
-    try (EtcdMembers etcd = start(newer, 0, List.of());
+    try (EtcdMembers etcd = start(newer, 0, List.of(QUICK_LOGINS));
         Client admin = admin(etcd)) {
       EtcdUsers.closeToOthers(admin, USER, PASSWORD);
       try (StateBackend store = open(etcd, true);
           Client root = root(etcd)) {
-        assertThat(store.space().orElseThrow().quotaBytes()).isEqualTo(2L << 30);
+        assertThat(space(store).quotaBytes()).isEqualTo(2L << 30);
         long first =
-            ((CommitOutcome.Done) store.put(ACTIVE_JOBS, "a", Bytes.of(new byte[1]))).revision();
+            ((CommitOutcome.Done) known(() -> store.put(ACTIVE_JOBS, "a", Bytes.of(new byte[1]))))
+                .revision();
         for (int i = 0; i < 3; i++) {
           store.put(ACTIVE_JOBS, "a", Bytes.of(new byte[i]));
           store.compact();
@@ -259,41 +292,35 @@ class EtcdSetupsTest {
                   directory.resolve(executable.getFileName()),
                   new EtcdMembers.Setup(1, 0, "http", options));
           StateBackend store = open(etcd, false)) {
-        Space space = store.space().orElseThrow();
+        Space space = space(store);
         assertThat(space.quotaBytes()).isEqualTo(quotaBytes < 0 ? 0 : 2L << 30);
         assertThat(space.fileBytes()).isPositive();
         assertThat(space.takesNothing()).isFalse();
         store.reclaim();
-        assertThat(store.put(ACTIVE_JOBS, "a", Bytes.of(new byte[1])))
+        assertThat(known(() -> store.put(ACTIVE_JOBS, "a", Bytes.of(new byte[1]))))
             .isInstanceOf(CommitOutcome.Done.class);
       }
-    }
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
     }
   }
 
   /** Its metrics are at a port that nobody tells us. */
   @Test
   void aFullEtcdHealsWhereItsHttpHasAPortOfItsOwn() throws Exception {
-    var options = List.of("--listen-client-http-urls=http://127.0.0.1:" + freePort());
+    var options = List.of("--listen-client-http-urls=http://127.0.0.1:" + FreePorts.next());
     try (EtcdMembers etcd = start(newer, QUOTA_BYTES, options);
         StateBackend store = open(etcd, false)) {
-      assertThat(store.space().orElseThrow().quotaBytes()).isEqualTo(QUOTA_BYTES);
+      assertThat(space(store).quotaBytes()).isEqualTo(QUOTA_BYTES);
       List<CommitOutcome> outcomes = new ArrayList<>();
       do {
-        outcomes.add(store.put(ACTIVE_JOBS, "one", Bytes.of(new byte[1 << 20])));
-        assertThat(outcomes).hasSizeLessThan(20);
+        outcomes.add(known(() -> store.put(ACTIVE_JOBS, "one", Bytes.of(new byte[1 << 20]))));
+        assertThat(outcomes).hasSizeLessThan(100); // etcd measures its file with a delay.
       } while (outcomes.getLast() instanceof CommitOutcome.Done);
       assertThat(outcomes.getLast()).isInstanceOf(CommitOutcome.NoSpace.class);
-      await().atMost(BOUND).until(() -> store.space().orElseThrow().takesNothing());
+      await().atMost(BOUND).until(() -> space(store).takesNothing());
       store.reclaim();
-      assertThat(store.put(ACTIVE_JOBS, "one", Bytes.of(new byte[1])))
+      assertThat(known(() -> store.put(ACTIVE_JOBS, "one", Bytes.of(new byte[1]))))
           .isInstanceOf(CommitOutcome.Done.class);
-      assertThat(store.space().orElseThrow().takesNothing()).isFalse();
+      assertThat(space(store).takesNothing()).isFalse();
     }
   }
 }
