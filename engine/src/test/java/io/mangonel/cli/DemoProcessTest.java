@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.abort;
 
 import io.mangonel.cli.demo.LocalEtcd;
 import io.mangonel.objectstore.Minio;
+import io.mangonel.process.Build;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -137,10 +138,10 @@ class DemoProcessTest {
   private MangonelProcess demoWithPath(String path, String flag) throws IOException {
     List<String> command = new ArrayList<>(List.of("env", "PATH=" + path));
     command.addAll(
-        MangonelProcess.command(
-            List.of(),
-            "io.mangonel.cli.Main",
-            List.of("demo", flag, "--exit", "--port=0", "--http-port=0", "--dir=" + directory)));
+        Build.current()
+            .command(
+                List.of(
+                    "demo", flag, "--exit", "--port=0", "--http-port=0", "--dir=" + directory)));
     Path files = Files.createTempDirectory(directory, "process");
     started.add(MangonelProcess.startCommand(files, files, command));
     return started.getLast();

@@ -15,13 +15,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Isolated;
 
-/**
- * What a server writes down, and what it leaves in the temporary directory when it is killed. It
- * moves the temporary directory of this JVM, so it runs alone.
- */
-@Isolated
+/** What a server writes down, and what it leaves in the temporary directory when it is killed. */
 class LogFilesTest {
   private static final Duration START_MAX = Duration.ofSeconds(60);
   private static final String SECRET = "my-secret-value";
@@ -51,14 +46,10 @@ class LogFilesTest {
             "json",
             "--config",
             "none");
-    String before = System.setProperty("java.io.tmpdir", temporary.toString());
-    MangonelProcess started;
-    try {
-      started = MangonelProcess.start(directory, directory, arguments);
-    } finally {
-      System.setProperty("java.io.tmpdir", String.valueOf(before));
-    }
-    try (MangonelProcess server = started) {
+    // Unlike a prepared build, this command unpacks the native libraries.
+    List<String> command = MangonelProcess.command(List.of(), "io.mangonel.cli.Main", arguments);
+    command.add(command.indexOf("-cp"), "-Djava.io.tmpdir=" + temporary);
+    try (MangonelProcess server = MangonelProcess.startCommand(directory, directory, command)) {
       await().atMost(START_MAX).until(() -> server.output().contains("ready"));
       Matcher ready = Pattern.compile("grpc://(\\S+)").matcher(server.output());
       assertThat(ready.find()).isTrue();

@@ -1,6 +1,7 @@
 package io.mangonel.cli;
 
 import io.mangonel.objectstore.TestBucket;
+import io.mangonel.process.Build;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -33,7 +34,7 @@ public record MangonelProcess(Process process, Path out, Path err) implements Au
    */
   public static MangonelProcess start(Path current, Path files, List<String> arguments)
       throws IOException {
-    return start(current, files, "io.mangonel.cli.Main", arguments);
+    return startCommand(current, files, Build.current().command(arguments));
   }
 
   /** Starts the program of {@code mainClass}, which may be a test's. */
@@ -119,5 +120,11 @@ public record MangonelProcess(Process process, Path out, Path err) implements Au
   public void close() {
     process.descendants().forEach(ProcessHandle::destroyForcibly);
     process.destroyForcibly();
+    // JUnit fails a test whose directory is written to while it is deleted.
+    try {
+      var _ = process.waitFor(1, TimeUnit.MINUTES);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 }

@@ -89,7 +89,10 @@ class BrokenSendsTest {
         return ServerMethodDefinition.create(
             method,
             (ServerCall<InputStream, InputStream> call, Metadata headers) -> {
-              heard.add(headers.get(HEADER) + ", first: " + headers.get(FIRST));
+              // A client that has waited a second also asks whether the scheduler is there.
+              if (name.endsWith("FlightInfo")) {
+                heard.add(headers.get(HEADER) + ", first: " + headers.get(FIRST));
+              }
               Metadata trailers = new Metadata();
               trailers.put(header(ClientHeaders.ANSWERED), "yes");
               call.close(Status.INVALID_ARGUMENT.withDescription("not that one"), trailers);

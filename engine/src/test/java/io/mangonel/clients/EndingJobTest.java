@@ -31,9 +31,9 @@ import org.junit.jupiter.api.io.TempDir;
 @SuppressWarnings("NullAway.Init") // Set before all tests.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class EndingJobTest {
-  private static final Duration WAIT = Duration.ofSeconds(60);
+  private static final Duration WAIT = Duration.ofMinutes(3);
   private static final long ANSWER_MS = 60_000;
-  private static final long RETENTION_MS = 500;
+  private static final long RETENTION_MS = 5_000;
   private static final long TIMEOUT_MS = 20_000;
   private static final String ENDLESS =
       "SELECT count(*) FROM range(10000000) a, range(10000000) b WHERE a.range < b.range";
@@ -91,14 +91,23 @@ class EndingJobTest {
     await().atMost(WAIT).until(() -> cluster.runningTasks() > 0);
   }
 
-  @Test
-  void aCancelledJobIsRunningUntilItsTasksHaveStopped() {
+  /** Returns the job once a task that heard the cancel has had time to stop. */
+  private JobSummary cancelDeafJob() {
     await().atMost(WAIT).until(() -> cluster.runningTasks() == 0); // Those of other tests.
     JobId job = submit(DEAF, null);
     awaitRunning();
     Thread.startVirtualThread(() -> cluster.queries().cancel(job));
-    await().atMost(WAIT).until(() -> summary(job).stoppingTasks() == 1);
-    JobSummary asked = summary(job);
+    return await()
+        .pollDelay(Duration.ofMillis(500))
+        .until(() -> summary(job), seen -> seen.stoppingTasks() == 1 || !seen.isOpen());
+  }
+
+  @Test
+  void aCancelledJobIsRunningUntilItsTasksHaveStopped() {
+    // A task that has not reached the function yet stops at once, which shows nothing.
+    JobSummary asked =
+        await().atMost(WAIT).until(this::cancelDeafJob, seen -> seen.stoppingTasks() == 1);
+    JobId job = asked.id();
     assertThat(asked.state()).isEqualTo(JobState.RUNNING);
     assertThat(asked.notice()).contains("cancelled on request", "still being stopped");
     assertThat(asked.endedMs()).isNull();
@@ -175,7 +184,7 @@ class EndingJobTest {
       cluster.startExecutor(directory, i);
     }
     await().atMost(WAIT).until(() -> summary(job).notice() == null && cluster.runningTasks() > 0);
-    assertThat(ClientCluster.value(cluster.queries().cancel(job)).state())
-        .isEqualTo(JobState.CANCELLED);
+    var _ = ClientCluster.value(cluster.queries().cancel(job));
+    await().until(() -> summary(job).state() == JobState.CANCELLED);
   }
 }

@@ -9,7 +9,9 @@ import io.mangonel.client.MangonelClient;
 import io.mangonel.client.QueryResult;
 import java.io.File;
 import java.io.IOException;
-import java.net.ServerSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -137,18 +139,20 @@ class JavaClientTest {
 
   @Test
   void oneOfItsAddressesIsEnough() throws IOException {
-    String nobody;
-    try (ServerSocket free = new ServerSocket(0)) {
-      nobody = "127.0.0.1:" + free.getLocalPort();
-    }
-    try (MangonelClient client = MangonelClient.connect(nobody + "," + address())) {
-      assertThat(client.execute("SELECT 42 AS answer").readAll().toString()).isEqualTo("[[42]]");
-    }
-    try (MangonelClient client =
-        MangonelClient.connect(nobody, MangonelClient.Options.DEFAULTS.withRetry(Duration.ZERO))) {
-      assertThatThrownBy(() -> client.execute("SELECT 42"))
-          .isInstanceOfSatisfying(
-              ClientException.class, e -> assertThat(e.kind()).isEqualTo(Kind.UNREACHABLE));
+    // A port that is bound without listening refuses connections, and nobody else can take it.
+    try (var bound = new Socket()) {
+      bound.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+      String nobody = "127.0.0.1:" + bound.getLocalPort();
+      try (MangonelClient client = MangonelClient.connect(nobody + "," + address())) {
+        assertThat(client.execute("SELECT 42 AS answer").readAll().toString()).isEqualTo("[[42]]");
+      }
+      try (MangonelClient client =
+          MangonelClient.connect(
+              nobody, MangonelClient.Options.DEFAULTS.withRetry(Duration.ZERO))) {
+        assertThatThrownBy(() -> client.execute("SELECT 42"))
+            .isInstanceOfSatisfying(
+                ClientException.class, e -> assertThat(e.kind()).isEqualTo(Kind.UNREACHABLE));
+      }
     }
   }
 

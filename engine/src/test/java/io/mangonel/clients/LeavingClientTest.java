@@ -44,7 +44,8 @@ import org.junit.jupiter.api.io.TempDir;
 @SuppressWarnings({"NullAway.Init", "try"}) // Set before all tests; streams close without a wait.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LeavingClientTest {
-  private static final Duration SOON = Duration.ofSeconds(5);
+  /** Ends before the time that a client with a key is given. */
+  private static final Duration SOON = Duration.ofMillis(AbsentClients.RETURN_MS).minusSeconds(1);
 
   /** Less than a client with a key has to come back. */
   private static final Duration STAYS = Duration.ofMillis(AbsentClients.RETURN_MS / 2);
@@ -107,6 +108,8 @@ class LeavingClientTest {
             // By its own client, or with its job.
           }
         });
+    // Calls of one connection arrive in order, so the scheduler has the stream after this one.
+    var _ = client.sql.getTableTypes();
     return stream;
   }
 

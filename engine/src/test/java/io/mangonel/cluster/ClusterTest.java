@@ -97,7 +97,7 @@ class ClusterTest {
         .isInstanceOfSatisfying(
             Answer.UserFault.class,
             fault -> assertThat(fault.message()).contains("Conversion Error"));
-    assertThat(summary(job).state()).isEqualTo(JobState.FAILED);
+    TestCluster.awaitState(cluster.queries(), job, JobState.FAILED);
   }
 
   @Test
@@ -109,7 +109,7 @@ class ClusterTest {
     cluster.queries().cancel(job);
     assertThat(cluster.queries().openResult(job, TestCluster.ANSWER_WAIT_MS))
         .isInstanceOf(Answer.UserFault.class);
-    assertThat(summary(job).state()).isEqualTo(JobState.CANCELLED);
+    TestCluster.awaitState(cluster.queries(), job, JobState.CANCELLED);
     assertThat(cluster.rows("SELECT count(*) FROM numbers", Map.of()).values())
         .containsExactly(List.of(100_000L));
   }
@@ -313,9 +313,5 @@ class ClusterTest {
       case Answer.Ok<JobDetail>(JobDetail detail) -> detail;
       case Answer<JobDetail> other -> throw new AssertionError(job + ": " + other);
     };
-  }
-
-  private static JobSummary summary(JobId job) {
-    return detail(job).summary();
   }
 }

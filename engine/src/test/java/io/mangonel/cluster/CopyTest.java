@@ -49,7 +49,8 @@ class CopyTest {
   @Test
   void publishingSurvivesARestartAndCannotBeCancelled() throws IOException {
     try (var cluster = cluster()) {
-      JobId copy = cluster.submit("COPY (" + LONG + ") TO 'n.parquet'", Map.of());
+      JobId copy =
+          cluster.submit("COPY (" + SlowStatement.of("long", 6) + ") TO 'n.parquet'", Map.of());
       JobId first = cluster.submit(ENDLESS, Map.of());
       JobId second = cluster.submit(ENDLESS, Map.of());
       await().atMost(WAIT).until(() -> written(cluster, copy));
@@ -195,8 +196,8 @@ class CopyTest {
   }
 
   /** Every file below the data directory. */
-  private List<String> files() throws IOException {
-    try (Stream<Path> all = Files.walk(data)) {
+  private List<String> files() {
+    try (Stream<Path> all = LiveFiles.walk(data)) {
       return all.filter(path -> !path.equals(data))
           .filter(path -> Files.isRegularFile(path) || path.toString().contains(".mangonel"))
           .map(path -> data.relativize(path).toString())

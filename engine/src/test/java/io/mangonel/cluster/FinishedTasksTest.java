@@ -92,7 +92,7 @@ final class FinishedTasksTest {
   /** What attempts of the scans wrote, and when. */
   private static Map<String, Long> finishedScans(Path work) throws IOException {
     Map<String, Long> written = new TreeMap<>();
-    try (Stream<Path> files = Files.walk(work)) {
+    try (Stream<Path> files = LiveFiles.walk(work)) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
         String stage = file.getName(file.getNameCount() - 3).toString();
         if (stage.startsWith("0.") || stage.startsWith("1.")) {

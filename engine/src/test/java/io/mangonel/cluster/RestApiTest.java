@@ -328,7 +328,7 @@ class RestApiTest {
       begun(job, format).close();
     }
     try (InputStream body = begun(job, format);
-        Stream<Path> files = Files.walk(directory.resolve("work"))) {
+        Stream<Path> files = LiveFiles.walk(directory.resolve("work"))) {
       for (Path file :
           files
               .filter(path -> path.toString().contains(job) && path.endsWith("result.arrows"))
@@ -538,7 +538,11 @@ class RestApiTest {
   @Test
   void metricsCountWhatWasDone() throws Exception {
     rows(job("SELECT count(*) FROM 'a.csv'"), "");
-    String text = send(request("/metrics").build()).body();
+    String text =
+        await()
+            .until(
+                () -> send(request("/metrics").build()).body(),
+                body -> body.contains("mangonel_jobs_ended_total{state=\"COMPLETED\"}"));
     for (String name :
         List.of(
             "mangonel_jobs{state=",

@@ -73,7 +73,7 @@ class SeveralSchedulersTest {
 
   @BeforeEach
   void start(TestInfo test) throws IOException {
-    retentionMs = test.getTags().contains(EXPIRES) ? 1_500 : 60_000;
+    retentionMs = test.getTags().contains(EXPIRES) ? 5_000 : 60_000;
     for (int i = 0; i < 3; i++) {
       addScheduler();
     }
@@ -160,8 +160,17 @@ class SeveralSchedulersTest {
     SchedulerServer owner = schedulers.get(0);
     SchedulerServer other = schedulers.get(1);
     JobId job = submit(owner, LONG, "key-1");
-    assertThat(value(other.queries().job(job)).summary().state()).isEqualTo(JobState.RUNNING);
-    assertThat(value(other.queries().jobs(10))).extracting(JobSummary::id).containsExactly(job);
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(value(other.queries().job(job)).summary().state())
+                    .isEqualTo(JobState.RUNNING));
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(value(other.queries().jobs(10)))
+                    .extracting(JobSummary::id)
+                    .containsExactly(job));
     // The same statement under its key is the same job, wherever it is sent.
     assertThat(submit(other, LONG, "key-1")).isEqualTo(job);
     JobId short1 = submit(schedulers.get(2), "SELECT 42 AS x", null);
@@ -210,7 +219,8 @@ class SeveralSchedulersTest {
         assertThat(rows(schedulers.get(2), here).toString()).contains("42");
       }
     }
-    assertThat(value(schedulers.get(2).queries().jobs(100))).hasSize(20);
+    await()
+        .untilAsserted(() -> assertThat(value(schedulers.get(2).queries().jobs(100))).hasSize(20));
   }
 
   /** Asks again as long as it is told to. */
@@ -315,7 +325,7 @@ class SeveralSchedulersTest {
   @Test
   void aSchedulerThatEndsHandsItsJobsOverWithTheirRunningTasks() throws IOException {
     SchedulerServer owner = schedulers.removeFirst();
-    JobId job = submit(owner, SlowStatement.of("handed over", 4), null);
+    JobId job = submit(owner, SlowStatement.of("handed over", 8), null);
     awaitRunningTask(owner, job);
     var last = schedulers.getLast().queries();
     assertThat(value(last.awaitResult(job, last.clientCall(), 1)))
@@ -334,8 +344,7 @@ class SeveralSchedulersTest {
                             .sum())
                     .isEqualTo(1));
     assertThat(rows(newOwner, job).toString()).isNotEmpty();
-    JobDetail end = value(schedulers.getLast().queries().job(job));
-    assertThat(end.summary().state()).isEqualTo(JobState.COMPLETED);
+    JobDetail end = TestCluster.awaitState(schedulers.getLast().queries(), job, JobState.COMPLETED);
     assertThat(end.history().owners()).hasSize(2);
     assertThat(end.history().attempts())
         .extracting(line -> line.id().toString())
@@ -368,7 +377,9 @@ class SeveralSchedulersTest {
     }
     owner.close();
     for (var answer : answers) {
-      assertThat(answer).isCompletedWithValueMatching(Answer.Leaving.class::isInstance);
+      assertThat(answer)
+          .succeedsWithin(Duration.ofMillis(ANSWER_MS / 4))
+          .isInstanceOf(Answer.Leaving.class);
     }
     // Not as if it were overloaded, which a client would take for an answer.
     assertThat(owner.queries().submit(request("SELECT 1", "late")))

@@ -46,7 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class SuspicionTest {
   private static final Duration BOUND = Duration.ofMinutes(1);
-  private static final long ANSWER_MS = 60_000;
+  private static final long ANSWER_MS = TestCluster.ANSWER_WAIT_MS;
   private static final long HOUR_MS = 3_600_000;
 
   /** Two seconds on one core; its tasks differ in nothing. */
@@ -150,8 +150,7 @@ class SuspicionTest {
     } catch (AssertionError missing) {
       throw new AssertionError(whatIsKnown(newOwner, job), missing);
     }
-    JobDetail end = value(newOwner.queries().job(job));
-    assertThat(end.summary().state()).isEqualTo(JobState.COMPLETED);
+    JobDetail end = TestCluster.awaitState(newOwner.queries(), job, JobState.COMPLETED);
     assertThat(end.history().owners()).hasSize(2);
     assertThat(end.history().attempts()).hasSize(end.summary().tasks());
     assertThat(newOwner.queries().metrics())
@@ -180,8 +179,7 @@ class SuspicionTest {
                     .hasSize(2)
                     .noneMatch(one -> one.incarnation().equals(before.incarnation())));
     assertThat(waiting.get(ANSWER_MS, TimeUnit.MILLISECONDS).toString()).isNotEmpty();
-    JobDetail end = value(victim.queries().job(job));
-    assertThat(end.summary().state()).isEqualTo(JobState.COMPLETED);
+    JobDetail end = TestCluster.awaitState(victim.queries(), job, JobState.COMPLETED);
     assertThat(end.history().attempts()).hasSize(end.summary().tasks());
     // Under its new name it serves as before.
     assertThat(summaryOf(victim).address()).isEqualTo(before.address());

@@ -1,5 +1,8 @@
 package io.mangonel.cluster;
 
+import static org.awaitility.Awaitility.await;
+
+import io.mangonel.cli.demo.FreePorts;
 import io.mangonel.core.task.JobId;
 import io.mangonel.executor.ExecutorConfig;
 import io.mangonel.executor.ExecutorLimits;
@@ -9,6 +12,8 @@ import io.mangonel.planner.stage.QueryPlan.ResultColumn;
 import io.mangonel.scheduler.SchedulerConfig;
 import io.mangonel.scheduler.SchedulerServer;
 import io.mangonel.scheduler.query.Answer;
+import io.mangonel.scheduler.query.JobDetail;
+import io.mangonel.scheduler.query.JobState;
 import io.mangonel.scheduler.query.QueryService;
 import io.mangonel.scheduler.query.StatementRequest;
 import io.mangonel.scheduler.query.Submission;
@@ -26,7 +31,9 @@ import org.jspecify.annotations.Nullable;
  * directory of its own.
  */
 final class TestCluster implements AutoCloseable {
-  static final long ANSWER_WAIT_MS = 60_000;
+  /** Tasks have a low priority, so seconds of work can take minutes beside another class. */
+  static final long ANSWER_WAIT_MS = 180_000;
+
   private static final long EXECUTOR_WAIT_MS = 20_000;
   private static final long MEMORY_BYTES = 1L << 30;
 
@@ -130,7 +137,7 @@ final class TestCluster implements AutoCloseable {
     this.directory = directory;
     this.data = data;
     this.state = state;
-    this.scheduler = startScheduler(0);
+    this.scheduler = startScheduler(FreePorts.next());
   }
 
   private SchedulerServer startScheduler(int port) throws IOException {
@@ -247,6 +254,18 @@ final class TestCluster implements AutoCloseable {
       case Answer<io.mangonel.scheduler.query.ResultStream> other ->
           throw new AssertionError(job + ": " + other);
     };
+  }
+
+  /** Rows may come before a job has ended (rule D12), and a cancel may return before tasks stop. */
+  static JobDetail awaitState(QueryService queries, JobId job, JobState state) {
+    return await()
+        .until(
+            () ->
+                switch (queries.job(job)) {
+                  case Answer.Ok<JobDetail>(JobDetail detail) -> detail;
+                  case Answer<JobDetail> other -> throw new AssertionError(job + ": " + other);
+                },
+            detail -> detail.summary().state() == state);
   }
 
   /** What ended the scheduler, or null. */

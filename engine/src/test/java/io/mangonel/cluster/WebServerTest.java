@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.mangonel.core.task.JobId;
+import io.mangonel.scheduler.query.JobState;
 import io.mangonel.web.WebServer;
 import java.io.IOException;
 import java.net.URI;
@@ -42,6 +43,7 @@ class WebServerTest {
     server = WebServer.start("127.0.0.1", 0, cluster.queries(), data);
     job = cluster.submit("SELECT sum(a) AS s FROM 't.csv'", Map.of());
     assertThat(cluster.rows(job).values()).hasSize(1);
+    TestCluster.awaitState(cluster.queries(), job, JobState.COMPLETED);
   }
 
   @AfterAll

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.mangonel.cli.MangonelProcess;
 import io.mangonel.cli.Programs;
+import io.mangonel.process.Build;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,7 +61,7 @@ final class ExampleSite implements AutoCloseable {
     all.addAll(
         List.of(
             "--port=0", "--http-port=0", "--data-dirs=.", "--dir=server", "--exit-with-parent"));
-    MangonelProcess server = start(MangonelProcess.command(List.of(), "io.mangonel.cli.Main", all));
+    MangonelProcess server = start(Build.current().command(all));
     await()
         .atMost(BOUND)
         .until(() -> server.output().endsWith("\n") || !server.process().isAlive());

@@ -9,11 +9,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.mangonel.cli.MangonelProcess;
 import io.mangonel.cli.Programs;
+import io.mangonel.cli.demo.FreePorts;
 import io.mangonel.client.MangonelClient;
 import io.mangonel.clients.PythonEnvironment;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -137,10 +136,7 @@ class ExamplesTest {
             .replace("127.0.0.1:8080", address(scheduler, "http"))
             .replace("127.0.0.1:8081", address(executor, "http"))
             .replace("15s", "1s"));
-    String address;
-    try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      address = "127.0.0.1:" + free.getLocalPort();
-    }
+    String address = "127.0.0.1:" + FreePorts.next();
     site.start(
         List.of(
             "prometheus",

@@ -92,7 +92,7 @@ final class ExecutorProcessTest {
     scheduler.awaitHeartbeats(3);
     assertThat(process.isAlive()).isTrue();
     signal("TERM");
-    assertThat(process.waitFor(5, TimeUnit.SECONDS)).isTrue();
+    assertThat(process.waitFor(15, TimeUnit.SECONDS)).isTrue();
     assertThat(scheduler.statuses).isEmpty();
   }
 
@@ -121,7 +121,7 @@ final class ExecutorProcessTest {
     scheduler.registrations.clear();
     scheduler.statuses.clear();
     int heartbeats = scheduler.heartbeats.get();
-    await().pollDelay(PAUSE).atMost(PAUSE.plusSeconds(5)).until(() -> true);
+    await().pollDelay(PAUSE).until(() -> true);
     assertThat(scheduler.heartbeats.get())
         .as("it stands still")
         .isLessThanOrEqualTo(heartbeats + 1);

@@ -245,6 +245,7 @@ final class ExecutorRestartTest {
     scheduler.knownJobs.clear();
     await().atMost(TestScheduler.PATIENCE).until(() -> !Files.exists(files));
     // Its status is no longer repeated.
+    scheduler.awaitHeartbeats(2); // One may still be on its way.
     scheduler.statuses.clear();
     scheduler.awaitHeartbeats(3);
     assertThat(scheduler.statuses).isEmpty();

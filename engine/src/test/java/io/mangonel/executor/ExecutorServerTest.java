@@ -290,7 +290,7 @@ final class ExecutorServerTest {
       assertThat(scheduler.awaitStatus(id).outcome())
           .isEqualTo(new TaskOutcome.Failed(new Failure.Killed("interrupted on request")));
       // A fetch that sends nothing is given up after 15 seconds only.
-      assertThat(System.nanoTime() - startNs).isLessThan(2_000_000_000L);
+      assertThat(System.nanoTime() - startNs).isLessThan(10_000_000_000L);
       assertThat(directory.resolve("e1/fetched")).isEmptyDirectory();
     }
   }

@@ -56,7 +56,7 @@ import org.jspecify.annotations.Nullable;
  * what a test wants sent.
  */
 final class TestScheduler implements SchedulerEndpoint, AutoCloseable {
-  static final Duration PATIENCE = Duration.ofSeconds(30);
+  static final Duration PATIENCE = Duration.ofSeconds(60);
 
   /** Of its reservations. */
   private static final long TTL_MS = 3_000;
@@ -250,11 +250,12 @@ final class TestScheduler implements SchedulerEndpoint, AutoCloseable {
   public LaunchBatch pollWork(Offer offer) {
     TaskLaunch template = polledLaunch;
     StagePlan plan = polledPlan;
-    polledLaunch = null;
+
     if (template == null || plan == null) {
       return new LaunchBatch(
           new LaunchTasks(offer.incarnation(), incarnation, List.of()), List.of(), List.of());
     }
+    polledLaunch = null;
     String reservation = offer.reservations().getFirst().id();
     TaskLaunch launch = new TaskLaunch(template.id(), reservation, 1, template.inputs());
     return batch(offer.executor(), launch, plan);

@@ -4,10 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.mangonel.cli.Programs;
+import io.mangonel.cli.demo.FreePorts;
 import io.mangonel.cli.demo.LocalMinio;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,9 +35,7 @@ public final class Minio {
 
   private Minio() throws IOException, InterruptedException {
     String prefix = install();
-    try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = free.getLocalPort();
-    }
+    port = FreePorts.next();
     Path log = directory.resolve("log");
     var builder =
         new ProcessBuilder(

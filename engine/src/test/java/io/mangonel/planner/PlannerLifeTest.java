@@ -10,7 +10,6 @@ import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.stage.StageInput.Scan;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -103,7 +102,6 @@ class PlannerLifeTest {
         String sql = "SELECT a, " + folded + " AS n FROM x";
         String first = plan(planner, sql, "UTC").stages().toString();
         await()
-            .atMost(Duration.ofSeconds(10))
             .untilAsserted(
                 () ->
                     assertThat(plan(planner, sql, "UTC").stages().toString())

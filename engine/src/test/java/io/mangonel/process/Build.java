@@ -11,13 +11,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A compiled version of Mangonel with its own libraries. */
-record Build(String classPath, List<String> jvmOptions) {
+public record Build(String classPath, List<String> jvmOptions) {
   private static @Nullable Build current;
 
   /**
    * Returns this version. Tests start hundreds of its servers, so it is prepared to start quickly.
    */
-  static synchronized Build current() throws IOException {
+  public static synchronized Build current() throws IOException {
     if (current == null) {
       current =
           QuickStart.prepare(
@@ -60,7 +60,7 @@ record Build(String classPath, List<String> jvmOptions) {
   }
 
   /** The command that runs {@code mangonel} of this build. */
-  List<String> command(List<String> arguments) {
+  public List<String> command(List<String> arguments) {
     List<String> command =
         new ArrayList<>(MangonelProcess.command(jvmOptions, "io.mangonel.cli.Main", arguments));
     command.set(command.indexOf("-cp") + 1, classPath);

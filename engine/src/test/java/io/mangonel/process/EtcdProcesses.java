@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.abort;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mangonel.cli.client.AdminReports;
 import io.mangonel.cli.client.SchedulerConnection;
+import io.mangonel.cli.demo.FreePorts;
 import io.mangonel.cli.demo.LocalEtcd;
 import io.mangonel.cli.demo.TaskRuns;
 import io.mangonel.cli.options.ClientOptions.HostAndPort;
@@ -55,7 +56,12 @@ final class EtcdProcesses implements AutoCloseable {
     this.etcd = LocalEtcd.start(executable(), directory.resolve("etcd"));
     try {
       for (int i = 0; i < schedulerCount; i++) {
-        schedulers.add(ServerProcess.start("scheduler" + i, directory, build, scheduler("0", "0")));
+        schedulers.add(
+            ServerProcess.start(
+                "scheduler" + i,
+                directory,
+                build,
+                scheduler("" + FreePorts.next(), "" + FreePorts.next())));
       }
       for (ServerProcess scheduler : schedulers) {
         String ready = scheduler.awaitReady();
@@ -159,7 +165,10 @@ final class EtcdProcesses implements AutoCloseable {
   /** One more scheduler; does not wait for executors to know it. */
   HostAndPort addScheduler() throws IOException {
     ServerProcess added =
-        ServerProcess.start("scheduler" + schedulers.size(), directory, scheduler("0", "0"));
+        ServerProcess.start(
+            "scheduler" + schedulers.size(),
+            directory,
+            scheduler("" + FreePorts.next(), "" + FreePorts.next()));
     schedulers.add(added);
     String ready = added.awaitReady();
     addresses.add(new HostAndPort("127.0.0.1", port("flight=grpc", ready)));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.mangonel.cli.client.SchedulerConnection;
+import io.mangonel.cli.demo.FreePorts;
 import io.mangonel.cli.demo.PendingAnswer;
 import io.mangonel.cli.demo.Server;
 import io.mangonel.cli.demo.TaskRuns;
@@ -75,7 +76,7 @@ class ExchangeTest {
             "COPY (SELECT i, 'text ' || i AS t FROM range(%d) r(i)) TO %s (ROW_GROUP_SIZE 100000)"
                 .formatted(ROWS, table),
             "SELECT 1");
-    scheduler = ServerProcess.start("scheduler", directory, schedulerArguments(0));
+    scheduler = ServerProcess.start("scheduler", directory, schedulerArguments(FreePorts.next()));
     address = HostAndPort.parse(Server.part(scheduler.awaitReady(), "flight="));
     startNewExecutors();
   }

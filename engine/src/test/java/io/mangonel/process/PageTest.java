@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.mangonel.cli.demo.TaskRuns;
+import io.mangonel.cluster.SlowStatement;
 import io.mangonel.process.ProcessCluster.Setup;
 import io.mangonel.web.Browser;
 import java.io.IOException;
@@ -407,7 +408,7 @@ class PageTest {
 
   @Test
   void aRunningJobIsCancelledAfterAQuestion() throws Exception {
-    String job = submit(slow("cancelled"));
+    String job = submit(SlowStatement.of("cancelled", 600));
     open("#/jobs/" + job);
     page().click(".page-head .danger");
     page().awaitVisible("#confirm");
@@ -420,7 +421,7 @@ class PageTest {
 
     // And from the editor.
     open("#/sql");
-    run(slow("from the editor"));
+    run(SlowStatement.of("from the editor", 600));
     page().awaitVisible(".run-line a");
     page().click(".editor-bar .danger");
     page().awaitText(".error", "cancelled");

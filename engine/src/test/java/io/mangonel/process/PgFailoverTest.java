@@ -74,7 +74,7 @@ class PgFailoverTest {
     Path data = Files.createDirectories(directory.resolve("data"));
     String ended = "COPY (SELECT 1) TO 'ended/' (FORMAT csv, APPEND)";
     String running =
-        "COPY (" + SlowStatement.of("running", 5) + ") TO 'running/' (FORMAT csv, APPEND)";
+        "COPY (" + SlowStatement.of("running", 10) + ") TO 'running/' (FORMAT csv, APPEND)";
     try (var clients = Executors.newVirtualThreadPerTaskExecutor();
         var cluster = new EtcdProcesses(directory, data, 2, 1, Build.current(), "--pg-port=0")) {
       String url = url(cluster) + "&options=-c%20mangonel_session=nightly";

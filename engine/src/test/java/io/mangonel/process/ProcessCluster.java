@@ -1,5 +1,6 @@
 package io.mangonel.process;
 
+import io.mangonel.cli.demo.FreePorts;
 import io.mangonel.cli.demo.TaskRuns;
 import io.mangonel.cli.options.ClientOptions.HostAndPort;
 import java.io.IOException;
@@ -18,8 +19,8 @@ final class ProcessCluster implements AutoCloseable {
   private final Setup setup;
   private final List<ServerProcess> executors = new ArrayList<>();
   private ServerProcess scheduler;
-  private HostAndPort address;
-  private int httpPort;
+  private final HostAndPort address = new HostAndPort("127.0.0.1", FreePorts.next());
+  private final int httpPort = FreePorts.next();
 
   /**
    * @param mode {@code push} or {@code pull}
@@ -39,11 +40,9 @@ final class ProcessCluster implements AutoCloseable {
     this.directory = directory;
     this.data = data;
     this.setup = setup;
-    scheduler = ServerProcess.start("scheduler", directory, schedulerArguments(0));
+    scheduler = ServerProcess.start("scheduler", directory, schedulerArguments());
     try {
-      String ready = scheduler.awaitReady();
-      address = new HostAndPort("127.0.0.1", port("flight=grpc", ready));
-      httpPort = port("http=http", ready);
+      scheduler.awaitReady();
       for (int i = 0; i < setup.executors(); i++) {
         executors.add(ServerProcess.start("executor" + i, directory, executorArguments(i)));
       }
@@ -54,14 +53,10 @@ final class ProcessCluster implements AutoCloseable {
     }
   }
 
-  private static int port(String name, String readyLine) {
-    return Integer.parseInt(readyLine.replaceAll(".*" + name + "://[^:]+:(\\d+).*", "$1"));
-  }
-
-  private List<String> schedulerArguments(int port) {
+  private List<String> schedulerArguments() {
     List<String> arguments = new ArrayList<>(List.of("scheduler"));
     arguments.addAll(List.of("--http-port", String.valueOf(httpPort)));
-    arguments.addAll(List.of("--port", String.valueOf(port)));
+    arguments.addAll(List.of("--port", String.valueOf(address.port())));
     arguments.addAll(List.of("--state", "rocksdb:" + stateDirectory()));
     arguments.addAll(List.of("--data-dirs", data.toString(), "--dir", directory.toString()));
     arguments.addAll(setup.flags());
@@ -109,7 +104,7 @@ final class ProcessCluster implements AutoCloseable {
 
   /** On its directory and port; returns when it is ready. */
   void startSchedulerAgain() throws IOException {
-    scheduler.startAgain(schedulerArguments(address.port()));
+    scheduler.startAgain(schedulerArguments());
     scheduler.awaitReady();
   }
 

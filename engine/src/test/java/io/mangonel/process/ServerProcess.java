@@ -18,7 +18,9 @@ import java.util.concurrent.TimeUnit;
  */
 final class ServerProcess implements AutoCloseable {
   private static final Duration READY_MAX = Duration.ofSeconds(60);
-  private static final Duration SIGNAL_MAX = Duration.ofSeconds(20);
+
+  /** An executor that is asked to end gives its tasks half a minute. */
+  private static final Duration SIGNAL_MAX = Duration.ofSeconds(60);
 
   /** What Java says of a process that signal 9 or 15 ended: 128 and the signal. */
   private static final int ENDED_BY_KILL = 137;

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Assumptions;
  * profile directory of its own.
  */
 public final class Browser implements AutoCloseable {
-  private static final Duration WAIT = Duration.ofSeconds(60);
+  private static final Duration WAIT = Duration.ofMinutes(3);
   private static final List<String> NAMES =
       List.of("chromium", "chromium-browser", "google-chrome");
   private static final JsonMapper JSON = new JsonMapper();
@@ -114,7 +114,12 @@ public final class Browser implements AutoCloseable {
   }
 
   private void attach() {
-    JsonNode targets = call("Target.getTargets", JSON.createObjectNode()).path("targetInfos");
+    // Chromium listens before it has opened its page.
+    JsonNode targets =
+        await()
+            .until(
+                () -> call("Target.getTargets", JSON.createObjectNode()).path("targetInfos"),
+                found -> found.findValuesAsText("type").contains("page"));
     for (JsonNode target : targets) {
       if (target.path("type").asText().equals("page")) {
         ObjectNode wanted = JSON.createObjectNode().put("flatten", true);
@@ -344,8 +349,10 @@ public final class Browser implements AutoCloseable {
 
   @Override
   public void close() {
-    process.descendants().forEach(ProcessHandle::destroyForcibly);
+    // The browser goes first, because it replaces helpers that die.
+    List<ProcessHandle> helpers = process.descendants().toList();
     process.destroyForcibly();
+    helpers.forEach(ProcessHandle::destroyForcibly);
     http.shutdownNow();
     try {
       var _ = process.waitFor(WAIT.toSeconds(), TimeUnit.SECONDS);

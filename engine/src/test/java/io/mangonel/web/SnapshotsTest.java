@@ -34,8 +34,8 @@ class SnapshotsTest {
       for (int i = 0; i < 100; i++) {
         answers.add(threads.submit(ask));
       }
-      begin.countDown();
       long startNs = System.nanoTime();
+      begin.countDown();
       for (Future<Answer<Integer>> answer : answers) {
         assertThat(answer.get(10, TimeUnit.SECONDS)).isInstanceOf(Answer.Ok.class);
       }

@@ -3,6 +3,7 @@ package io.mangonel.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.netty.NettyChannelBuilder;
+import io.mangonel.cli.demo.FreePorts;
 import io.mangonel.core.Bytes;
 import io.mangonel.core.message.JobEpoch;
 import io.mangonel.core.message.TaskUpdate;
@@ -98,7 +99,7 @@ final class GrpcServerTest {
   void start() {
     GrpcServer.Start start =
         GrpcServer.start(
-            new HostPort("127.0.0.1", 0),
+            new HostPort("127.0.0.1", FreePorts.next()),
             List.of(SchedulerPeerService.of(new Scheduler()), ExecutorPeerService.of(new Node())));
     assertThat(start).isInstanceOf(GrpcServer.Start.Running.class);
     server = ((GrpcServer.Start.Running) start).server();

@@ -88,7 +88,9 @@ class SchedulerWitnessTest {
   @Test
   void onlyARefusalIsARefusal() throws IOException {
     var witness = new SchedulerWitness(schedulers, address -> !address.host().equals("unknown"));
-    assertThat(witness.look(SCHEDULER, peer)).isEqualTo(Sighting.ALIVE);
+    // A look gives up after a second, which the first call of a connection may take.
+    assertThat(await().until(() -> witness.look(SCHEDULER, peer), seen -> seen != Sighting.SILENT))
+        .isEqualTo(Sighting.ALIVE);
     var other = new Incarnation("other");
     assertThat(witness.testify(other, peer)).isEqualTo(Sighting.REPLACED);
     assertThat(witness.look(SCHEDULER, new HostPort("no.such.host.invalid", 1)))

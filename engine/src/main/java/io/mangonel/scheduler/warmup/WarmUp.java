@@ -56,13 +56,14 @@ public final class WarmUp implements AutoCloseable {
   private final JobIds ids = new JobIds();
   private final ImitatedExecutor executor = new ImitatedExecutor();
   private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
-  private final long untilMs = clock.nowMs() + ShellLimits.WARM_UP_MS_MAX;
+  private final long untilMs;
 
   /** One of those that take over from each other. */
   private record Member(SchedulerRun run, GrpcServer server) {}
 
-  private WarmUp(Planner planner) {
+  private WarmUp(Planner planner, long maxMs) {
     this.planner = planner;
+    this.untilMs = clock.nowMs() + maxMs;
   }
 
   /**
@@ -72,8 +73,12 @@ public final class WarmUp implements AutoCloseable {
    * @return why it did not get to its end; all works without
    */
   public static Optional<String> run() {
+    return run(ShellLimits.WARM_UP_MS_MAX);
+  }
+
+  static Optional<String> run(long maxMs) {
     try (Planner planner = Planner.open(List.of());
-        WarmUp warmUp = new WarmUp(planner)) {
+        WarmUp warmUp = new WarmUp(planner, maxMs)) {
       return warmUp.takeOverAgainAndAgain();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

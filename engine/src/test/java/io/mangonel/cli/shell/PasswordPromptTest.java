@@ -2,8 +2,8 @@ package io.mangonel.cli.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mangonel.cli.MangonelProcess;
 import io.mangonel.cli.Programs;
+import io.mangonel.process.Build;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,10 +42,7 @@ class PasswordPromptTest {
     Programs.require("script of util-linux", "script --version && env --default-signal=INT true");
     var command = new ArrayList<>(List.of("sh", "-c", REPORTING, "sh"));
     command.addAll(
-        MangonelProcess.command(
-            List.of(),
-            "io.mangonel.cli.Main",
-            List.of("users", "add", "ada", "--config=none", "--dir=server")));
+        Build.current().command(List.of("users", "add", "ada", "--config=none", "--dir=server")));
     try (var terminal = PseudoTerminal.start(directory, Map.of(), 200, 40, command)) {
       for (int i = 0; i < answers.length; i++) {
         assertThat(terminal.awaitMore(i == 0 ? "New password: " : "Repeat it: ", WAIT.toMillis()))

@@ -20,7 +20,7 @@ final class PseudoTerminal implements AutoCloseable {
   /** Of util-linux: makes the terminal. */
   private static final String SCRIPT = "script";
 
-  private static final long SHOWN_MAX_MS = 5_000;
+  private static final long SHOWN_MAX_MS = 20_000;
 
   private final Process process;
   private final ScreenTerminal screen;

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.mangonel.cli.MangonelProcess;
+import io.mangonel.cli.demo.FreePorts;
+import io.mangonel.process.Build;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,13 +68,7 @@ class ShellTest {
     all.put("HOME", directory.toString());
     List<String> options = new java.util.ArrayList<>(List.of("sql"));
     options.addAll(List.of(arguments));
-    started =
-        PseudoTerminal.start(
-            directory,
-            all,
-            columns,
-            ROWS,
-            MangonelProcess.command(List.of(), "io.mangonel.cli.Main", options));
+    started = PseudoTerminal.start(directory, all, columns, ROWS, Build.current().command(options));
     awaitPrompt(started);
     return started;
   }
@@ -222,7 +218,11 @@ class ShellTest {
   void noInterruptAtThePromptEndsTheShell() throws Exception {
     PseudoTerminal shell = shell(Map.of("TERM", "xterm"), COLUMNS);
     int prompts = 0;
-    for (int i = 0; i < INTERRUPTS; i++) {
+    long endNs = System.nanoTime() + MAX.toNanos();
+    // On a busy machine one prompt answers several interrupts, so more of them are needed.
+    for (int i = 0;
+        i < INTERRUPTS || (prompts <= INTERRUPTS / 2 && System.nanoTime() < endNs);
+        i++) {
       shell.type(CTRL_C);
       if (shell.awaitMore(LINE_END, INTERRUPT_MAX_MS)) {
         shell.type(CTRL_C);
@@ -254,7 +254,7 @@ class ShellTest {
   @Test
   void whatASessionHasSetSurvivesASchedulerThatForgetsEverything() throws Exception {
     Path files = Files.createDirectory(directory.resolve("server"));
-    MangonelProcess server = standalone(files, 0);
+    MangonelProcess server = standalone(files, FreePorts.next());
     String port = server.output().replaceAll("(?s).*?grpc://[^:]*:(\\d+) .*", "$1");
     try {
       PseudoTerminal shell =

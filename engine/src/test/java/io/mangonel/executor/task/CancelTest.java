@@ -15,11 +15,13 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** How long a task goes on after it was told to stop, by what its DuckDB does at that moment. */
+@Isolated("It times threads of a low priority.")
 final class CancelTest {
   /** The target of a cancel. The best of a few tries, because tests share the machine. */
   private static final long TARGET_MS = 100;

@@ -1,6 +1,7 @@
 package io.mangonel.executor.task;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.mangonel.core.graph.EdgeKind;
 import io.mangonel.core.task.ExecutorId;
@@ -40,7 +41,15 @@ final class HungDiskTest {
       assertThat(failure.message()).contains("rows.csv", "has not answered for");
 
       // The first try may go on meanwhile: either has renamed the file.
-      harness.succeed(publishing(disk), Plans.id("j", 1, 0), written(staged));
+      // A busy disk can miss the short bound without being frozen.
+      TaskOutcome later =
+          await()
+              .until(
+                  () ->
+                      harness.run(
+                          publishing(disk), Plans.id("j", 1, 0), new TaskStop(), written(staged)),
+                  outcome -> !outcome.toString().contains("has not answered for"));
+      assertThat(later).isInstanceOf(TaskOutcome.Succeeded.class);
       assertThat(disk.path().resolve("rows.csv")).hasContent("1,x");
     }
   }

@@ -17,11 +17,16 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
+import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class EventLoopTest {
   private static final Duration BOUND = Duration.ofMinutes(1);
+
+  /** A loop that closes waits only a second for its commits, so the test polls often. */
+  private static final ConditionFactory SOON =
+      await().dontCatchUncaughtExceptions().atMost(BOUND).pollInterval(Duration.ofMillis(1));
 
   private final EventQueue queue = new EventQueue();
   private final List<Commit> commits = new CopyOnWriteArrayList<>();
@@ -51,14 +56,14 @@ class EventLoopTest {
     EventLoop loop = loop();
     loop.start();
     queue.put(queued("j1"));
-    await().atMost(BOUND).until(() -> commits.size() == 1);
+    SOON.until(() -> commits.size() == 1);
     queue.put(queued("j2")); // Into the next commit, which waits for the first.
     assertThat(queue.ask(core -> core.job(new JobId("j2")).isPresent())).contains(true);
     Thread closing = Thread.ofPlatform().daemon().start(loop::close);
-    await().atMost(BOUND).until(() -> closing.getState() == Thread.State.TIMED_WAITING);
+    SOON.until(() -> closing.getState() == Thread.State.TIMED_WAITING);
     queue.put(queued("j3"));
     queue.put(new Event.CommitAnswered(commits.getFirst().count(), Commit.Outcome.DONE));
-    await().atMost(BOUND).until(() -> commits.size() == 2);
+    SOON.until(() -> commits.size() == 2);
     assertThat(loop.jobsLeft()).isEmpty(); // They are the loop's until it has ended.
     queue.put(new Event.CommitAnswered(commits.getLast().count(), Commit.Outcome.DONE));
     assertThat(closing.join(BOUND)).isTrue();

@@ -7,13 +7,15 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
+@Isolated("It looks at all threads of the JVM.")
 final class WarmUpTest {
   @Test
   void takesJobsOverAndLeavesNoThread() {
     Set<Thread> before = Thread.getAllStackTraces().keySet();
 
-    assertThat(WarmUp.run()).isEmpty();
+    assertThat(WarmUp.run(60_000)).isEmpty();
 
     await().untilAsserted(() -> assertThat(schedulersWithout(before)).isEmpty());
   }
