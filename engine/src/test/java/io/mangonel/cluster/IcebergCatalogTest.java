@@ -31,6 +31,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tables of a REST catalogue are read as their user, and with the credentials that it vends. */
 class IcebergCatalogTest {
@@ -198,6 +200,27 @@ class IcebergCatalogTest {
     }
     answers(ADMIN, "SELECT count(*) FROM " + own.scan(""), "1");
     refuses("ann", "SELECT count(*) FROM " + own.scan(""), "permission denied");
+    own.slice();
+    answers(ADMIN, "SELECT count(*) FROM " + own.scan(""), "1");
+    refuses("ann", "SELECT count(*) FROM " + own.scan(""), "permission denied");
+  }
+
+  @Test
+  void tasksGetTheSecretsForFilesThatThePlanDoesNotName() throws Exception {
+    IcebergWriter table = remote("scoped", true);
+    table.append("SELECT 100::BIGINT AS id");
+    bucket.put("scoped", directory.resolve("scoped"));
+    List<String> scopes = List.of("metadata", "data/1.parquet", "data/2.parquet", "data/3.parquet");
+    for (int i = 0; i < scopes.size(); i++) {
+      cluster.admin(
+          "CREATE SECRET scoped%s (TYPE s3, KEY_ID '%s', SECRET '%s', SCOPE '%s')"
+              .formatted(
+                  i,
+                  TestBucket.KEYS.id(),
+                  TestBucket.KEYS.secret(),
+                  bucket.url("scoped/" + scopes.get(i))));
+    }
+    answers(ADMIN, "SELECT sum(id) FROM " + table.scan(""), "136");
   }
 
   @Test
@@ -227,11 +250,15 @@ class IcebergCatalogTest {
     refuses(ADMIN, "FROM glue.sales.orders", "glue");
   }
 
-  private static IcebergWriter remote(String name) throws IOException, SQLException {
+  private static IcebergWriter remote(String name, boolean sliced)
+      throws IOException, SQLException {
     var table =
         new IcebergWriter(
             directory.resolve(name), bucket.url(name), IcebergWriter.schema("id long"), 2, duckDb);
     table.delete(table.positions(table.append("FROM range(10) t(id)"), "SELECT 9"));
+    if (sliced) {
+      table.slice();
+    }
     bucket.put(name, directory.resolve(name));
     catalog.add(table, "remote", name);
     catalog.onLoad = IcebergCatalogTest::vend;
@@ -252,7 +279,7 @@ class IcebergCatalogTest {
   void aJobEndsWithTheReasonWhyItGetsNoCredentials() throws Exception {
     cluster.admin(
         "CREATE SECRET deeper (TYPE s3, KEY_ID 'cluster', SECRET 'wrong', SCOPE '"
-            + remote("vended").table().location()
+            + remote("vended", false).table().location()
             + "/data')",
         "GRANT USAGE ON SECRET deeper TO ann");
     String sql = "SELECT sum(id) FROM lake.remote.vended";
@@ -290,7 +317,7 @@ class IcebergCatalogTest {
 
   @Test
   void twoSpellingsAreOneSnapshotAndAGrantOpensNoNamesake() throws Exception {
-    IcebergWriter table = remote("twice");
+    IcebergWriter table = remote("twice", false);
     answers("ann", "SELECT 1", "1"); // A scheduler that has missed a change of rights plans twice.
     catalog.onLoad =
         answer -> {
@@ -302,9 +329,10 @@ class IcebergCatalogTest {
     refuses("ann", "FROM lake.remote.TWICE", "several spellings");
   }
 
-  @Test
-  void credentialsThatExpireInATaskAreRenewed() throws Exception {
-    remote("expiring");
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void credentialsThatExpireInATaskAreRenewed(boolean sliced) throws Exception {
+    remote("expiring" + sliced, sliced);
     var stale = new AtomicInteger();
     catalog.onLoad =
         answer -> {
@@ -315,15 +343,16 @@ class IcebergCatalogTest {
                 .put("s3.secret-access-key", "expired");
           }
         };
-    answers("ann", "SELECT sum(id) FROM lake.remote.expiring", "36");
+    answers("ann", "SELECT sum(id) FROM lake.remote.expiring" + sliced, "36");
     assertThat(stale).hasValueGreaterThan(2);
   }
 
-  @Test
-  void aNewOwnerKeepsTheSnapshotAndRenewsAsTheUser() throws Exception {
-    IcebergWriter kept = remote("kept");
-    remote("expired");
-    try (GuardedCluster own = cluster("takeover")) {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aNewOwnerKeepsTheSnapshotAndRenewsAsTheUser(boolean sliced) throws Exception {
+    IcebergWriter kept = remote("kept" + sliced, sliced);
+    remote("expired" + sliced, sliced);
+    try (GuardedCluster own = cluster("takeover" + sliced)) {
       // Each table is loaded for its plan. After that the catalogue is down, so no task starts.
       Set<String> planned = ConcurrentHashMap.newKeySet();
       catalog.onLoad =
@@ -334,22 +363,24 @@ class IcebergCatalogTest {
             }
           };
       catalog.loads.clear();
-      JobId reads = own.start("ann", "SELECT sum(id) FROM lake.remote.kept");
-      JobId fails = own.start("ann", "SELECT sum(id) FROM lake.remote.expired");
+      JobId reads = own.start("ann", "SELECT sum(id) FROM lake.remote.kept" + sliced);
+      JobId fails = own.start("ann", "SELECT sum(id) FROM lake.remote.expired" + sliced);
       await()
           .atMost(Duration.ofMinutes(1))
           .until(
               () ->
                   own.stored().contains("of lake.remote.kept")
                       && own.stored().contains("of lake.remote.expired"));
+      assertThat(own.stored().contains(".avro#0")).isEqualTo(sliced);
       kept.append("SELECT 100::BIGINT AS id");
-      bucket.put("kept", directory.resolve("kept"));
-      bucket.delete("expired/data/1.parquet");
+      bucket.put("kept" + sliced, directory.resolve("kept" + sliced));
+      bucket.delete("expired" + sliced + "/data/1.parquet");
       own.handOver();
       catalog.onLoad = IcebergCatalogTest::vend;
       assertThat(own.result("ann", reads)).isEqualTo("36");
-      assertThat(own.result("ann", fails)).contains("of lake.remote.expired has expired");
-      assertThat(own.run("ann", "SELECT sum(id) FROM lake.remote.kept")).isEqualTo("136");
+      assertThat(own.result("ann", fails))
+          .contains("of lake.remote.expired" + sliced + " has expired");
+      assertThat(own.run("ann", "SELECT sum(id) FROM lake.remote.kept" + sliced)).isEqualTo("136");
       assertThat(catalog.loads).containsOnly("of-ann");
     }
   }

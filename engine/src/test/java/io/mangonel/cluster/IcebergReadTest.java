@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.mangonel.planner.PlanRequest;
+import io.mangonel.planner.PlanResult;
 import io.mangonel.planner.Planner;
 import io.mangonel.planner.database.Json;
 import io.mangonel.planner.iceberg.IcebergWriter;
 import io.mangonel.planner.iceberg.RandomIceberg;
 import io.mangonel.planner.names.Definitions;
+import io.mangonel.planner.stage.StageInput;
+import io.mangonel.planner.stage.StagePlanCodec;
 import io.mangonel.rights.Access;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -21,6 +24,7 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -127,6 +131,17 @@ class IcebergReadTest {
           .isEqualTo(lake.plain(join.replace("$t", "(" + table.expected() + ")")));
     }
     for (var past : history.entrySet()) {
+      assertThat(lake.rows(past.getKey())).as(past.getKey()).isEqualTo(past.getValue());
+    }
+
+    table.writer.slice();
+    if (remote) {
+      lake.bucket.put(name, path);
+    }
+    assertThat(lake.explain(digest.replace("$t", scan))).contains("manifest slice");
+    lake.assertSame(digest, scan, table.expected());
+    lake.assertSame(join, scan, table.expected());
+    for (var past : history.entrySet().stream().limit(1).toList()) {
       assertThat(lake.rows(past.getKey())).as(past.getKey()).isEqualTo(past.getValue());
     }
   }
@@ -464,7 +479,50 @@ class IcebergReadTest {
   }
 
   @Test
-  void aTaskReadsHundredsOfFilesFromACompressedPlan() throws Exception {
+  void aPlanForVeryManyFilesIsSmallAndBoundsTheFilesOfATask() throws Exception {
+    var writer = create("very many", 2, "a int", "b int");
+    addListed(writer, 100_001, Integer::toString);
+    try (var planner = Planner.open(List.of(lake.data))) {
+      var request =
+          new PlanRequest("FROM " + writer.scan(""), new TreeMap<>(), List.of(), "/", 1, 1);
+      byte[] stored = StagePlanCodec.encode(((PlanResult.Query) planner.plan(request)).plan());
+      assertThat(stored.length).isLessThan(300_000);
+      var scan =
+          (StageInput.Scan)
+              StagePlanCodec.decodeQuery(stored).stages().getFirst().inputs().getFirst();
+      var files =
+          scan.splits().stream()
+              .mapToInt(Objects.requireNonNull(scan.slices())::fileCount)
+              .summaryStatistics();
+      assertThat(files.getSum()).isEqualTo(100_001);
+      assertThat(files.getMax()).isLessThan(10_000);
+    }
+    String first = "SELECT sum(a) FROM " + writer.scan("") + " WHERE a < ";
+    assertThat(lake.explain(first + 10_000)).contains("10000 files in 500 manifest slices");
+    lake.assertRefused("FROM " + writer.scan("") + ", range(1)", "cannot be divided among tasks");
+  }
+
+  @Test
+  void aTaskReadsOnlyTheManifestThatWasPlanned() throws Exception {
+    var writer = create("overwritten", 2, "id int");
+    writer.slice();
+    writer.append("SELECT 1 AS id");
+    writer.append("SELECT 2 AS id");
+    // The planner remembers the slices, so from here on only tasks read the manifests.
+    String sum = "SELECT sum(id) FROM " + writer.scan("");
+    assertThat(lake.rows(sum)).containsExactly("[3]");
+    var manifests = writer.current().currentSnapshot().allManifests(writer);
+    Path manifest = writer.local(manifests.getFirst().path());
+    Files.write(manifest, Files.readAllBytes(writer.local(manifests.getLast().path())));
+    lake.assertRefused(sum, "was overwritten");
+    Files.delete(manifest);
+    lake.assertRefused(sum, "has expired");
+    writer.table().updateProperties().set("mangonel.plan.max-files", "many").commit();
+    lake.assertRefused(sum, "must be a number from 0 to 100000");
+  }
+
+  @Test
+  void aTaskReadsHundredsOfFilesFromACompressedPlanOrFromSlices() throws Exception {
     var writer = create("many" + "y".repeat(200), 2, "id long", "k int");
     writer.table().updateSpec().addField("k").commit();
     var id = writer.current().schema().columns().subList(0, 1);
@@ -490,6 +548,13 @@ class IcebergReadTest {
             2));
     lake.assertSame(
         "SELECT count(*), sum(id * k) FROM $t, range(1)",
+        writer.scan(""),
+        "FROM range(3) a(id), range(600) b(k) WHERE id <> k % 3");
+
+    writer.slice();
+    writer.deleteFile(first.location() + "301.parquet");
+    lake.assertSame(
+        "SELECT count(*), sum(id * k) FROM $t WHERE k <> 301",
         writer.scan(""),
         "FROM range(3) a(id), range(600) b(k) WHERE id <> k % 3");
   }
@@ -562,6 +627,8 @@ class IcebergReadTest {
                   .withRecordCount(1)
                   .build())
           .commit();
+      lake.assertRefused("FROM " + writer.scan(""), file.getValue());
+      writer.slice();
       lake.assertRefused("FROM " + writer.scan(""), file.getValue());
     }
     var rounded = create("rounded", 2, "t timestamp");

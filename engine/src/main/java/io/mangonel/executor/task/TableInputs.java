@@ -171,7 +171,7 @@ final class TableInputs {
   }
 
   /** A file that is gone must not lead to a new plan, which would read another snapshot. */
-  private static IOException explained(TableRead table, IOException failed) {
+  static IOException explained(TableRead table, IOException failed) {
     ObjectStoreException.Kind kind =
         failed instanceof ObjectStoreException store ? store.kind() : null;
     if (TableException.isMissing(failed)) {

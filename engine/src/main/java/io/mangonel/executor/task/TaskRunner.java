@@ -148,7 +148,7 @@ public final class TaskRunner {
       case Located.Here here ->
           uploaded(
               TermsCheck.checked(
-                  runWithNulls(launch.id(), task.plan(), here.inputs(), stop), task.plan()),
+                  runExpanded(launch.id(), task.plan(), here.inputs(), stop), task.plan()),
               launch.id(),
               task.plan(),
               stop);
@@ -215,6 +215,24 @@ public final class TaskRunner {
     } finally {
       stop.waited();
     }
+  }
+
+  private TaskOutcome runExpanded(
+      TaskAttemptId id, StagePlan plan, List<LocalInput> inputs, TaskStop stop) throws IOException {
+    StagePlan expanded = plan;
+    if (plan.readsSlices()) {
+      stop.waits();
+      try {
+        expanded = new SlicedScans(directories, id.partition()).expand(plan);
+      } catch (TableException unreadable) {
+        return failed(stop.reason().orElse(new Failure.UserError(unreadable.getMessage())));
+      } catch (IOException failed) {
+        return failed(stop.reason().orElse(FailureClassifier.ofInput(failed)));
+      } finally {
+        stop.waited();
+      }
+    }
+    return runWithNulls(id, expanded, inputs, stop);
   }
 
   private TaskOutcome runWithNulls(

@@ -2,7 +2,6 @@ package io.mangonel.planner.bind;
 
 import io.mangonel.input.Copies;
 import io.mangonel.planner.database.PlanningConnection;
-import io.mangonel.planner.database.RejectedException;
 import io.mangonel.planner.delta.CheckpointReader;
 import io.mangonel.planner.delta.DeltaSnapshot;
 import io.mangonel.planner.iceberg.Attachment;
@@ -14,7 +13,6 @@ import io.mangonel.planner.iceberg.RestCatalogs;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.source.DataDirectories;
 import io.mangonel.planner.source.FileCall;
-import io.mangonel.planner.source.FileFormats;
 import io.mangonel.planner.source.ShadowTables;
 import io.mangonel.planner.source.SnapshotShadows;
 import io.mangonel.planner.table.TableException;
@@ -24,7 +22,6 @@ import io.mangonel.planner.table.TableSql;
 import io.mangonel.planner.table.TableStorage;
 import io.mangonel.planner.table.TableValues;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
@@ -133,7 +130,7 @@ public final class TableOpener {
       directories.stores().add(table.keys());
       return table.open(
           storage(
-              allowed(table.location(), context),
+              directories.ofTable(table.location(), context.workingDirectory()),
               context,
               table.keys().isEmpty()
                   ? context.access().outsideFilesOf(call.patterns())
@@ -165,19 +162,12 @@ public final class TableOpener {
   private TableStorage storage(
       String root, StatementContext context, Consumer<String> outside, boolean restricted) {
     return new TableStorage(
-        root, directories.stores(), location -> allowed(location, context), outside, restricted);
-  }
-
-  private String allowed(String location, StatementContext context) {
-    try {
-      String path = directories.absolute(location, context.workingDirectory());
-      if (path.startsWith("/") && FileFormats.isGlob(path)) {
-        directories.requireInside(Path.of(path));
-      }
-      return path;
-    } catch (RejectedException outside) {
-      throw new TableException(outside.text());
-    }
+        root,
+        context.workingDirectory(),
+        directories.stores(),
+        directories::ofTable,
+        outside,
+        restricted);
   }
 
   /** Hides the shadow tables of snapshots behind views of all their rows. */

@@ -206,7 +206,7 @@ public record CostModel(int tasks) {
       }
     }
     return scan(rows, scan.columns().size())
-        + open(source.files().size())
+        + open(source.fileCount())
         + TEXT_BYTE_NS * (source.function().equals(TaskSql.READ_PARQUET) ? textBytes : bytes);
   }
 

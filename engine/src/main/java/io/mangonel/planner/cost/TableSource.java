@@ -3,6 +3,7 @@ package io.mangonel.planner.cost;
 import io.mangonel.input.FilePin;
 import io.mangonel.planner.stage.StageInput.Column;
 import io.mangonel.planner.stage.TableRead;
+import io.mangonel.planner.stage.TableSlices;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -52,6 +53,16 @@ public record TableSource(
     irregular = Set.copyOf(irregular);
     columns = List.copyOf(columns);
     files = List.copyOf(files);
+  }
+
+  /** Returns what the files stand for if they are slices of manifests, else null. */
+  public @Nullable TableSlices slices() {
+    return table == null ? null : table.slices();
+  }
+
+  public int fileCount() {
+    TableSlices slices = slices();
+    return slices == null ? files.size() : slices.fileCount();
   }
 
   public List<FilePin> pins() {

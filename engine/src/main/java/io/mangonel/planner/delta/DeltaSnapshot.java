@@ -211,8 +211,9 @@ public final class DeltaSnapshot implements TableSnapshot {
         pins,
         rows,
         pruned || pins.size() == filesMax,
-        new TableRead(title, identity(), fields, rules, List.of(), List.of(), null),
-        ranges.distinctMax());
+        new TableRead(title, identity(), fields, rules, List.of(), List.of(), null, null),
+        ranges.distinctMax(),
+        null);
   }
 
   private String location(String uri) {

@@ -2,6 +2,7 @@ package io.mangonel.planner.distribute;
 
 import io.mangonel.planner.cost.Cardinality;
 import io.mangonel.planner.cost.CostModel;
+import io.mangonel.planner.database.PlannerLimits;
 import io.mangonel.planner.split.Colocation;
 import io.mangonel.planner.split.GrowingParts;
 import java.util.List;
@@ -71,7 +72,15 @@ record AnswerCut(List<StageDraft> stages, Located answer, List<GrowingParts.Part
 
   private static Optional<StreamedScans> largeScans(DistributeRequest request) {
     return StreamedScans.of(request.relation(), request.tables())
-        .filter(streamed -> isLarge(request, streamed, streamed.rows()));
+        .filter(streamed -> isLarge(request, streamed, streamed.rows()))
+        // Parts that grow by bytes put no bound on the files of a task.
+        .filter(
+            streamed ->
+                streamed.tables().stream()
+                    .allMatch(
+                        table ->
+                            table.slices() == null
+                                || table.fileCount() <= PlannerLimits.TABLE_FILES_MAX));
   }
 
   private static boolean isLarge(DistributeRequest request, StreamedScans streamed, double rows) {

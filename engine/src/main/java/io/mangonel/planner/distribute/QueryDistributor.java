@@ -25,6 +25,7 @@ import java.util.stream.Stream;
 public final class QueryDistributor {
   private static final double NS_PER_MS = 1e6;
   private static final double FETCHED_BYTES_PER_TASK = 2e9;
+  private static final double SLICED_FILES_PER_TASK = 10_000;
 
   /**
    * Scans below this share of those that are always divided are not worth an estimate of the
@@ -126,15 +127,21 @@ public final class QueryDistributor {
   }
 
   /**
-   * A task holds the chunks of its objects on disk while it runs, so very large tables need more
-   * tasks.
+   * A task holds the chunks of its objects on disk while it runs, and the files of its manifest
+   * slices in memory, so very large tables need more tasks.
    */
   private static int tasksToFetch(DistributeRequest request) {
     double bytes =
         request.tables().sources().values().stream()
             .mapToDouble(table -> ScanDemands.fetchedBytes(request.relation(), table))
             .sum();
-    return (int) Math.min(AnswerCut.PARTS_MAX, Math.ceil(bytes / FETCHED_BYTES_PER_TASK));
+    double tasks = bytes / FETCHED_BYTES_PER_TASK;
+    for (TableSource table : request.tables().sources().values()) {
+      if (table.slices() != null) {
+        tasks = Math.max(tasks, table.fileCount() / SLICED_FILES_PER_TASK);
+      }
+    }
+    return (int) Math.min(AnswerCut.PARTS_MAX, Math.ceil(tasks));
   }
 
   /** Estimated CPU time of all scans. */
@@ -144,7 +151,7 @@ public final class QueryDistributor {
       TableSource source = request.tables().sources().get(scan.table());
       if (source != null) {
         ns += CostModel.scan(source.statistics().rows(), scan.columns().size());
-        ns += CostModel.open(source.files().size());
+        ns += CostModel.open(source.fileCount());
       }
     }
     return ns / NS_PER_MS;

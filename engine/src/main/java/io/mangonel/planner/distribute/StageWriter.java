@@ -5,6 +5,7 @@ import io.mangonel.input.FilePin;
 import io.mangonel.planner.carrier.ColumnCarrier;
 import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.cost.Tables;
+import io.mangonel.planner.database.PlannerLimits;
 import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Relation;
@@ -25,6 +26,7 @@ import io.mangonel.planner.stage.StageOutput;
 import io.mangonel.planner.stage.StageOutput.Carrier;
 import io.mangonel.planner.stage.StageOutput.Partitioning;
 import io.mangonel.planner.stage.StagePlan;
+import io.mangonel.planner.stage.TableSlices;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -204,6 +206,12 @@ final class StageWriter {
         ReplicatedScans.isReplicated(table)
             ? ScanSplits.replicated(source, stageTasks)
             : ranges.map(RangeSplit::slices).orElseGet(() -> divided.apply(source, stageTasks));
+    TableSlices slices = source.slices();
+    if (slices != null
+        && splits.stream()
+            .anyMatch(split -> slices.fileCount(split) > PlannerLimits.TABLE_FILES_MAX)) {
+      throw new Undistributable("one task would read too many files");
+    }
     return new StageInput.Scan(
             names.name(table),
             source.function(),

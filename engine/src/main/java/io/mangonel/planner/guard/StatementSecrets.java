@@ -1,7 +1,10 @@
 package io.mangonel.planner.guard;
 
+import io.mangonel.objectstore.ObjectUrl;
 import io.mangonel.objectstore.ScopedKeys;
 import io.mangonel.planner.stage.QueryPlan;
+import io.mangonel.planner.stage.StageInput;
+import io.mangonel.planner.stage.StagePlan;
 import io.mangonel.rights.Access;
 import io.mangonel.rights.Asker;
 import io.mangonel.rights.ClusterKey;
@@ -43,7 +46,23 @@ public final class StatementSecrets {
   public List<String> neededBy(QueryPlan plan) {
     if (!usable.isEmpty()) {
       plan.pins().forEach(pin -> keys(pin.path()));
+      for (StagePlan stage : plan.stages()) {
+        for (StageInput input : stage.inputs()) {
+          if (input instanceof StageInput.Scan scan && scan.slices() != null) {
+            scan.slices().locations().prefixes().forEach(this::openBelow);
+          }
+        }
+      }
     }
     return opened.keySet().stream().sorted().toList();
+  }
+
+  /** Opens every secret that an object below a prefix may need. */
+  private void openBelow(String prefix) {
+    keys(prefix);
+    usable.stream()
+        .flatMap(secret -> secret.scopes().stream())
+        .filter(scope -> ObjectUrl.covers(prefix, scope))
+        .forEach(this::keys);
   }
 }

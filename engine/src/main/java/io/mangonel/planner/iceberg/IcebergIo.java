@@ -5,6 +5,7 @@ import io.mangonel.planner.table.TableStorage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.apache.iceberg.ManifestContent;
 import org.apache.iceberg.ManifestFile;
@@ -19,8 +20,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param movedFrom the directory, with its slash, that the metadata names in place of the table's;
  *     or empty
+ * @param onManifest sees the content of each manifest that is read, on any thread
  */
-record IcebergIo(TableStorage storage, String movedFrom) implements FileIO {
+record IcebergIo(
+    TableStorage storage, String movedFrom, BiConsumer<ManifestFile, byte[]> onManifest)
+    implements FileIO {
+  IcebergIo(TableStorage storage, String movedFrom) {
+    this(storage, movedFrom, (_, _) -> {});
+  }
+
   String moved(String location) {
     if (movedFrom.isEmpty()) {
       return location;
@@ -52,6 +60,7 @@ record IcebergIo(TableStorage storage, String movedFrom) implements FileIO {
     }
     try {
       byte[] bytes = storage.read(moved(manifest.path()));
+      onManifest.accept(manifest, bytes);
       AvroManifests.requireWholeBlocks(bytes);
       // Tools that rewrite the paths in a manifest often leave its old length in the list.
       if (bytes.length < manifest.length()) {

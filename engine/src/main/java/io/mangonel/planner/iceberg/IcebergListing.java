@@ -43,10 +43,14 @@ import org.jspecify.annotations.Nullable;
  * them.
  */
 final class IcebergListing {
+  private static final int SAMPLED_ONE_IN = 256;
+
   private final String title;
   private final TableMetadata metadata;
   private final IcebergIo io;
   private final IcebergFields fields;
+  private final TableRead.@Nullable Vending vending;
+  private final @Nullable ManifestSlicer slicer;
   private final List<FilePin> files = new ArrayList<>();
   private final Map<String, TableRead.Rules> rules = new HashMap<>();
   private final List<TableRead.KeyFile> positions = new ArrayList<>();
@@ -56,26 +60,27 @@ final class IcebergListing {
   private final PartitionMap<Integer> partitions;
   private final List<TableField> ranged;
   private final ValueRanges ranges;
+  private final List<FilePin> sample = new ArrayList<>();
+  private int fileCount;
   private int partitionCount;
   private double rows;
 
+  /** With a slicer, it keeps only a sample of the files that no plan could name. */
   IcebergListing(
-      String title,
-      TableMetadata metadata,
-      IcebergIo io,
-      IcebergFields fields,
-      List<TableField> ranged) {
+      String title, IcebergTable table, List<TableField> ranged, @Nullable ManifestSlicer slicer) {
     this.title = title;
-    this.metadata = metadata;
-    this.io = io;
-    this.fields = fields;
+    this.metadata = table.metadata;
+    this.io = table.io;
+    this.fields = IcebergFields.of(table.name, metadata);
+    this.vending = table.vending;
+    this.slicer = slicer;
     this.ranged = ranged;
     this.ranges = new ValueRanges(ranged);
     this.partitions = PartitionMap.create(metadata.specsById());
   }
 
   int size() {
-    return files.size();
+    return fileCount;
   }
 
   void add(FileScanTask task) {
@@ -105,9 +110,20 @@ final class IcebergListing {
       return;
     }
     FilePin pin = pin(data);
+    Map<Integer, @Nullable String> constants = constants(task);
+    measure(data, constants);
+    boolean sampled = fileCount++ % SAMPLED_ONE_IN == 0;
+    if (slicer != null) {
+      slicer.addData(data, pin.path());
+      if (sampled) {
+        sample.add(pin);
+      } else if (fileCount > PlannerLimits.TABLE_FILES_MAX) {
+        return;
+      }
+    }
     var own =
         new TableRead.Rules(
-            constants(task),
+            constants,
             location,
             byPosition,
             vector,
@@ -118,13 +134,16 @@ final class IcebergListing {
           title, pin.path() + " twice, with different deletes or partitions");
     }
     files.add(pin);
+  }
+
+  private void measure(DataFile data, Map<Integer, @Nullable String> constants) {
     rows += (double) data.recordCount();
     for (TableField column : ranged) {
-      String constant = own.constants().get(column.id());
+      String constant = constants.get(column.id());
       if (constant != null) {
         Object value = TableValues.parse(column.type(), constant);
         ranges.add(column, value, value);
-      } else if (!own.constants().containsKey(column.id()) && !isAllNull(data, column)) {
+      } else if (!constants.containsKey(column.id()) && !isAllNull(data, column)) {
         ranges.add(column, bound(data.lowerBounds(), column), bound(data.upperBounds(), column));
       }
     }
@@ -149,6 +168,9 @@ final class IcebergListing {
     if (deletePins.size() > PlannerLimits.TABLE_FILES_MAX) {
       throw TableException.unsupported(
           title, "more than " + PlannerLimits.TABLE_FILES_MAX + " delete files for one statement");
+    }
+    if (slicer != null) {
+      slicer.addDeletes(delete, pin.path());
     }
     if (delete.content() == FileContent.EQUALITY_DELETES) {
       var file = new TableRead.KeyFile(pin, scope(delete));
@@ -228,10 +250,15 @@ final class IcebergListing {
     return fields.field(TypeUtil.select(schema, Set.of(id)).columns().getFirst());
   }
 
-  TableSnapshot.Listing finish(TableSnapshot snapshot, TableRead.@Nullable Vending vending) {
+  TableSnapshot.Listing finish(String identity, List<TableField> columns, double snapshotRows) {
+    TableSnapshot.Sliced sliced = slicer == null ? null : slicer.finish();
+    List<FilePin> listed = sliced == null ? files : sample;
     // Manifests are read in parallel, and the order of rows should not depend on that.
-    files.sort(Comparator.comparing(FilePin::path));
-    rules.values().removeIf(TableRead.Rules.NONE::equals);
+    listed.sort(Comparator.comparing(FilePin::path));
+    Map<String, TableRead.Rules> special = new HashMap<>();
+    listed.forEach(
+        file -> special.put(file.path(), Objects.requireNonNull(rules.get(file.path()))));
+    special.values().removeIf(TableRead.Rules.NONE::equals);
     List<TableRead.DeletedKeys> byKey =
         keys.entrySet().stream()
             .map(
@@ -241,11 +268,11 @@ final class IcebergListing {
                         List.copyOf(set.getValue().values())))
             .toList();
     return new TableSnapshot.Listing(
-        files,
+        listed,
         rows,
-        rows < snapshot.rows(),
-        new TableRead(
-            title, snapshot.identity(), snapshot.fields(), rules, positions, byKey, vending),
-        ranges.distinctMax());
+        rows < snapshotRows,
+        new TableRead(title, identity, columns, special, positions, byKey, vending, null),
+        ranges.distinctMax(),
+        sliced);
   }
 }

@@ -10,30 +10,15 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.function.Predicate;
-import org.apache.iceberg.BaseTable;
-import org.apache.iceberg.DataFile;
-import org.apache.iceberg.FileScanTask;
 import org.apache.iceberg.ManifestContent;
 import org.apache.iceberg.ManifestFile;
 import org.apache.iceberg.Snapshot;
-import org.apache.iceberg.StaticTableOperations;
-import org.apache.iceberg.Table;
-import org.apache.iceberg.TableScan;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A snapshot of an Iceberg table. iceberg-core reads its manifests and matches deletes with data
- * files.
- */
+/** A snapshot of an Iceberg table. */
 public final class IcebergSnapshot implements TableSnapshot {
-  private static final int MANIFESTS_AT_ONCE = 8;
-
   private final IcebergTable table;
   private final @Nullable Snapshot snapshot;
-  private final IcebergFields types;
   private final List<TableField> fields;
   private final String identity;
 
@@ -41,7 +26,7 @@ public final class IcebergSnapshot implements TableSnapshot {
   IcebergSnapshot(IcebergTable table, @Nullable Snapshot snapshot) {
     this.table = table;
     this.snapshot = snapshot;
-    this.types = IcebergFields.of(table.name, table.metadata);
+    var types = IcebergFields.of(table.name, table.metadata);
     this.fields = table.metadata.schema().columns().stream().map(types::field).toList();
     String version =
         snapshot == null ? "" : snapshot.snapshotId() + " " + snapshot.manifestListLocation();
@@ -55,6 +40,7 @@ public final class IcebergSnapshot implements TableSnapshot {
                         table.metadata.uuid(),
                         version,
                         fields,
+                        table.planFilesMax(),
                         table.vending)
                     .toString())
             .toString();
@@ -108,45 +94,45 @@ public final class IcebergSnapshot implements TableSnapshot {
 
   @Override
   public Listing list(RowFilter filter, List<TableField> ranged, int filesMax) {
-    var listing = new IcebergListing(title(), table.metadata, table.io, types, ranged);
-    if (snapshot == null) {
-      return listing.finish(this, table.vending);
-    }
-    TableScan scan = pinned(snapshot).newScan();
-    if (!ranged.isEmpty()) {
-      scan = scan.includeColumnStats(ranged.stream().map(TableField::name).toList());
-    }
-    var filters = new IcebergFilters(table.metadata);
-    // Threads of its own inherit the statement's credentials.
-    ExecutorService threads =
-        Executors.newFixedThreadPool(
-            MANIFESTS_AT_ONCE, Thread.ofPlatform().daemon().name("manifests").factory());
-    // With residuals, iceberg-core would prune equality deletes by columns that are not their keys.
-    try (var tasks =
-        scan.filter(filters.of(filter)).ignoreResiduals().planWith(threads).planFiles()) {
-      Predicate<DataFile> inPartition = filters.byUuids(filter);
-      for (var next = tasks.iterator(); listing.size() < filesMax && next.hasNext(); ) {
-        FileScanTask task = next.next();
-        if (inPartition.test(task.file())) {
-          listing.add(task);
-        }
-      }
-      return listing.finish(this, table.vending);
-    } catch (IOException | RuntimeException failed) {
-      throw TableException.of(title(), failed);
-    } finally {
-      threads.shutdownNow();
-    }
+    return collect(filter, ranged, filesMax, null);
   }
 
-  /** Returns the table with this as its current snapshot, so that a scan uses the chosen schema. */
-  private Table pinned(Snapshot current) {
-    return new BaseTable(new StaticTableOperations(table.metadata, table.io), table.name, _ -> {}) {
-      @Override
-      public Snapshot currentSnapshot() {
-        return current;
+  @Override
+  public Listing listOrSlice(RowFilter filter, List<TableField> ranged, int filesMax) {
+    int few = Math.min(ManifestSlicer.FEW_FILES, table.planFilesMax());
+    // Old manifest lists have no counts.
+    long files =
+        manifests().stream()
+            .mapToLong(
+                manifest ->
+                    (long) Objects.requireNonNullElse(manifest.addedFilesCount(), few + 1)
+                        + Objects.requireNonNullElse(manifest.existingFilesCount(), few + 1))
+            .sum();
+    return files <= few
+        ? list(filter, ranged, filesMax)
+        : collect(filter, ranged, Integer.MAX_VALUE, new ManifestSlicer(table));
+  }
+
+  private Listing collect(
+      RowFilter filter, List<TableField> ranged, int filesMax, @Nullable ManifestSlicer slicer) {
+    var listing = new IcebergListing(title(), table, ranged, slicer);
+    IcebergIo io =
+        slicer == null ? table.io : new IcebergIo(storage(), table.io.movedFrom(), slicer::pin);
+    try {
+      if (snapshot != null) {
+        new ManifestScan(table.metadata, io, snapshot)
+            .visit(
+                filter,
+                ranged,
+                task -> {
+                  listing.add(task);
+                  return listing.size() < filesMax;
+                });
       }
-    };
+      return listing.finish(identity, fields, rows());
+    } catch (IOException | RuntimeException failed) {
+      throw TableException.of(title(), failed);
+    }
   }
 
   /** Returns the query that {@code iceberg_metadata} stands for. */

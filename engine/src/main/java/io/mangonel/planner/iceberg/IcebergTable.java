@@ -1,11 +1,13 @@
 package io.mangonel.planner.iceberg;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.mangonel.planner.database.PlannerLimits;
 import io.mangonel.planner.stage.TableRead;
 import io.mangonel.planner.table.TableException;
 import io.mangonel.planner.table.TableValues;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import org.apache.iceberg.HistoryEntry;
@@ -13,12 +15,14 @@ import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.SnapshotRef;
 import org.apache.iceberg.TableMetadata;
 import org.apache.iceberg.TableMetadataParser;
+import org.apache.iceberg.TableProperties;
 import org.apache.iceberg.util.JsonUtil;
 import org.jspecify.annotations.Nullable;
 
 /** One version of the metadata of an Iceberg table, from which a statement chooses its snapshot. */
 public final class IcebergTable {
   private static final int FORMAT_MAX = 3;
+  private static final String PLAN_FILES_MAX = "mangonel.plan.max-files";
 
   final String name;
   final TableMetadata metadata;
@@ -128,6 +132,37 @@ public final class IcebergTable {
     json.putArray("sort-orders").addObject().put("order-id", 0).putArray("fields");
     return new IcebergTable(
         name, TableMetadataParser.fromJson(metadata.metadataFileLocation(), json), io, vending);
+  }
+
+  /** Returns the metadata that reading manifests takes, as JSON. Other properties may be secret. */
+  String withoutHistory() {
+    var json = JsonUtil.parse(TableMetadataParser.toJson(metadata), ObjectNode.class::cast);
+    json.remove(
+        List.of(
+            "current-snapshot-id",
+            "refs",
+            "snapshots",
+            "snapshot-log",
+            "metadata-log",
+            "statistics",
+            "partition-statistics",
+            "encryption-keys"));
+    json.withObjectProperty("properties").retain(TableProperties.DEFAULT_NAME_MAPPING);
+    return json.toString();
+  }
+
+  /** Returns the number of files above which a plan always pins slices of manifests. */
+  int planFilesMax() {
+    String text =
+        metadata.property(PLAN_FILES_MAX, Integer.toString(PlannerLimits.TABLE_FILES_MAX));
+    if (TableValues.parse("BIGINT", text) instanceof Long files
+        && files >= 0
+        && files <= PlannerLimits.TABLE_FILES_MAX) {
+      return files.intValue();
+    }
+    throw new TableException(
+        "the property %s of %s must be a number from 0 to %s"
+            .formatted(PLAN_FILES_MAX, name, PlannerLimits.TABLE_FILES_MAX));
   }
 
   /** Returns the query that {@code iceberg_snapshots} stands for. */

@@ -3,6 +3,7 @@ package io.mangonel.planner.source;
 import io.mangonel.input.RemoteNames;
 import io.mangonel.objectstore.ObjectStores;
 import io.mangonel.planner.database.RejectedException;
+import io.mangonel.planner.table.TableException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,6 +67,19 @@ public final class DataDirectories {
     }
     requireInside(fixed);
     return absolute;
+  }
+
+  /** As {@link #absolute}, for a location in a table's metadata, which is never a pattern. */
+  public String ofTable(String location, String workingDirectory) {
+    try {
+      String path = absolute(location, workingDirectory);
+      if (path.startsWith("/") && FileFormats.isGlob(path)) {
+        requireInside(Path.of(path));
+      }
+      return path;
+    } catch (RejectedException outside) {
+      throw new TableException(outside.text());
+    }
   }
 
   /** Returns a URL as it is, and a path in its absolute form. It checks nothing. */

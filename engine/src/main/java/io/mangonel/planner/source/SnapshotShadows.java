@@ -60,7 +60,11 @@ public final class SnapshotShadows {
   private static final long SAMPLED_BYTES_MAX = 32 << 20;
 
   private record Question(
-      String snapshot, RowFilter filter, List<TableField> ranged, boolean checksLinks) {}
+      String snapshot,
+      RowFilter filter,
+      List<TableField> ranged,
+      boolean divided,
+      boolean checksLinks) {}
 
   /** A listing with those of its files that each statement must check again. */
   private record Known(Listing listing, List<String> foreign) {
@@ -69,7 +73,8 @@ public final class SnapshotShadows {
       return read.keys().stream().mapToLong(keys -> keys.files().size()).sum()
           + read.positions().size()
           + read.fields().size()
-          + listing.files().size();
+          + (listing.sliced() == null ? 0 : listing.sliced().pins().size())
+          + Math.max(listing.files().size(), foreign.size());
     }
   }
 
@@ -178,36 +183,50 @@ public final class SnapshotShadows {
         .toList();
   }
 
-  private Listing listing(Shadow shadow, @Nullable Relation statement) {
+  private Listing listing(Shadow shadow, @Nullable Relation statement, boolean divided) {
     TableSnapshot snapshot = snapshot(shadow);
     var question =
         new Question(
             snapshot.identity(),
             filter(shadow, statement),
             ranged(shadow, statement),
+            divided,
             snapshot.storage().checksLinks());
-    Known known =
+    Listing listing =
         listings
             .get(question)
-            .orElseGet(
-                () ->
-                    new Known(
-                        snapshot.list(
-                            question.filter, question.ranged, PlannerLimits.TABLE_FILES_MAX + 1),
-                        snapshot.storage().foreign()));
+            .map(known -> checked(snapshot, known))
+            .orElseGet(() -> list(snapshot, question));
+    if (listing.files().size() > PlannerLimits.TABLE_FILES_MAX) {
+      throw new TableException(
+          "the statement reads more than %s files of %s%s: filter by its partitions, or compact it"
+              .formatted(
+                  PlannerLimits.TABLE_FILES_MAX,
+                  listing.read().title(),
+                  divided ? "" : ", and cannot be divided among tasks"));
+    }
+    return listing;
+  }
+
+  private static Listing checked(TableSnapshot snapshot, Known known) {
     try {
       known.foreign.forEach(snapshot.storage()::locateParquet);
+      return known.listing;
     } catch (DeniedException refused) {
       throw new TableException(refused.text());
     }
-    listings.put(question, known);
-    Listing listing = known.listing;
-    if (listing.files().size() > PlannerLimits.TABLE_FILES_MAX) {
-      throw new TableException(
-          "the statement reads more than %s files of %s: filter by its partitions, or compact it"
-              .formatted(PlannerLimits.TABLE_FILES_MAX, listing.read().title()));
-    }
+  }
 
+  private Listing list(TableSnapshot snapshot, Question question) {
+    int filesMax = PlannerLimits.TABLE_FILES_MAX + 1;
+    Listing listing =
+        question.divided
+            ? snapshot.listOrSlice(question.filter, question.ranged, filesMax)
+            : snapshot.list(question.filter, question.ranged, filesMax);
+    snapshot
+        .storage()
+        .foreign()
+        .ifPresent(foreign -> listings.put(question, new Known(listing, foreign)));
     return listing;
   }
 
@@ -227,7 +246,8 @@ public final class SnapshotShadows {
    * @param divided whether tasks share the files, for which their row groups are looked up
    */
   public TableSource listed(Shadow shadow, @Nullable Relation statement, boolean divided) {
-    Listing listing = listing(shadow, statement);
+    Listing listing = listing(shadow, statement, divided);
+    TableSnapshot.Sliced sliced = listing.sliced();
     boolean all = listing.files().size() <= OPENED_FILES_MAX;
     double largeBytes = ManyFiles.bytes(listing.files()) * LARGE_SHARE;
     Map<FilePin, Footer> footers;
@@ -240,13 +260,15 @@ public final class SnapshotShadows {
               files(builder, copies),
               listing.read(),
               listing.files().stream()
-                  .filter(file -> divided && (all || (double) file.bytes() > largeBytes))
+                  .filter(
+                      file ->
+                          divided && sliced == null && (all || (double) file.bytes() > largeBytes))
                   .toList());
     } catch (IOException | SQLException failed) {
       throw unreadable(listing, failed);
     }
     List<SourceFile> files = new ArrayList<>();
-    for (FilePin file : listing.files()) {
+    for (FilePin file : sliced == null ? listing.files() : sliced.pins()) {
       Footer footer = footers.get(file);
       // A table is cut by ranges of a key only if the bounds of all its files are known.
       files.add(
@@ -275,7 +297,7 @@ public final class SnapshotShadows {
         new TableStatistics(listing.rows(), columns),
         Set.of(),
         Set.of(),
-        listing.read());
+        sliced == null ? listing.read() : listing.read().bySlices(sliced.slices()));
   }
 
   private TableException unreadable(Listing listing, Exception failed) {
@@ -342,7 +364,7 @@ public final class SnapshotShadows {
 
   /** Returns a query over all rows, for a statement whose columns depend on them. */
   public String allRows(Shadow shadow, TableFiles files, TableSql sql) {
-    Listing listing = listing(shadow, null);
+    Listing listing = listing(shadow, null, false);
     TableRead table = listing.read();
     try {
       probe(shadow, listing);
@@ -364,7 +386,7 @@ public final class SnapshotShadows {
       return old;
     }
     TableSnapshot snapshot = snapshot(old);
-    Listing listing = listing(old, statement);
+    Listing listing = listing(old, statement, true);
     if (listing.files().isEmpty() || (listing.pruned() && statement.scans().size() == 1)) {
       return old;
     }
@@ -469,7 +491,10 @@ public final class SnapshotShadows {
                         pieces)),
         PlannerLimits.SAMPLE_TIMEOUT_SECONDS);
     // The ranges of some files are no bounds of the table.
-    List<FilePin> bounding = whole.files().size() < OPENED_FILES_MAX ? whole.files() : List.of();
+    List<FilePin> bounding =
+        whole.sliced() == null && whole.files().size() < OPENED_FILES_MAX
+            ? whole.files()
+            : List.of();
     return new TableStatistics(
         rows,
         sample.statistics(

@@ -4,6 +4,7 @@ import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.cost.TableSource.SourceFile;
 import io.mangonel.planner.stage.StageInput.FileSlice;
 import io.mangonel.planner.stage.StageInput.RowRange;
+import io.mangonel.planner.stage.TableSlices;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -29,6 +30,9 @@ public final class ScanSplits {
 
   /** Each row in one task. */
   public static List<List<FileSlice>> divided(TableSource source, int tasks) {
+    if (source.slices() != null) {
+      return inOrder(source, tasks); // Each task then reads few manifests.
+    }
     List<Part> parts = parts(source, tasks);
     List<List<Part>> assigned = new ArrayList<>();
     double[] bytes = new double[tasks];
@@ -92,6 +96,16 @@ public final class ScanSplits {
       // One list in one call: its order and its columns are those of the whole.
       for (SourceFile file : source.files()) {
         parts.add(new Part(parts.size(), new FileSlice(file.path(), null), 0));
+      }
+      return parts;
+    }
+    TableSlices slices = source.slices();
+    if (slices != null) {
+      // Files weigh as much as bytes, so a task gets at most about twice its share of either.
+      double meanBytes = Math.max(1, all / slices.fileCount());
+      for (SourceFile slice : source.files()) {
+        double weight = (double) slice.bytes() + slices.slice(slice.path()).count() * meanBytes;
+        parts.add(new Part(parts.size(), new FileSlice(slice.path(), null), weight));
       }
       return parts;
     }

@@ -68,7 +68,8 @@ public final class PlanText {
               + ": "
               + scan.columns().stream().map(Column::name).collect(Collectors.joining(", "))
               + " of "
-              + count(scan.files().size(), "file")
+              + count(scan.fileCount(), "file")
+              + (scan.slices() == null ? "" : " in " + count(scan.files().size(), "manifest slice"))
               + (scan.table() == null ? "" : " of " + scan.table().title())
               + (isReplicated(scan)
                   ? ", all in each task"

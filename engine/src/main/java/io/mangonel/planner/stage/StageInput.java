@@ -100,6 +100,16 @@ public sealed interface StageInput {
       this(name, function, options, columns, splits, files, cut, null, null);
     }
 
+    /** Returns what the files stand for if they are slices of manifests, else null. */
+    public @Nullable TableSlices slices() {
+      return table == null ? null : table.slices();
+    }
+
+    public int fileCount() {
+      TableSlices slices = slices();
+      return slices == null ? files.size() : slices.fileCount();
+    }
+
     Scan withFiles(List<FilePin> others) {
       return new Scan(name, function, options, columns, splits, others, cut, demand, table);
     }

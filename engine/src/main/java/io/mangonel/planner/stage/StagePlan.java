@@ -77,6 +77,16 @@ public record StagePlan(
         SourceMap.NONE);
   }
 
+  /** Returns whether its tasks must look up their files in manifests. */
+  public boolean readsSlices() {
+    for (StageInput input : inputs) {
+      if (input instanceof StageInput.Scan scan && scan.slices() != null) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   public StagePlan withInputs(List<StageInput> others) {
     return new StagePlan(
         id, tasks, prelude, catalog, sql, others, output, deterministic, estimatedRows, source);

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param rules by the path of a data file; one that is missing has {@link Rules#NONE}
  * @param positions the files that list deleted rows by data file and position
  * @param vending the catalogue that gives out the credentials for the files, or null
+ * @param slices null if the plan names the files
  */
 public record TableRead(
     String title,
@@ -22,7 +23,8 @@ public record TableRead(
     Map<String, Rules> rules,
     List<KeyFile> positions,
     List<DeletedKeys> keys,
-    @Nullable Vending vending) {
+    @Nullable Vending vending,
+    @Nullable TableSlices slices) {
 
   /**
    * What the metadata says of one data file.
@@ -90,6 +92,11 @@ public record TableRead(
    * @param scopes the prefixes for which it gave credentials when the plan was made
    */
   public record Vending(String attach, List<String> name, List<String> scopes) {}
+
+  /** Returns the form in which tasks find the rules and delete files themselves. */
+  public TableRead bySlices(TableSlices all) {
+    return new TableRead(title, identity, fields, Map.of(), List.of(), List.of(), vending, all);
+  }
 
   public Rules rulesOf(FilePin file) {
     return rules.getOrDefault(file.path(), Rules.NONE);

@@ -14,17 +14,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** The files of one table, as far as one statement may read them. */
 public final class TableStorage {
   private static final long FILE_BYTES_MAX = 1L << 30;
+  private static final int REMEMBERED_PATHS_MAX = 200_000;
 
   private final String root;
+  private final String workingDirectory;
   private final ObjectStores stores;
-  private final UnaryOperator<String> allowed;
+  private final BinaryOperator<String> allowed;
   private final Consumer<String> outside;
   private final boolean checksLinks;
   private final Set<Path> plainDirectories = ConcurrentHashMap.newKeySet();
@@ -32,17 +34,20 @@ public final class TableStorage {
 
   /**
    * @param root the table's directory, which the statement may read
-   * @param allowed makes a location absolute, and throws if it is not in the data directories
+   * @param allowed makes a location absolute by the working directory, and throws if it is not in
+   *     the data directories
    * @param outside throws unless the statement may read this file outside the root
    * @param restricted whether a file behind a symbolic link counts as outside the root
    */
   public TableStorage(
       String root,
+      String workingDirectory,
       ObjectStores stores,
-      UnaryOperator<String> allowed,
+      BinaryOperator<String> allowed,
       Consumer<String> outside,
       boolean restricted) {
     this.root = root.replaceFirst("/+$", "") + "/";
+    this.workingDirectory = workingDirectory;
     this.stores = stores;
     this.allowed = allowed;
     this.outside = outside;
@@ -61,14 +66,29 @@ public final class TableStorage {
     return root;
   }
 
-  /** Returns the files located so far that another reader of the table may have no right to. */
-  public List<String> foreign() {
-    return List.copyOf(foreign);
+  public String workingDirectory() {
+    return workingDirectory;
+  }
+
+  /**
+   * Returns the files located so far that another reader of the table may have no right to, unless
+   * they were too many to remember.
+   */
+  public Optional<List<String>> foreign() {
+    return foreign.size() < REMEMBERED_PATHS_MAX
+        ? Optional.of(List.copyOf(foreign))
+        : Optional.empty();
+  }
+
+  private static <T> void remember(Set<T> paths, T path) {
+    if (paths.size() < REMEMBERED_PATHS_MAX) {
+      paths.add(path);
+    }
   }
 
   /** Returns the path of a location in the metadata, if the statement may read it. */
   public String locate(String location) {
-    return admitted(allowed.apply(plain(location)));
+    return admitted(allowed.apply(plain(location), workingDirectory));
   }
 
   private String admitted(String path) {
@@ -78,7 +98,7 @@ public final class TableStorage {
       if (!inside || path.contains("\\") || isLinked(Path.of(path))) {
         outside.accept(path);
       }
-      foreign.add(path);
+      remember(foreign, path);
     }
     return path;
   }
@@ -92,7 +112,7 @@ public final class TableStorage {
     if (!plainDirectories.contains(parent) && isLinked(parent)) {
       return true;
     }
-    plainDirectories.add(parent);
+    remember(plainDirectories, parent);
     return Files.isSymbolicLink(path);
   }
 
@@ -147,7 +167,7 @@ public final class TableStorage {
 
   /** Returns the files in a directory, which ends with a slash, in the order of their names. */
   public List<StoredObject> list(String directory) throws IOException {
-    String path = checksLinks ? locate(directory) : allowed.apply(directory);
+    String path = checksLinks ? locate(directory) : allowed.apply(directory, workingDirectory);
     List<StoredObject> found = new ArrayList<>();
     if (!path.startsWith("/")) {
       stores.list(directory, false, found::add);

@@ -90,7 +90,8 @@ public record PlannedQuery(QueryPlan plan, Bytes body, List<Bytes> stageBytes, i
         readsOnly(plan),
         plan.small(),
         plan.pins().anyMatch(FilePin::needsCopy)
-            || plan.stages().stream().anyMatch(ManyFiles::areReadBy));
+            || plan.stages().stream()
+                .anyMatch(stage -> stage.readsSlices() || ManyFiles.areReadBy(stage)));
   }
 
   /** Whether running it changes nothing but its own result. */

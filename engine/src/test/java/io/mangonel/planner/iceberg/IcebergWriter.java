@@ -96,6 +96,11 @@ public final class IcebergWriter implements TableOperations, FileIO {
     return "iceberg_scan(" + Sql.literal(location) + options + ")";
   }
 
+  /** Has plans pin slices of manifests, however few the files are. */
+  public void slice() {
+    table().updateProperties().set("mangonel.plan.max-files", "0").commit();
+  }
+
   public Path local(String file) {
     return Path.of(directory + file.substring(location.length()));
   }

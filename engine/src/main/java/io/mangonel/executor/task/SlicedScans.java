@@ -1,0 +1,72 @@
+package io.mangonel.executor.task;
+
+import com.google.common.base.Throwables;
+import io.mangonel.planner.iceberg.SliceReader;
+import io.mangonel.planner.source.DataDirectories;
+import io.mangonel.planner.stage.StageInput;
+import io.mangonel.planner.stage.StageInput.FileSlice;
+import io.mangonel.planner.stage.StagePlan;
+import io.mangonel.planner.stage.TableRead;
+import io.mangonel.planner.stage.TableSlices;
+import io.mangonel.planner.table.TableException;
+import io.mangonel.planner.table.TableSnapshot;
+import io.mangonel.planner.table.TableStorage;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+
+/** Replaces the slices of manifests in a stage with the files that one task reads of them. */
+record SlicedScans(DataDirectories directories, int task) {
+  StagePlan expand(StagePlan plan) throws IOException {
+    List<StageInput> inputs = new ArrayList<>();
+    for (StageInput input : plan.inputs()) {
+      inputs.add(
+          input instanceof StageInput.Scan scan && scan.slices() != null ? expand(scan) : input);
+    }
+    return plan.withInputs(inputs);
+  }
+
+  private StageInput expand(StageInput.Scan scan) throws IOException {
+    TableSnapshot.Listing own = list(Objects.requireNonNull(scan.table()), scan.splits().get(task));
+    List<List<FileSlice>> splits =
+        new ArrayList<>(Collections.nCopies(scan.splits().size(), List.of()));
+    splits.set(task, own.files().stream().map(file -> new FileSlice(file.path(), null)).toList());
+    return new StageInput.Scan(
+        scan.name(),
+        scan.function(),
+        scan.options(),
+        scan.columns(),
+        splits,
+        own.files(),
+        scan.cut(),
+        scan.demand(),
+        own.read());
+  }
+
+  private TableSnapshot.Listing list(TableRead table, List<FileSlice> split) throws IOException {
+    TableSlices slices = Objects.requireNonNull(table.slices());
+    // The planner has checked the user's right to each of these files.
+    var storage =
+        new TableStorage(
+            slices.locations().root(),
+            slices.locations().workingDirectory(),
+            directories.stores(),
+            directories::ofTable,
+            _ -> {},
+            false);
+    try {
+      return SliceReader.list(
+          table, split.stream().map(each -> slices.slice(each.path())).toList(), storage);
+    } catch (IOException | RuntimeException failed) {
+      // iceberg-core wraps the failures of the store, after which another attempt may succeed.
+      for (Throwable cause : Throwables.getCausalChain(failed)) {
+        if (cause instanceof IOException unread) {
+          throw TableInputs.explained(table, unread);
+        }
+      }
+      throw TableException.of(table.title(), failed);
+    }
+  }
+}
