@@ -4,7 +4,6 @@ import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.stage.StageInput;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.DriverManager;
@@ -14,46 +13,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.iceberg.AppendFiles;
-import org.apache.iceberg.BaseTable;
 import org.apache.iceberg.DataFiles;
 import org.apache.iceberg.FileMetadata;
-import org.apache.iceberg.LocationProviders;
-import org.apache.iceberg.PartitionSpec;
 import org.apache.iceberg.RowDelta;
 import org.apache.iceberg.Schema;
 import org.apache.iceberg.Table;
-import org.apache.iceberg.TableMetadata;
-import org.apache.iceberg.TableMetadataParser;
-import org.apache.iceberg.TableOperations;
-import org.apache.iceberg.TableProperties;
-import org.apache.iceberg.io.FileIO;
-import org.apache.iceberg.io.InputFile;
-import org.apache.iceberg.io.LocationProvider;
-import org.apache.iceberg.io.OutputFile;
-import org.apache.iceberg.mapping.MappingUtil;
-import org.apache.iceberg.mapping.NameMappingParser;
 import org.apache.iceberg.types.Types;
 
 /** Makes Iceberg tables of the TPC-H files. Their data files are hard links to those. */
-final class IcebergTpch implements TableOperations, FileIO {
+final class IcebergTpch {
   /** One row in this many is deleted, at random places. */
   private static final int DELETED_ONE_IN = 20;
 
-  private final Path directory;
-  private TableMetadata metadata;
-  private int versions;
-
-  private IcebergTpch(Path directory, Schema schema) {
-    this.directory = directory;
-    this.metadata =
-        TableMetadata.newTableMetadata(
-            schema,
-            PartitionSpec.unpartitioned(),
-            directory.toString(),
-            Map.of(
-                TableProperties.DEFAULT_NAME_MAPPING,
-                NameMappingParser.toJson(MappingUtil.create(schema))));
-  }
+  private IcebergTpch() {}
 
   /**
    * Returns the condition for the deleted rows. Queries name the rows of the two smallest tables.
@@ -85,7 +57,7 @@ final class IcebergTpch implements TableOperations, FileIO {
             Types.NestedField.optional(
                 fields.size() + 1, column.name(), Types.fromPrimitiveString(type)));
       }
-      Table table = new BaseTable(new IcebergTpch(directory, new Schema(fields)), name, _ -> {});
+      Table table = LocalIceberg.create(directory, new Schema(fields));
       AppendFiles append = table.newAppend();
       RowDelta deletes = table.newRowDelta();
       for (var row :
@@ -118,57 +90,6 @@ final class IcebergTpch implements TableOperations, FileIO {
       deletes.commit();
     } catch (SQLException failed) {
       throw new IOException("cannot make the table " + name + ": " + failed.getMessage(), failed);
-    }
-  }
-
-  @Override
-  public TableMetadata current() {
-    return metadata;
-  }
-
-  @Override
-  public TableMetadata refresh() {
-    return metadata;
-  }
-
-  @Override
-  public void commit(TableMetadata base, TableMetadata next) {
-    String file = metadataFileLocation("v" + ++versions + ".metadata.json");
-    TableMetadataParser.write(next, newOutputFile(file));
-    metadata = TableMetadataParser.read(this, file);
-  }
-
-  @Override
-  public FileIO io() {
-    return this;
-  }
-
-  @Override
-  public String metadataFileLocation(String name) {
-    return directory + "/metadata/" + name;
-  }
-
-  @Override
-  public LocationProvider locationProvider() {
-    return LocationProviders.locationsFor(directory.toString(), Map.of());
-  }
-
-  @Override
-  public InputFile newInputFile(String file) {
-    return org.apache.iceberg.Files.localInput(file);
-  }
-
-  @Override
-  public OutputFile newOutputFile(String file) {
-    return org.apache.iceberg.Files.localOutput(file);
-  }
-
-  @Override
-  public void deleteFile(String file) {
-    try {
-      Files.deleteIfExists(Path.of(file));
-    } catch (IOException failed) {
-      throw new UncheckedIOException(failed);
     }
   }
 }
