@@ -217,6 +217,39 @@ class ObjectReadTest {
     assertAnswer(sql, data + "/big.parquet", fresh(), "auto");
   }
 
+  /** A wrong reading of the bounds shows either way, because a hole has all row groups fetched. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "((# - 30000) / 100)::DECIMAL(9, 2)",
+        "(# - 30000)::DECIMAL(30, 5)",
+        "(# * 100000::BIGINT)::UINTEGER",
+        "(18446744073709000000 + #)::UBIGINT",
+        "# / -10",
+        "'ü' || (100000 + #)",
+        "DATE '1900-01-01' + (#)::INTEGER",
+        "make_timestamp(# * 1001)",
+        "epoch_ms(#)::TIMESTAMP_MS",
+        "make_timestamp_ns(#)",
+        "to_timestamp(#)"
+      })
+  void rowGroupsArePrunedByEachOrderedType(String value, @TempDir Path folder) throws Exception {
+    Path file = folder.resolve("typed.parquet");
+    Rows.ofPlainDuckDb(
+        "COPY (SELECT %s AS v, md5(i::VARCHAR) AS m FROM range(40960) t(i)) TO '%s' (ROW_GROUP_SIZE 2048)"
+            .formatted(value.replace("#", "i"), file),
+        "SELECT 1");
+    String url = bucket.put("typed" + copies++ + ".parquet", file);
+    long before = bucket.relay().responseBytes();
+    // This is the first row of a row group, so it equals one of its bounds.
+    assertAnswer(
+        "SELECT max(m) FROM '{d}' WHERE v = (" + value.replace("#", "24576") + ")",
+        file.toString(),
+        url,
+        "hash");
+    assertThat(bucket.relay().responseBytes() - before).isLessThan(Files.size(file) / 4);
+  }
+
   @Test
   void passingTroubleLosesNoRow() throws Exception {
     var refused = bucket.relay().disturb(3, _ -> true, new Relay.Refuse(503, "SlowDown"));

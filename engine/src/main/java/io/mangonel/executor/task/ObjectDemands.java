@@ -3,6 +3,7 @@ package io.mangonel.executor.task;
 import io.mangonel.core.task.Failure;
 import io.mangonel.input.FilePin;
 import io.mangonel.planner.source.ColumnChunks.Demand;
+import io.mangonel.planner.split.ScanDemands;
 import io.mangonel.planner.stage.ScanDemand;
 import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.stage.StagePlan;
@@ -110,11 +111,11 @@ final class ObjectDemands {
     int place = 0;
     for (StageInput.FileSlice slice : scan.splits().get(task)) {
       FilePin pin = Objects.requireNonNull(pins.get(slice.path()));
-      String skipped =
-          slice.cut() && cut != null ? wanted.skippedBy(scan, cut, task) : wanted.skipped();
+      var filters =
+          slice.cut() && cut != null ? ScanDemands.within(wanted, cut, task) : wanted.filters();
       StageInput.RowRange rows = slice.range();
       if (reach == Reach.ALL_ROW_GROUPS) {
-        demands.add(new Demand(pin, columns, null, ""));
+        demands.add(new Demand(pin, columns, null));
       } else if (reach == Reach.FIRST_ROWS && wanted.firstRows()) {
         long first = rows == null ? 0 : rows.first();
         long last =
@@ -124,9 +125,9 @@ final class ObjectDemands {
                 pin,
                 place++ < factor ? columns : Set.of(),
                 new StageInput.RowRange(first, last),
-                skipped));
+                filters));
       } else {
-        demands.add(new Demand(pin, columns, rows, skipped));
+        demands.add(new Demand(pin, columns, rows, filters));
       }
     }
   }
@@ -140,7 +141,7 @@ final class ObjectDemands {
               .filter(Token::isName)
               .map(token -> token.value().toLowerCase(Locale.ROOT))
               .collect(Collectors.toSet());
-      view.files().forEach(pin -> demands.add(new Demand(pin, words, null, "")));
+      view.files().forEach(pin -> demands.add(new Demand(pin, words, null)));
     }
   }
 }

@@ -8,7 +8,6 @@ import io.mangonel.input.FilePin;
 import io.mangonel.input.LocalPins;
 import io.mangonel.input.TextPipes;
 import io.mangonel.objectstore.ParallelCalls;
-import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.source.ColumnChunks;
 import io.mangonel.planner.stage.FilePlaces;
 import io.mangonel.planner.stage.LeadingFiles;
@@ -155,11 +154,9 @@ final class PinnedInputs implements AutoCloseable {
     openPipes(stop);
     var demands = objects.current();
     if (!demands.isEmpty()) {
-      try (var duckDb = new PlanningConnection(engine.connectUnmeasured())) {
-        Map<FilePin, String> fetched = ColumnChunks.fetch(duckDb, copies, demands, Long.MAX_VALUE);
-        paths.putAll(fetched);
-        sparse = fetched.keySet();
-      }
+      Map<FilePin, String> fetched = ColumnChunks.fetch(copies, demands, Long.MAX_VALUE);
+      paths.putAll(fetched);
+      sparse = fetched.keySet();
     }
     List<FilePin> whole = new ArrayList<>();
     for (FilePin file : files) {

@@ -5,17 +5,16 @@ import io.mangonel.input.Copies;
 import io.mangonel.input.FilePin;
 import io.mangonel.objectstore.ObjectStoreException;
 import io.mangonel.objectstore.ParallelCalls;
-import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.source.ColumnChunks;
 import io.mangonel.planner.source.ColumnChunks.Demand;
 import io.mangonel.planner.source.SnapshotShadows;
 import io.mangonel.planner.stage.FilePlaces;
-import io.mangonel.planner.stage.ScanDemand;
 import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.stage.StagePlan;
 import io.mangonel.planner.stage.TableField;
 import io.mangonel.planner.stage.TableRead;
+import io.mangonel.planner.stage.WantedValues;
 import io.mangonel.planner.table.TableCache;
 import io.mangonel.planner.table.TableException;
 import io.mangonel.planner.table.TableFiles;
@@ -116,18 +115,15 @@ final class TableInputs {
     Map<String, String> selects = new HashMap<>();
     sparse = false;
     try (Connection connection = engine.connectUnmeasured()) {
-      var duckDb = new PlanningConnection(connection);
+
       var files =
           new TableFiles(
-              () -> stop.statement(connection),
-              SnapshotShadows.fetcher(duckDb, copies),
-              copies,
-              cache);
+              () -> stop.statement(connection), SnapshotShadows.fetcher(copies), copies, cache);
       var sql = new TableSql(files);
       for (Input input : inputs) {
         try {
           files.open(input.files());
-          fetch(input, demands.of(input.source), files, duckDb, copies);
+          fetch(input, demands.of(input.source), files, copies);
           selects.put(input.name, sql.select(input.table, input.fields, input.pieces));
         } catch (IOException failed) {
           throw explained(input.table, failed);
@@ -139,9 +135,8 @@ final class TableInputs {
     }
   }
 
-  private void fetch(
-      Input input, List<Demand> demands, TableFiles files, PlanningConnection duckDb, Copies copies)
-      throws IOException, SQLException {
+  private void fetch(Input input, List<Demand> demands, TableFiles files, Copies copies)
+      throws IOException {
     if (demands.isEmpty()) {
       Map<FilePin, String> whole = new ConcurrentHashMap<>();
       ParallelCalls.each(
@@ -156,18 +151,23 @@ final class TableInputs {
           input.fields.stream()
               .filter(field -> demand.columns().contains(field.name().toLowerCase(Locale.ROOT)))
               .toList();
-      String skipped =
-          ScanDemand.renamed(
-              demand.skipped(), files.storedNames(input.table, demand.file(), fields));
+      Map<String, String> names = files.storedNames(input.table, demand.file(), fields);
+      var filters = demand.filters().stream().map(scan -> renamed(scan, names)).toList();
       stored.add(
           new Demand(
               demand.file(),
               files.storedColumns(input.table, demand.file(), fields),
               demand.rows(),
-              skipped));
+              filters));
     }
-    ColumnChunks.fetch(duckDb, copies, stored, Long.MAX_VALUE);
+    ColumnChunks.fetch(copies, stored, Long.MAX_VALUE);
     sparse = true;
+  }
+
+  private static List<WantedValues> renamed(List<WantedValues> filters, Map<String, String> names) {
+    return filters.stream()
+        .map(wanted -> wanted.named(names.getOrDefault(wanted.column(), "")))
+        .toList();
   }
 
   /** A file that is gone must not lead to a new plan, which would read another snapshot. */

@@ -3,6 +3,7 @@ package io.mangonel.planner.bind;
 import io.mangonel.planner.bind.Binding.Bound;
 import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.database.RejectedException;
+import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.prune.ColumnPruning;
 import io.mangonel.planner.source.ShadowTables.Shadow;
@@ -25,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Sampling {
 
+  /** One task merges this many groups in less time than a sample takes. */
+  private static final double FEW_GROUPS_MAX = 10_000;
+
   private Sampling() {}
 
   /**
@@ -34,7 +38,7 @@ public final class Sampling {
    */
   public static Optional<Bound> improve(
       StatementBinder binder, Bound bound, Relation relation, StatementContext context) {
-    if (givesOneRow(relation)) {
+    if (hasFewGroups(withoutLastOrder(relation), bound)) {
       return Optional.empty();
     }
     // These are the columns that are read even if nobody wants a value of the answer.
@@ -69,11 +73,36 @@ public final class Sampling {
         : Optional.empty();
   }
 
-  /** An aggregate over one table has the same plan whatever its filters keep. */
-  private static boolean givesOneRow(Relation relation) {
-    return relation.source() instanceof Relation.Aggregate all
-        && all.groups().isEmpty()
-        && all.input().source() instanceof Relation.Scan;
+  /** An aggregate of one table into few groups has the same plan whatever its filters keep. */
+  private static boolean hasFewGroups(Relation relation, Bound bound) {
+    if (!(relation.source() instanceof Relation.Aggregate aggregate)
+        || !(aggregate.input().source() instanceof Relation.Scan scan)) {
+      return false;
+    }
+    TableSource table = bound.tables().get(scan.table());
+    Map<String, Double> few = table == null ? Map.of() : table.statistics().fewValues();
+    return aggregate.groups().stream()
+            .mapToDouble(group -> values(group, aggregate.input(), few))
+            .reduce(1, (a, b) -> a * b)
+        <= FEW_GROUPS_MAX;
+  }
+
+  /**
+   * Returns how many values an expression has over filters and projections of a scan, or infinity.
+   */
+  private static double values(Expression expression, Relation input, Map<String, Double> few) {
+    if (!(expression instanceof Expression.Column(int index, var _))) {
+      return Double.POSITIVE_INFINITY;
+    }
+    return switch (input) {
+      case Relation.Scan scan ->
+          Optional.ofNullable(scan.columns().get(index))
+              .map(few::get)
+              .orElse(Double.POSITIVE_INFINITY);
+      case Relation.Project project ->
+          values(project.expressions().get(index), project.input(), few);
+      case Relation filter -> values(expression, filter.inputs().getFirst(), few);
+    };
   }
 
   /** No estimate depends on the values by which the answer is sorted. */

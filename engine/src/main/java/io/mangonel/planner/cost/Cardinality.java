@@ -39,10 +39,7 @@ public final class Cardinality {
     }
     List<ColumnStatistics> columns = new ArrayList<>();
     for (@Nullable String name : scan.columns()) {
-      columns.add(
-          name == null
-              ? new ColumnStatistics(1, 1)
-              : source.statistics().columns().getOrDefault(name, Estimate.UNKNOWN));
+      columns.add(name == null ? new ColumnStatistics(1, 1) : source.statistics().of(name));
     }
     double kept = scan.filters().isEmpty() ? 1 : tables.selectivity().applyAsDouble(scan);
     return new Estimate(source.statistics().rows() * kept, columns);

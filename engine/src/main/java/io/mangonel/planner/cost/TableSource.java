@@ -5,6 +5,7 @@ import io.mangonel.planner.stage.StageInput.Column;
 import io.mangonel.planner.stage.TableRead;
 import io.mangonel.planner.stage.TableSlices;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -117,10 +118,25 @@ public record TableSource(
   /**
    * @param rows exact or estimated
    * @param columns by column name; a column that is missing was not sampled
+   * @param fewValues the number of values of the columns that have few, as the footers suggest
    */
-  public record TableStatistics(double rows, SortedMap<String, ColumnStatistics> columns) {
+  public record TableStatistics(
+      double rows, SortedMap<String, ColumnStatistics> columns, Map<String, Double> fewValues) {
+    /** Nothing is known from footers. */
+    public TableStatistics(double rows, SortedMap<String, ColumnStatistics> columns) {
+      this(rows, columns, Map.of());
+    }
+
     public TableStatistics {
       columns = new TreeMap<>(columns);
+    }
+
+    /** Returns the best estimate for a column. */
+    public ColumnStatistics of(String column) {
+      Double few = fewValues.get(column);
+      return columns.getOrDefault(
+          column,
+          few == null ? Estimate.UNKNOWN : new ColumnStatistics(few, Estimate.UNKNOWN.bytes()));
     }
   }
 

@@ -1,16 +1,14 @@
 package io.mangonel.planner.source;
 
-import com.google.common.primitives.Longs;
 import io.mangonel.planner.cost.TableSource.KeyBounds;
-import java.time.LocalDate;
+import io.mangonel.planner.parquet.ParquetChunk;
+import io.mangonel.planner.parquet.ParquetColumn;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,34 +17,6 @@ import org.jspecify.annotations.Nullable;
  * is left out.
  */
 final class FooterKeys {
-  /** The columns of {@code parquet_metadata} that {@link Statistics#of} takes. */
-  static final String COLUMNS =
-      "CASE WHEN type IN ('INT32', 'INT64') THEN stats_min_value END, stats_max_value,"
-          + " coalesce(min_is_exact AND max_is_exact, true), stats_null_count, num_values";
-
-  private static final Pattern DATE =
-      Pattern.compile("([0-9]{4,7})-([0-9]{2})-([0-9]{2})( \\(BC\\))?");
-
-  /**
-   * The statistics of a column in one row group. A bound is null unless it is an integer of 64 bits
-   * or a date: a decimal fraction, a time stamp or an infinite date is no key.
-   */
-  record Statistics(
-      @Nullable Long smallest,
-      @Nullable Long largest,
-      boolean exact,
-      @Nullable Long nulls,
-      @Nullable Long rows) {
-    static Statistics of(List<@Nullable String> values) {
-      Long smallest = number(values.get(0));
-      return new Statistics(
-          smallest,
-          smallest == null ? null : number(values.get(1)),
-          Boolean.parseBoolean(values.get(2)),
-          number(values.get(3)),
-          number(values.get(4)));
-    }
-  }
 
   /**
    * A row group may overlap this many, itself included, on average. Those of a sorted file overlap
@@ -54,45 +24,23 @@ final class FooterKeys {
    */
   private static final double OVERLAPPED_MAX = 4;
 
-  /** Between the names of a nested column's path. */
-  private static final String NESTED = ", ";
-
   private final Map<String, List<@Nullable KeyBounds>> columns = new TreeMap<>();
 
-  /** Reads an integer, or a date as days. DuckDB's own casts are slow wherever they fail. */
-  private static @Nullable Long number(@Nullable String text) {
-    if (text == null) {
-      return null;
-    }
-    Long integer = Longs.tryParse(text);
-    if (integer != null) {
-      return integer;
-    }
-    Matcher date = DATE.matcher(text);
-    if (!date.matches()) {
-      return null;
-    }
-    int year = Integer.parseInt(date.group(1));
-    return LocalDate.of(
-            date.group(4) == null ? year : 1 - year,
-            Integer.parseInt(date.group(2)),
-            Integer.parseInt(date.group(3)))
-        .toEpochDay();
+  /** Adds a chunk of the file's next row group. */
+  void add(ParquetChunk chunk) {
+    columns.computeIfAbsent(chunk.column().name(), _ -> new ArrayList<>()).add(bounds(chunk));
   }
 
-  /** Adds the file's next row group. */
-  void add(String column, Statistics chunk) {
-    columns.computeIfAbsent(column, name -> new ArrayList<>()).add(bounds(chunk));
-  }
-
-  private static @Nullable KeyBounds bounds(Statistics chunk) {
-    if (chunk.nulls == null || chunk.rows == null) {
+  private static @Nullable KeyBounds bounds(ParquetChunk chunk) {
+    if (chunk.nulls() < 0 || chunk.column().kind() == ParquetColumn.Kind.OTHER) {
       return null;
     }
-    if (chunk.smallest != null && chunk.largest != null && chunk.exact) {
-      return new KeyBounds(chunk.smallest, chunk.largest, chunk.nulls);
+    Long smallest = chunk.column().key(chunk.smallest());
+    Long largest = chunk.column().key(chunk.largest());
+    if (smallest != null && largest != null && smallest <= largest && chunk.exact()) {
+      return new KeyBounds(smallest, largest, chunk.nulls());
     }
-    return chunk.nulls.equals(chunk.rows) ? KeyBounds.allNull(chunk.nulls) : null;
+    return chunk.nulls() == chunk.values() ? KeyBounds.allNull(chunk.nulls()) : null;
   }
 
   /** By column, one entry per row group. */
@@ -107,7 +55,7 @@ final class FooterKeys {
             }
           }
           boolean complete = bounds.size() == rowGroups && found.size() == rowGroups;
-          if (complete && !column.contains(NESTED) && isNearlySorted(bounds)) {
+          if (complete && isNearlySorted(bounds)) {
             proven.put(column, List.copyOf(bounds));
           }
         });

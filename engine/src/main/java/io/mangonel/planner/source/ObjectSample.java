@@ -4,7 +4,6 @@ import io.mangonel.input.Copies;
 import io.mangonel.input.FilePin;
 import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.database.PlannerLimits;
-import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.source.ColumnChunks.Demand;
 import io.mangonel.planner.stage.StageInput;
@@ -45,11 +44,7 @@ final class ObjectSample {
    * @throws SQLException if the store does not deliver them in the time that a sample may take
    */
   static List<String> places(
-      PlanningConnection connection,
-      Copies copies,
-      TableSource source,
-      List<StageInput.Column> sampled,
-      long rowsMax)
+      Copies copies, TableSource source, List<StageInput.Column> sampled, long rowsMax)
       throws SQLException {
     Set<String> columns =
         sampled.stream()
@@ -60,7 +55,7 @@ final class ObjectSample {
     try (var thread = Executors.newSingleThreadExecutor()) {
       paths =
           thread.invokeAny(
-              List.of(() -> ColumnChunks.fetch(connection, copies, demands, PLACE_BYTES_MAX)),
+              List.of(() -> ColumnChunks.fetch(copies, demands, PLACE_BYTES_MAX)),
               PlannerLimits.SAMPLE_TIMEOUT_SECONDS,
               TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException failed) {
@@ -105,8 +100,8 @@ final class ObjectSample {
                     group.file,
                     columns,
                     new StageInput.RowRange(
-                        group.firstRow, group.firstRow + Math.min(group.rows, rowsMax / count) - 1),
-                    ""))
+                        group.firstRow,
+                        group.firstRow + Math.min(group.rows, rowsMax / count) - 1)))
         .toList();
   }
 }

@@ -1,14 +1,13 @@
 package io.mangonel.planner.source;
 
-import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.source.FileListing.Stamp;
 import io.mangonel.planner.stage.FilePlaces;
 import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.table.TableFiles;
-import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -17,17 +16,18 @@ import java.util.stream.Collectors;
  */
 final class OldWriters {
 
+  private static final Pattern OLD = Pattern.compile(TableFiles.OLD_ARROW);
+
   private OldWriters() {}
 
   /**
    * Returns the option that hides the statistics of the text columns, if a file has such a writer.
    */
   static String option(
-      PlanningConnection connection,
       FileCall call,
       List<Stamp> files,
-      List<StageInput.Column> columns)
-      throws SQLException {
+      List<ParquetFooters.Footer> footers,
+      List<StageInput.Column> columns) {
     Set<String> partitions = HivePartitions.values(files.getFirst().path()).keySet();
     String nameColumn = FilePlaces.nameColumn(call.options(), columns);
     String unknown =
@@ -40,10 +40,8 @@ final class OldWriters {
     if (unknown.isEmpty() || call.hasOption("column_statistics")) {
       return "";
     }
-    String old =
-        "SELECT 1 FROM parquet_file_metadata(%s) WHERE regexp_matches(created_by, '%s') LIMIT 1"
-            .formatted(
-                FileCall.list(files.stream().map(Stamp::path).toList()), TableFiles.OLD_ARROW);
-    return connection.rows(old).isEmpty() ? "" : ", column_statistics = MAP {" + unknown + "}";
+    return footers.stream().noneMatch(footer -> OLD.matcher(footer.writer()).find())
+        ? ""
+        : ", column_statistics = MAP {" + unknown + "}";
   }
 }

@@ -5,16 +5,27 @@ import io.mangonel.planner.database.LruCache;
 import io.mangonel.planner.database.PlannerLimits;
 import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.ir.Sql;
+import io.mangonel.planner.parquet.ParquetChunk;
+import io.mangonel.planner.parquet.ParquetColumn;
+import io.mangonel.planner.parquet.ParquetLayout;
 import io.mangonel.planner.source.FileListing.Stamp;
+import io.mangonel.planner.stage.FilePlaces;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -26,12 +37,17 @@ public final class ParquetFooters {
    *     column
    * @param keys what is proven of each row group, in order; see {@link FooterKeys}
    * @param heavy the columns whose values are too large to be sampled
+   * @param fewValues the columns that seem to have the same few values in every row group
+   * @param signature as in {@link ParquetLayout}
    */
   public record Footer(
       List<Long> rowGroups,
       Map<String, Range> ranges,
       SortedMap<String, List<KeyBounds>> keys,
-      Set<String> heavy) {
+      Set<String> heavy,
+      Map<String, FewValues> fewValues,
+      String writer,
+      String signature) {
     long rows() {
       return rowGroups.stream().mapToLong(Long::longValue).sum();
     }
@@ -41,6 +57,33 @@ public final class ParquetFooters {
   public record Range(double smallest, double largest) {
     Range and(Range other) {
       return new Range(Math.min(smallest, other.smallest), Math.max(largest, other.largest));
+    }
+  }
+
+  /**
+   * @param bounds a hash of the smallest and the largest of them
+   */
+  public record FewValues(long count, int bounds) {
+    private static final int COUNT_MAX = 1_000;
+
+    static FewValues of(ParquetChunk chunk) {
+      boolean known =
+          chunk.distinct() > 0
+              && chunk.smallest() != null
+              && chunk.column().kind() != ParquetColumn.Kind.OTHER;
+      return new FewValues(
+          known ? chunk.distinct() : Long.MAX_VALUE,
+          Objects.hash(chunk.smallest(), chunk.largest()));
+    }
+
+    FewValues and(@Nullable FewValues other) {
+      return new FewValues(
+          other != null && other.bounds == bounds ? Math.max(count, other.count) : Long.MAX_VALUE,
+          bounds);
+    }
+
+    boolean areMany() {
+      return count > COUNT_MAX;
     }
   }
 
@@ -55,83 +98,111 @@ public final class ParquetFooters {
           PlannerLimits.FOOTERS_MAX,
           BOUNDS_MAX,
           footer ->
-              footer.ranges().size() + (footer.keys().size() + 1L) * footer.rowGroups().size());
+              (long) footer.ranges().size()
+                  + footer.fewValues().size()
+                  + (footer.keys().size() + 1L) * footer.rowGroups().size());
+
+  private final Predicate<Path> allowed;
+
+  /**
+   * @param allowed whether a file may be opened without DuckDB, which guards the data directories
+   *     itself
+   */
+  ParquetFooters(Predicate<Path> allowed) {
+    this.allowed = allowed;
+  }
 
   /** One footer per file, in order. A broken file is an error that names it. */
   List<Footer> read(PlanningConnection connection, List<Stamp> files) throws SQLException {
-    var found = new HashMap<Stamp, Footer>();
-    var missing = new ArrayList<Stamp>();
+    List<Footer> found = new ArrayList<>();
     for (Stamp file : files) {
-      footers.get(file).ifPresentOrElse(known -> found.put(file, known), () -> missing.add(file));
-    }
-    if (!missing.isEmpty()) {
-      Map<String, Footer> read = load(connection, missing);
-      for (Stamp file : missing) {
-        Footer footer = read.getOrDefault(file.path(), EMPTY);
-        found.put(file, footer);
+      Footer footer = footers.get(file).orElse(null);
+      if (footer == null) {
+        footer = load(connection, file.path());
         footers.put(file, footer);
       }
+      found.add(footer);
     }
-    return files.stream().map(file -> found.getOrDefault(file, EMPTY)).toList();
+    return found;
   }
 
-  private static final Footer EMPTY = new Footer(List.of(), Map.of(), new TreeMap<>(), Set.of());
-
-  private static Map<String, Footer> load(PlanningConnection connection, List<Stamp> files)
-      throws SQLException {
-    return parse(connection.rows(query(files.stream().map(Stamp::path).toList())));
-  }
-
-  /** One row per column of each row group, in order. */
-  public static String query(List<String> paths) {
-    String list =
-        paths.stream().distinct().map(Sql::literal).collect(Collectors.joining(", ", "[", "]"));
-    return "SELECT file_name, row_group_id, row_group_num_rows, path_in_schema, total_uncompressed_size > "
-        + HEAVY_VALUE_BYTES
-        + " * greatest(2048, row_group_num_rows), "
-        + FooterKeys.COLUMNS
-        + " FROM parquet_metadata("
-        + list
-        + ") ORDER BY file_name, row_group_id";
-  }
-
-  /**
-   * @param metadata the answer of {@link #query}
-   * @return by path; a file without row groups is missing
-   */
-  public static Map<String, Footer> parse(List<List<@Nullable String>> metadata) {
-    var groups = new HashMap<String, TreeMap<Long, Long>>();
-    var ranges = new HashMap<String, Map<String, Range>>();
-    var heavy = new HashMap<String, Set<String>>();
-    var keys = new HashMap<String, FooterKeys>();
-    for (List<@Nullable String> row : metadata) {
-      String file = String.valueOf(row.getFirst());
-      String column = String.valueOf(row.get(3));
-      groups
-          .computeIfAbsent(file, name -> new TreeMap<>())
-          .put(Long.valueOf(row.get(1)), Long.valueOf(row.get(2)));
-      var chunk = FooterKeys.Statistics.of(row.subList(5, row.size()));
-      Long smallest = chunk.smallest();
-      Long largest = chunk.largest();
-      if (smallest != null && largest != null) {
-        var range = new Range(smallest.doubleValue(), largest.doubleValue());
-        ranges.computeIfAbsent(file, name -> new TreeMap<>()).merge(column, range, Range::and);
-      }
-      if (Boolean.parseBoolean(row.get(4))) {
-        heavy.computeIfAbsent(file, _ -> new TreeSet<>()).add(column);
-      }
-      keys.computeIfAbsent(file, name -> new FooterKeys()).add(column, chunk);
+  private Footer load(PlanningConnection connection, String name) throws SQLException {
+    if (Thread.currentThread().isInterrupted()) {
+      throw new SQLException("reading the footers was interrupted");
     }
-    var result = new HashMap<String, Footer>();
-    groups.forEach(
-        (file, rows) ->
-            result.put(
-                file,
-                new Footer(
-                    List.copyOf(rows.values()),
-                    ranges.getOrDefault(file, Map.of()),
-                    keys.getOrDefault(file, new FooterKeys()).proven(rows.size()),
-                    heavy.getOrDefault(file, Set.of()))));
-    return result;
+    Optional<ParquetLayout> layout;
+    try {
+      Path path = Path.of(name);
+      layout =
+          allowed.test(path) && Files.isRegularFile(path)
+              ? ParquetLayout.read(path)
+              : Optional.empty();
+    } catch (IOException | InvalidPathException unreadable) {
+      layout = Optional.empty();
+    }
+    if (layout.isPresent()) {
+      return of(layout.get());
+    }
+    // DuckDB says what is wrong. If it reads the file, that counts as one row group without bounds.
+    var row =
+        connection
+            .rows(
+                "SELECT greatest(1, num_rows), created_by FROM parquet_file_metadata("
+                    + Sql.literal(FilePlaces.withoutWildcards(name))
+                    + ")")
+            .getFirst();
+    return new Footer(
+        List.of(Long.valueOf(row.getFirst())),
+        Map.of(),
+        new TreeMap<>(),
+        Set.of(),
+        Map.of(),
+        String.valueOf(row.get(1)),
+        name);
+  }
+
+  /** Returns what the planner keeps of a footer. */
+  public static Footer of(ParquetLayout layout) {
+    Map<String, Range> ranges = new HashMap<>();
+    Map<String, FewValues> few = new HashMap<>();
+    Set<String> heavy = new HashSet<>();
+    var keys = new FooterKeys();
+    for (ParquetLayout.Group group : layout.groups()) {
+      for (ParquetChunk chunk : group.chunks()) {
+        ParquetColumn column = chunk.column();
+        Long smallest = column.key(chunk.smallest());
+        Long largest = column.key(chunk.largest());
+        if (smallest != null && largest != null) {
+          ranges.merge(
+              column.name(), new Range(smallest.doubleValue(), largest.doubleValue()), Range::and);
+        }
+        if (chunk.uncompressedBytes() > HEAVY_VALUE_BYTES * Math.max(2_048, group.rows())) {
+          heavy.add(column.name());
+        }
+        few.merge(column.name(), FewValues.of(chunk), FewValues::and);
+        keys.add(chunk);
+      }
+    }
+    few.values().removeIf(FewValues::areMany);
+    return new Footer(
+        layout.groups().stream().map(ParquetLayout.Group::rows).toList(),
+        ranges,
+        keys.proven(layout.groups().size()),
+        heavy,
+        few,
+        layout.writer(),
+        layout.signature());
+  }
+
+  /** Returns the number of values of each column that seems to have the same few in all files. */
+  static Map<String, Double> fewValues(List<Footer> files) {
+    Map<String, FewValues> few =
+        new HashMap<>(files.isEmpty() ? Map.of() : files.getFirst().fewValues());
+    for (Footer file : files) {
+      few.replaceAll((column, values) -> values.and(file.fewValues().get(column)));
+      few.values().removeIf(FewValues::areMany);
+    }
+    return few.entrySet().stream()
+        .collect(Collectors.toMap(Map.Entry::getKey, column -> (double) column.getValue().count()));
   }
 }

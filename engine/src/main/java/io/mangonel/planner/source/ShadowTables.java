@@ -108,7 +108,7 @@ public final class ShadowTables {
   private final CopyCache cache;
   private final DataDirectories directories;
   private final FileListing listing = new FileListing();
-  final ParquetFooters footers = new ParquetFooters();
+  final ParquetFooters footers;
   private final ParquetSchemas schemas = new ParquetSchemas();
   private final LruCache<FileCall, Shadow> shadows =
       new LruCache<>(
@@ -123,6 +123,9 @@ public final class ShadowTables {
   public ShadowTables(PlanningDatabase database, CopyCache cache, DataDirectories directories) {
     this.directories = directories;
     this.cache = cache;
+    this.footers =
+        new ParquetFooters(
+            path -> path.startsWith(cache.root()) || directories.isReallyInside(path));
     this.database = database;
   }
 
@@ -332,18 +335,23 @@ public final class ShadowTables {
         split = split.orLed(builder, call, pins, columns);
       }
       Set<String> irregular =
-          parquet && split.whole() == null ? schemas.irregular(builder, opened, columns) : Set.of();
+          split.whole() == null && read.stream().map(Footer::signature).distinct().count() > 1
+              ? schemas.irregular(builder, opened, columns)
+              : Set.of();
       var source =
           new TableSource(
               name,
               call.function(),
               split.options()
                   + (parquet && split.whole() == null
-                      ? OldWriters.option(builder, call, opened, columns)
+                      ? OldWriters.option(call, opened, read, columns)
                       : ""),
               columns,
               sourceFiles(pins, many ? List.of() : read),
-              new TableStatistics(rows, new TreeMap<>()),
+              new TableStatistics(
+                  rows,
+                  new TreeMap<>(),
+                  read.size() == pins.size() ? ParquetFooters.fewValues(read) : Map.of()),
               irregular,
               columns.stream().map(Column::name).toList().containsAll(keys) ? keys : Set.of(),
               null);
@@ -406,7 +414,7 @@ public final class ShadowTables {
               columns.stream().filter(column -> !measured.containsKey(column.name())).toList(),
               read,
               rows));
-      var statistics = new TableStatistics(rows, measured);
+      var statistics = new TableStatistics(rows, measured, source.statistics().fewValues());
       double valueBytes =
           statistics.columns().values().stream()
               .mapToDouble(TableSource.ColumnStatistics::bytes)

@@ -306,20 +306,19 @@ public final class SnapshotShadows {
   }
 
   /** Returns what fetches whole columns of objects into these copies. */
-  public static TableFiles.Fetcher fetcher(PlanningConnection duckDb, Copies copies) {
+  public static TableFiles.Fetcher fetcher(Copies copies) {
     return columns ->
         ColumnChunks.fetch(
-            duckDb,
             copies,
             columns.entrySet().stream()
-                .map(file -> new ColumnChunks.Demand(file.getKey(), file.getValue(), null, ""))
+                .map(file -> new ColumnChunks.Demand(file.getKey(), file.getValue(), null))
                 .toList(),
             Long.MAX_VALUE);
   }
 
   /** Returns a reader of tables' files on a connection of the planning database. */
   public TableFiles files(PlanningConnection connection, Copies copies) {
-    return new TableFiles(connection::statement, fetcher(connection, copies), copies, layouts);
+    return new TableFiles(connection::statement, fetcher(copies), copies, layouts);
   }
 
   /** Returns footers in which columns have the table's names. */
@@ -344,7 +343,14 @@ public final class SnapshotShadows {
     for (int i = 0; i < pins.size(); i++) {
       Footer stored = read.get(i);
       var footer =
-          new Footer(stored.rowGroups(), new HashMap<>(), new TreeMap<>(), new HashSet<>());
+          new Footer(
+              stored.rowGroups(),
+              new HashMap<>(),
+              new TreeMap<>(),
+              new HashSet<>(),
+              Map.of(),
+              stored.writer(),
+              stored.signature());
       files
           .storedNames(table, pins.get(i), table.fields())
           .forEach(
@@ -466,7 +472,6 @@ public final class SnapshotShadows {
                 field -> columns.stream().anyMatch(column -> column.name().equals(field.name())))
             .toList();
     ColumnChunks.fetch(
-        builder,
         copies,
         pieces.stream()
             .filter(piece -> piece.file().needsCopy())
@@ -475,8 +480,7 @@ public final class SnapshotShadows {
                     new ColumnChunks.Demand(
                         piece.file(),
                         files.storedColumns(whole.read(), piece.file(), fields),
-                        piece.rows(),
-                        ""))
+                        piece.rows()))
             .toList(),
         SAMPLED_BYTES_MAX);
     builder.execute(

@@ -76,7 +76,7 @@ final class TableSample {
     String select = "SELECT " + values(source, sampled) + " FROM ";
     if (call.function().equals(FileFormats.PARQUET)
         && source.files().stream().anyMatch(file -> file.pin().needsCopy())) {
-      for (String place : ObjectSample.places(connection, copies, source, sampled, rowsMax)) {
+      for (String place : ObjectSample.places(copies, source, sampled, rowsMax)) {
         connection.execute(
             "INSERT INTO " + table + " BY NAME " + select + place,
             PlannerLimits.SAMPLE_TIMEOUT_SECONDS);

@@ -7,6 +7,14 @@ import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.stage.ScanDemand;
 import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.stage.TaskSql;
+import io.mangonel.planner.stage.WantedValues;
+import io.mangonel.planner.stage.WantedValues.Between;
+import io.mangonel.planner.stage.WantedValues.Edge;
+import io.mangonel.planner.table.RowFilters;
+import io.mangonel.planner.table.TableValues;
+import java.math.BigDecimal;
+import java.time.DateTimeException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -14,23 +22,23 @@ import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Finds what a stage needs of a table, so that no more is fetched from an object store. */
 public final class ScanDemands {
-  /** The types whose bounds in a footer DuckDB uses, and prints so that they can be cast back. */
-  private static final Pattern ORDERED =
-      Pattern.compile(
-          "U?(TINYINT|SMALLINT|INTEGER|BIGINT)|DECIMAL[^\\[]*|DATE|TIMESTAMP[^\\[]*|VARCHAR|DOUBLE");
+  private static final Pattern NUMBER =
+      Pattern.compile("U?(TINYINT|SMALLINT|INTEGER|BIGINT)|DECIMAL[^\\[]*");
 
-  /** A longer condition would take more time to plan than it is likely to save. */
-  private static final int CONDITION_CHARACTERS_MAX = 32 << 10;
+  private static final Pattern INSTANT = Pattern.compile("DATE|TIMESTAMP[^\\[]*");
+
+  /** The plan holds each value of an IN list, and each is compared with every row group. */
+  private static final int LIST_VALUES_MAX = 1_000;
 
   private final String table;
   private final SortedSet<String> columns = new TreeSet<>();
-  private final List<String> skipped = new ArrayList<>();
+  private final List<List<WantedValues>> filters = new ArrayList<>();
   private boolean firstRows = true;
 
   private ScanDemands(String table) {
@@ -40,12 +48,29 @@ public final class ScanDemands {
   public static ScanDemand of(Relation stage, String table) {
     var found = new ScanDemands(table);
     found.collect(stage, List.of(), false);
-    String condition = all(found.skipped.stream());
+
     return new ScanDemand(
         List.copyOf(found.columns),
-        condition.length() > CONDITION_CHARACTERS_MAX ? "" : condition,
+        found.filters.isEmpty() || found.filters.contains(List.of())
+            ? ScanDemand.UNFILTERED
+            : found.filters,
         found.firstRows,
-        found.skipped.size() == 1 && !found.mayCopyScan(stage));
+        found.filters.size() == 1 && !found.mayCopyScan(stage));
+  }
+
+  /** Returns a demand's filters, extended by a task's range of keys. */
+  public static List<List<WantedValues>> within(
+      ScanDemand demand, StageInput.KeyCut cut, int task) {
+    List<String> boundaries = cut.ranges().boundaries();
+    String type = boundaries.getFirst().contains("DATE") ? "DATE" : "BIGINT";
+    var keys =
+        new Between(
+            task == 0 ? null : edge(type, boundaries.get(task - 1), true),
+            task == boundaries.size() ? null : edge(type, boundaries.get(task), false));
+    var wanted = new WantedValues(cut.column(), false, List.of(keys), task == 0);
+    return demand.filters().stream()
+        .map(scan -> Stream.concat(scan.stream(), Stream.of(wanted)).toList())
+        .toList();
   }
 
   /** Estimates the bytes that a statement fetches of a table's Parquet objects. */
@@ -55,7 +80,7 @@ public final class ScanDemands {
       return 0;
     }
     ScanDemand demand = of(statement, table.name());
-    if (demand.firstRows() && demand.skipped().isEmpty()) {
+    if (demand.firstRows() && demand.filters().equals(ScanDemand.UNFILTERED)) {
       return 0;
     }
     var filter = new RowGroupFilter(statement);
@@ -95,86 +120,91 @@ public final class ScanDemands {
         scan.columns().stream()
             .filter(Objects::nonNull)
             .forEach(name -> columns.add(name.toLowerCase(Locale.ROOT)));
-        skipped.add(
-            any(
-                Stream.concat(above.stream(), scan.filters().stream())
-                    .map(filter -> excludes(filter, scan))));
+        filters.add(
+            Stream.concat(above.stream(), scan.filters().stream())
+                .flatMap(filter -> wanted(filter, scan))
+                .toList());
         firstRows &= limited;
       }
       case Relation other -> other.inputs().forEach(input -> collect(input, List.of(), false));
     }
   }
 
-  /** Returns the condition under which a filter keeps no row of a row group, or an empty text. */
-  private static String excludes(Expression filter, Relation.Scan scan) {
+  /** Returns what a filter asks of single columns. What is not understood is left out. */
+  private static Stream<WantedValues> wanted(Expression filter, Relation.Scan scan) {
     return switch (filter) {
       case Expression.Conjunction(boolean and, var operands, var _) when and ->
-          any(operands.stream().map(operand -> excludes(operand, scan)));
-      case Expression.Between between ->
-          any(
+          operands.stream().flatMap(operand -> wanted(operand, scan));
+      case Expression.Between range ->
+          ofColumn(
+              range.operand(),
+              scan,
               Stream.of(
-                  compares(
-                      between.operand(),
-                      between.lowerInclusive()
-                          ? ComparisonOperator.GREATER_OR_EQUAL
-                          : ComparisonOperator.GREATER,
-                      between.lower(),
-                      scan),
-                  compares(
-                      between.operand(),
-                      between.upperInclusive()
-                          ? ComparisonOperator.LESS_OR_EQUAL
-                          : ComparisonOperator.LESS,
-                      between.upper(),
-                      scan)));
+                  new Between(
+                      edge(range.lower(), range.lowerInclusive()),
+                      edge(range.upper(), range.upperInclusive()))));
       case Expression.Comparison(var operator, var left, var right, var _) ->
           left instanceof Expression.Constant
-              ? compares(right, RowGroupFilter.turned(operator), left, scan)
-              : compares(left, operator, right, scan);
+              ? ofColumn(right, scan, Stream.of(kept(RowGroupFilter.turned(operator), left)))
+              : ofColumn(left, scan, Stream.of(kept(operator, right)));
       case Expression.Operation(var operator, var operands, var _)
-          when operator == Expression.Operator.IN ->
-          all(
-              operands.stream()
-                  .skip(1)
-                  .map(
-                      value ->
-                          compares(operands.getFirst(), ComparisonOperator.EQUAL, value, scan)));
-      case Expression _ -> "";
+          when operator == Expression.Operator.IN && operands.size() <= LIST_VALUES_MAX ->
+          ofColumn(
+              operands.getFirst(),
+              scan,
+              operands.stream().skip(1).map(value -> kept(ComparisonOperator.EQUAL, value)));
+      case Expression _ -> Stream.empty();
     };
   }
 
-  private static String compares(
-      Expression left, ComparisonOperator operator, Expression right, Relation.Scan scan) {
+  private static Stream<WantedValues> ofColumn(
+      Expression column, Relation.Scan scan, Stream<Between> kept) {
     String name =
-        left instanceof Expression.Column(int index, var _) ? scan.columns().get(index) : null;
-    if (name == null
-        || !(right instanceof Expression.Constant(String value, var _))
-        || !ORDERED.matcher(left.type().sql()).matches()) {
-      return "";
-    }
-    var column = new StageInput.Column(name, left.type().sql());
+        column instanceof Expression.Column(int index, var _) ? scan.columns().get(index) : null;
+    List<Between> intervals = kept.toList();
+    return name == null || intervals.contains(new Between(null, null))
+        ? Stream.empty()
+        : Stream.of(
+            new WantedValues(name, column.type().sql().equals("VARCHAR"), intervals, false));
+  }
+
+  private static Between kept(ComparisonOperator operator, Expression value) {
     return switch (operator) {
-      case EQUAL ->
-          any(
-              Stream.of(
-                  ScanDemand.smallest(column, "> " + value),
-                  ScanDemand.largest(column, "< " + value)));
-      case LESS -> ScanDemand.smallest(column, ">= " + value);
-      case LESS_OR_EQUAL -> ScanDemand.smallest(column, "> " + value);
-      case GREATER -> ScanDemand.largest(column, "<= " + value);
-      case GREATER_OR_EQUAL -> ScanDemand.largest(column, "< " + value);
-      case NOT_EQUAL, NOT_DISTINCT, DISTINCT -> "";
+      case EQUAL -> new Between(edge(value, true), edge(value, true));
+      case LESS -> new Between(null, edge(value, false));
+      case LESS_OR_EQUAL -> new Between(null, edge(value, true));
+      case GREATER -> new Between(edge(value, false), null);
+      case GREATER_OR_EQUAL -> new Between(edge(value, true), null);
+      case NOT_EQUAL, NOT_DISTINCT, DISTINCT -> new Between(null, null);
     };
   }
 
-  private static String any(Stream<String> conditions) {
-    String joined =
-        conditions.filter(condition -> !condition.isEmpty()).collect(Collectors.joining(" OR "));
-    return joined.isEmpty() ? "" : "(" + joined + ")";
+  private static @Nullable Edge edge(Expression value, boolean included) {
+    return value instanceof Expression.Constant(String sql, var type)
+        ? edge(type.sql(), sql, included)
+        : null;
   }
 
-  private static String all(Stream<String> conditions) {
-    List<String> all = conditions.toList();
-    return all.contains("") ? "" : String.join(" AND ", all);
+  /** Returns null unless DuckDB prunes by the type, and the constant is a finite literal. */
+  private static @Nullable Edge edge(String type, String constant, boolean included) {
+    String text = constant.startsWith("(DATE") ? null : RowFilters.literal(constant);
+    if (text == null || type.equals("VARCHAR")) {
+      return text == null ? null : new Edge(text, included);
+    }
+    try {
+      if (INSTANT.matcher(type).matches()) {
+        Instant at = TableValues.instant(text);
+        return new Edge(
+            BigDecimal.valueOf(at.getNano(), 9)
+                .add(BigDecimal.valueOf(at.getEpochSecond()))
+                .toString(),
+            included);
+      }
+      return type.equals("DOUBLE") || NUMBER.matcher(type).matches()
+          ? new Edge(new BigDecimal(text).toString(), included)
+          : null;
+    } catch (DateTimeException | NumberFormatException infinite) {
+      return null;
+    }
   }
 }

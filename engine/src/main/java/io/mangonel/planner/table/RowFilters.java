@@ -138,7 +138,15 @@ public final class RowFilters {
   }
 
   private static @Nullable String text(Expression expression) {
-    if (!(expression instanceof Expression.Constant(String sql, var _)) || sql.startsWith("E'")) {
+    return expression instanceof Expression.Constant(String sql, var _) ? literal(sql) : null;
+  }
+
+  /**
+   * Returns the value in the SQL of a constant, without its quotes and type; null if that is not
+   * plain.
+   */
+  public static @Nullable String literal(String sql) {
+    if (sql.startsWith("E'")) {
       return null;
     }
     Matcher plain = PLAIN.matcher(sql);

@@ -8,6 +8,7 @@ import io.mangonel.planner.cost.TableSource.TableStatistics;
 import io.mangonel.planner.cost.Tables;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.ir.Sql;
+import io.mangonel.planner.parquet.ParquetLayout;
 import io.mangonel.planner.print.SqlPrinter;
 import io.mangonel.planner.prune.ColumnPruning;
 import io.mangonel.planner.read.FunctionStability;
@@ -96,15 +97,9 @@ final class Planning implements AutoCloseable {
       statistics.put(column, new ColumnStatistics(Math.max(1, Double.parseDouble(distinct)), 8));
     }
     List<SourceFile> sourceFiles = new ArrayList<>();
-    Map<String, Footer> footers =
-        ParquetFooters.parse(
-            database.rowsWithNulls(
-                ParquetFooters.query(files.stream().map(Path::toString).toList())));
+
     for (Path file : files) {
-      Footer footer =
-          footers.getOrDefault(
-              file.toString(),
-              new Footer(List.of(), Map.of(), Collections.emptySortedMap(), Set.of()));
+      Footer footer = ParquetFooters.of(ParquetLayout.read(file).orElseThrow());
       sourceFiles.add(
           new SourceFile(
               new FilePin.Fixed(file.toString(), Files.size(file), 0),

@@ -5,34 +5,31 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mangonel.planner.cost.TableSource.KeyBounds;
 import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.ir.Sql;
+import io.mangonel.planner.parquet.ParquetLayout;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * The bounds of a footer are read from DuckDB's texts, which must mean the numbers that it computes
- * with.
- */
+/** The bounds of a footer must mean the numbers that DuckDB computes with. */
 class ParquetFootersTest {
   @TempDir Path directory;
 
   private ParquetFooters.Footer footer(PlanningConnection duckDb, String value)
-      throws SQLException {
+      throws SQLException, IOException {
     String path = directory.resolve("one.parquet").toString();
     duckDb.execute("COPY (SELECT " + value + " AS k) TO " + Sql.literal(path));
-    return ParquetFooters.parse(duckDb.rows(ParquetFooters.query(List.of(path))))
-        .values()
-        .iterator()
-        .next();
+    return ParquetFooters.of(ParquetLayout.read(Path.of(path)).orElseThrow());
   }
 
   @Test
-  void aDateIsItsNumberOfDays() throws SQLException {
+  void aDateIsItsNumberOfDays() throws SQLException, IOException {
     int[] edges = {0, -1, -719_162, -719_163, -719_469, 2_932_897, 2_147_483_646, -2_147_483_646};
     try (var duckDb = new PlanningConnection(DriverManager.getConnection("jdbc:duckdb:"))) {
       for (int days :
@@ -45,7 +42,7 @@ class ParquetFootersTest {
   }
 
   @Test
-  void otherValuesAreNoKeys() throws SQLException {
+  void otherValuesAreNoKeys() throws SQLException, IOException {
     try (var duckDb = new PlanningConnection(DriverManager.getConnection("jdbc:duckdb:"))) {
       for (String value :
           List.of(
@@ -58,6 +55,32 @@ class ParquetFootersTest {
               "{a: 1}")) {
         assertThat(footer(duckDb, value).keys()).as(value).isEmpty();
       }
+    }
+  }
+
+  @Test
+  void aColumnHasFewValuesOnlyIfAllRowGroupsHaveTheSame() throws Exception {
+    Path file = directory.resolve("t.parquet");
+    try (var duckDb = new PlanningConnection(DriverManager.getConnection("jdbc:duckdb:"))) {
+      duckDb.execute(
+          "COPY (SELECT i, 'k' || i % 3 AS flag, i // 100 AS step FROM range(20480) t(i)) TO "
+              + Sql.literal(file.toString())
+              + " (ROW_GROUP_SIZE 2048)");
+      var footer = ParquetFooters.of(ParquetLayout.read(file).orElseThrow());
+      assertThat(ParquetFooters.fewValues(List.of(footer, footer))).isEqualTo(Map.of("flag", 3.0));
+      assertThat(ParquetFooters.fewValues(List.of(footer, footer(duckDb, "1")))).isEmpty();
+    }
+  }
+
+  /** A file without row groups would be left out when a table is cut by keys. */
+  @Test
+  void aFooterThatOnlyDuckDbReadsHasRowsAndProvesNothing() throws Exception {
+    try (var duckDb = new PlanningConnection(DriverManager.getConnection("jdbc:duckdb:"))) {
+      assertThat(footer(duckDb, "unnest(range(5))").keys()).isNotEmpty();
+      var file = new FileListing.Stamp(directory.resolve("one.parquet").toString(), 1, 1);
+      var footer = new ParquetFooters(_ -> false).read(duckDb, List.of(file)).getFirst();
+      assertThat(footer.rowGroups()).containsExactly(5L);
+      assertThat(footer.keys()).isEmpty();
     }
   }
 }
