@@ -8,10 +8,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.regex.Pattern;
@@ -66,6 +68,11 @@ public final class CopyCache {
 
   /** Bounds the requests of all tasks together. */
   final Semaphore requests = new Semaphore(REQUESTS_MAX, true);
+
+  /**
+   * The buffers of those requests. A new one for each would be most of what an executor allocates.
+   */
+  final Deque<byte[]> buffers = new ConcurrentLinkedDeque<>();
 
   private final Path root;
   private final long bytesMax;

@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -35,8 +36,14 @@ public final class ParquetCopies {
   /** The footer is followed by its length and a magic number. */
   private static final int TRAILER_BYTES = 8;
 
-  /** Reading over a gap of this size costs less than another request. */
-  private static final long GAP_BYTES_MAX = 32 << 10;
+  /** A gap of this size is always read over. */
+  private static final long SMALL_GAP_BYTES = 32 << 10;
+
+  /** Larger gaps up to this size cost less than another request, too ... */
+  private static final long GAP_BYTES_MAX = 256 << 10;
+
+  /** ... and are read over while all gaps add no more than this share to the wanted bytes. */
+  private static final double GAPS_SHARE_MAX = 0.08;
 
   private static final long REQUEST_BYTES_MAX = 8 << 20;
   private static final int BUFFER_BYTES = 128 << 10;
@@ -170,13 +177,17 @@ public final class ParquetCopies {
   /** Cuts large spans into pieces, and groups the pieces that lie close together. */
   static List<List<Span>> requests(List<Span> spans) {
     List<List<Span>> requests = new ArrayList<>();
+    long spareBytes =
+        (long) (GAPS_SHARE_MAX * spans.stream().mapToLong(span -> span.end - span.start).sum());
     for (Span span : spans) {
       for (long start = span.start; start < span.end; start += REQUEST_BYTES_MAX) {
         var piece = new Span(start, Math.min(span.end, start + REQUEST_BYTES_MAX));
-        if (requests.isEmpty()
-            || start - requests.getLast().getLast().end > GAP_BYTES_MAX
+        long gap = requests.isEmpty() ? Long.MAX_VALUE : start - requests.getLast().getLast().end;
+        if (gap > Math.clamp(spareBytes, SMALL_GAP_BYTES, GAP_BYTES_MAX)
             || piece.end - requests.getLast().getFirst().start > REQUEST_BYTES_MAX) {
           requests.add(new ArrayList<>());
+        } else {
+          spareBytes -= gap;
         }
         requests.getLast().add(piece);
       }
@@ -195,12 +206,14 @@ public final class ParquetCopies {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("the request was stopped");
     }
+    byte[] buffer =
+        Objects.requireNonNullElseGet(copies.cache.buffers.poll(), () -> new byte[BUFFER_BYTES]);
     try (InputStream in = copies.open(entry.pin, at, length)) {
-      byte[] buffer = new byte[(int) Math.min(BUFFER_BYTES, length)];
       for (Span piece : pieces) {
         copies.cache.grow(entry, piece.end - piece.start);
-        in.skipNBytes(piece.start - at);
-        at = piece.start;
+        while (at < piece.start) {
+          at += in.readNBytes(buffer, 0, (int) Math.min(BUFFER_BYTES, piece.start - at));
+        }
         while (at < piece.end) {
           // Aligned writes fill whole folios of the page cache, which costs a fifth less.
           int read =
@@ -215,6 +228,7 @@ public final class ParquetCopies {
         }
       }
     } finally {
+      copies.cache.buffers.push(buffer);
       copies.cache.requests.release();
     }
   }
