@@ -29,6 +29,7 @@ final class ChaosRun {
   private static final int CALM_RANGE_MS = 3_000;
   private static final Duration START_MAX = Duration.ofMinutes(4);
   private static final Duration READY_MAX = Duration.ofSeconds(60);
+  private static final Duration FIRED_MAX = Duration.ofSeconds(20);
 
   /** What an executor held may be given up for so long after it is reached again. */
   private static final Duration EXCUSE_AFTER = Duration.ofSeconds(20);
@@ -94,7 +95,13 @@ final class ChaosRun {
     List<ActiveFault> active = new ArrayList<>();
     begin(next()).ifPresent(active::add);
     if (random.nextInt(TWO_ONE_OF) == 0) {
-      begin(next()).ifPresent(active::add);
+      FaultKind second = next();
+      if (second == FaultKind.ROLLING_RESTART) {
+        // It waits for each server, which cannot start while the first fault holds etcd down.
+        planned.addFirst(second);
+      } else {
+        begin(second).ifPresent(active::add);
+      }
     }
     Instant from = Instant.now();
     long longest = active.stream().mapToLong(ActiveFault::holdMs).max().orElse(0);
@@ -137,7 +144,7 @@ final class ChaosRun {
     int[] count = counts.computeIfAbsent(fault.kind(), _ -> new int[2]);
     count[0]++;
     try {
-      if (fault.fired().getAsBoolean()) {
+      if (awaitFired(fault)) {
         count[1]++;
       } else {
         findings.add("did nothing: " + fault.kind().words() + ", " + fault.target());
@@ -157,6 +164,18 @@ final class ChaosRun {
           new History.Span(
               History.Kind.FAULT, fault.target(), from, to.plus(EXCUSE_AFTER), "" + fault.kind()));
     }
+  }
+
+  /** On a slow machine, the packet or the log line that shows a fault's effect may come late. */
+  private static boolean awaitFired(ActiveFault fault) {
+    Instant until = Instant.now().plus(FIRED_MAX);
+    while (!fault.fired().getAsBoolean()) {
+      if (Instant.now().isAfter(until)) {
+        return false;
+      }
+      pause(CALM_MIN_MS / 10);
+    }
+    return true;
   }
 
   /** Until each runs and is ready, or for a while. */

@@ -321,8 +321,7 @@ final class Faults {
     if (disk == null) {
       throw new IllegalStateException(name + " has no disk of its own");
     }
-    disk.fill();
-    boolean full = disk.isFull();
+    boolean full = disk.fill();
     return new ActiveFault(
         kind,
         name,

@@ -42,11 +42,18 @@ public final class Disk implements AutoCloseable {
     return directory.resolve("ballast");
   }
 
-  /** Takes what room there is now; who lives there may give some back meanwhile. */
-  public void fill() {
-    for (int i = 0; i < FILLS_MAX && !isFull(); i++) {
+  /**
+   * Takes all free space, and returns whether the disk was full. Its server may free some at any
+   * time.
+   */
+  public boolean fill() {
+    for (int i = 0; i < FILLS_MAX; i++) {
       fillOnce();
+      if (isFull()) {
+        return true;
+      }
     }
+    return false;
   }
 
   private void fillOnce() {
@@ -65,7 +72,7 @@ public final class Disk implements AutoCloseable {
     }
   }
 
-  public boolean isFull() {
+  private boolean isFull() {
     return freeBytes() < FULL_BYTES;
   }
 

@@ -163,7 +163,21 @@ public final class Namespaces implements AutoCloseable {
   public LinkFault cutOneWay(String from, String to) {
     LinkFault cut = filter(to, "input", "ip saddr " + address(from));
     knock(from, to);
-    return cut;
+    return new LinkFault() {
+      @Override
+      public boolean hasFired() {
+        if (cut.hasFired()) {
+          return true;
+        }
+        knock(from, to); // On a busy machine, a knock can time out before it has sent anything.
+        return cut.hasFired();
+      }
+
+      @Override
+      public void heal() {
+        cut.heal();
+      }
+    };
   }
 
   /**
