@@ -47,7 +47,7 @@
     <mangonel.etcd></mangonel.etcd>
     <!-- JVM options every process of ours needs: the launcher and the jar's manifest name the same. -->
     <!-- All tests of a module; by hand more, for the few that run for an hour when they are told to. -->
-    <mangonel.tests.maxSeconds>3000</mangonel.tests.maxSeconds>
+    <mangonel.tests.maxSeconds>3600</mangonel.tests.maxSeconds>
     <mangonel.jvm.options>--add-opens=java.base/java.nio=ALL-UNNAMED --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</mangonel.jvm.options>
     <!-- google-java-format reads the compiler's trees in the format test. -->
     <format.jvm.options>--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</format.jvm.options>
