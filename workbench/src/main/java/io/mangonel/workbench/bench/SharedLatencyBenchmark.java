@@ -171,7 +171,7 @@ final class SharedLatencyBenchmark {
       work.add(
           () -> {
             List<Double> ms = new ArrayList<>();
-            for (int number = first; System.nanoTime() < untilNs; number++) {
+            for (int number = first; ms.isEmpty() || System.nanoTime() < untilNs; number++) {
               ms.add(timed(client, number));
             }
             return new SharedLatencyReport.Share(client.scheduler, ms);

@@ -1,11 +1,13 @@
 package io.mangonel.workbench.verify;
 
+import io.mangonel.cli.demo.Host;
 import io.mangonel.planner.distribute.JoinMode;
 import io.mangonel.workbench.contest.ClusterClient;
 import io.mangonel.workbench.contest.ContestCluster;
 import io.mangonel.workbench.contest.PlainDuckDb;
 import io.mangonel.workbench.contest.Resources;
 import java.io.PrintStream;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
@@ -20,7 +22,7 @@ final class SuiteRun {
   private final PlainDuckDb plain;
 
   /** Starts both; {@code resources} ends them. */
-  SuiteRun(Suite suite, Resources resources) {
+  SuiteRun(Suite suite, Host host, Resources resources) {
     this.suite = suite;
     this.resources = resources;
     this.plain =
@@ -29,6 +31,8 @@ final class SuiteRun {
         ContestCluster.start(
             new ContestCluster.Setup(
                 "cluster", resources.directory(), suite.data(), EXECUTORS, 1, MEMORY_MB),
+            host,
+            List.of(),
             resources);
     ClusterClient client = connect(JoinMode.AUTO);
     suite.views().forEach(new Comparison(client, plain)::prepare);

@@ -3,6 +3,11 @@ package io.mangonel.workbench.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mangonel.workbench.simulation.world.Fault;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import java.util.zip.CRC32;
 import org.junit.jupiter.api.Test;
 
 final class SimulationTest {
@@ -18,9 +23,20 @@ final class SimulationTest {
   }
 
   @Test
-  void seedsThatWereNeverTriedHold() {
-    Campaign campaign = run(System.currentTimeMillis(), NEW_SEEDS);
+  void seedsThatAreNewWithEachChangeHold() throws IOException {
+    Campaign campaign = run(checksumOfSources(), NEW_SEEDS);
     assertThat(campaign.failures()).as(campaign.summary()).isEmpty();
+  }
+
+  /** Gives each version of the product other seeds, and the same ones on every machine. */
+  private static long checksumOfSources() throws IOException {
+    var checksum = new CRC32();
+    try (Stream<Path> files = Files.walk(Path.of("../engine/src/main/java"))) {
+      for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
+        checksum.update(Files.readAllBytes(file));
+      }
+    }
+    return checksum.getValue();
   }
 
   private static Campaign run(long first, long seeds) {

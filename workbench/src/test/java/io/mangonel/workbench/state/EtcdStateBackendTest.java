@@ -2,6 +2,7 @@ package io.mangonel.workbench.state;
 
 import static io.mangonel.state.Keyspace.ACTIVE_JOBS;
 import static io.mangonel.state.Keyspace.SCHEDULERS;
+import static io.mangonel.workbench.trouble.StoreAnswers.renewed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -10,7 +11,9 @@ import static org.junit.jupiter.api.Assumptions.abort;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.options.CompactOption;
+import io.etcd.jetcd.options.LeaseOption;
 import io.mangonel.catalog.StoredColumns;
+import io.mangonel.cli.demo.Host;
 import io.mangonel.cli.demo.LocalEtcd;
 import io.mangonel.core.Bytes;
 import io.mangonel.planner.postgres.PgColumn;
@@ -69,9 +72,24 @@ class EtcdStateBackendTest implements StateBackendContract, ScanContract {
       }
       abort(message);
     } else {
-      etcd = LocalEtcd.start(executable.get(), directory.resolve("etcd"));
+      etcd = start(executable.get(), directory.resolve("etcd"));
       endpoints = etcd.endpoint();
     }
+  }
+
+  /**
+   * The contract expects every commit to be answered, and a disk that other tests keep busy can
+   * delay a sync beyond a commit's timeout. Unsynced writes still survive the death of the process.
+   */
+  private static LocalEtcd start(Path executable, Path files) {
+    LocalEtcd started =
+        LocalEtcd.of(
+            executable,
+            files,
+            List.of(Host.LOCAL),
+            List.of("--unsafe-no-fsync", "--bcrypt-cost=4"));
+    started.startAgain();
+    return started;
   }
 
   @AfterAll
@@ -98,6 +116,36 @@ class EtcdStateBackendTest implements StateBackendContract, ScanContract {
         .pollDelay(Duration.ofMillis(ms))
         .atMost(Duration.ofMillis(ms).plus(BOUND))
         .until(() -> true);
+  }
+
+  /** Leaves nearly all of a lease's time for a stall of the machine. */
+  @Override
+  public long renewalPauseMs() {
+    return 200;
+  }
+
+  @Override
+  public Runnable trackDelivery(StateBackend store, Bytes last) {
+    var received = new CompletableFuture<Change>();
+    store.watch(
+        ACTIVE_JOBS,
+        "",
+        change -> {
+          if (change instanceof Change.Put put && put.entry().value().equals(last)) {
+            received.complete(change);
+          }
+        });
+    return () -> assertThat(received).succeedsWithin(BOUND);
+  }
+
+  @Test
+  void aLeaseIsGrantedForAtLeastItsTime() throws Exception {
+    try (StateBackend store = open();
+        Client admin = Client.builder().endpoints(endpoints.split(",")).build()) {
+      var lease =
+          admin.getLeaseClient().timeToLive(store.grantLease(60_001).id(), LeaseOption.DEFAULT);
+      assertThat(lease.get(BOUND.toSeconds(), TimeUnit.SECONDS).getGrantedTTL()).isEqualTo(61);
+    }
   }
 
   @Test
@@ -263,7 +311,7 @@ class EtcdStateBackendTest implements StateBackendContract, ScanContract {
       abort("no etcd of our own");
       return;
     }
-    try (LocalEtcd own = LocalEtcd.start(executable.get(), directory.resolve("guarded"))) {
+    try (LocalEtcd own = start(executable.get(), directory.resolve("guarded"))) {
       try (Client admin = Client.builder().endpoints(own.endpoint()).build()) {
         ByteSequence root = ByteSequence.from("root", StandardCharsets.UTF_8);
         ByteSequence password = ByteSequence.from("s3cret", StandardCharsets.UTF_8);
@@ -282,7 +330,7 @@ class EtcdStateBackendTest implements StateBackendContract, ScanContract {
           EtcdStateBackend.open(new EtcdAccess(endpoint, settings("s3cret")))) {
         Lease lease = store.grantLease(60_000);
         assertThat(store.put(ACTIVE_JOBS, "a", bytes("1"))).isInstanceOf(CommitOutcome.Done.class);
-        assertThat(lease.keepAlive()).isTrue();
+        assertThat(renewed(lease)).isTrue();
       }
     }
   }

@@ -4,6 +4,7 @@ import static io.mangonel.state.Keyspace.ACTIVE_JOBS;
 import static io.mangonel.state.Keyspace.COMPLETED_JOBS;
 import static io.mangonel.state.Keyspace.LOCKS;
 import static io.mangonel.state.Keyspace.SCHEDULERS;
+import static io.mangonel.workbench.trouble.StoreAnswers.renewed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -37,8 +38,8 @@ import org.junit.jupiter.api.Test;
 interface StateBackendContract {
   long TTL_MS = 4_000;
 
-  /** More than half of a lease's time, less than all of it. */
-  long PART_MS = TTL_MS * 5 / 8;
+  /** The time of a lease that must outlive its test. */
+  long LONG_TTL_MS = 600_000;
 
   /** More than a lease's time. */
   long BEYOND_MS = TTL_MS + TTL_MS / 4;
@@ -48,6 +49,19 @@ interface StateBackendContract {
 
   /** Lets the store's clock advance. */
   void passTime(long ms);
+
+  /**
+   * Returns what waits until watches have received the value {@code last}. A store in this process
+   * has queued a change when its commit returns.
+   */
+  default Runnable trackDelivery(StateBackend store, Bytes last) {
+    return () -> {};
+  }
+
+  /** The time between two renewals: most of a lease's time, if the test controls the clock. */
+  default long renewalPauseMs() {
+    return TTL_MS * 5 / 8;
+  }
 
   @Test
   default void anAbsentKeyIsEmptyAndAPutOneIsThere() {
@@ -213,13 +227,14 @@ interface StateBackendContract {
       done(store.putTxn(List.of(leased("mine", "1", lease), leased("freed", "1", lease))));
       done(store.put(SCHEDULERS, "other", bytes("1")));
       done(store.put(SCHEDULERS, "freed", bytes("2")));
-      passTime(PART_MS);
-      assertThat(lease.keepAlive()).isTrue();
-      passTime(PART_MS);
+      for (long ms = 0; ms < BEYOND_MS; ms += renewalPauseMs()) {
+        passTime(renewalPauseMs());
+        assertThat(renewed(lease)).isTrue();
+      }
       assertThat(store.get(SCHEDULERS, "mine")).isPresent();
       passTime(BEYOND_MS);
       awaitAbsent(store, SCHEDULERS, "mine");
-      assertThat(lease.keepAlive()).isFalse();
+      assertThat(renewed(lease)).isFalse();
       assertThat(store.scanKeys(SCHEDULERS, "", "", 10)).containsExactly("freed", "other");
       assertThat(store.commit(List.of(), List.of(leased("mine", "2", lease))))
           .isEqualTo(new CommitOutcome.Refused());
@@ -229,8 +244,8 @@ interface StateBackendContract {
   @Test
   default void aKeyPutAgainWithTheLeaseKeepsItsCreationAndGoesWithTheLease() {
     try (StateBackend store = open()) {
-      Lease first = store.grantLease(TTL_MS);
-      Lease second = store.grantLease(TTL_MS);
+      Lease first = store.grantLease(LONG_TTL_MS);
+      Lease second = store.grantLease(LONG_TTL_MS);
       long created = done(store.commit(List.of(), List.of(leased("key", "0", first))));
       CommitOutcome counted =
           store.commit(
@@ -243,15 +258,15 @@ interface StateBackendContract {
       assertThat(store.get(SCHEDULERS, "key").orElseThrow().createRevision()).isEqualTo(created);
       second.revoke();
       assertThat(store.get(SCHEDULERS, "key")).isEmpty();
-      assertThat(second.keepAlive()).isFalse();
+      assertThat(renewed(second)).isFalse();
     }
   }
 
   @Test
   default void aLockIsHeldByOneLeaseAndItsTokenProvesIt() {
     try (StateBackend store = open()) {
-      Lease mine = store.grantLease(TTL_MS);
-      Lease theirs = store.grantLease(TTL_MS);
+      Lease mine = store.grantLease(LONG_TTL_MS);
+      Lease theirs = store.grantLease(LONG_TTL_MS);
       LockToken token = store.lock(LOCKS, "sweep", mine).orElseThrow();
       assertThat(store.lock(LOCKS, "sweep", theirs)).isEmpty();
       assertThat(store.lock(LOCKS, "sweep", mine)).contains(token);
@@ -342,6 +357,7 @@ interface StateBackendContract {
             awaitQuietly(release);
             heard.add(change);
           });
+      Runnable delivered = trackDelivery(store, bytes(Integer.toString(commits - 1)));
       for (int i = 0; i < commits; i++) {
         int commit = i;
         done(
@@ -350,6 +366,7 @@ interface StateBackendContract {
                     .mapToObj(key -> put("k" + key, Integer.toString(commit)))
                     .toList()));
       }
+      delivered.run();
       release.countDown();
       await().atMost(20, TimeUnit.SECONDS).until(() -> heard.contains(new Change.Lost()));
       assertThat(heard).hasSizeLessThan(commits * StateLimits.COMMIT_OPERATIONS_MAX);

@@ -2,6 +2,9 @@ package io.mangonel.workbench.trouble;
 
 import static io.mangonel.state.Keyspace.ACTIVE_JOBS;
 import static io.mangonel.state.Keyspace.SCHEDULERS;
+import static io.mangonel.workbench.trouble.StoreAnswers.known;
+import static io.mangonel.workbench.trouble.StoreAnswers.renewed;
+import static io.mangonel.workbench.trouble.StoreAnswers.space;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -13,7 +16,6 @@ import io.mangonel.state.StateBackend.CommitOutcome;
 import io.mangonel.state.StateBackend.Guard;
 import io.mangonel.state.StateBackend.Lease;
 import io.mangonel.state.StateBackend.Operation;
-import io.mangonel.state.StateBackend.Space;
 import io.mangonel.state.StateException;
 import io.mangonel.state.etcd.EtcdAccess;
 import io.mangonel.state.etcd.EtcdStateBackend;
@@ -31,6 +33,7 @@ class EtcdSpaceTest {
   private static final Duration BOUND = Duration.ofSeconds(60);
   private static final long QUOTA_BYTES = 16L << 20;
   private static final int VALUE_BYTES = 1 << 20;
+  private static final int KEPT_VALUES = 7;
 
   @TempDir private Path directory;
 
@@ -48,10 +51,6 @@ class EtcdSpaceTest {
     return EtcdStateBackend.open(access);
   }
 
-  private static Space space(StateBackend store) {
-    return store.space().orElseThrow();
-  }
-
   @Test
   void aFullEtcdHealsWithoutLossAndNobodyIsFenced() throws Exception {
     try (EtcdMembers etcd =
@@ -63,24 +62,25 @@ class EtcdSpaceTest {
       assertThat(space(store).quotaBytes()).isEqualTo(QUOTA_BYTES);
       Lease lease = store.grantLease(60_000);
       Operation key = new Operation.PutLeased(SCHEDULERS, "me", Bytes.of(new byte[1]), lease.id());
-      assertThat(store.commit(List.of(), List.of(key))).isInstanceOf(CommitOutcome.Done.class);
+      assertThat(known(() -> store.commit(List.of(), List.of(key))))
+          .isInstanceOf(CommitOutcome.Done.class);
       long created = store.get(SCHEDULERS, "me").orElseThrow().createRevision();
       List<Guard> fence = List.of(new Guard.CreateRevision(SCHEDULERS, "me", created));
 
       // One value again and again: all but the last are history.
-      List<Operation> operations;
       CommitOutcome outcome;
       int sent = 0;
       do {
-        operations = List.of(key, value(++sent));
-        outcome = store.commit(fence, operations);
+        List<Operation> next = List.of(key, value(++sent));
+        outcome = known(() -> store.commit(fence, next));
       } while (outcome instanceof CommitOutcome.Done);
       assertThat(outcome).isInstanceOf(CommitOutcome.NoSpace.class);
       await().atMost(BOUND).until(() -> space(store).takesNothing());
 
       // It refuses writes, not leases that are there, nor deletes, nor reads.
-      assertThat(lease.keepAlive()).isTrue();
-      assertThat(store.commit(fence, List.of(new Operation.Delete(ACTIVE_JOBS, "none"))))
+      assertThat(renewed(lease)).isTrue();
+      assertThat(
+              known(() -> store.commit(fence, List.of(new Operation.Delete(ACTIVE_JOBS, "none")))))
           .isInstanceOf(CommitOutcome.Done.class);
       // The commit that went beyond the quota was done, or was not: only sent again it tells.
       assertThat(number(store)).isBetween(sent - 1, sent);
@@ -89,18 +89,23 @@ class EtcdSpaceTest {
 
       long leader = leader(etcd);
       store.reclaim();
-      assertThat(leader(etcd)).as("who leads pauses for nothing").isNotIn(0L, leader);
+      assertThat(leader(etcd)).as("who leads pauses for nothing").isNotEqualTo(leader);
       assertThat(space(store).takesNothing()).isFalse();
       assertThat(space(store).fileBytes()).isLessThan(QUOTA_BYTES / 2);
-      assertThat(store.commit(fence, operations)).isInstanceOf(CommitOutcome.Done.class);
+      List<Operation> last = List.of(key, value(sent));
+      assertThat(known(() -> store.commit(fence, last))).isInstanceOf(CommitOutcome.Done.class);
       assertThat(number(store)).isEqualTo(sent);
     }
   }
 
-  private static long leader(EtcdMembers etcd) throws Exception {
+  private static long leader(EtcdMembers etcd) {
     String first = etcd.endpoint(0);
     try (Client client = Client.builder().endpoints(first).build()) {
-      return client.getMaintenanceClient().statusMember(first).get().getLeader();
+      return await()
+          .atMost(BOUND)
+          .until(
+              () -> client.getMaintenanceClient().statusMember(first).get().getLeader(),
+              id -> id != 0);
     }
   }
 
@@ -124,9 +129,10 @@ class EtcdSpaceTest {
         StateBackend store = open(etcd)) {
       List<String> done = new ArrayList<>();
       for (int i = 0; !space(store).takesNothing(); i++) {
-        assertThat(i).as("values in a store of 16").isLessThan(20);
+        // etcd measures its file with a delay, so a quick writer gets beyond the quota.
+        assertThat(i).as("values in a store of 16").isLessThan(100);
         String key = "%03d".formatted(i);
-        switch (store.put(ACTIVE_JOBS, key, Bytes.of(new byte[VALUE_BYTES]))) {
+        switch (known(() -> store.put(ACTIVE_JOBS, key, Bytes.of(new byte[VALUE_BYTES])))) {
           case CommitOutcome.Done _ -> done.add(key);
           case CommitOutcome.NoSpace _ -> store.reclaim();
           case CommitOutcome other -> throw new AssertionError(other);
@@ -136,17 +142,17 @@ class EtcdSpaceTest {
       List<String> stored = store.scanKeys(ACTIVE_JOBS, "", "", 100);
       assertThat(stored).containsAll(done);
       // Jobs end, and what is behind them goes: deletes are taken.
-      for (String old : stored.subList(0, stored.size() / 2)) {
-        assertThat(store.delete(ACTIVE_JOBS, old)).isInstanceOf(CommitOutcome.Done.class);
+      for (String old : stored.subList(0, stored.size() - KEPT_VALUES)) {
+        assertThat(known(() -> store.delete(ACTIVE_JOBS, old)))
+            .isInstanceOf(CommitOutcome.Done.class);
       }
       try (StateBackend other = open(etcd)) { // The first has just written all files anew.
         other.reclaim();
       }
       assertThat(space(store).takesNothing()).isFalse();
-      assertThat(store.put(ACTIVE_JOBS, "new", Bytes.of(new byte[1])))
+      assertThat(known(() -> store.put(ACTIVE_JOBS, "new", Bytes.of(new byte[1]))))
           .isInstanceOf(CommitOutcome.Done.class);
-      assertThat(store.scanKeys(ACTIVE_JOBS, "", "", 100))
-          .hasSize(stored.size() - stored.size() / 2 + 1);
+      assertThat(store.scanKeys(ACTIVE_JOBS, "", "", 100)).hasSize(KEPT_VALUES + 1);
     }
   }
 }

@@ -24,6 +24,7 @@ import java.sql.DriverManager;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +46,7 @@ class EtcdTroubleTest {
   private static final Duration BOUND = Duration.ofMinutes(3);
   private static final int CLIENTS = 3;
   private static final int MEMBERS = 3;
+  private static final int SLOW_ROUNDS_MIN = 5;
 
   /** Longer than the lease of a scheduler. */
   private static final long TROUBLE_S = Long.getLong("mangonel.trouble.seconds", 7);
@@ -196,7 +198,12 @@ class EtcdTroubleTest {
   }
 
   private static JobId running(String sql, String key) {
-    Answer<JobId> submitted = cluster().submit(0, sql, key);
+    Answer<JobId> submitted =
+        await()
+            .atMost(BOUND)
+            .until(
+                () -> cluster().submit(0, sql, key),
+                answer -> !(answer instanceof Answer.Retryable));
     assertThat(submitted).isInstanceOf(Answer.Ok.class);
     JobId job = ((Answer.Ok<JobId>) submitted).value();
     await()
@@ -275,7 +282,7 @@ class EtcdTroubleTest {
           etcd().kill(0);
           etcd().kill(1);
           pass(TROUBLE_S * 1_000);
-          assertThat(saysOfItself(2, "etcd_server_has_leader 1")).isFalse();
+          await().atMost(BOUND).until(() -> saysOfItself(2, "etcd_server_has_leader 0"));
           etcd().startAgain(0);
           etcd().startAgain(1);
         });
@@ -296,13 +303,18 @@ class EtcdTroubleTest {
         () -> {
           long untilNs = System.nanoTime() + TROUBLE_S * 1_000_000_000;
           try (Client admin = Client.builder().endpoints(etcd().endpoints().split(",")).build()) {
-            while (System.nanoTime() < untilNs) {
+            for (int round = 0; round < SLOW_ROUNDS_MIN || System.nanoTime() < untilNs; round++) {
               int leader =
                   await().atMost(BOUND).until(EtcdTroubleTest::leader, o -> o.isPresent()).get();
               etcd().stop(leader);
               pass(400);
               etcd().resume(leader);
-              compact(admin);
+              // A pause that lasts longer than planned causes an election, which fails calls.
+              await()
+                  .pollDelay(Duration.ZERO)
+                  .atMost(BOUND)
+                  .ignoreExceptionsInstanceOf(ExecutionException.class)
+                  .untilAsserted(() -> compact(admin));
               pass(300);
               if (!cancelled.get()) {
                 cancelled.set(
@@ -326,7 +338,7 @@ class EtcdTroubleTest {
     try {
       var physical = CompactOption.builder().withCompactPhysical(true).build();
       admin.getKVClient().compact(revision, physical).get(30, TimeUnit.SECONDS);
-    } catch (java.util.concurrent.ExecutionException e) {
+    } catch (ExecutionException e) {
       assertThat(e).hasMessageContaining("compacted"); // A scheduler was faster.
     }
   }

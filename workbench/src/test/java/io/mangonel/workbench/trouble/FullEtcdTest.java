@@ -1,5 +1,7 @@
 package io.mangonel.workbench.trouble;
 
+import static io.mangonel.workbench.trouble.StoreAnswers.known;
+import static io.mangonel.workbench.trouble.StoreAnswers.space;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -20,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -58,8 +61,13 @@ class FullEtcdTest {
     return puts;
   }
 
-  private static StateBackend.Space space(StateBackend store) {
-    return store.space().orElseThrow();
+  /** Adds batches until 77 % are in use. A compaction may free some of that again. */
+  private static void fill(StateBackend store, AtomicInteger batches) {
+    while (space(store).usedBytes() < QUOTA_BYTES * 77 / 100) {
+      List<Operation> puts = batch(batches.getAndIncrement());
+      assertThat(known(() -> store.putTxn(puts))).isInstanceOf(CommitOutcome.Done.class);
+      assertThat(batches).hasValueLessThan(60);
+    }
   }
 
   private static String refusal(TroubledCluster cluster, int scheduler) {
@@ -97,19 +105,21 @@ class FullEtcdTest {
       assertThat(cluster.comebacks()).as("schedulers that took it for fencing").isZero();
 
       // What is needed fills four fifths of it: all say so, and take statements again later.
-      int batches = 0;
-      while (space(another).usedBytes() < QUOTA_BYTES * 77 / 100) {
-        assertThat(another.putTxn(batch(batches++))).isInstanceOf(CommitOutcome.Done.class);
-        assertThat(batches).isLessThan(60);
-      }
+      var batches = new AtomicInteger();
       for (int i = 0; i < TroubledCluster.schedulers(); i++) {
         int scheduler = i;
-        await().atMost(BOUND).until(() -> refusal(cluster, scheduler).contains("% full"));
+        await()
+            .atMost(BOUND)
+            .until(
+                () -> {
+                  fill(another, batches);
+                  return refusal(cluster, scheduler).contains("% full");
+                });
       }
-      for (int i = 0; i < batches; i++) {
+      for (int i = 0; i < batches.get(); i++) {
         List<Operation> deletes = new ArrayList<>();
         batch(i).forEach(put -> deletes.add(new Operation.Delete(put.keyspace(), put.key())));
-        assertThat(another.putTxn(deletes)).isInstanceOf(CommitOutcome.Done.class);
+        assertThat(known(() -> another.putTxn(deletes))).isInstanceOf(CommitOutcome.Done.class);
       }
       for (int i = 0; i < TroubledCluster.schedulers(); i++) {
         int scheduler = i;

@@ -16,7 +16,7 @@ import org.awaitility.core.ConditionFactory;
  * Calls that are repeated until etcd answers, as a scheduler repeats them. The store gives up on a
  * call after about two seconds, and a busy disk or an election can take longer.
  */
-final class StoreAnswers {
+public final class StoreAnswers {
   private static final Duration BOUND = Duration.ofSeconds(60);
 
   private StoreAnswers() {}
@@ -27,7 +27,7 @@ final class StoreAnswers {
   }
 
   /** Returns whether the lease is alive. Any failure other than a timeout is thrown. */
-  static boolean renewed(Lease lease) {
+  public static boolean renewed(Lease lease) {
     return patiently()
         .ignoreExceptionsMatching(
             e -> e instanceof StateException && e.toString().contains("DEADLINE_EXCEEDED"))

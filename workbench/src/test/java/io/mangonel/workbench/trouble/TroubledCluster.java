@@ -1,5 +1,6 @@
 package io.mangonel.workbench.trouble;
 
+import io.mangonel.cli.demo.FreePorts;
 import io.mangonel.core.task.JobId;
 import io.mangonel.executor.ExecutorConfig;
 import io.mangonel.executor.ExecutorLimits;
@@ -56,7 +57,7 @@ final class TroubledCluster implements AutoCloseable {
     this.data = data;
     for (int i = 0; i < SCHEDULERS; i++) {
       schedulers.add(new AtomicReference<>());
-      SchedulerServer server = start(i, 0);
+      SchedulerServer server = start(i, FreePorts.next());
       schedulers.get(i).set(server);
       ports.add(server.port());
     }
