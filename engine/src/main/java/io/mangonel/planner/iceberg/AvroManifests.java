@@ -83,7 +83,13 @@ final class AvroManifests {
     }
   }
 
-  private static DataFileStream<Object> open(byte[] manifest) throws IOException {
+  static void copyProperties(DataFileStream<?> in, DataFileWriter<?> out) {
+    in.getMetaKeys().stream()
+        .filter(key -> !DataFileWriter.isReservedMeta(key))
+        .forEach(key -> out.setMeta(key, in.getMeta(key)));
+  }
+
+  static DataFileStream<Object> open(byte[] manifest) throws IOException {
     return new DataFileStream<>(new ByteArrayInputStream(manifest), new GenericDatumReader<>());
   }
 
@@ -134,9 +140,7 @@ final class AvroManifests {
     var bytes = new ByteArrayOutputStream();
     try (var in = open(manifest);
         var out = new DataFileWriter<>(new GenericDatumWriter<>())) {
-      in.getMetaKeys().stream()
-          .filter(key -> !DataFileWriter.isReservedMeta(key))
-          .forEach(key -> out.setMeta(key, in.getMeta(key)));
+      copyProperties(in, out);
       out.setCodec(CodecFactory.deflateCodec(Deflater.BEST_SPEED)).create(wanted, bytes);
       while (in.hasNext()) {
         long entries = in.getBlockCount();

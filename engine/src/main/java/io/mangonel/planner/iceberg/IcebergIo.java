@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.iceberg.ManifestContent;
 import org.apache.iceberg.ManifestFile;
@@ -21,12 +22,16 @@ import org.jspecify.annotations.Nullable;
  * @param movedFrom the directory, with its slash, that the metadata names in place of the table's;
  *     or empty
  * @param onManifest sees the content of each manifest that is read, on any thread
+ * @param slimmed gives what iceberg-core gets in place of a manifest of data files
  */
 record IcebergIo(
-    TableStorage storage, String movedFrom, BiConsumer<ManifestFile, byte[]> onManifest)
+    TableStorage storage,
+    String movedFrom,
+    BiConsumer<ManifestFile, byte[]> onManifest,
+    UnaryOperator<byte[]> slimmed)
     implements FileIO {
   IcebergIo(TableStorage storage, String movedFrom) {
-    this(storage, movedFrom, (_, _) -> {});
+    this(storage, movedFrom, (_, _) -> {}, UnaryOperator.identity());
   }
 
   String moved(String location) {
@@ -75,7 +80,9 @@ record IcebergIo(
       }
       return new InMemoryInputFile(
           manifest.path(),
-          AvroManifests.readable(bytes, manifest.content() == ManifestContent.DELETES));
+          manifest.content() == ManifestContent.DELETES
+              ? AvroManifests.readable(bytes, true)
+              : slimmed.apply(AvroManifests.readable(bytes, false)));
     } catch (IOException failed) {
       throw new UncheckedIOException("the manifest " + manifest.path(), failed);
     }

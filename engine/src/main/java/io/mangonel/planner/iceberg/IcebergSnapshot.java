@@ -3,16 +3,22 @@ package io.mangonel.planner.iceberg;
 import com.google.common.hash.Hashing;
 import io.mangonel.planner.stage.TableField;
 import io.mangonel.planner.table.RowFilter;
+import io.mangonel.planner.table.TableCache;
 import io.mangonel.planner.table.TableException;
 import io.mangonel.planner.table.TableSnapshot;
 import io.mangonel.planner.table.TableStorage;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import org.apache.iceberg.ManifestContent;
 import org.apache.iceberg.ManifestFile;
 import org.apache.iceberg.Snapshot;
+import org.apache.iceberg.SnapshotSummary;
 import org.jspecify.annotations.Nullable;
 
 /** A snapshot of an Iceberg table. */
@@ -94,11 +100,12 @@ public final class IcebergSnapshot implements TableSnapshot {
 
   @Override
   public Listing list(RowFilter filter, List<TableField> ranged, int filesMax) {
-    return collect(filter, ranged, filesMax, null);
+    return collect(filter, ranged, filesMax, table.io, null);
   }
 
   @Override
-  public Listing listOrSlice(RowFilter filter, List<TableField> ranged, int filesMax) {
+  public Listing listOrSlice(
+      RowFilter filter, List<TableField> ranged, int filesMax, TableCache cache) {
     int few = Math.min(ManifestSlicer.FEW_FILES, table.planFilesMax());
     // Old manifest lists have no counts.
     long files =
@@ -108,16 +115,46 @@ public final class IcebergSnapshot implements TableSnapshot {
                     (long) Objects.requireNonNullElse(manifest.addedFilesCount(), few + 1)
                         + Objects.requireNonNullElse(manifest.existingFilesCount(), few + 1))
             .sum();
-    return files <= few
-        ? list(filter, ranged, filesMax)
-        : collect(filter, ranged, Integer.MAX_VALUE, new ManifestSlicer(table));
+    if (files <= few) {
+      return list(filter, ranged, filesMax);
+    }
+    Set<Integer> columns = new TreeSet<>();
+    addColumns(filter, columns);
+    ranged.forEach(column -> columns.add(column.id()));
+    var slicer = new ManifestSlicer(table);
+    var io =
+        new IcebergIo(
+            storage(),
+            table.io.movedFrom(),
+            slicer::pin,
+            columns.isEmpty() || mayDeleteByKeys()
+                ? UnaryOperator.identity()
+                : manifest -> SlimManifest.cached(manifest, columns, cache));
+    return collect(filter, ranged, Integer.MAX_VALUE, io, slicer);
+  }
+
+  private static void addColumns(RowFilter filter, Set<Integer> columns) {
+    switch (filter) {
+      case RowFilter.All(var filters) -> filters.forEach(each -> addColumns(each, columns));
+      case RowFilter.Any(var filters) -> filters.forEach(each -> addColumns(each, columns));
+      case RowFilter.Check check -> columns.add(check.path().getLast().id());
+    }
+  }
+
+  /** Equality deletes are pruned by the bounds of their keys, which may be any columns. */
+  private boolean mayDeleteByKeys() {
+    Map<String, String> summary = snapshot == null ? null : snapshot.summary();
+    return manifests().stream().anyMatch(manifest -> manifest.content() == ManifestContent.DELETES)
+        && (summary == null || !"0".equals(summary.get(SnapshotSummary.TOTAL_EQ_DELETES_PROP)));
   }
 
   private Listing collect(
-      RowFilter filter, List<TableField> ranged, int filesMax, @Nullable ManifestSlicer slicer) {
+      RowFilter filter,
+      List<TableField> ranged,
+      int filesMax,
+      IcebergIo io,
+      @Nullable ManifestSlicer slicer) {
     var listing = new IcebergListing(title(), table, ranged, slicer);
-    IcebergIo io =
-        slicer == null ? table.io : new IcebergIo(storage(), table.io.movedFrom(), slicer::pin);
     try {
       if (snapshot != null) {
         new ManifestScan(table.metadata, io, snapshot)

@@ -93,7 +93,7 @@ final class ManifestSlicer {
     noteBucket(path);
     if (sizes.getCount() > FILES_MAX || data.size() > PlannerLimits.TABLE_FILES_MAX) {
       throw new TableException(
-          "the statement reads more than %s files or %s manifests of %s: filter by its partitions, or compact it"
+          "the statement reads more than %s files or %s manifests of %s: filter or compact it"
               .formatted(FILES_MAX, PlannerLimits.TABLE_FILES_MAX, table.name));
     }
   }

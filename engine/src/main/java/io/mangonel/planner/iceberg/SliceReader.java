@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import org.apache.avro.Schema;
 import org.apache.iceberg.ContentFile;
 import org.apache.iceberg.DeleteFile;
@@ -55,7 +56,11 @@ public final class SliceReader {
         new IcebergTable(
             planned.title(),
             TableMetadataParser.fromJson(slices.metadata()),
-            new IcebergIo(storage, slices.locations().movedFrom(), this::requireUnchanged),
+            new IcebergIo(
+                storage,
+                slices.locations().movedFrom(),
+                this::requireUnchanged,
+                UnaryOperator.identity()),
             planned.vending());
     var listing = new IcebergListing(planned.title(), table, List.of(), null);
     var snapshot =

@@ -81,7 +81,7 @@ public final class SnapshotShadows {
   private final ShadowTables shadows;
   private final PlanningDatabase database;
   private final CopyCache cache;
-  private final TableCache layouts = new TableCache();
+  private final TableCache contents = new TableCache();
   private final LruCache<Question, Known> listings =
       new LruCache<>(
           PlannerLimits.CACHE_ENTRIES_MAX, 2L * PlannerLimits.TABLE_FILES_MAX, Known::weight);
@@ -221,7 +221,7 @@ public final class SnapshotShadows {
     int filesMax = PlannerLimits.TABLE_FILES_MAX + 1;
     Listing listing =
         question.divided
-            ? snapshot.listOrSlice(question.filter, question.ranged, filesMax)
+            ? snapshot.listOrSlice(question.filter, question.ranged, filesMax, contents)
             : snapshot.list(question.filter, question.ranged, filesMax);
     snapshot
         .storage()
@@ -318,7 +318,7 @@ public final class SnapshotShadows {
 
   /** Returns a reader of tables' files on a connection of the planning database. */
   public TableFiles files(PlanningConnection connection, Copies copies) {
-    return new TableFiles(connection::statement, fetcher(copies), copies, layouts);
+    return new TableFiles(connection::statement, fetcher(copies), copies, contents);
   }
 
   /** Returns footers in which columns have the table's names. */

@@ -6,18 +6,24 @@ import java.util.List;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * Remembers the layouts and the deleted rows of data files, which never change. It is thread-safe.
+ * Remembers the layouts and the deleted rows of data files, and copies of manifests, none of which
+ * ever change. It is thread-safe.
  */
 public final class TableCache {
   private static final int FILES_MAX = 100_000;
   private static final long FIELDS_MAX = 2_000_000;
   private static final long DELETED_BYTES_MAX = 64L << 20;
+  private static final long MANIFEST_BYTES_MAX = 32L << 20;
 
   /** A data file in one snapshot. */
   record Version(String snapshot, FilePin file) {}
 
   /** The positions that are deleted among a file's rows. */
   record Deleted(RoaringBitmap positions, int rows) {}
+
+  /** Manifests with the statistics of some columns, by the original's digest and those columns. */
+  public final LruCache<String, byte[]> manifests =
+      new LruCache<>(FILES_MAX, MANIFEST_BYTES_MAX, bytes -> bytes.length);
 
   final LruCache<FilePin, List<StoredField>> layouts =
       new LruCache<>(FILES_MAX, FIELDS_MAX, List::size);

@@ -45,7 +45,8 @@ public interface TableSnapshot {
   Listing list(RowFilter filter, List<TableField> ranged, int filesMax);
 
   /** As {@link #list}, but gives slices in place of many files, if the format has manifests. */
-  default Listing listOrSlice(RowFilter filter, List<TableField> ranged, int filesMax) {
+  default Listing listOrSlice(
+      RowFilter filter, List<TableField> ranged, int filesMax, TableCache cache) {
     return list(filter, ranged, filesMax);
   }
 
