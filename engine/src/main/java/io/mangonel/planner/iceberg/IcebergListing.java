@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.apache.iceberg.ContentFile;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.DeleteFile;
@@ -115,6 +116,10 @@ final class IcebergListing {
     boolean sampled = fileCount++ % SAMPLED_ONE_IN == 0;
     if (slicer != null) {
       slicer.addData(data, pin.path());
+      if (fileCount == PlannerLimits.TABLE_FILES_MAX + 1) {
+        files.clear();
+        rules.keySet().retainAll(sample.stream().map(FilePin::path).collect(Collectors.toSet()));
+      }
       if (sampled) {
         sample.add(pin);
       } else if (fileCount > PlannerLimits.TABLE_FILES_MAX) {
