@@ -552,6 +552,8 @@ class IcebergReadTest {
         "FROM range(3) a(id), range(600) b(k) WHERE id <> k % 3");
 
     writer.slice();
+    assertThat(lake.rows("SELECT k FROM " + writer.scan("") + " LIMIT 3 OFFSET 200"))
+        .containsExactly("[100]", "[100]", "[101]");
     writer.deleteFile(first.location() + "301.parquet");
     lake.assertSame(
         "SELECT count(*), sum(id * k) FROM $t WHERE k <> 301",

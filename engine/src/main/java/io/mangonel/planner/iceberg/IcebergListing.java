@@ -255,11 +255,14 @@ final class IcebergListing {
     return fields.field(TypeUtil.select(schema, Set.of(id)).columns().getFirst());
   }
 
-  TableSnapshot.Listing finish(String identity, List<TableField> columns, double snapshotRows) {
+  TableSnapshot.Listing finish(
+      String identity, List<TableField> columns, double snapshotRows, boolean byPath) {
     TableSnapshot.Sliced sliced = slicer == null ? null : slicer.finish();
     List<FilePin> listed = sliced == null ? files : sample;
-    // Manifests are read in parallel, and the order of rows should not depend on that.
-    listed.sort(Comparator.comparing(FilePin::path));
+    if (byPath) {
+      // Manifests are read in parallel, and the order of rows should not depend on that.
+      listed.sort(Comparator.comparing(FilePin::path));
+    }
     Map<String, TableRead.Rules> special = new HashMap<>();
     listed.forEach(
         file -> special.put(file.path(), Objects.requireNonNull(rules.get(file.path()))));

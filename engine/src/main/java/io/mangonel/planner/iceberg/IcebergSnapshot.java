@@ -166,7 +166,7 @@ public final class IcebergSnapshot implements TableSnapshot {
                   return listing.size() < filesMax;
                 });
       }
-      return listing.finish(identity, fields, rows());
+      return listing.finish(identity, fields, rows(), /* byPath= */ true);
     } catch (IOException | RuntimeException failed) {
       throw TableException.of(title(), failed);
     }

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +20,9 @@ import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.apache.avro.Schema;
 import org.apache.iceberg.ContentFile;
+import org.apache.iceberg.DataFile;
 import org.apache.iceberg.DeleteFile;
+import org.apache.iceberg.FileScanTask;
 import org.apache.iceberg.GenericManifestFile;
 import org.apache.iceberg.ManifestContent;
 import org.apache.iceberg.ManifestFile;
@@ -67,6 +70,7 @@ public final class SliceReader {
         new PartialSnapshot(
             manifests(wanted, ManifestContent.DATA),
             manifests(wanted.isEmpty() ? List.of() : slices.deletes(), ManifestContent.DELETES));
+    List<FileScanTask> found = new ArrayList<>();
     new ManifestScan(table.metadata, table.io, snapshot)
         .visit(
             RowFilter.everything(),
@@ -74,10 +78,17 @@ public final class SliceReader {
             task -> {
               if (isKept(task.file())) {
                 task.deletes().forEach(this::requirePlanned);
-                listing.add(task);
+                found.add(task);
               }
               return true;
             });
+    // In the order of the slices, a page of LIMIT and OFFSET does not depend on how tasks share
+    // them.
+    found.sort(
+        Comparator.comparing(
+            FileScanTask::file,
+            Comparator.comparing(DataFile::manifestLocation).thenComparing(DataFile::pos)));
+    found.forEach(listing::add);
     int count = wanted.stream().mapToInt(Entries::count).sum();
     if (listing.size() != count) {
       throw new IllegalStateException(
@@ -87,7 +98,7 @@ public final class SliceReader {
     String identity =
         ManifestSlicer.digest(
             (planned.identity() + digests + wanted).getBytes(StandardCharsets.UTF_8));
-    return listing.finish(identity, planned.fields(), 0);
+    return listing.finish(identity, planned.fields(), 0, /* byPath= */ false);
   }
 
   private List<ManifestFile> manifests(List<Entries> wanted, ManifestContent content) {
