@@ -250,6 +250,18 @@ class IcebergCatalogTest {
     refuses(ADMIN, "FROM glue.sales.orders", "glue");
   }
 
+  @Test
+  void tokensComeFromTheServerThatAttachNames() throws IOException {
+    try (var issuer = new TestCatalog()) {
+      cluster.admin("CREATE SECRET abroad (TYPE iceberg, CLIENT_ID 'app', CLIENT_SECRET 's&cret')");
+      String options =
+          ", SECRET abroad, OAUTH2_SERVER_URI '" + issuer.endpoint() + "/v1/oauth/tokens'";
+      // This catalogue does not know the other server's tokens.
+      refuses(ADMIN, catalog.attach("abroad", options), "is not welcome");
+      assertThat(issuer.tokens).isNotEmpty();
+    }
+  }
+
   private static IcebergWriter remote(String name, boolean sliced)
       throws IOException, SQLException {
     var table =
@@ -301,6 +313,15 @@ class IcebergCatalogTest {
         });
     catalog.onLoad = answer -> answer.putObject("config").put("s3.remote-signing-enabled", "true");
     refuses(ADMIN, sql, "remote signing");
+    catalog.onLoad = answer -> answer.putObject("config").put("scan-planning-mode", "server");
+    refuses(ADMIN, sql, "scan planning by the server");
+    catalog.onLoad =
+        answer -> answer.putObject("read-restrictions").put("required-row-filter", "x");
+    refuses(ADMIN, sql, "read restrictions");
+    catalog.onLoad = IcebergCatalogTest::vend;
+    cluster.admin(catalog.attach("undelegated", ", ACCESS_DELEGATION_MODE none"));
+    answers(ADMIN, "SELECT sum(id) FROM undelegated.sales.orders", "3");
+    cluster.admin("DETACH undelegated");
     catalog.onLoad = _ -> {};
     refuses("ann", sql, "permission denied");
     // All files are cached by now.

@@ -4,14 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.mangonel.planner.PlanRequest;
-import io.mangonel.planner.PlanResult;
 import io.mangonel.planner.Planner;
 import io.mangonel.planner.database.Json;
 import io.mangonel.planner.iceberg.IcebergWriter;
 import io.mangonel.planner.iceberg.RandomIceberg;
+import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.names.Definitions;
-import io.mangonel.planner.stage.StageInput;
-import io.mangonel.planner.stage.StagePlanCodec;
 import io.mangonel.rights.Access;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -20,25 +18,19 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Random;
 import java.util.TreeMap;
-import java.util.UUID;
-import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.DataFiles;
 import org.apache.iceberg.DeleteFile;
-import org.apache.iceberg.Metrics;
 import org.apache.iceberg.PartitionSpec;
+import org.apache.iceberg.Schema;
 import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.TableMetadataParser;
 import org.apache.iceberg.TableProperties;
-import org.apache.iceberg.expressions.Expressions;
 import org.apache.iceberg.expressions.Literal;
 import org.apache.iceberg.mapping.MappingUtil;
 import org.apache.iceberg.mapping.NameMappingParser;
@@ -140,7 +132,11 @@ class IcebergReadTest {
     }
     assertThat(lake.explain(digest.replace("$t", scan))).contains("manifest slice");
     lake.assertSame(digest, scan, table.expected());
-    lake.assertSame(join, scan, table.expected());
+    for (String mode : List.of("auto", "hash", "broadcast")) {
+      assertThat(lake.rows(join.replace("$t", scan), mode))
+          .as(mode)
+          .isEqualTo(lake.plain(join.replace("$t", "(" + table.expected() + ")")));
+    }
     for (var past : history.entrySet().stream().limit(1).toList()) {
       assertThat(lake.rows(past.getKey())).as(past.getKey()).isEqualTo(past.getValue());
     }
@@ -283,6 +279,70 @@ class IcebergReadTest {
   }
 
   @Test
+  void equalityDeletesHoldWhereIcebergCoreMisjudgesTheirBounds() throws Exception {
+    var uuids = create("uuid keys", 2, "k uuid");
+    String uuid =
+        "SELECT (x || '0000000-0000-0000-0000-000000000000')::UUID AS k FROM unnest(%s) t(x)";
+    uuids.append(uuid.formatted("['1', '2', 'f']"));
+    uuids.delete(uuids.keys(null, uuid.formatted("['2']"), uuids.current().schema().columns(), 1));
+
+    var dates = create("date keys", 3, "k date");
+    dates.append("SELECT DATE '2024-01-01' + i::INT AS k FROM range(3) t(i)");
+    Schema promoted = IcebergWriter.schema("k timestamp");
+    dates.commit(dates.current(), dates.current().updateSchema(promoted));
+    dates.delete(dates.keys(null, "SELECT TIMESTAMP '2024-01-02' AS k", promoted.columns(), 1));
+
+    var nulls = create("null keys", 2, "k int");
+    nulls.append("FROM unnest([1, 2, NULL]) t(k)");
+    nulls.delete(
+        nulls.keys(null, "FROM unnest([9, NULL]) t(k)", nulls.current().schema().columns(), 1));
+    nulls.table().updateSchema().allowIncompatibleChanges().requireColumn("k").commit();
+
+    for (IcebergWriter writer : List.of(uuids, dates, nulls)) {
+      assertThat(lake.rows("FROM " + writer.scan(""))).as(writer.scan("")).hasSize(2);
+      writer.slice();
+      assertThat(lake.rows("FROM " + writer.scan(""))).as(writer.scan("")).hasSize(2);
+    }
+  }
+
+  @Test
+  void aViewOfSnapshotsSeesNewOnesAndAPathMayBeComputed() throws Exception {
+    var writer = create("viewed", 2, "id int");
+    writer.append("SELECT 1 AS id");
+    lake.cluster.execute(
+        "CREATE VIEW history AS FROM " + writer.scan("").replace("_scan", "_snapshots"));
+    writer.append("SELECT 2 AS id");
+    assertThat(lake.rows("FROM history")).hasSize(2);
+    assertThat(lake.rows("FROM " + writer.scan(" || ''"))).containsExactly("[1]", "[2]");
+  }
+
+  @Test
+  void aMovedTableWithCompressedMetadataIsReadAndAnEncryptedFileRefused() throws Exception {
+    Path path = lake.data.resolve("moved");
+    var writer =
+        new IcebergWriter(path, "/elsewhere/moved", IcebergWriter.schema("id int"), 2, lake.duckDb);
+    DataFile file = writer.append("FROM unnest([1, 2]) t(id)");
+    writer.delete(writer.positions(file, "SELECT 0"));
+    String scan = "FROM iceberg_scan(%s, allow_moved_paths = true)";
+    assertThat(lake.rows(scan.formatted(Sql.literal(path.toString())))).containsExactly("[2]");
+    writer.slice();
+    Path gzipped = path.resolve("metadata/00009-a.gz.metadata.json");
+    TableMetadataParser.write(
+        writer.current(), org.apache.iceberg.Files.localOutput(gzipped.toFile()));
+    assertThat(lake.rows(scan.formatted(Sql.literal(gzipped.toString())))).containsExactly("[2]");
+
+    DataFile encrypted =
+        DataFiles.builder(PartitionSpec.unpartitioned())
+            .copy(file)
+            .withPath(file.location() + ".secret.parquet")
+            .withEncryptionKeyMetadata(ByteBuffer.wrap(new byte[] {1}))
+            .build();
+    writer.table().newAppend().appendFile(encrypted).commit();
+    Files.delete(gzipped);
+    lake.assertRefused(scan.formatted(Sql.literal(path.toString())), "the encrypted file");
+  }
+
+  @Test
   void theNullCountsOfAnOldArrowDecideNothing() throws Exception {
     var writer = create("arrow", 2, "c string");
     Path file =
@@ -322,60 +382,6 @@ class IcebergReadTest {
               true,
               Access.OPEN);
       assertThat(planner.plan(request).toString()).contains("that snapshot has expired");
-    }
-  }
-
-  @Test
-  void prunedFilesAreNeverOpened() throws Exception {
-    var writer = create("pruned", 3, "id long", "t timestamptz");
-    writer.table().updateSpec().addField(Expressions.day("t")).commit();
-    String row = "SELECT %s::BIGINT AS id, TIMESTAMPTZ '1970-01-0%s 12:00:00Z' AS t";
-    DataFile emptied = writer.append(row.formatted(1, 1), 0);
-    writer.delete(writer.positions(emptied, "SELECT 0"));
-    writer.deleteFile(emptied.location());
-    writer.append(row.formatted(2, 1), 0);
-    writer.deleteFile(writer.append(row.formatted(9, 3), 2).location());
-    for (String condition :
-        List.of(
-            "id < 5",
-            "id IN (1, 2, 4)",
-            "id = 2 OR id > 10",
-            "t < '1970-01-02 12:00:00'",
-            "t < DATE '1970-01-02'")) {
-      assertThat(lake.rows("SELECT id FROM " + writer.scan("") + " WHERE " + condition))
-          .containsExactly("[2]");
-    }
-    lake.assertRefused("FROM " + writer.scan(""), "has expired");
-  }
-
-  @Test
-  void floatsBlobsAndUuidsPrunePartitions() throws Exception {
-    record Sample(String type, String sql, Object kept, Object gone) {}
-    // Signed and unsigned comparisons order these UUIDs and bytes differently.
-    UUID low = new UUID(1, 1);
-    for (Sample sample :
-        List.of(
-            new Sample("float", "0.1::FLOAT", 0.1f, 0.2f),
-            new Sample("uuid", "UUID '" + low + "'", low, new UUID(-1, 1)),
-            new Sample(
-                "binary",
-                "'$\\x5C\\x27'::BLOB",
-                ByteBuffer.wrap(new byte[] {'$', '\\', '\''}),
-                ByteBuffer.wrap(new byte[] {-1})))) {
-      var writer = create("pruned by " + sample.type, 2, "id int", "v " + sample.type);
-      writer.table().updateSpec().addField("v").commit();
-      var id = writer.current().schema().columns().subList(0, 1);
-      DataFile gone = writer.data("SELECT 2 AS id", id, sample.gone);
-      writer
-          .table()
-          .newAppend()
-          .appendFile(writer.data("SELECT 1 AS id", id, sample.kept))
-          .appendFile(gone)
-          .commit();
-      String query = "SELECT id FROM " + writer.scan("") + " WHERE v %s " + sample.sql;
-      assertThat(lake.rows(query.formatted(">"))).as(sample.type).containsExactly("[2]");
-      writer.deleteFile(gone.location());
-      assertThat(lake.rows(query.formatted("="))).as(sample.type).containsExactly("[1]");
     }
   }
 
@@ -422,84 +428,6 @@ class IcebergReadTest {
     Files.writeString(
         manifest, whole.substring(0, whole.indexOf(marker)) + marker, StandardCharsets.ISO_8859_1);
     lake.assertRefused("FROM " + writer.scan(""), "is cut off after 0 of 1 entries");
-  }
-
-  /** Adds files of 1,000 rows that do not exist. Both columns have one value in each. */
-  private static void addListed(IcebergWriter writer, int files, IntFunction<String> names) {
-    var append = writer.table().newFastAppend();
-    for (int i = 0; i < files; i++) {
-      var bounds = Map.of(1, Literal.of(i).toByteBuffer(), 2, Literal.of(i % 7).toByteBuffer());
-      append.appendFile(
-          DataFiles.builder(PartitionSpec.unpartitioned())
-              .withPath(writer.current().location() + "/" + names.apply(i) + ".parquet")
-              .withFileSizeInBytes(9)
-              .withMetrics(new Metrics(1_000L, null, null, null, null, bounds, bounds))
-              .build());
-    }
-    append.commit();
-  }
-
-  @Test
-  void estimatesComeFromTheBoundsOfTheListedFiles() throws Exception {
-    var writer = create("bounds", 2, "a int", "b int");
-    addListed(writer, 600, Integer::toString);
-    assertThat(lake.explain("SELECT b, count(*) FROM " + writer.scan("") + " GROUP BY b"))
-        .contains("about 7 rows");
-    assertThat(
-            lake.explain(
-                "SELECT a, count(*) FROM " + writer.scan("") + " WHERE a < 300 GROUP BY a"))
-        .contains("about 300 rows");
-  }
-
-  @Test
-  void aFilterThatPrunesFilesIsNotCountedTwice() throws Exception {
-    var writer = create("twice", 2, "k int", "v long");
-    for (int k = 0; k < 4; k++) {
-      writer.append("SELECT " + k + " AS k, v FROM range(100) t(v)");
-    }
-    assertThat(lake.explain("SELECT k, v, count(*) FROM " + writer.scan("") + " GROUP BY ALL"))
-        .contains("about 400 rows");
-    assertThat(lake.explain("SELECT v FROM " + writer.scan("") + " WHERE k < 2"))
-        .contains("about 200 rows");
-  }
-
-  @Test
-  void aPlanThatNoMessageHoldsIsRefused() throws Exception {
-    var writer = create("long names", 2, "a int", "b int");
-    var random = new Random(1);
-    addListed(
-        writer,
-        5_000,
-        _ -> {
-          byte[] name = new byte[2_700];
-          random.nextBytes(name);
-          return Base64.getUrlEncoder().encodeToString(name);
-        });
-    lake.assertRefused("SELECT sum(a) FROM " + writer.scan(""), "read fewer files at once");
-  }
-
-  @Test
-  void aPlanForVeryManyFilesIsSmallAndBoundsTheFilesOfATask() throws Exception {
-    var writer = create("very many", 2, "a int", "b int");
-    addListed(writer, 100_001, Integer::toString);
-    try (var planner = Planner.open(List.of(lake.data))) {
-      var request =
-          new PlanRequest("FROM " + writer.scan(""), new TreeMap<>(), List.of(), "/", 1, 1);
-      byte[] stored = StagePlanCodec.encode(((PlanResult.Query) planner.plan(request)).plan());
-      assertThat(stored.length).isLessThan(300_000);
-      var scan =
-          (StageInput.Scan)
-              StagePlanCodec.decodeQuery(stored).stages().getFirst().inputs().getFirst();
-      var files =
-          scan.splits().stream()
-              .mapToInt(Objects.requireNonNull(scan.slices())::fileCount)
-              .summaryStatistics();
-      assertThat(files.getSum()).isEqualTo(100_001);
-      assertThat(files.getMax()).isLessThan(10_000);
-    }
-    String first = "SELECT sum(a) FROM " + writer.scan("") + " WHERE a < ";
-    assertThat(lake.explain(first + 10_000)).contains("10000 files in 500 manifest slices");
-    lake.assertRefused("FROM " + writer.scan("") + ", range(1)", "cannot be divided among tasks");
   }
 
   @Test

@@ -4,17 +4,21 @@ import io.mangonel.planner.table.RowFilter;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
 import org.apache.iceberg.DataFile;
+import org.apache.iceberg.Schema;
 import org.apache.iceberg.TableMetadata;
 import org.apache.iceberg.expressions.Evaluator;
 import org.apache.iceberg.expressions.Expression;
 import org.apache.iceberg.expressions.Expressions;
 import org.apache.iceberg.expressions.Projections;
 import org.apache.iceberg.types.Type;
+import org.apache.iceberg.types.TypeUtil;
 import org.apache.iceberg.types.Types;
 
 /** Translates filters for iceberg-core, which prunes manifests and files by them. */
@@ -43,6 +47,33 @@ record IcebergFilters(TableMetadata metadata) {
                         metadata.spec(id).partitionType(),
                         Projections.inclusive(metadata.spec(id)).project(equal)))
             .eval(file.partition());
+  }
+
+  /**
+   * Returns the columns by whose statistics iceberg-core would wrongly conclude that an equality
+   * delete misses a data file: UUIDs, former dates, and those that are required only in some
+   * schemas.
+   */
+  Set<Integer> misjudgedKeys() {
+    Map<Integer, Types.NestedField> first = new HashMap<>();
+    Set<Integer> misjudged = new HashSet<>();
+    for (Schema schema : metadata.schemas()) {
+      TypeUtil.indexById(schema.asStruct())
+          .forEach(
+              (id, field) -> {
+                Types.NestedField other = first.computeIfAbsent(id, _ -> field);
+                if (field.type().typeId() == Type.TypeID.UUID
+                    || field.isRequired() != other.isRequired()
+                    || isDate(field) != isDate(other)) {
+                  misjudged.add(id);
+                }
+              });
+    }
+    return misjudged;
+  }
+
+  private static boolean isDate(Types.NestedField field) {
+    return field.type().typeId() == Type.TypeID.DATE;
   }
 
   private Expression of(RowFilter filter, Predicate<RowFilter.Check> used) {

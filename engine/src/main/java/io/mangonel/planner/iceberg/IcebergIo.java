@@ -5,6 +5,7 @@ import io.mangonel.planner.table.TableStorage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -23,15 +24,29 @@ import org.jspecify.annotations.Nullable;
  *     or empty
  * @param onManifest sees the content of each manifest that is read, on any thread
  * @param slimmed gives what iceberg-core gets in place of a manifest of data files
+ * @param unmeasured the columns whose statistics it does not get for delete files
  */
 record IcebergIo(
     TableStorage storage,
     String movedFrom,
     BiConsumer<ManifestFile, byte[]> onManifest,
-    UnaryOperator<byte[]> slimmed)
+    UnaryOperator<byte[]> slimmed,
+    Set<Integer> unmeasured)
     implements FileIO {
   IcebergIo(TableStorage storage, String movedFrom) {
-    this(storage, movedFrom, (_, _) -> {}, UnaryOperator.identity());
+    this(storage, movedFrom, (_, _) -> {}, UnaryOperator.identity(), Set.of());
+  }
+
+  IcebergIo watched(BiConsumer<ManifestFile, byte[]> watcher) {
+    return new IcebergIo(storage, movedFrom, watcher, slimmed, unmeasured);
+  }
+
+  IcebergIo slimmedBy(UnaryOperator<byte[]> slimmer) {
+    return new IcebergIo(storage, movedFrom, onManifest, slimmer, unmeasured);
+  }
+
+  IcebergIo withoutDeleteStatistics(Set<Integer> columns) {
+    return new IcebergIo(storage, movedFrom, onManifest, slimmed, columns);
   }
 
   String moved(String location) {
@@ -81,7 +96,7 @@ record IcebergIo(
       return new InMemoryInputFile(
           manifest.path(),
           manifest.content() == ManifestContent.DELETES
-              ? AvroManifests.readable(bytes, true)
+              ? SlimManifest.without(AvroManifests.readable(bytes, true), unmeasured)
               : slimmed.apply(AvroManifests.readable(bytes, false)));
     } catch (IOException failed) {
       throw new UncheckedIOException("the manifest " + manifest.path(), failed);

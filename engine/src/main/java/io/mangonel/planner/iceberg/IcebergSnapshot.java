@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.UnaryOperator;
 import org.apache.iceberg.ManifestContent;
 import org.apache.iceberg.ManifestFile;
 import org.apache.iceberg.Snapshot;
@@ -122,14 +121,10 @@ public final class IcebergSnapshot implements TableSnapshot {
     addColumns(filter, columns);
     ranged.forEach(column -> columns.add(column.id()));
     var slicer = new ManifestSlicer(table);
-    var io =
-        new IcebergIo(
-            storage(),
-            table.io.movedFrom(),
-            slicer::pin,
-            columns.isEmpty() || mayDeleteByKeys()
-                ? UnaryOperator.identity()
-                : manifest -> SlimManifest.cached(manifest, columns, cache));
+    IcebergIo io = table.io.watched(slicer::pin);
+    if (!columns.isEmpty() && !mayDeleteByKeys()) {
+      io = io.slimmedBy(manifest -> SlimManifest.cached(manifest, columns, cache));
+    }
     return collect(filter, ranged, Integer.MAX_VALUE, io, slicer);
   }
 

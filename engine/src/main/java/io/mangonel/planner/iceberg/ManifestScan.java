@@ -52,7 +52,8 @@ record ManifestScan(TableMetadata metadata, IcebergIo io, Snapshot snapshot) {
 
   /** Returns the table with this as its current snapshot, so that a scan uses the chosen schema. */
   private Table pinned() {
-    return new BaseTable(new StaticTableOperations(metadata, io), metadata.location(), _ -> {}) {
+    var files = io.withoutDeleteStatistics(new IcebergFilters(metadata).misjudgedKeys());
+    return new BaseTable(new StaticTableOperations(metadata, files), metadata.location(), _ -> {}) {
       @Override
       public Snapshot currentSnapshot() {
         return snapshot;

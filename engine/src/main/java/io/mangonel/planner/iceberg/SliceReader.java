@@ -17,7 +17,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.UnaryOperator;
 import org.apache.avro.Schema;
 import org.apache.iceberg.ContentFile;
 import org.apache.iceberg.DataFile;
@@ -59,11 +58,7 @@ public final class SliceReader {
         new IcebergTable(
             planned.title(),
             TableMetadataParser.fromJson(slices.metadata()),
-            new IcebergIo(
-                storage,
-                slices.locations().movedFrom(),
-                this::requireUnchanged,
-                UnaryOperator.identity()),
+            new IcebergIo(storage, slices.locations().movedFrom()).watched(this::requireUnchanged),
             planned.vending());
     var listing = new IcebergListing(planned.title(), table, List.of(), null);
     var snapshot =

@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.function.IntPredicate;
 import org.apache.avro.Schema;
 import org.apache.avro.file.DataFileWriter;
 import org.apache.avro.generic.GenericDatumReader;
@@ -27,6 +28,9 @@ final class SlimManifest {
 
   private static final int BYTES_MAX = 16 << 20;
 
+  /** Stands for a copy that would exceed that bound, because it is not compressed. */
+  private static final byte[] TOO_LARGE = {};
+
   private static final Set<String> STATISTICS =
       Set.of(
           "column_sizes",
@@ -41,14 +45,21 @@ final class SlimManifest {
     void run() throws IOException;
   }
 
-  private final int[] columns;
+  private final IntPredicate kept;
+  private final int bytesMax;
   private ByteBuffer block = ByteBuffer.allocate(0);
   private ByteBuffer entry = ByteBuffer.allocate(0);
   private BinaryDecoder decoder = DecoderFactory.get().binaryDecoder(new byte[0], null);
   private int copied;
 
-  private SlimManifest(Set<Integer> columns) {
-    this.columns = columns.stream().mapToInt(Integer::intValue).sorted().toArray();
+  private SlimManifest(IntPredicate kept, int bytesMax) {
+    this.kept = kept;
+    this.bytesMax = bytesMax;
+  }
+
+  private static IntPredicate among(Set<Integer> columns) {
+    int[] sorted = columns.stream().mapToInt(Integer::intValue).sorted().toArray();
+    return column -> Arrays.binarySearch(sorted, column) >= 0;
   }
 
   /** As {@link #of}, but returns the original where a copy does not pay. */
@@ -60,18 +71,25 @@ final class SlimManifest {
     byte[] slim = cache.manifests.get(key).orElse(null);
     if (slim == null) {
       try {
-        slim = of(manifest, columns);
+        slim = new SlimManifest(among(columns), BYTES_MAX).copy(manifest);
       } catch (IOException damaged) {
         return manifest; // iceberg-core then says what is wrong with it.
       }
       cache.manifests.put(key, slim);
     }
-    return slim;
+    return slim.length == 0 ? manifest : slim;
   }
 
   /** Returns the same entries in the same order. The columns are field ids. */
   static byte[] of(byte[] manifest, Set<Integer> columns) throws IOException {
-    return new SlimManifest(columns).copy(manifest);
+    return new SlimManifest(among(columns), Integer.MAX_VALUE).copy(manifest);
+  }
+
+  /** As {@link #of}, but keeps the statistics of all other columns. */
+  static byte[] without(byte[] manifest, Set<Integer> columns) throws IOException {
+    return columns.isEmpty()
+        ? manifest
+        : new SlimManifest(among(columns).negate(), Integer.MAX_VALUE).copy(manifest);
   }
 
   private byte[] copy(byte[] manifest) throws IOException {
@@ -92,6 +110,9 @@ final class SlimManifest {
         }
         if (!decoder.isEnd()) {
           throw new IOException("a block of a manifest is longer than its entries");
+        }
+        if (bytes.size() > bytesMax) {
+          return TOO_LARGE;
         }
       }
     }
@@ -159,7 +180,7 @@ final class SlimManifest {
         } else {
           decoder.readLong();
         }
-        if (Arrays.binarySearch(columns, column) >= 0) {
+        if (kept.test(column)) {
           entry.put(ONE_ITEM);
           copyPassed();
         }

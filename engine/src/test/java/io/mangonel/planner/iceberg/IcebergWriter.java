@@ -5,6 +5,7 @@ import io.mangonel.planner.ir.Sql;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.avro.file.DataFileStream;
@@ -54,6 +56,16 @@ import org.jspecify.annotations.Nullable;
 
 /** Makes an Iceberg table: DuckDB writes its Parquet files, and iceberg-core its metadata. */
 public final class IcebergWriter implements TableOperations, FileIO {
+  private static final Set<Type.TypeID> MEASURED =
+      Set.of(
+          Type.TypeID.INTEGER,
+          Type.TypeID.LONG,
+          Type.TypeID.DECIMAL,
+          Type.TypeID.DATE,
+          Type.TypeID.TIMESTAMP,
+          Type.TypeID.STRING,
+          Type.TypeID.UUID);
+
   private final Path directory;
   private final String location;
   private final PlanningConnection duckDb;
@@ -129,7 +141,7 @@ public final class IcebergWriter implements TableOperations, FileIO {
         .collect(Collectors.joining(", "));
   }
 
-  /** Returns the rows of a query, and the NULLs and bounds of its integer columns. */
+  /** Returns the rows of a query, and the NULLs and bounds of its columns of the usual types. */
   private Metrics metrics(String query, List<Types.NestedField> fields) throws SQLException {
     long rows =
         Long.parseLong(duckDb.rows("SELECT count(*) FROM (" + query + ")").getFirst().getFirst());
@@ -139,24 +151,34 @@ public final class IcebergWriter implements TableOperations, FileIO {
     Map<Integer, ByteBuffer> upper = new HashMap<>();
     for (Types.NestedField field : fields) {
       Type type = field.type();
-      if (type.typeId() == Type.TypeID.INTEGER || type.typeId() == Type.TypeID.LONG) {
+      if (MEASURED.contains(type.typeId())) {
         var row =
             duckDb
                 .rows(
-                    "SELECT count(%1$s), min(%1$s), max(%1$s) FROM (%2$s)"
+                    "SELECT count(%1$s), min(%1$s)::TEXT, max(%1$s)::TEXT FROM (%2$s)"
                         .formatted(Sql.identifier(field.name()), query))
                 .getFirst();
         values.put(field.fieldId(), rows);
         nulls.put(field.fieldId(), rows - Long.parseLong(row.getFirst()));
         if (row.get(1) != null) {
-          lower.put(
-              field.fieldId(), Literal.of(Long.parseLong(row.get(1))).to(type).toByteBuffer());
-          upper.put(
-              field.fieldId(), Literal.of(Long.parseLong(row.get(2))).to(type).toByteBuffer());
+          lower.put(field.fieldId(), bound(type, row.get(1)));
+          upper.put(field.fieldId(), bound(type, row.get(2)));
         }
       }
     }
     return new Metrics(rows, null, values, nulls, null, lower, upper);
+  }
+
+  private static ByteBuffer bound(Type type, String text) {
+    Literal<?> value =
+        switch (type.typeId()) {
+          case INTEGER, LONG -> Literal.of(Long.parseLong(text));
+          case DECIMAL -> Literal.of(new BigDecimal(text));
+          case TIMESTAMP ->
+              Literal.of(text.replace(' ', 'T').replaceFirst("(T.*[+-]\\d\\d)$", "$1:00"));
+          default -> Literal.of(text);
+        };
+    return value.to(type).toByteBuffer();
   }
 
   /** Writes a data file in which these fields have their ids. */
