@@ -10,6 +10,7 @@ import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
@@ -66,6 +67,10 @@ public final class Copies implements AutoCloseable {
         if (LocalPins.change(pin).isPresent()) {
           throw new InputException(
               pin.path(), "changed while it was read: run the statement again", null);
+        }
+        if (pin instanceof FilePin.Remote object) {
+          // DuckDB's read_text and read_blob tell this time.
+          Files.setLastModifiedTime(Path.of(entry.path), FileTime.fromMillis(object.modifiedMs()));
         }
         entry.filled = true;
       }

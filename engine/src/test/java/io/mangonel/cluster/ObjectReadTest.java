@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
@@ -151,6 +152,20 @@ class ObjectReadTest {
         "SELECT max(h) FROM '{d}/odd [1] it''s ü+%20.parquet'",
         "SELECT (SELECT count(*) FROM '{d}/big.parquet' b)",
         "DESCRIBE '{d}/big.parquet'",
+        "SELECT count(*) FROM read_parquet(['{d}/empty.parquet', '{d}/big.parquet'])",
+        "SELECT max(h) FROM read_parquet('{d}/' || lower('BIG') || '.parquet') WHERE k = 1",
+        "SELECT count(*) FROM read_csv(['{d}/csv/k=' || i || '/*' for i in [0, 2]], header = true)",
+        "SELECT count(*) FROM read_csv('{d}/csv/k=' || (year(today()) > 0)::INT || '/*')",
+        "FROM glob('{d}/hive/*/*') ORDER BY 1",
+        "SELECT f FROM glob(['{d}/odd*', '{d}/none/*', '{d}/t.csv.gz']) g(f) ORDER BY 1",
+        "SELECT count(file) FROM GLOB('{d}' || '/none/*')",
+        "FROM parquet_metadata('{d}/big.parquet') ORDER BY row_group_id, column_id",
+        "FROM parquet_schema('{d}/hive/*/*') ORDER BY ALL",
+        "FROM parquet_file_metadata('{d}/odd*')",
+        "FROM parquet_kv_metadata('{d}/big.parquet')",
+        "SELECT filename, size, md5(content) FROM read_text('{d}/long.*l')",
+        "SELECT md5(content), num_rows FROM read_blob('{d}/big.parquet'),"
+            + " parquet_file_metadata('{d}/big.parquet')",
         "SELECT column_name, max FROM (SUMMARIZE '{d}/hive/*/*.parquet')",
         "PIVOT (SELECT k, id FROM '{d}/hive/*/*.parquet') ON k USING max(id)"
       })
@@ -172,6 +187,29 @@ class ObjectReadTest {
         .containsExactly("b");
   }
 
+  @Test
+  void computedPathsAndListingsAreFoundAnewByEachStatement() throws Exception {
+    String parts = bucket.url("parts");
+    bucket.put("parts/1.csv", "n\n1\n");
+    cluster.execute("CREATE VIEW listed AS SELECT count(*) FROM glob('" + parts + "/*')");
+    cluster.execute("SET VARIABLE files = '" + parts + "/1.csv'");
+    cluster.execute("CREATE VIEW chosen AS FROM read_csv(getvariable('files'))");
+    bucket.put("parts/2.csv", "n\n2\n");
+    assertThat(cluster.rows("FROM listed", Map.of()).values()).hasToString("[[2]]");
+
+    for (String last : List.of("1", "2")) {
+      String set =
+          "SET VARIABLE files = (SELECT list(file) FROM glob('%s/*') WHERE file <= '%1$s/%s.csv')"
+              .formatted(parts, last);
+      cluster.execute(set);
+      assertThat(cluster.rows("SELECT max(n) FROM chosen", Map.of()).values())
+          .hasToString("[[" + last + "]]");
+    }
+    String older =
+        "SELECT max(last_modified) < '%s' FROM read_text('%s/*')".formatted(Instant.now(), parts);
+    assertThat(cluster.rows(older, Map.of()).values()).hasToString("[[true]]");
+  }
+
   /** Returns the URL of a copy of the large file that no cache has. */
   private String fresh() throws IOException {
     return bucket.put("fresh" + copies++ + ".parquet", data.resolve("big.parquet"));
@@ -185,6 +223,7 @@ class ObjectReadTest {
       textBlock =
           """
       SELECT count(*) FROM '{d}'                                    | 1
+      SELECT count(*) FROM parquet_metadata('{d}')                  | 1
       SELECT max(h) FROM '{d}'                                      | 18
       SELECT max(text) FROM '{d}' WHERE id BETWEEN 500000 AND 500009 | 11
       SELECT max(text) FROM '{d}' WHERE id IN (3, 70, 999999)       | 12
@@ -388,7 +427,9 @@ class ObjectReadTest {
           .hasToString("[[29998, 1]]");
       assertThat(
               web.queries()
-                  .submit(web.request("FROM read_csv('" + url + "' || '/t.csv.gz')", Map.of())))
+                  .submit(
+                      web.request(
+                          "FROM parquet_full_metadata('" + url + "/big.parquet')", Map.of())))
           .asString()
           .contains("as a plain string");
     } finally {
@@ -410,20 +451,23 @@ class ObjectReadTest {
   }
 
   @Test
-  void aCopyThatDoesNotFitOnTheDiskLeavesNothingAndTheNextOneWorks() throws Exception {
-    String copy = "COPY (SELECT hash(range) FROM range(%s)) TO '%s'";
-    String target = bucket.url("full/out.parquet");
+  void partitionsMustFitOnTheDiskAndOneFileNeedNot() throws Exception {
+    String rows = "SELECT hash(range) AS h, 1 AS k FROM range(10000000)";
+    String copy = "COPY (%s) TO '%s' (FORMAT parquet%s)";
+    String target = bucket.url("full/out");
     try (var disk = SmallDisk.mount(directory.resolve("written"), 48);
         var small = TestCluster.withStores(disk.path(), data, 1, bucket.settings())) {
-      assertThatThrownBy(() -> small.rows(copy.formatted(10_000_000, target), Map.of()))
+      assertThatThrownBy(
+              () -> small.rows(copy.formatted(rows, target, ", PARTITION_BY k"), Map.of()))
           .hasMessageContaining("space");
       assertThat(bucket.relay().requests())
           .noneMatch(request -> request.beginsUpload() && request.target().contains("/full/"));
 
-      small.rows(copy.formatted(1_000_000, target), Map.of());
+      small.rows(copy.formatted(rows, target, ""), Map.of());
 
-      assertThat(small.rows("SELECT count(*) FROM '" + target + "'", Map.of()))
-          .isEqualTo(Rows.ofPlainDuckDb("SELECT count(*) FROM range(1000000)"));
+      String digest = "SELECT count(*), bit_xor(h) FROM ";
+      assertThat(cluster.rows(digest + "read_parquet('" + target + "')", Map.of()))
+          .isEqualTo(Rows.ofPlainDuckDb(digest + "(" + rows + ")"));
     }
   }
 

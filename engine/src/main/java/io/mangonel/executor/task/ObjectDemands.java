@@ -4,6 +4,7 @@ import io.mangonel.core.task.Failure;
 import io.mangonel.input.FilePin;
 import io.mangonel.planner.source.ColumnChunks.Demand;
 import io.mangonel.planner.split.ScanDemands;
+import io.mangonel.planner.stage.InspectingFunction;
 import io.mangonel.planner.stage.ScanDemand;
 import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.stage.StagePlan;
@@ -75,10 +76,32 @@ final class ObjectDemands {
 
   /** Returns the demands of this round. An object that has none is fetched whole. */
   List<Demand> current() {
+    Set<FilePin> whole = readWhole();
     return plan.inputs().stream()
         .flatMap(input -> of(input).stream())
-        .filter(demand -> demand.file() instanceof FilePin.Remote)
+        .filter(demand -> demand.file() instanceof FilePin.Remote && !whole.contains(demand.file()))
         .toList();
+  }
+
+  /**
+   * Only readers of Parquet notice a hole, so these objects get none even if they are that, too.
+   */
+  private Set<FilePin> readWhole() {
+    Set<FilePin> whole = new HashSet<>();
+    for (StageInput input : plan.inputs()) {
+      if (input instanceof StageInput.Files files) {
+        files.views().stream()
+            .filter(view -> !view.function().equals(TaskSql.READ_PARQUET) && !readsFooters(view))
+            .forEach(view -> whole.addAll(view.files()));
+      }
+    }
+    return whole;
+  }
+
+  private static boolean readsFooters(StageInput.FileView view) {
+    return InspectingFunction.of(view.function())
+        .filter(InspectingFunction::readsFooter)
+        .isPresent();
   }
 
   /** Returns this round's demands for one input, in which columns have the names of its table. */
@@ -142,6 +165,8 @@ final class ObjectDemands {
               .map(token -> token.value().toLowerCase(Locale.ROOT))
               .collect(Collectors.toSet());
       view.files().forEach(pin -> demands.add(new Demand(pin, words, null)));
+    } else if (reach == Reach.EXPECTED && readsFooters(view)) {
+      view.files().forEach(pin -> demands.add(new Demand(pin, Set.of(), null)));
     }
   }
 }

@@ -10,6 +10,7 @@ import io.mangonel.input.TextPipes;
 import io.mangonel.objectstore.ParallelCalls;
 import io.mangonel.planner.source.ColumnChunks;
 import io.mangonel.planner.stage.FilePlaces;
+import io.mangonel.planner.stage.InspectingFunction;
 import io.mangonel.planner.stage.LeadingFiles;
 import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.stage.StagePlan;
@@ -106,6 +107,7 @@ final class PinnedInputs implements AutoCloseable {
   /** DuckDB keeps all that it sniffs of a pipe in memory, and gets its text decompressed. */
   private static boolean canStream(String function, String options) {
     return !function.equals(TaskSql.READ_PARQUET)
+        && InspectingFunction.of(function).isEmpty()
         && Stream.of("compression", "sample_", "_sniff", "union_by_name")
             .noneMatch(options.toLowerCase(Locale.ROOT)::contains);
   }

@@ -106,8 +106,7 @@ record Prepared(
             : null,
         !names.asks(parsed, statement -> !statement.repeatable()),
         used,
-        used.stream().allMatch(shadow -> shadow.reading().asWritten())
-                && !Rewriting.executes(parsed)
+        rewriting.keepsCalls() && !Rewriting.executes(parsed)
             ? executable.text.edited()
             : rewriting.withAbsolutePaths(sql, parsed, workingDirectory).edited(),
         used.stream().anyMatch(shadow -> shadow.reading().logs())
@@ -149,11 +148,7 @@ record Prepared(
       throws RejectedException, SQLException {
     try {
       return rewrite
-          .apply(
-              rewriting.looking(needed.definition().looksAtFiles()),
-              body.text(),
-              body.parsed(),
-              NO_DIRECTORY)
+          .apply(rewriting.within(needed.definition()), body.text(), body.parsed(), NO_DIRECTORY)
           .edited();
     } catch (RejectedException e) {
       String message = ErrorText.of(e.text(), body.text(), e.range());

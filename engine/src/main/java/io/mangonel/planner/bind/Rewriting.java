@@ -3,8 +3,10 @@ package io.mangonel.planner.bind;
 import io.mangonel.planner.database.Errors;
 import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.database.RejectedException;
+import io.mangonel.planner.database.SessionSettings;
 import io.mangonel.planner.iceberg.IcebergTable;
 import io.mangonel.planner.ir.Sql;
+import io.mangonel.planner.names.Definition;
 import io.mangonel.planner.names.DefinitionSet;
 import io.mangonel.planner.names.FileReference;
 import io.mangonel.planner.names.ParsedStatement;
@@ -16,10 +18,12 @@ import io.mangonel.planner.source.DataDirectories;
 import io.mangonel.planner.source.FileCall;
 import io.mangonel.planner.source.FileFormats;
 import io.mangonel.planner.source.FileListing;
+import io.mangonel.planner.source.InspectedObjects;
 import io.mangonel.planner.source.NestedWrites;
 import io.mangonel.planner.source.SerializedStatements;
 import io.mangonel.planner.source.ShadowTables.Shadow;
 import io.mangonel.planner.table.TableException;
+import io.mangonel.planner.text.DefinitionKind;
 import io.mangonel.planner.text.TextEdits;
 import io.mangonel.planner.text.TextEdits.Range;
 import io.mangonel.planner.text.Token;
@@ -56,7 +60,11 @@ final class Rewriting {
   private final Map<String, Shadow> used;
   private final Map<FileCall, String> reports;
   private final Map<String, IcebergTable> seen;
+  private final Map<List<String>, String> globs;
   private final boolean looks;
+
+  /** Null within a macro, where a name may be a parameter. */
+  private final @Nullable ComputedPaths computed;
 
   Rewriting(
       DataDirectories directories,
@@ -67,18 +75,20 @@ final class Rewriting {
       List<String> retired) {
     this.resolved = new HashMap<>();
     this.used = new LinkedHashMap<>();
-    this.looks = true;
+    this.looks = SessionSettings.looksAtFiles(context.settings());
     this.directories = directories;
     this.here = here;
     this.context = context;
     this.reports = new HashMap<>();
     this.seen = new HashMap<>();
+    this.globs = new HashMap<>();
+    this.computed = new ComputedPaths(here, connection, context);
     this.files = new ResolvedFiles(here, connection, retired);
     this.definitions = definitions;
     this.retired = retired;
   }
 
-  private Rewriting(Rewriting shared, boolean looks) {
+  private Rewriting(Rewriting shared, Definition definition) {
     this.directories = shared.directories;
     this.here = shared.here;
     this.context = shared.context;
@@ -89,15 +99,21 @@ final class Rewriting {
     this.retired = shared.retired;
     this.resolved = shared.resolved;
     this.used = shared.used;
-    this.looks = looks;
+    this.globs = shared.globs;
+    this.looks = shared.looks && definition.looksAtFiles();
+    this.computed = definition.kind() == DefinitionKind.VIEW ? shared.computed : null;
   }
 
-  /**
-   * Returns a rewriting that shares this one's tables, and leaves files to DuckDB unless both look
-   * at them.
-   */
-  Rewriting looking(boolean wanted) {
-    return new Rewriting(this, looks && wanted);
+  /** Returns a rewriting for the body of a definition, which shares this one's tables. */
+  Rewriting within(Definition definition) {
+    return new Rewriting(this, definition);
+  }
+
+  /** Returns whether the texts so far have nothing replaced but their paths, for executors. */
+  boolean keepsCalls() {
+    return reports.isEmpty()
+        && globs.isEmpty()
+        && used.values().stream().allMatch(shadow -> shadow.reading().asWritten());
   }
 
   /** The tables that stand for the files of all statements rewritten so far. */
@@ -148,8 +164,16 @@ final class Rewriting {
       throws RejectedException, SQLException {
     var edits = new TextEdits(sql);
     unqualify(edits, parsed);
-    for (FileReference file : parsed.files()) {
+    List<FileReference> references = new ArrayList<>(parsed.files());
+    if (naming != null && computed != null) {
+      references.addAll(computed.of(parsed));
+    }
+    for (FileReference file : references) {
       if (isView(file)) {
+        continue;
+      }
+      if (naming != null && file.function().equalsIgnoreCase(FileFormats.GLOB)) {
+        edits.replace(file.start(), file.end(), glob(file));
         continue;
       }
       if (FileFormats.isOfTable(file.function())) {
@@ -180,6 +204,19 @@ final class Rewriting {
       edits.replace(query.start(), query.end(), Sql.literal(text));
     }
     return edits;
+  }
+
+  private String glob(FileReference call) throws RejectedException {
+    String rows = globs.get(call.patterns());
+    if (rows == null) {
+      try {
+        rows = InspectedObjects.glob(directories, call.patterns());
+      } catch (RejectedException e) {
+        throw at(call, e);
+      }
+      globs.put(call.patterns(), rows);
+    }
+    return rows + (call.alias() ? "" : " AS \"glob\"");
   }
 
   /** Returns whether a statement runs a serialized one, for which its text gets a check. */
@@ -350,7 +387,9 @@ final class Rewriting {
 
   private Shadow resolve(FileReference file, List<String> patterns, String moreOptions)
       throws RejectedException, SQLException {
-    String function = FileFormats.canonicalFunction(file.function()).orElse(file.function());
+    String function =
+        FileFormats.canonicalFunction(file.function())
+            .orElse(file.function().toLowerCase(Locale.ROOT));
     try {
       return files.get(
           new FileCall(

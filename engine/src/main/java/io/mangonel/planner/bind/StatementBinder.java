@@ -15,9 +15,12 @@ import io.mangonel.planner.database.SessionSettings;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.names.Definition;
 import io.mangonel.planner.names.DefinitionSet;
+import io.mangonel.planner.names.FileReference;
 import io.mangonel.planner.names.HiddenColumns;
 import io.mangonel.planner.names.ParsedStatement;
 import io.mangonel.planner.source.DataDirectories;
+import io.mangonel.planner.source.FileFormats;
+import io.mangonel.planner.source.InspectedObjects;
 import io.mangonel.planner.source.ListingGuard;
 import io.mangonel.planner.source.NestedWrites;
 import io.mangonel.planner.source.SerializedStatements;
@@ -260,8 +263,10 @@ public final class StatementBinder implements AutoCloseable {
               connection.apply(settings);
               connection.limitTime(settings);
               connection.searchIn(Scopes.NOTHING);
+              String listed = expression;
               if (!settings.containsKey(SessionSettings.UNTRUSTED)) {
-                new ListingGuard(connection, directories).check(expression);
+                listed = withObjectsListed(here, connection, expression);
+                new ListingGuard(connection, directories).check(listed);
               }
               String literal =
                   connection
@@ -269,7 +274,7 @@ public final class StatementBinder implements AutoCloseable {
                           "SELECT CASE WHEN v IS NULL THEN 'NULL' ELSE 'CAST(' || chr(39) ||"
                               + " replace(v::VARCHAR, chr(39), chr(39) || chr(39)) || chr(39) ||"
                               + " ' AS ' || typeof(v) || ')' END FROM (SELECT "
-                              + SerializedStatements.checked(expression)
+                              + SerializedStatements.checked(listed)
                               + "\n) AS t(v)")
                       .getFirst()
                       .getFirst();
@@ -279,6 +284,22 @@ public final class StatementBinder implements AutoCloseable {
     } catch (RejectedException e) {
       return new SettingValue(null, e.text());
     }
+  }
+
+  /**
+   * Returns an expression in which the calls of {@code glob} with URLs are replaced by their rows.
+   */
+  private String withObjectsListed(Workspace here, PlanningConnection connection, String expression)
+      throws RejectedException, SQLException {
+    String select = "SELECT ";
+    var edits = new TextEdits(select + expression);
+    for (FileReference call : here.parser.parse(connection, edits.original()).files()) {
+      if (call.function().equalsIgnoreCase(FileFormats.GLOB)) {
+        edits.replace(
+            call.start(), call.end(), InspectedObjects.glob(directories, call.patterns()));
+      }
+    }
+    return edits.edited().substring(select.length());
   }
 
   /**
@@ -392,9 +413,7 @@ public final class StatementBinder implements AutoCloseable {
     }
     var names = context.names(definitions, definitions.needed(parsed));
     var retired = new ArrayList<String>();
-    var rewriting =
-        new Rewriting(directories, here, connection, definitions, context, retired)
-            .looking(SessionSettings.looksAtFiles(context.settings()));
+    var rewriting = new Rewriting(directories, here, connection, definitions, context, retired);
     rewriting.reuse(context.tables());
     try {
       return Prepared.of(sql, parsed, context.workingDirectory(), names, rewriting);

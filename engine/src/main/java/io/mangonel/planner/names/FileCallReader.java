@@ -1,19 +1,40 @@
 package io.mangonel.planner.names;
 
+import io.mangonel.objectstore.ObjectUrl;
+import io.mangonel.planner.source.FileFormats;
+import io.mangonel.planner.stage.InspectingFunction;
 import io.mangonel.planner.text.Token;
 import io.mangonel.planner.text.Token.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** Reads a call of a function that reads files: {@code read_csv('a.csv', delim = '|')}. */
 final class FileCallReader {
   private FileCallReader() {}
 
-  /** The call whose name is token {@code first}, if its first argument is paths. */
-  static Optional<FileReference> read(String sql, List<Token> tokens, int first, boolean alias) {
+  static boolean takesPaths(String function) {
+    return FileFormats.canonicalFunction(function).isPresent()
+        || InspectingFunction.of(function).isPresent()
+        || function.equalsIgnoreCase(FileFormats.GLOB);
+  }
+
+  /**
+   * Reads the call whose name is token {@code first}. Functions that only tell about files are left
+   * to DuckDB, unless their paths are URLs.
+   *
+   * @param written gets the call if its first argument is strings
+   * @param computed gets it if that is any other expression
+   */
+  static void read(
+      String sql,
+      List<Token> tokens,
+      int first,
+      boolean alias,
+      Consumer<FileReference> written,
+      Consumer<FileReference> computed) {
     int at = first + 2;
     int depth = 1;
     int argumentEnd = -1;
@@ -28,7 +49,7 @@ final class FileCallReader {
       at++;
     }
     if (depth > 0 || at < first + 4) {
-      return Optional.empty();
+      return;
     }
     int close = at - 1;
     if (argumentEnd < 0) {
@@ -43,15 +64,12 @@ final class FileCallReader {
             .isPresent()) {
       patterns = List.of(argument.stream().map(Token::value).collect(Collectors.joining()));
     }
-    if (patterns.isEmpty()) {
-      return Optional.empty();
-    }
     Token function = tokens.get(first);
-    return Optional.of(
+    var call =
         new FileReference(
             true,
             function.value(),
-            patterns,
+            patterns.isEmpty() ? List.of(textOf(sql, argument)) : patterns,
             textOf(sql, tokens.subList(argumentTokenEnd, close)),
             function.start(),
             tokens.get(close).end(),
@@ -60,7 +78,13 @@ final class FileCallReader {
             false,
             alias,
             false,
-            HiddenColumns.NONE));
+            HiddenColumns.NONE);
+    if (patterns.isEmpty()) {
+      computed.accept(call);
+    } else if (FileFormats.canonicalFunction(function.value()).isPresent()
+        || patterns.stream().allMatch(ObjectUrl::isUrl)) {
+      written.accept(call);
+    }
   }
 
   /** A string, or a list of strings; empty when it is anything else. */

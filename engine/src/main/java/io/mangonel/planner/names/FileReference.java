@@ -54,6 +54,23 @@ public record FileReference(
         hidden);
   }
 
+  /** Returns the same place with the paths that its expression gives. */
+  public FileReference withPatterns(List<String> paths) {
+    return new FileReference(
+        call,
+        function,
+        paths,
+        options,
+        start,
+        end,
+        pathsStart,
+        pathsEnd,
+        quoted,
+        alias,
+        argument,
+        hidden);
+  }
+
   FileReference with(HiddenColumns columns) {
     return new FileReference(
         call,

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  *     cannot
  * @param statements how many statements the text has
  * @param files the places that name files
+ * @param computed the calls whose paths are an expression, which stands as their one pattern
  * @param names the places that may name tables of an attached catalogue
  * @param qualifiers positions of the database's name before other names: it is not the name of the
  *     database in which the statement is bound
@@ -39,6 +40,7 @@ public record ParsedStatement(
     boolean serializable,
     int statements,
     List<FileReference> files,
+    List<FileReference> computed,
     List<TableName> names,
     List<Qualifier> qualifiers,
     SortedSet<Reference> tables,
@@ -73,6 +75,7 @@ public record ParsedStatement(
         serializable,
         statements,
         files,
+        computed,
         names,
         qualifiers,
         definition.kind() == DefinitionKind.VIEW ? named : none,
@@ -125,6 +128,7 @@ public record ParsedStatement(
         serializable,
         statements,
         files,
+        computed,
         names,
         qualifiers,
         allTables,
@@ -143,6 +147,7 @@ public record ParsedStatement(
     calls = List.copyOf(calls);
     queries = List.copyOf(queries);
     files = List.copyOf(files);
+    computed = List.copyOf(computed);
     qualifiers = List.copyOf(qualifiers);
     tables = new TreeSet<>(tables);
     functions = new TreeSet<>(functions);

@@ -102,6 +102,7 @@ public final class StatementParser {
   /** An error may be about a number, and the options of a file may have some. */
   private static boolean keepsNumbers(ParsedStatement parsed) {
     return parsed.error() != null
+        || !parsed.computed().isEmpty()
         || parsed.files().stream().anyMatch(file -> !file.options().isEmpty());
   }
 
@@ -121,6 +122,7 @@ public final class StatementParser {
     private final boolean namesHidden;
     private final List<Token> tokens;
     private final List<FileReference> files = new ArrayList<>();
+    private final List<FileReference> computed = new ArrayList<>();
     private final Map<Integer, TableName> qualified = new TreeMap<>();
     private final List<Qualifier> qualifiers = new ArrayList<>();
     private final SortedSet<Reference> tables = new TreeSet<>();
@@ -168,6 +170,7 @@ public final class StatementParser {
           serializable,
           statements,
           files,
+          computed,
           List.copyOf(qualified.values()),
           qualifiers,
           tables,
@@ -451,10 +454,11 @@ public final class StatementParser {
       if (isDatabase(function.path("catalog"))) {
         unqualify(first, "");
       }
-      if (first >= 0 && FileFormats.canonicalFunction(name).isPresent()) {
+      if (first >= 0 && FileCallReader.takesPaths(name)) {
         boolean alias = !node.path("alias").asText().isEmpty();
-        FileCallReader.read(sql, tokens, first, alias).ifPresent(files::add);
-      } else {
+        FileCallReader.read(sql, tokens, first, alias, files::add, computed::add);
+      }
+      if (first < 0 || FileFormats.canonicalFunction(name).isEmpty()) {
         arguments(function);
       }
     }
@@ -490,7 +494,7 @@ public final class StatementParser {
         Token token = tokens.get(i);
         boolean call = i + 1 < tokens.size() && tokens.get(i + 1).isSymbol('(');
         if (call && FileFormats.canonicalFunction(token.value()).isPresent()) {
-          FileCallReader.read(sql, tokens, i, true).ifPresent(files::add);
+          FileCallReader.read(sql, tokens, i, true, files::add, computed::add);
         } else if (token.isName()) {
           name(i);
           var function = FileFormats.functionOf(token.value());

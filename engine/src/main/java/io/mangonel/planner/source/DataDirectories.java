@@ -152,7 +152,7 @@ public final class DataDirectories {
                     "Permission Error: '"
                         + RemoteNames.withoutQuery(path)
                         + "' cannot be read here: write a URL as a plain string after FROM, or in"
-                        + " read_parquet, read_csv or read_json");
+                        + " read_parquet, read_csv or read_json. It cannot come from a macro");
               }
               return Matcher.quoteReplacement(
                   "Permission Error: "

@@ -9,6 +9,7 @@ import java.util.Optional;
 /** Which names mean files, and which table functions read them. */
 public final class FileFormats {
   public static final String PARQUET = "read_parquet";
+  public static final String GLOB = "glob";
   static final String CSV = "read_csv";
   static final String JSON = "read_json";
 

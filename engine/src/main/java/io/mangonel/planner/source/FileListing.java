@@ -63,12 +63,16 @@ public final class FileListing {
                 + RemoteNames.withoutQuery(pattern)
                 + "\"");
       }
-      if (stamps.size() > PlannerLimits.TABLE_FILES_MAX) {
-        throw new RejectedException(
-            "'" + pattern + "' means more than " + PlannerLimits.TABLE_FILES_MAX + " files");
-      }
+      requireFew(pattern, stamps.size());
     }
     return stamps;
+  }
+
+  static void requireFew(String pattern, int files) throws RejectedException {
+    if (files > PlannerLimits.TABLE_FILES_MAX) {
+      throw new RejectedException(
+          "'" + pattern + "' means more than " + PlannerLimits.TABLE_FILES_MAX + " files");
+    }
   }
 
   /**
@@ -88,8 +92,7 @@ public final class FileListing {
     return files.stream().map(file -> logs.getOrDefault(file, file)).toList();
   }
 
-  private static List<FilePin> objects(ObjectStores stores, String pattern)
-      throws RejectedException {
+  static List<FilePin> objects(ObjectStores stores, String pattern) throws RejectedException {
     try {
       return RemoteNames.list(stores, pattern, PlannerLimits.TABLE_FILES_MAX);
     } catch (IOException e) {

@@ -17,6 +17,7 @@ import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.source.FileListing.Stamp;
 import io.mangonel.planner.source.ParquetFooters.Footer;
 import io.mangonel.planner.stage.FilePlaces;
+import io.mangonel.planner.stage.InspectingFunction;
 import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.stage.StageInput.Column;
 import io.mangonel.planner.table.TableSnapshot;
@@ -81,7 +82,9 @@ public final class ShadowTables {
           source.name(),
           source.function(),
           options,
-          FilePlaces.nameColumn(options, source.columns()),
+          InspectingFunction.of(source.function())
+              .map(InspectingFunction::nameColumn)
+              .orElse(FilePlaces.nameColumn(options, source.columns())),
           source.pins(),
           false,
           source.table());
@@ -144,6 +147,9 @@ public final class ShadowTables {
     }
     try (PlanningConnection builder = database.connect();
         var copies = new Copies(cache)) {
+      if (InspectingFunction.of(call.function()).isPresent()) {
+        return keep(InspectedObjects.shadow(this, builder, call, listed, copies), retired);
+      }
       List<FilePin> pins = pins(call, listed);
       var decision = new Readings(builder, copies).decide(call, pins);
       List<FilePin> files = decision.files();
@@ -347,7 +353,7 @@ public final class ShadowTables {
                       ? OldWriters.option(call, opened, read, columns)
                       : ""),
               columns,
-              sourceFiles(pins, many ? List.of() : read),
+              sourceFiles(pins, many ? List.of() : read, call.options()),
               new TableStatistics(
                   rows,
                   new TreeMap<>(),
@@ -458,7 +464,7 @@ public final class ShadowTables {
           table.function(),
           table.options(),
           table.columns(),
-          sourceFiles(kept, List.of()),
+          sourceFiles(kept, List.of(), table.options()),
           new TableStatistics(rows, table.statistics().columns()));
     }
     // The first of all files has given the columns their types.
@@ -486,7 +492,7 @@ public final class ShadowTables {
           table.function(),
           table.options(),
           table.columns(),
-          sourceFiles(kept, read),
+          sourceFiles(kept, read, table.options()),
           statistics,
           schemas.irregular(connection, stamps, table.columns()),
           Set.of(),
@@ -499,12 +505,19 @@ public final class ShadowTables {
   /**
    * @param read the footers of the first files
    */
-  private static List<SourceFile> sourceFiles(List<FilePin> pins, List<Footer> read) {
+  private static List<SourceFile> sourceFiles(
+      List<FilePin> pins, List<Footer> read, String options) {
+    // The option schema names columns by their field ids, while a footer's bounds go by stored
+    // names.
+    boolean renamed = new FileCall(FileFormats.PARQUET, List.of(), options).hasOption("schema");
     return IntStream.range(0, pins.size())
         .mapToObj(
             i ->
                 i < read.size()
-                    ? new SourceFile(pins.get(i), read.get(i).rowGroups(), read.get(i).keys())
+                    ? new SourceFile(
+                        pins.get(i),
+                        read.get(i).rowGroups(),
+                        renamed ? new TreeMap<>() : read.get(i).keys())
                     : new SourceFile(pins.get(i), List.of()))
         .toList();
   }

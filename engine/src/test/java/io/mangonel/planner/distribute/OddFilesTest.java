@@ -224,12 +224,40 @@ class OddFilesTest {
   @Test
   void aLongUnionKeepsItsOrder() throws Exception {
     String sql =
-        IntStream.range(0, 1100)
+        IntStream.range(0, 3_000)
             .mapToObj(i -> "SELECT " + i + " AS a")
             .collect(Collectors.joining(" UNION ALL "));
     QueryPlan plan = plan(sql);
     assertThat(plan.stages().getFirst().sql()).contains("SELECT * FROM (");
     assertThat(new StageRunner(plain, work, false).run(plan)).isEqualTo(plain.rows(sql));
+  }
+
+  @Test
+  void aLongListOfValuesIsPlanned() throws Exception {
+    write("FROM range(1000) r(i)", "n.parquet");
+    answersAsDuckDb(
+        IntStream.range(0, 60_000)
+            .mapToObj(i -> Integer.toString(7 * i))
+            .collect(
+                Collectors.joining(
+                    ", ", "SELECT count(*) FROM '{dir}/n.parquet' WHERE i IN (", ")")));
+  }
+
+  /** The files are sorted by their column a, but that name is given to their other column. */
+  @Test
+  void theBoundsOfAStoredNameAreNotThoseOfAFieldId() throws Exception {
+    for (int file = 0; file < 4; file++) {
+      plain.execute(
+          here(
+              "COPY (SELECT i AS a, i %% 3 AS b FROM range(%s000, %s000) r(i))"
+                      .formatted(file, file + 1)
+                  + " TO '{dir}/%s.parquet' (FIELD_IDS {a: 1, b: 2})".formatted(file)));
+    }
+    assertThat(
+            answersAsDuckDb(
+                "SELECT a, count(*) FROM read_parquet('{dir}/*.parquet', schema = MAP {2: {name: 'a',"
+                    + " type: 'BIGINT', default_value: NULL}}) GROUP BY a"))
+        .isTrue();
   }
 
   @Test
@@ -343,7 +371,7 @@ class OddFilesTest {
 
   @Test
   void wideFilesAndLongValuesArePlanned() throws Exception {
-    write("SELECT " + columns(2_000) + " FROM range(100) r(i)", "wide.parquet");
+    write("SELECT " + columns(5_000) + " FROM range(100) r(i)", "wide.parquet");
     write("SELECT i, repeat(md5(i::VARCHAR), 30000) AS text FROM range(40) r(i)", "long.parquet");
     answersAsDuckDb(
         "SELECT count(*) FROM '{dir}/wide.parquet' JOIN '{dir}/long.parquet' ON c7 = i WHERE text >"

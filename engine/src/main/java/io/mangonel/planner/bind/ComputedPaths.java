@@ -1,0 +1,100 @@
+package io.mangonel.planner.bind;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.mangonel.objectstore.ObjectUrl;
+import io.mangonel.planner.database.Errors;
+import io.mangonel.planner.database.Json;
+import io.mangonel.planner.database.PlanningConnection;
+import io.mangonel.planner.database.RejectedException;
+import io.mangonel.planner.database.SessionSettings;
+import io.mangonel.planner.names.Definition;
+import io.mangonel.planner.names.FileReference;
+import io.mangonel.planner.names.ParsedStatement;
+import io.mangonel.planner.source.FileFormats;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Computes the paths of calls such as {@code read_csv('s3://logs/' || today() || '/*')}, once for
+ * each statement. DuckDB would do that itself, but it opens neither objects nor tables.
+ */
+final class ComputedPaths {
+  private final Workspace here;
+  private final PlanningConnection connection;
+  private final StatementContext context;
+  private final Map<String, List<String>> values = new HashMap<>();
+
+  ComputedPaths(Workspace here, PlanningConnection connection, StatementContext context) {
+    this.here = here;
+    this.connection = connection;
+    this.context = context;
+  }
+
+  /**
+   * Returns the calls of a text that turn out to read objects or tables. There are none for a user
+   * with grants, whose rights were checked for the written paths only.
+   */
+  List<FileReference> of(ParsedStatement parsed) throws RejectedException, SQLException {
+    if (context.settings().containsKey(SessionSettings.UNTRUSTED)) {
+      return List.of();
+    }
+    List<FileReference> found = new ArrayList<>();
+    for (FileReference call : parsed.computed()) {
+      String expression = call.patterns().getFirst();
+      List<String> paths = values.get(expression);
+      if (paths == null) {
+        paths = evaluate(expression);
+        values.put(expression, paths);
+      }
+      boolean ours =
+          FileFormats.isOfTable(call.function())
+              || (FileFormats.canonicalFunction(call.function()).isPresent()
+                  ? paths.stream().anyMatch(ObjectUrl::isUrl)
+                  : paths.stream().allMatch(ObjectUrl::isUrl));
+      if (ours && !paths.isEmpty()) {
+        found.add(call.withPatterns(paths));
+      }
+    }
+    return found;
+  }
+
+  /** Returns no paths if the value is not certain. DuckDB then has the last word on the call. */
+  private List<String> evaluate(String expression) throws RejectedException, SQLException {
+    String query = "SELECT to_json((" + expression + "))";
+    if (!standsAlone(here.parser.parse(connection, query))) {
+      return List.of();
+    }
+    try {
+      connection.apply(context.settings());
+      connection.execute(SubmitTime.statement(context.submittedAtMs()));
+      connection.searchIn(
+          StatementBinder.enter(here, new Scopes.Scope(SubmitTime.steps(), Definition.MAIN)));
+      JsonNode value = Json.parse(String.valueOf(connection.rows(query).getFirst().getFirst()));
+      List<JsonNode> items = value.isArray() ? value.valueStream().toList() : List.of(value);
+      return items.stream().allMatch(JsonNode::isTextual)
+          ? items.stream().map(JsonNode::asText).toList()
+          : List.of();
+    } catch (SQLException e) {
+      if (Errors.isFatal(e)) {
+        throw e;
+      }
+      return List.of();
+    }
+  }
+
+  /** Returns whether an expression means the same without the statement around it. */
+  private boolean standsAlone(ParsedStatement query) {
+    return query.error() == null
+        && query.serializable()
+        && query.tables().isEmpty()
+        && query.files().isEmpty()
+        && query.computed().isEmpty()
+        && !query.asksSession()
+        && !query.asksCatalog()
+        && query.functions().stream()
+            .allMatch(function -> context.definitions().named(function.name()).isEmpty());
+  }
+}
