@@ -5,6 +5,7 @@ import com.google.common.hash.Hashing;
 import io.mangonel.planner.stage.WantedValues;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
 import org.apache.parquet.format.ColumnMetaData;
 import org.apache.parquet.format.EncryptionAlgorithm;
 import org.apache.parquet.format.KeyValue;
@@ -33,8 +35,14 @@ public record ParquetLayout(List<Group> groups, String writer, String signature)
   /** "PAR1". An encrypted footer has another one. */
   private static final int MAGIC = 0x50415231;
 
-  /** A footer of this size has about half a million chunks, and takes some 200 MB of heap. */
-  private static final int FOOTER_BYTES_MAX = 64 << 20;
+  /**
+   * The footers that are parsed at one time have this many bytes together. 64 MiB hold about half a
+   * million chunks, and take some 200 MB of heap. A damaged footer can take 50 times its size.
+   */
+  private static final int FOOTER_BYTES_MAX =
+      (int) Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 64);
+
+  private static final Semaphore PARSED_BYTES = new Semaphore(FOOTER_BYTES_MAX, true);
 
   /** A row group. */
   public record Group(long rows, List<ParquetChunk> chunks) {
@@ -69,10 +77,20 @@ public record ParquetLayout(List<Group> groups, String writer, String signature)
       if (fields.getInt() != MAGIC || length <= 0 || length > Math.min(end, FOOTER_BYTES_MAX)) {
         return Optional.empty();
       }
-      byte[] footer = new byte[length];
-      file.seek(end - length);
-      file.readFully(footer);
-      return parse(footer);
+      try {
+        PARSED_BYTES.acquire(length);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new InterruptedIOException("interrupted while " + path + " was read");
+      }
+      try {
+        byte[] footer = new byte[length];
+        file.seek(end - length);
+        file.readFully(footer);
+        return parse(footer);
+      } finally {
+        PARSED_BYTES.release(length);
+      }
     }
   }
 
@@ -105,7 +123,7 @@ public record ParquetLayout(List<Group> groups, String writer, String signature)
 
     @Override
     public void setSchema(List<SchemaElement> schema) {
-      sign(schema.toString());
+      schema.forEach(element -> sign(element.toString()));
       // This many elements still belong to the column of this name.
       long open = 0;
       String name = "";

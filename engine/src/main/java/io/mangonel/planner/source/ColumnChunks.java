@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,7 +60,8 @@ public final class ColumnChunks {
   public static Map<FilePin, String> fetch(Copies copies, List<Demand> demands, long bytesMax)
       throws IOException {
     var parquet = new ParquetCopies(copies);
-    Map<FilePin, String> paths = parquet.withFooters(demands.stream().map(Demand::file).toList());
+    Map<FilePin, String> sparse = parquet.withFooters(demands.stream().map(Demand::file).toList());
+    Map<FilePin, String> paths = new ConcurrentHashMap<>(sparse);
     List<Demand> open = new ArrayList<>();
     for (Demand demand : demands) {
       if (!demand.columns.isEmpty() && !parquet.has(demand.file, demand)) {
@@ -69,10 +71,15 @@ public final class ColumnChunks {
     ParallelCalls.each(
         open,
         demand -> {
-          List<Span> spans =
-              ParquetLayout.read(Path.of(Objects.requireNonNull(paths.get(demand.file))))
-                  .map(layout -> spans(demand, layout))
-                  .orElse(List.of());
+          var layout = ParquetLayout.read(Path.of(Objects.requireNonNull(sparse.get(demand.file))));
+          if (layout.isEmpty()) {
+            // DuckDB reads some footers that tell nothing here about the places of the chunks.
+            if (demand.file.bytes() <= bytesMax) {
+              paths.put(demand.file, copies.of(demand.file, Copies.Extent.WHOLE));
+            }
+            return;
+          }
+          List<Span> spans = spans(demand, layout.get());
           if (spans.stream().mapToLong(span -> span.end() - span.start()).sum() <= bytesMax) {
             parquet.fetch(demand.file, spans, demand);
           }

@@ -11,6 +11,7 @@ import io.mangonel.planner.parquet.ParquetLayout;
 import io.mangonel.planner.source.FileListing.Stamp;
 import io.mangonel.planner.stage.FilePlaces;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -137,6 +138,8 @@ public final class ParquetFooters {
           allowed.test(path) && Files.isRegularFile(path)
               ? ParquetLayout.read(path)
               : Optional.empty();
+    } catch (InterruptedIOException stopped) {
+      throw new SQLException("reading the footers was interrupted", stopped);
     } catch (IOException | InvalidPathException unreadable) {
       layout = Optional.empty();
     }
