@@ -261,6 +261,13 @@ public final class ObjectStores implements AutoCloseable {
         });
   }
 
+  /** Sends a file as one part of an upload. The numbers count from 1. */
+  public void uploadPart(Upload upload, int number, Path file) throws IOException {
+    var _ =
+        s3().uploadPart(
+                object(upload.url()), upload.id(), number, Payload.of(file, 0, Files.size(file)));
+  }
+
   /** Returns the parts of an upload, or is empty if it was completed or aborted. */
   public Optional<List<Upload.Part>> parts(Upload upload) throws IOException {
     ObjectUrl url = object(upload.url());

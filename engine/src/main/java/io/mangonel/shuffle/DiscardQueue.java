@@ -43,6 +43,11 @@ public final class DiscardQueue {
     Files.move(fresh, owner.resolve(NOTE), StandardCopyOption.ATOMIC_MOVE);
   }
 
+  /** Takes a note back, because its prefix is clean. */
+  public static void forget(Path owner) throws IOException {
+    Files.deleteIfExists(owner.resolve(NOTE));
+  }
+
   public static boolean isNoted(Path owner) {
     return Files.exists(owner.resolve(NOTE));
   }

@@ -1,6 +1,7 @@
 package io.mangonel.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.mangonel.core.task.JobId;
@@ -20,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -109,6 +111,61 @@ class CopyToStoreTest {
     assertThat(bucket.openUploads()).hasSize(1);
     cluster.queries().cancel(job);
     await().atMost(WAIT).until(() -> bucket.openUploads().isEmpty() && bucket.keys().isEmpty());
+  }
+
+  @Test
+  void partsAreSentWhileRowsAreMadeAndACancelOrARefusalEndsBoth() {
+    String endless =
+        "COPY (SELECT repeat('x', 999) FROM range(1000000000000)) TO '%s'"
+            .formatted(bucket.url("x.csv"));
+    var stalled = bucket.relay().disturb(1_000, Request::sendsPart, new Relay.Stall(0));
+    JobId job = cluster.submit(endless, Map.of());
+    await().atMost(WAIT).until(() -> stalled.get() > 1);
+    cluster.queries().cancel(job);
+    await().atMost(WAIT).until(() -> bucket.openUploads().isEmpty() && bucket.keys().isEmpty());
+
+    bucket.relay().heal();
+    bucket.relay().disturb(1_000, Request::sendsPart, new Relay.Refuse(403, "AccessDenied"));
+    assertThatThrownBy(() -> cluster.rows(endless, Map.of())).hasMessageContaining("s3:PutObject");
+    await().atMost(WAIT).until(() -> bucket.openUploads().isEmpty() && bucket.keys().isEmpty());
+  }
+
+  @Test
+  void aFileOfWholePartsAndOneOfSeveralAreComplete() throws IOException {
+    int lines = (8 << 20) / 1_024;
+    for (int count : List.of(lines, 2 * lines + 1)) {
+      copy(
+          "SELECT lpad(i::TEXT, 1023, 'x') FROM range(" + count + ") t(i)",
+          "x.csv",
+          "(HEADER false)",
+          count);
+      assertThat(
+              bucket
+                  .text("x.csv")
+                  .lines()
+                  .map(line -> Integer.valueOf(line.replace("x", "")))
+                  .toList())
+          .isEqualTo(IntStream.range(0, count).boxed().toList());
+    }
+  }
+
+  /** The first round meets a hole after 20 MB, because it expects a LIMIT to end early. */
+  @Test
+  void aRoundThatIsRepeatedLeavesNoneOfItsParts() throws Exception {
+    Path file = data.resolve("n.parquet");
+    Rows.ofPlainDuckDb(
+        "COPY (SELECT i, hash(i) AS h FROM range(400000) t(i)) TO '"
+            + file
+            + "' (ROW_GROUP_SIZE 20480)",
+        "SELECT 1");
+    bucket.put("in", data);
+    String query = "SELECT i, repeat('x', if(i < 20000, 999, 1)) FROM '%s' LIMIT 50000";
+    copy(query.formatted(bucket.url("in/n.parquet")), "x.csv", "", 50_000);
+
+    Path local = Files.write(data.resolve("x.csv"), bucket.bytes("x.csv"));
+    Rows.ofPlainDuckDb("FROM '" + local + "'")
+        .assertSameAs(Rows.ofPlainDuckDb(query.formatted(file)));
+    await().atMost(WAIT).until(() -> bucket.openUploads().isEmpty() && bucket.keys().size() == 2);
   }
 
   @Test

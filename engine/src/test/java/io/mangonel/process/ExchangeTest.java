@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.mangonel.cli.client.SchedulerConnection;
 import io.mangonel.cli.demo.FreePorts;
+import io.mangonel.cli.demo.LocalEtcd;
 import io.mangonel.cli.demo.PendingAnswer;
 import io.mangonel.cli.demo.Server;
 import io.mangonel.cli.demo.TaskRuns;
@@ -38,7 +39,10 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster of processes keeps its outputs in MinIO (rule T18). The bucket ends up empty. */
+/**
+ * A cluster of processes over etcd keeps its outputs in MinIO (rule T18). The bucket ends up empty.
+ * The demo's test does the same over RocksDB.
+ */
 @SuppressWarnings("NullAway.Init") // Set before all tests.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -51,6 +55,7 @@ class ExchangeTest {
   private final List<ServerProcess> executors = new ArrayList<>();
   private final List<Path> executorLogs = new ArrayList<>();
   private TestBucket bucket;
+  private LocalEtcd etcd;
   private ServerProcess scheduler;
   private HostAndPort address;
   private String table;
@@ -70,6 +75,7 @@ class ExchangeTest {
   @BeforeAll
   void start() throws Exception {
     bucket = new TestBucket();
+    etcd = LocalEtcd.start(EtcdProcesses.executable(), directory.resolve("etcd"));
     table = "'" + directory.resolve("rows.parquet") + "'";
     var _ =
         Rows.ofPlainDuckDb(
@@ -98,6 +104,7 @@ class ExchangeTest {
     } finally {
       executors.forEach(ServerProcess::close);
       scheduler.close();
+      etcd.close();
       bucket.close();
     }
   }
@@ -307,7 +314,7 @@ class ExchangeTest {
         "--port=" + port,
         "--http-port=0",
         "--retention=5s",
-        "--state=rocksdb:" + directory.resolve("state"));
+        "--state=etcd:" + etcd.endpoint());
   }
 
   private List<String> arguments(String... own) {

@@ -114,6 +114,11 @@ final class OutputWriter {
     return count;
   }
 
+  /** Returns the file that a statement writes, or the directory of its partitions. */
+  static Path target(StageOutput.Write output, Path directory) {
+    return directory.resolve(output.partitionBy().isEmpty() ? "rows" : "by");
+  }
+
   /** Writes what the statement writes, into the attempt's hidden directory, and to the disk. */
   TaskOutput writeFiles(
       DuckDBConnection connection,
@@ -122,9 +127,7 @@ final class OutputWriter {
       Path directory,
       TaskStop stop)
       throws SQLException, IOException {
-    boolean divided = !output.partitionBy().isEmpty();
-    Path target = directory.resolve(divided ? "by" : "rows");
-    String copy = TaskSql.copyWritten(output, select, target.toString());
+    String copy = TaskSql.copyWritten(output, select, target(output, directory).toString());
     List<Path> written = new ArrayList<>();
     long count = 0;
     Profile profile;

@@ -40,10 +40,12 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.arrow.memory.BufferAllocator;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -65,6 +67,14 @@ public final class TaskRunner {
   private final long publishMs;
   private final FileThreads files = new FileThreads();
   private final AtomicLong runs = new AtomicLong();
+
+  /**
+   * What all rounds of an attempt have in common.
+   *
+   * @param uploader null unless it writes to an object store
+   */
+  private record Run(
+      TaskAttemptId id, List<LocalInput> inputs, TaskStop stop, @Nullable Uploader uploader) {}
 
   /**
    * @param dataDirectories absolute: where statements may write
@@ -116,7 +126,7 @@ public final class TaskRunner {
       }
       outcome = upload.after(runWithInputs(launch, task, links, stop), task, stop);
     } catch (IOException failed) {
-      outcome = failed(classify(DuckDbError.of(failed), "", task.plan(), List.of()));
+      outcome = failed(stop.reason().orElse(ofIo(failed, task.plan())));
     } catch (StackOverflowError tooDeep) {
       outcome = failed(new Failure.UserError("the statement nests too deeply to be run"));
     } catch (RuntimeException bug) {
@@ -145,13 +155,13 @@ public final class TaskRunner {
     }
     return switch (located(launch, task, links, stop)) {
       case Located.Failed failed -> failed(stop.reason().orElse(failed.failure()));
-      case Located.Here here ->
-          uploaded(
-              TermsCheck.checked(
-                  runExpanded(launch.id(), task.plan(), here.inputs(), stop), task.plan()),
-              launch.id(),
-              task.plan(),
-              stop);
+      case Located.Here here -> {
+        try (Uploader uploader = uploader(launch.id(), task.plan(), stop)) {
+          var run = new Run(launch.id(), here.inputs(), stop, uploader);
+          yield uploaded(
+              TermsCheck.checked(runExpanded(run, task.plan()), task.plan()), run, task.plan());
+        }
+      }
     };
   }
 
@@ -182,7 +192,8 @@ public final class TaskRunner {
             true,
             1);
     try {
-      return runOnEngine(launch.id(), count, List.of(), FilePlaces.IN_PLACE, stop, false);
+      return runOnEngine(
+          new Run(launch.id(), List.of(), stop, null), count, FilePlaces.IN_PLACE, false);
     } catch (IOException failed) {
       return failed(new Failure.Io(String.valueOf(failed.getMessage())));
     }
@@ -217,13 +228,13 @@ public final class TaskRunner {
     }
   }
 
-  private TaskOutcome runExpanded(
-      TaskAttemptId id, StagePlan plan, List<LocalInput> inputs, TaskStop stop) throws IOException {
+  private TaskOutcome runExpanded(Run run, StagePlan plan) throws IOException {
+    TaskStop stop = run.stop;
     StagePlan expanded = plan;
     if (plan.readsSlices()) {
       stop.waits();
       try {
-        expanded = new SlicedScans(directories, id.partition()).expand(plan);
+        expanded = new SlicedScans(directories, run.id.partition()).expand(plan);
       } catch (TableException unreadable) {
         return failed(stop.reason().orElse(new Failure.UserError(unreadable.getMessage())));
       } catch (IOException failed) {
@@ -232,25 +243,36 @@ public final class TaskRunner {
         stop.waited();
       }
     }
-    return runWithNulls(id, expanded, inputs, stop);
+    return runWithNulls(run, expanded);
   }
 
-  private TaskOutcome runWithNulls(
-      TaskAttemptId id, StagePlan plan, List<LocalInput> inputs, TaskStop stop) throws IOException {
-    TaskOutcome outcome = runPinned(id, plan, inputs, stop, false);
+  private TaskOutcome runWithNulls(Run run, StagePlan plan) throws IOException {
+    TaskOutcome outcome = runPinned(run, plan, false);
     if (!WrongNullCounts.caused(outcome)) {
       return outcome;
     }
-    removeQuietly(id, plan);
-    return runPinned(id, plan, inputs, stop, true);
+    takeBack(run, plan);
+    return runPinned(run, plan, true);
+  }
+
+  /** Removes the output of a round that is to be repeated. */
+  private void takeBack(Run run, StagePlan plan) throws IOException {
+    if (run.uploader != null) {
+      run.stop.waits();
+      try {
+        run.uploader.takeBack();
+      } finally {
+        run.stop.waited();
+      }
+    }
+    removeQuietly(run.id, plan);
   }
 
   /**
    * @param nullable whether all columns are written as nullable; see {@link WrongNullCounts}
    */
-  private TaskOutcome runPinned(
-      TaskAttemptId id, StagePlan plan, List<LocalInput> inputs, TaskStop stop, boolean nullable)
-      throws IOException {
+  private TaskOutcome runPinned(Run run, StagePlan plan, boolean nullable) throws IOException {
+    TaskAttemptId id = run.id;
     try (var pinned = new PinnedInputs(plan, id.partition(), copies, tables)) {
       var key = RepeatedScans.key(plan, id.partition());
       Optional<Failure> failure = pinned.changed();
@@ -260,28 +282,25 @@ public final class TaskRunner {
         return new TaskOutcome.Succeeded(known.get());
       }
       while (failure.isEmpty()) {
-        TaskOutcome outcome = runPlaced(id, pinned, inputs, stop, nullable);
+        TaskOutcome outcome = runPlaced(run, pinned, nullable);
         // A changed input file invalidates a success, and is the likely cause of an error.
-        failure = stop.reason().or(pinned::changed);
+        failure = run.stop.reason().or(pinned::changed);
         if (failure.isEmpty() && !pinned.mustRepeat(outcome)) {
           if (key.isPresent() && outcome instanceof TaskOutcome.Succeeded(var output)) {
             repeated.remember(key.get(), output);
           }
           return outcome;
         }
-        removeQuietly(id, plan);
+        if (failure.isEmpty()) {
+          takeBack(run, plan);
+        }
       }
       return failed(failure.get());
     }
   }
 
-  private TaskOutcome runPlaced(
-      TaskAttemptId id,
-      PinnedInputs pinned,
-      List<LocalInput> inputs,
-      TaskStop stop,
-      boolean nullable)
-      throws IOException {
+  private TaskOutcome runPlaced(Run run, PinnedInputs pinned, boolean nullable) throws IOException {
+    TaskStop stop = run.stop;
     FilePlaces places;
     stop.waits();
     try {
@@ -291,26 +310,19 @@ public final class TaskRunner {
     } catch (IOException failed) {
       return failed(FailureClassifier.ofInput(failed));
     } catch (SQLException failed) {
-      return failed(classify(DuckDbError.of(failed), "", pinned.stage(), inputs));
+      return failed(classify(DuckDbError.of(failed), "", pinned.stage(), run.inputs));
     } finally {
       stop.waited();
     }
-    return runOnEngine(id, pinned.stage(), inputs, places, stop, nullable);
+    return runOnEngine(run, pinned.stage(), places, nullable);
   }
 
-  private TaskOutcome runOnEngine(
-      TaskAttemptId id,
-      StagePlan plan,
-      List<LocalInput> inputs,
-      FilePlaces places,
-      TaskStop stop,
-      boolean nullable)
+  private TaskOutcome runOnEngine(Run run, StagePlan plan, FilePlaces places, boolean nullable)
       throws IOException {
-    try (var loan = engines.borrow(id.job(), TaskTerms.of(plan), stop)) {
+    try (var loan = engines.borrow(run.id.job(), TaskTerms.of(plan), run.stop)) {
       DuckDbEngine.Session session = loan.engine().connect();
       try (session) {
-        return new TaskOutcome.Succeeded(
-            execute(session, id, plan, inputs, places, stop, nullable));
+        return new TaskOutcome.Succeeded(execute(session, run, plan, places, nullable));
       } catch (RefusedException refused) {
         return failed(new Failure.UserError(String.valueOf(refused.getMessage())));
       } catch (SQLException failed) {
@@ -319,12 +331,18 @@ public final class TaskRunner {
           replaceEngine(loan.engine(), session);
         }
         String executed = failed instanceof FailedStatement statement ? statement.sql() : "";
-        return failed(classify(error, executed, plan, inputs));
+        return failed(classify(error, executed, plan, run.inputs));
       }
     } catch (SQLException failed) {
       return failed(
-          stop.reason().orElse(new Failure.Io("cannot connect to DuckDB: " + failed.getMessage())));
+          run.stop
+              .reason()
+              .orElse(new Failure.Io("cannot connect to DuckDB: " + failed.getMessage())));
     }
+  }
+
+  private Failure ofIo(IOException failed, StagePlan plan) {
+    return classify(DuckDbError.of(failed), "", plan, List.of());
   }
 
   private Failure classify(
@@ -337,14 +355,10 @@ public final class TaskRunner {
   }
 
   private TaskOutput execute(
-      DuckDbEngine.Session session,
-      TaskAttemptId id,
-      StagePlan plan,
-      List<LocalInput> inputs,
-      FilePlaces places,
-      TaskStop stop,
-      boolean nullable)
+      DuckDbEngine.Session session, Run run, StagePlan plan, FilePlaces places, boolean nullable)
       throws SQLException, IOException, RefusedException {
+    TaskAttemptId id = run.id;
+    TaskStop stop = run.stop;
     for (String prelude : plan.prelude()) {
       if (session.isGiven(prelude) || TaskTerms.areIn(prelude)) {
         continue;
@@ -352,7 +366,7 @@ public final class TaskRunner {
       stop.execute(session.connection(), prelude);
     }
     Map<Integer, List<LocalFile>> exchanged = new HashMap<>();
-    for (LocalInput input : inputs) {
+    for (LocalInput input : run.inputs) {
       exchanged
           .computeIfAbsent(input.producer().stage(), _ -> new ArrayList<>())
           .add(
@@ -377,7 +391,7 @@ public final class TaskRunner {
                 stop);
         case StageOutput.Write write when write.target().inStore() ->
             writer.writeFiles(
-                session.connection(), write, select, uploader(id, write).createDirectory(), stop);
+                session.connection(), write, select, uploadDirectory(run, plan, write), stop);
         case StageOutput.Write write ->
             writer.writeFiles(
                 session.connection(),
@@ -393,30 +407,55 @@ public final class TaskRunner {
     }
   }
 
-  private Uploader uploader(TaskAttemptId id, StageOutput.Write write) {
+  private @Nullable Uploader uploader(TaskAttemptId id, StagePlan plan, TaskStop stop) {
+    if (!(plan.output() instanceof StageOutput.Write write && write.target().inStore())) {
+      return null;
+    }
     directories.stores().keepForCleanup(write.target().parent());
-    return new Uploader(directories.stores(), work.shuffle(), write.target(), id);
+    var uploader = new Uploader(directories.stores(), work.shuffle(), write.target(), id);
+    stop.alsoStops(uploader::stop);
+    return uploader;
   }
 
-  /** Only an attempt's last round uploads: the clean-up after an earlier one would hit the next. */
-  private TaskOutcome uploaded(
-      TaskOutcome outcome, TaskAttemptId id, StagePlan plan, TaskStop stop) {
-    if (!(outcome instanceof TaskOutcome.Succeeded(var written)
-        && plan.output() instanceof StageOutput.Write write
-        && write.target().inStore())) {
+  /** Returns where the statement writes. If it can be, its file is sent while it is written. */
+  private Path uploadDirectory(Run run, StagePlan plan, StageOutput.Write write)
+      throws IOException, RefusedException {
+    Uploader uploader = Objects.requireNonNull(run.uploader);
+    Path directory = uploader.createDirectory();
+    if (write.takesPipe()) {
+      uploader.stream(
+          OutputWriter.target(write, directory),
+          failed -> {
+            Failure failure = ofUpload(failed, plan);
+            if (FailureClassifier.isFullDisk(failure)) {
+              var _ = copies.clear(); // This makes room for the next attempt.
+            }
+            run.stop.stop(failure);
+          });
+    }
+    return directory;
+  }
+
+  private TaskOutcome uploaded(TaskOutcome outcome, Run run, StagePlan plan) {
+    if (!(outcome instanceof TaskOutcome.Succeeded(var written)) || run.uploader == null) {
       return outcome;
     }
+    TaskStop stop = run.stop;
     stop.waits();
     try {
-      TaskOutput sent = uploader(id, write).upload(written);
+      TaskOutput sent = run.uploader.upload(written);
       return stop.reason().map(TaskRunner::failed).orElse(new TaskOutcome.Succeeded(sent));
-    } catch (RefusedException refused) {
-      return failed(new Failure.UserError(String.valueOf(refused.getMessage())));
-    } catch (IOException failed) {
-      return failed(stop.reason().orElse(classify(DuckDbError.of(failed), "", plan, List.of())));
+    } catch (RefusedException | IOException failed) {
+      return failed(stop.reason().orElse(ofUpload(failed, plan)));
     } finally {
       stop.waited();
     }
+  }
+
+  private Failure ofUpload(Exception failed, StagePlan plan) {
+    return failed instanceof IOException io
+        ? ofIo(io, plan)
+        : new Failure.UserError(String.valueOf(failed.getMessage()));
   }
 
   private static void replaceEngine(DuckDbEngine engine, DuckDbEngine.Session session) {

@@ -4,7 +4,9 @@ import io.mangonel.core.task.Failure;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +28,7 @@ public final class TaskStop {
   private volatile long beganNs;
 
   private volatile @Nullable Failure reason;
-  private volatile Runnable inputs = () -> {};
+  private final List<Runnable> streams = new CopyOnWriteArrayList<>();
 
   /** The thread that waits for the task's inputs. It is guarded by this. */
   private @Nullable Thread waiting;
@@ -85,9 +87,9 @@ public final class TaskStop {
     boolean _ = Thread.interrupted();
   }
 
-  /** Sets what ends the streams that the task's statement may be waiting for. */
-  void alsoStops(Runnable streams) {
-    inputs = streams;
+  /** Adds what ends a stream that the task's statement may be waiting for. */
+  void alsoStops(Runnable stream) {
+    streams.add(stream);
   }
 
   /** Returns the reason for the stop, if one was requested. */
@@ -110,7 +112,7 @@ public final class TaskStop {
   private void cancelUntilEnded() {
     try {
       do {
-        inputs.run();
+        streams.forEach(Runnable::run);
         cancelOnce();
       } while (!ended.await(REPEAT_MS, TimeUnit.MILLISECONDS));
     } catch (InterruptedException interrupted) {

@@ -16,11 +16,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** Sends the files of one attempt to an object store, as uploads that stay open (rule T17). */
-public final class Uploader {
+public final class Uploader implements AutoCloseable {
   /** The metadata entry in which an object names the job that wrote it. */
   static final String JOB = "mangonel-job";
 
@@ -35,6 +39,12 @@ public final class Uploader {
   private final WriteTarget target;
   private final TaskAttemptId attempt;
   private final Path staged;
+  private final Object beginning = new Object();
+  private volatile @Nullable PipedParts piped;
+  private volatile @Nullable Upload streamed;
+
+  /** Whether the store may have notes or uploads of this attempt. */
+  private volatile boolean begun;
 
   public Uploader(
       ObjectStores stores, ShuffleDirectory shuffle, WriteTarget target, TaskAttemptId attempt) {
@@ -61,10 +71,110 @@ public final class Uploader {
     DiscardQueue.note(shuffle.attemptDirectory(attempt), UploadNotes.prefix(target, attempt));
   }
 
+  /**
+   * Makes a pipe of the one file that the statement is about to write, and sends its parts while
+   * they come.
+   *
+   * @param onFailure is told at once if a part cannot be sent
+   */
+  public void stream(Path file, Consumer<Exception> onFailure) throws IOException {
+    String url =
+        new FinalNames(target, attempt.job(), attempt.partition()).next(staged.relativize(file));
+    piped =
+        new PipedParts(
+            file,
+            (number, part) -> stores.uploadPart(streamed(url), number, part),
+            failed -> onFailure.accept(refusal(failed).map(Exception.class::cast).orElse(failed)));
+  }
+
+  /** The first part begins the upload, so a small file has none until the statement has ended. */
+  private Upload streamed(String url) throws IOException {
+    synchronized (beginning) {
+      if (streamed == null) {
+        begun = true;
+        streamed = begin(List.of(url)).getFirst();
+      }
+      return streamed;
+    }
+  }
+
+  private List<Upload> begin(List<String> urls) throws IOException {
+    remember();
+    return new UploadNotes(stores)
+        .begin(UploadNotes.prefix(target, attempt), urls, Map.of(JOB, attempt.job().value()));
+  }
+
+  /** Ends the sending of a pipe's parts. Any thread may call it, and it does not wait. */
+  public void stop() {
+    PipedParts parts = piped;
+    if (parts != null) {
+      parts.stop();
+    }
+  }
+
+  /**
+   * Aborts what a round has sent, before the attempt writes its rows again. The executor's own
+   * clean-up runs in the background, where it would hit the next round.
+   */
+  public void takeBack() throws IOException {
+    close();
+    if (begun) {
+      Upload sent = streamed;
+      if (sent != null) {
+        stores.abortUpload(sent);
+      }
+      new UploadNotes(stores).discard(UploadNotes.prefix(target, attempt), Set.of());
+      DiscardQueue.forget(shuffle.attemptDirectory(attempt));
+      streamed = null;
+      begun = false;
+    }
+  }
+
   /** Uploads and deletes the written files, and returns an output that names their uploads. */
   public TaskOutput upload(TaskOutput written) throws IOException, RefusedException {
+    try {
+      PipedParts parts = piped;
+      List<OutputFile> sent = parts == null ? send(written.files()) : finish(parts, written.rows());
+      return new TaskOutput(
+          sent,
+          written.inline(),
+          written.rows(),
+          sent.stream().mapToLong(OutputFile::bytes).sum(),
+          written.spilledBytes(),
+          written.usage());
+    } catch (IOException failed) {
+      Optional<RefusedException> refusal = refusal(failed);
+      if (refusal.isPresent()) {
+        throw refusal.get();
+      }
+      throw failed;
+    } finally {
+      close();
+    }
+  }
+
+  /** Returns an error for the user, unless another attempt could succeed. */
+  private Optional<RefusedException> refusal(IOException failed) {
+    return failed instanceof ObjectStoreException store
+            && store.kind() != ObjectStoreException.Kind.UNAVAILABLE
+        ? Optional.of(
+            new RefusedException("cannot write '" + target.path() + "': " + failed.getMessage()))
+        : Optional.empty();
+  }
+
+  private List<OutputFile> finish(PipedParts parts, long rows) throws IOException {
+    long bytes = parts.finish();
+    return List.of(
+        new OutputFile(
+            OutputFile.ALL_PARTITIONS,
+            UploadNotes.encode(Objects.requireNonNull(streamed)),
+            rows,
+            bytes,
+            OutputFile.NO_CHECKSUM));
+  }
+
+  private List<OutputFile> send(List<OutputFile> files) throws IOException, RefusedException {
     var names = new FinalNames(target, attempt.job(), attempt.partition());
-    List<OutputFile> files = written.files();
     List<String> urls =
         files.stream().map(file -> names.next(staged.relativize(Path.of(file.path())))).toList();
     if (urls.stream()
@@ -79,31 +189,10 @@ public final class Uploader {
               + "', which is more than it can report: partition by fewer values, or APPEND them in"
               + " several statements");
     }
-    remember();
-    try {
-      List<Upload> uploads =
-          new UploadNotes(stores)
-              .begin(UploadNotes.prefix(target, attempt), urls, Map.of(JOB, attempt.job().value()));
-      List<OutputFile> sent =
-          ParallelCalls.map(
-              IntStream.range(0, files.size()).boxed().toList(),
-              i -> send(files.get(i), uploads.get(i)));
-      return new TaskOutput(
-          sent,
-          written.inline(),
-          written.rows(),
-          written.bytes(),
-          written.spilledBytes(),
-          written.usage());
-    } catch (ObjectStoreException failed) {
-      if (failed.kind() == ObjectStoreException.Kind.UNAVAILABLE) {
-        throw failed;
-      }
-      throw new RefusedException("cannot write '" + target.path() + "': " + failed.getMessage());
-    } finally {
-      // A cancel may have removed the job while this attempt still began uploads.
-      remember();
-    }
+    begun = true;
+    List<Upload> uploads = begin(urls);
+    return ParallelCalls.map(
+        IntStream.range(0, files.size()).boxed().toList(), i -> send(files.get(i), uploads.get(i)));
   }
 
   private OutputFile send(OutputFile file, Upload upload) throws IOException {
@@ -111,5 +200,17 @@ public final class Uploader {
     Files.delete(Path.of(file.path()));
     return new OutputFile(
         file.partition(), UploadNotes.encode(upload), file.rows(), file.bytes(), file.checksum());
+  }
+
+  /** Waits for the end of all requests. The uploads stay open, and are noted for the clean-up. */
+  @Override
+  public void close() throws IOException {
+    try (var _ = piped) {
+      piped = null;
+    }
+    if (begun) {
+      // A cancel may have removed the job while this attempt still began uploads.
+      remember();
+    }
   }
 }

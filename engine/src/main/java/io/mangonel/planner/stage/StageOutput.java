@@ -1,6 +1,7 @@
 package io.mangonel.planner.stage;
 
 import java.util.List;
+import java.util.Locale;
 
 /** The destination of a stage's rows. */
 public sealed interface StageOutput {
@@ -32,6 +33,16 @@ public sealed interface StageOutput {
       implements StageOutput {
     public Write {
       columns = List.copyOf(columns);
+    }
+
+    /**
+     * Returns whether DuckDB writes the same bytes into a pipe as into a file. It names the files
+     * of partitions itself, and does not compress text for a pipe.
+     */
+    public boolean takesPipe() {
+      String lower = options.toLowerCase(Locale.ROOT);
+      return partitionBy.isEmpty()
+          && (lower.startsWith("format parquet") || !lower.contains("compression"));
     }
   }
 

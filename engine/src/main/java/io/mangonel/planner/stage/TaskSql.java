@@ -177,7 +177,7 @@ public final class TaskSql {
         IntStream.range(0, columns.size()).mapToObj(i -> "c" + i).collect(Collectors.joining(", "));
     String divided =
         output.partitionBy().isEmpty()
-            ? ""
+            ? ", USE_TMP_FILE false"
             : ", PRESERVE_ORDER false, PARTITION_BY (" + output.partitionBy() + ")";
     return "COPY (SELECT "
         + named

@@ -32,8 +32,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -91,6 +93,37 @@ class UploadPublisherTest {
   private void assertOnly(String... contents) {
     assertThat(bucket.keys()).map(bucket::text).containsExactlyInAnyOrder(contents);
     assertThat(bucket.openUploads()).isEmpty();
+  }
+
+  @Test
+  void theNextRoundOfAnAttemptInheritsNoPart() throws Exception {
+    var id = new TaskAttemptId(new JobId("j"), 0, 0, 0, 1, new Incarnation("s"), 0);
+    List<Exception> failures = new CopyOnWriteArrayList<>();
+    try (var uploader = new Uploader(stores, shuffle, file, id)) {
+      Path pipe = uploader.createDirectory().resolve("rows");
+      uploader.stream(pipe, failures::add);
+      Files.write(pipe, new byte[17 << 20]);
+      await()
+          .atMost(Duration.ofSeconds(90))
+          .until(() -> relay.requests().stream().filter(Request::sendsPart).count() >= 2);
+      uploader.takeBack();
+      assertOnly();
+      shuffle.removeAttempt(id);
+
+      uploader.stream(uploader.createDirectory().resolve("rows"), failures::add);
+      Files.writeString(pipe, "second");
+      TaskOutput sent = uploader.upload(new TaskOutput(List.of(), Bytes.EMPTY, 1, 0));
+      assertThat(publish(file, new InputLocation(id, new ExecutorId("e"), sent.files()))).isOne();
+    }
+    assertOnly("second");
+    assertThat(failures).isEmpty();
+  }
+
+  @Test
+  void aStoresTenThousandPartsHoldTerabytesAndNoneIsTooLarge() {
+    assertThat(IntStream.rangeClosed(1, 10_000).mapToLong(PipedParts::partBytes).sum())
+        .isGreaterThan(5L << 40);
+    assertThat(PipedParts.partBytes(10_000)).isLessThanOrEqualTo(5L << 30);
   }
 
   @Test
