@@ -37,6 +37,13 @@ public final class PathPrefixes {
         && real.stream().anyMatch(real(file)::startsWith);
   }
 
+  /** Returns whether one granted prefix lies below another, by their texts alone. */
+  public static boolean isWrittenBelow(String path, String prefix) {
+    return (ObjectUrl.isUrl(path) || ObjectUrl.isUrl(prefix))
+        ? ObjectUrl.covers(prefix, path)
+        : Path.of(path).startsWith(prefix);
+  }
+
   /** Follows the symbolic links of a path, as far as it exists. */
   private static Path real(Path path) {
     try {

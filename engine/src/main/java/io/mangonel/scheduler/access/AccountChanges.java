@@ -157,11 +157,27 @@ record AccountChanges(AccessNames names, Privileges user) {
         if (!grant.revoke() && Privileges.of(rights, Grantee.role(role)).includes(member)) {
           throw new DeniedException("role " + role + " is itself a member of " + member);
         }
+        if (grant.revoke()
+            && !names.rights().grants().contains(membership)
+            && Privileges.of(rights, member).includes(Grantee.role(role))) {
+          throw new DeniedException(
+              member
+                  + " is in role "
+                  + role
+                  + " through another role: find that with SHOW GRANTS FOR, and revoke it");
+        }
         rights =
             rights.withGrants(membership::equals, grant.revoke() ? List.of() : List.of(membership));
       }
     }
     return rights;
+  }
+
+  /** A limit for a mistyped name would limit nobody. */
+  private boolean isKnown(Grantee named) {
+    return user.self().equals(named)
+        || names.users().find(named.name()).isPresent()
+        || names.rights().grants().stream().anyMatch(grant -> grant.to().equals(named));
   }
 
   Rights setLimit(AccessStatement.SetLimit set) {
@@ -171,6 +187,13 @@ record AccountChanges(AccessNames names, Privileges user) {
       throw new DeniedException("\"" + of.name() + "\" is a role: write ALTER ROLE");
     }
     Long value = set.value();
+    if (value != null && of.kind() == Grantee.Kind.USER && !isKnown(of)) {
+      throw new DeniedException(
+          "there is no user \""
+              + of.name()
+              + "\": quote a name with capitals, and first grant something to a user of your"
+              + " identity provider");
+    }
     return names
         .rights()
         .withQuotas(

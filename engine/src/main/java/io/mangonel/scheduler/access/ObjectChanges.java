@@ -7,6 +7,7 @@ import io.mangonel.rights.Asker;
 import io.mangonel.rights.DeniedException;
 import io.mangonel.rights.Grant;
 import io.mangonel.rights.Grantee;
+import io.mangonel.rights.PathPrefixes;
 import io.mangonel.rights.Privilege;
 import io.mangonel.rights.Privileges;
 import io.mangonel.rights.Rights;
@@ -65,7 +66,38 @@ record ObjectChanges(AccessNames names, Access access, BiConsumer<String, Access
     if (left.equals(names.rights())) {
       named.forEach(this::requireNotHeld);
     }
+    named.forEach(revoked -> requireNothingWithin(revoked, left));
     return left;
+  }
+
+  /**
+   * In PostgreSQL, a user without USAGE is locked out of a schema. Here rights within a schema or a
+   * path hold by themselves, so they must go first.
+   */
+  private static void requireNothingWithin(Grant revoked, Rights left) {
+    for (Grant kept : left.grants()) {
+      if (kept.to().equals(revoked.to()) && keepsOpen(kept, revoked)) {
+        throw new DeniedException(
+            "%s would keep %s on %s, which is within %s: %s that first"
+                .formatted(
+                    kept.to(),
+                    kept.privilege(),
+                    kept.on(),
+                    revoked.on(),
+                    kept.privilege() == Privilege.OWNER ? "ALTER the OWNER of" : "revoke"));
+      }
+    }
+  }
+
+  private static boolean keepsOpen(Grant kept, Grant revoked) {
+    if (revoked.on().kind() == Securable.Kind.PATH) {
+      return kept.privilege() == revoked.privilege()
+          && kept.on().kind() == Securable.Kind.PATH
+          && PathPrefixes.isWrittenBelow(kept.on().name(), revoked.on().name());
+    }
+    return revoked.privilege() == Privilege.USAGE
+        && revoked.on().kind() == Securable.Kind.SCHEMA
+        && revoked.on().contains(kept.on());
   }
 
   /** A REVOKE that changes nothing must not look as if it had closed something. */
@@ -203,7 +235,6 @@ record ObjectChanges(AccessNames names, Access access, BiConsumer<String, Access
   Rights createSecret(AccessStatement.CreateSecret create) {
     Privileges user = access.privileges();
     if (!create.scopes().isEmpty() || create.options().containsKey("oauth2_server_uri")) {
-
       user.requireAdmin("create a secret for an object store, or one that names a token server");
     }
     // A secret without a scope is a user's identity at a catalogue.
