@@ -23,6 +23,10 @@ public record ObjectUrl(String scheme, String bucket, String key) {
   private static final Pattern BUCKET = Pattern.compile("[A-Za-z0-9][\\w.-]*");
   private static final Pattern HOST =
       Pattern.compile("([A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9a-fA-F:.]+])(:\\d{1,5})?");
+
+  /** DuckDB's httpfs takes keys and other settings in a query. */
+  private static final Pattern SETTINGS = Pattern.compile("(?is)\\?s3_\\w+=.*");
+
   private static final Pattern DOTS = Pattern.compile("(^|[/\\\\])\\.\\.?($|[/\\\\;])");
 
   /** Whether the text begins with s3://, s3a://, gs://, http:// or https://. */
@@ -72,6 +76,9 @@ public record ObjectUrl(String scheme, String bucket, String key) {
     if (!(isWeb() ? HOST : BUCKET).matcher(bucket).matches()) {
       return Optional.of("the name of the " + (isWeb() ? "server" : "bucket") + " is not valid");
     }
+    if (!isWeb() && SETTINGS.matcher(key).find()) {
+      return Optional.of("a URL must not contain keys or settings: give them with CREATE SECRET");
+    }
     // Servers and proxies resolve such segments, which could lead out of an allowed prefix.
     String decoded =
         isWeb() ? path().replaceAll("(?i)%2e", ".").replaceAll("(?i)%2f|%5c", "/") : key;
@@ -116,6 +123,7 @@ public record ObjectUrl(String scheme, String bucket, String key) {
   @Override
   public String toString() {
     String host = bucket.replaceFirst("(?s).*@", "").replaceFirst("(?s)\\?.*", "");
-    return (scheme + "://" + host + "/" + path()).replaceAll("\\p{Cntrl}", "?");
+    String shown = SETTINGS.matcher(path()).replaceFirst("");
+    return (scheme + "://" + host + "/" + shown).replaceAll("\\p{Cntrl}", "?");
   }
 }

@@ -282,6 +282,10 @@ final class GrantsTest {
             "EXPLAIN CREATE SECRET (TYPE s3, SECRET 'PLANTED')",
             "CREATE SECRTE (TYPE s3, SECRET 'PLANTED')",
             "CREATE SECRET (TYPE s3, SECRET = 'PLANTED')",
+            "FROM 's3://b/a.parquet?s3_access_key_id=K&s3_secret_access_key=PLANTED'",
+            "FROM 'https://u:PLANTED@127.0.0.1:1/a.parquet'",
+            "ATTACH 'postgresql://u:PLANTED@127.0.0.1:1/db' AS p (TYPE postgres)",
+            "ATTACH 'host=127.0.0.1 port=1 password=PLANTED' AS p (TYPE postgres)",
             "SET s3_secret_access_key = 'PLANTED'")) {
       assertThat(cluster.run(root, sql)).as(sql).startsWith("!").doesNotContain("PLANTED");
       assertThat(Confidential.redacted(sql)).doesNotContain("PLANTED");
@@ -289,6 +293,8 @@ final class GrantsTest {
     assertThat(cluster.stored() + cluster.as(root).jobs(100)).doesNotContain("PLANTED");
     assertThat(cluster.run(root, "ROLLBACK")).contains("CREATE USER bound PASSWORD [redacted]");
     assertThat(Confidential.holds("SELECT token, password FROM users WHERE secret = 'x'"))
+        .isFalse();
+    assertThat(Confidential.holds("FROM 'https://h:80/token=1/a.csv?v=2' WHERE s = 'password=x'"))
         .isFalse();
   }
 

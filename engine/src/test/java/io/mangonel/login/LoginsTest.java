@@ -18,6 +18,8 @@ import com.nimbusds.jwt.PlainJWT;
 import com.nimbusds.jwt.SignedJWT;
 import com.sun.net.httpserver.HttpServer;
 import io.mangonel.audit.AuditLog;
+import io.mangonel.cli.MangonelProcess;
+import io.mangonel.cli.demo.Server;
 import io.mangonel.client.ClientLogin;
 import io.mangonel.client.MangonelClient;
 import io.mangonel.client.QueryResult;
@@ -27,6 +29,7 @@ import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.iceberg.IcebergWriter;
 import io.mangonel.planner.iceberg.TestCatalog;
 import io.mangonel.scheduler.query.StatementRequest;
+import io.mangonel.tls.CertificateMaker;
 import io.mangonel.tls.NodeGate;
 import io.mangonel.tls.NodeTls;
 import io.mangonel.tls.TlsFiles;
@@ -34,6 +37,7 @@ import io.mangonel.web.Browser;
 import io.mangonel.web.JdkServers;
 import io.mangonel.wire.GrpcServer;
 import io.mangonel.wire.HostPort;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -131,6 +135,37 @@ class LoginsTest {
   private String who(String token) throws Exception {
     var answer = cluster.send("Bearer " + token, "/api/user", "");
     return answer.statusCode() + " " + answer.body().replace("\"", "");
+  }
+
+  @Test
+  void theOptionsOfAServerNameTheProvider(@TempDir Path own) throws Exception {
+    var maker = new CertificateMaker(own, own.resolve("ca.key"));
+    maker.createAuthority(Duration.ofDays(1));
+    maker.createNode(List.of("127.0.0.1"), Duration.ofDays(1));
+    Files.createDirectory(own.resolve("data"));
+    RSAKey key = newKey("undiscovered");
+    serve("/other-keys", () -> new JWKSet(key).toString());
+    String command =
+        "standalone --executors 1 --port 0 --http-port 0 --dir server --data-dirs data --tls-ca ca.crt"
+            + " --tls-cert node.crt --tls-key node.key --oidc-issuer URL --oidc-jwks URL/other-keys"
+            + " --oidc-audience mangonel --oidc-user-claim email --oidc-groups-claim teams"
+            + " --oidc-admin-group operators";
+    try (var server =
+        MangonelProcess.start(own, own, List.of(command.replace("URL", issuer).split(" ", -1)))) {
+      await()
+          .atMost(Duration.ofMinutes(2))
+          .until(() -> server.output().endsWith("\n") || !server.process().isAlive());
+      assertThat(server.output()).as(server.errors()).startsWith("ready");
+      String token = signed(key, "teams", List.of("operators"));
+      try (var client =
+              MangonelClient.connect(
+                  URI.create(Server.part(server.output().strip(), "flight=")).getAuthority(),
+                  MangonelClient.Options.DEFAULTS,
+                  ClientLogin.trusting(own.resolve("ca.crt")).withToken(() -> token));
+          QueryResult result = client.execute("CREATE ROLE made_by_an_admin")) {
+        assertThat(result.readAll()).isEmpty();
+      }
+    }
   }
 
   @Test
@@ -342,7 +377,12 @@ class LoginsTest {
     assertThat(asked.path("sql").asText()).isEqualTo("COPY top\nTO 'out.csv'");
     assertThat(cluster.audited("job", copy).path("written_to").asText())
         .isEqualTo(cluster.data.resolve("out.csv").toString());
+    assertThat(cluster.audited("job", copy).path("written_bytes").asLong())
+        .isEqualTo(Files.size(cluster.data.resolve("out.csv")));
     String read = cluster.run("root", "SELECT sum(range) FROM top;");
+    assertThat(cluster.audited("job", read).path("rows").asLong()).isOne();
+    assertThat(cluster.audited("job", read).path("read_bytes").asLong()).isPositive();
+    assertThat(cluster.audited("job", read).path("result_bytes").asLong()).isPositive();
     assertThat(cluster.audited("statement", read).path("tables")).hasSize(2);
     for (String job : List.of(copy, read)) {
       JsonNode ended = cluster.audited("job", job);

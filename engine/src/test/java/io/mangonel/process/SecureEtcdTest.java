@@ -17,12 +17,14 @@ import io.mangonel.objectstore.TestBucket;
 import io.mangonel.tls.CertificateMaker;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -129,6 +131,21 @@ class SecureEtcdTest {
       run(second, admin, "DROP USER ann");
       assertThatThrownBy(() -> run(second, ann, count))
           .hasMessageContaining("the user was removed");
+      assertNotLogged(TestBucket.KEYS.secret(), token);
+    }
+  }
+
+  /** Tasks have carried the secret, and a new owner has opened it. */
+  private void assertNotLogged(String... secrets) throws IOException {
+    try (Stream<Path> files = Files.walk(directory)) {
+      List<Path> written =
+          files.filter(path -> path.toString().matches(".*\\.(log|jsonl|err|out|txt)")).toList();
+      assertThat(written).hasSizeGreaterThan(4);
+      for (Path log : written) {
+        assertThat(Files.readString(log, StandardCharsets.ISO_8859_1))
+            .as(log.toString())
+            .doesNotContain(secrets);
+      }
     }
   }
 

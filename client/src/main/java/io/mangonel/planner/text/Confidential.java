@@ -9,9 +9,18 @@ import java.util.regex.Pattern;
  */
 public final class Confidential {
   private static final Pattern HINT =
-      Pattern.compile("(?i)passw|secret|token|key_id|user|role|identified");
+      Pattern.compile("(?i)passw|secret|token|key_id|user|role|identified|://");
   private static final Pattern OPTION =
       Pattern.compile("(?i)password|(\\w+_)?(secret|token|key_id|access_key)|identified");
+
+  /** A URL with a password, or with a key in its query. */
+  private static final Pattern URL_WITH_SECRET =
+      Pattern.compile(
+          "(?is)[\\w+.:-]{1,32}://([^/@:]*+:[^/@]*+@|[^?]*+\\?.*?(secret|token|password)[\\w-]{0,32}=)");
+
+  /** A password in a connection string, as ATTACH takes it for other databases. */
+  private static final Pattern CONNECTION_SECRET = Pattern.compile("(?i)\\bpassw(or)?d\\s*+=");
+
   private static final List<String> DEFINED =
       List.of("VIEW", "MACRO", "FUNCTION", "TYPE", "SCHEMA", "POLICY", "MASK");
   private static final List<String> HARMLESS = List.of("COPY", "REVOKE", "DROP", "USE", "RESET");
@@ -70,6 +79,21 @@ public final class Confidential {
   }
 
   private static int start(List<Token> statement) {
+    int option = startOfOption(statement);
+    for (Token token : statement) {
+      if ((option < 0 || token.start() < option) && isSecretText(token, statement.getFirst())) {
+        return token.start();
+      }
+    }
+    return option;
+  }
+
+  private static boolean isSecretText(Token token, Token first) {
+    return URL_WITH_SECRET.matcher(token.value()).lookingAt()
+        || (first.is("ATTACH") && CONNECTION_SECRET.matcher(token.value()).find());
+  }
+
+  private static int startOfOption(List<Token> statement) {
     if (statement.size() < 2 || isHarmless(statement)) {
       return -1;
     }

@@ -18,9 +18,12 @@ import java.util.regex.Pattern;
  */
 final class AuditedSql {
   private static final String REDACTED = "[redacted]";
+
+  /** In a bucket, a question mark without an assignment behind it is a wildcard. */
   private static final Pattern URL_QUERY =
-      Pattern.compile("(?i)(https?://[^\\s'\"?]*\\?)[\\w%&=+/.:~-]+");
-  private static final Pattern URL_LOGIN = Pattern.compile("(?i)(https?://)[^\\s'\"/@]+@");
+      Pattern.compile("(?i)(https?://[^\\s'\"?]*\\?|://[^\\s'\"?]*\\?(?=\\w+=))[\\w%&=+/.:~-]+");
+
+  private static final Pattern URL_LOGIN = Pattern.compile("(://)[^\\s'\"/@]+@");
   private static final Pattern SECRET_NAME = Pattern.compile("(?i)passw|secret|token");
 
   private AuditedSql() {}

@@ -14,6 +14,7 @@ import io.mangonel.planner.guard.StatementGuard;
 import io.mangonel.planner.guard.StatementReads;
 import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.stage.StageOutput;
+import io.mangonel.planner.stage.StagePlan;
 import io.mangonel.planner.stage.WriteTarget;
 import io.mangonel.planner.text.Confidential;
 import io.mangonel.planner.text.Parameters;
@@ -164,7 +165,7 @@ public final class StatementAudit implements AutoCloseable {
           line.put("elapsed_ms", end.endedAtMs() - request.submittedAtMs());
           putUsage(line, job.id(), end);
           try {
-            jobs.plan(job).ifPresent(planned -> putFiles(line, planned.plan()));
+            jobs.plan(job).ifPresent(planned -> putFiles(line, job.id(), planned.plan()));
           } catch (StateException e) {
             LOG.warn("the audit log lacks the files of job {}: {}", job.id(), e.getMessage());
           }
@@ -199,13 +200,21 @@ public final class StatementAudit implements AutoCloseable {
                 line.put("cpu_ms", sum.cpuMicros() / 1_000.0).put("read_bytes", sum.readBytes()));
   }
 
-  private static void putFiles(ObjectNode line, QueryPlan plan) {
+  private void putFiles(ObjectNode line, JobId job, QueryPlan plan) {
     Map<String, Long> sizes = new TreeMap<>();
     plan.pins().forEach(pin -> sizes.put(AuditedSql.withoutUrlSecrets(pin.path()), pin.bytes()));
     sizes.keySet().forEach(line.putArray("files_read")::add);
     line.put("file_bytes", sizes.values().stream().mapToLong(Long::longValue).sum());
     if (plan.stages().getLast().output() instanceof StageOutput.Publish(WriteTarget target)) {
       line.put("written_to", target.path());
+      StagePlan writing = plan.stages().get(plan.stages().size() - 2);
+      Map<Integer, Long> parts = new HashMap<>();
+      histories.find(job).orElse(JobHistory.View.NONE).attempts().stream()
+          .filter(attempt -> attempt.id().stage() == writing.id() && attempt.usage() != null)
+          .forEach(attempt -> parts.put(attempt.id().partition(), attempt.bytes()));
+      if (parts.size() == writing.tasks()) {
+        line.put("written_bytes", parts.values().stream().mapToLong(Long::longValue).sum());
+      }
     }
   }
 

@@ -25,6 +25,11 @@ class AuditedSqlTest {
           true  | FROM 'https://u:hush@example.com/a.csv?sig=hush' LIMIT 1    | a.csv?[redacted]' LIMIT 1
           false | SELECT 1 CREATE SECRET (TYPE s3, SECRET 'hush')             | SELECT 1
           true  | ATTACH 'w' AS lake (TYPE iceberg, TOKEN 'hush')             | AS lake
+          false | FROM 's3://b/a.csv?s3_access_key_id=K&s3_secret_access_key=hush' | FROM
+          true  | CREATE VIEW v AS FROM 's3://b/a.csv?s3_session_token=hush'  | a.csv?[redacted]'
+          true  | FROM 's3://b/part?.csv'                                     | part?.csv
+          false | ATTACH 'postgresql://u:hush@h/db' AS p (TYPE postgres)      | ATTACH
+          false | ATTACH 'host=h password=hush' AS p (TYPE postgres)          | ATTACH
           """)
   void keepsWhatHappenedAndDropsSecrets(boolean accepted, String sql, String kept) {
     assertThat(AuditedSql.of(sql, accepted)).contains(kept).doesNotContain("hush");
