@@ -32,3 +32,4 @@ set_config('a.b', '2', true), current_setting('a.b'), date_bin('1 day', DATE '20
 replace((json_object_agg(id, note ORDER BY id) FILTER (WHERE id < 3))::text, ' ', '') FROM orders
 count, t.* FROM (SELECT count(*), max(id), to_char(min(placed), 'YYYY') FROM orders) t
 'a_b' LIKE 'a\_b' = true AS a, 'a_b' LIKE 'a\_b' <> false AS b, ARRAY['a_b' LIKE 'a\_b'] AS c
+'2024-01-02 03:04:05+02'::timestamp AS a, '2024-01-02 00:30:00+02'::date AS b

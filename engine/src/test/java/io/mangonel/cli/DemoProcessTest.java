@@ -10,6 +10,7 @@ import io.mangonel.process.Build;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.DriverManager;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -172,11 +173,20 @@ class DemoProcessTest {
   @ParameterizedTest
   @ValueSource(strings = {"INT", "TERM", "KILL"})
   void leavesNothingHoweverItEnds(String signal) throws Exception {
-    MangonelProcess demo = demo();
+    MangonelProcess demo = demo("--pg-port", "0");
     await()
         .atMost(DEMO_MAX)
         .until(() -> demo.output().contains("Ctrl-C ends it.") || !demo.process().isAlive());
     assertThat(demo.process().isAlive()).as(demo.output() + demo.errors()).isTrue();
+    String postgres = demo.output().replaceFirst("(?s).*postgresql://\\S*:(\\d+)/.*", "$1");
+    try (var connection =
+            DriverManager.getConnection(
+                "jdbc:postgresql://127.0.0.1:" + postgres + "/mangonel?user=ada");
+        var statement = connection.createStatement();
+        var rows = statement.executeQuery("SELECT count(*) FROM nation")) {
+      assertThat(rows.next()).isTrue();
+      assertThat(rows.getInt(1)).isEqualTo(25);
+    }
     List<ProcessHandle> children = demo.process().descendants().toList();
     assertThat(children).hasSize(3);
     MangonelProcess second = demo("--exit");

@@ -388,6 +388,14 @@ class AccessMatrixTest {
     served.removeAll(
         entrances.stream().map(entrance -> entrance.kind + " " + entrance.name).toList());
     assertThat(served).as("missing in entrances.txt").isEmpty();
+    // A route that openapi.json forgot is still a case of the router.
+    assertThat(
+            Pattern.compile("case \"(\\w+)\" ->")
+                .matcher(Files.readString(Path.of("src/main/java/io/mangonel/web/RestApi.java")))
+                .results()
+                .map(route -> "/" + route.group(1)))
+        .isNotEmpty()
+        .allMatch(route -> entrances.stream().anyMatch(entrance -> entrance.name.endsWith(route)));
     assertThat(cluster.send("", "/api/not-described", "").statusCode()).isEqualTo(401);
   }
 

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.mangonel.cli.demo.Server;
 import io.mangonel.cli.demo.TaskRuns;
 import io.mangonel.cluster.SlowStatement;
 import io.mangonel.process.ProcessCluster.Setup;
@@ -61,7 +62,9 @@ class PageTest {
     Path data = Files.createDirectories(directory.resolve("data"));
     writeTable(data.resolve("l"));
     writeTable(data.resolve("r"));
-    cluster = new ProcessCluster(directory.resolve("cluster"), data, new Setup(2, 1, "push"));
+    cluster =
+        new ProcessCluster(
+            directory.resolve("cluster"), data, new Setup(2, 1, "push", List.of("--pg-port=0")));
   }
 
   private static void writeTable(Path table) throws IOException, SQLException {
@@ -185,6 +188,28 @@ class PageTest {
     assertThat(page().count("tr[data-key='" + marked + "']")).isZero();
     page().evaluate("document.querySelectorAll('.chip')[0].click()");
     page().awaitVisible("tr[data-key='" + marked + "']");
+  }
+
+  @Test
+  void aJobNamesItsUserAndApplication() throws Exception {
+    URI port = URI.create(Server.part(cluster().scheduler().awaitReady().strip(), "postgres="));
+    try (var connection =
+            DriverManager.getConnection(
+                "jdbc:postgresql://"
+                    + port.getAuthority()
+                    + "/mangonel?ApplicationName=board&user=ada");
+        var statement = connection.createStatement()) {
+      statement.execute("SELECT 'of the board'");
+    }
+    JsonNode job =
+        ask("api/jobs", null)
+            .path("jobs")
+            .valueStream()
+            .filter(each -> each.path("application").asText().equals("board"))
+            .findFirst()
+            .orElseThrow();
+    open("#/jobs/" + job.path("id").asText());
+    page().awaitText("main", "anonymous (board)");
   }
 
   @Test

@@ -69,7 +69,7 @@ final class ProcessCluster implements AutoCloseable {
     arguments.addAll(List.of("--slots", String.valueOf(setup.slots()), "--threads", "1"));
     arguments.addAll(List.of("--memory", "1GB", "--work-dir", workDirectory(index).toString()));
     arguments.addAll(List.of("--data-dirs", data.toString(), "--dir", directory.toString()));
-    arguments.addAll(setup.flags());
+    setup.flags().stream().filter(flag -> !flag.startsWith("--pg-")).forEach(arguments::add);
     return arguments;
   }
 
