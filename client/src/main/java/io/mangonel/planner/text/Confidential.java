@@ -16,7 +16,7 @@ public final class Confidential {
   /** A URL with a password, or with a key in its query. */
   private static final Pattern URL_WITH_SECRET =
       Pattern.compile(
-          "(?is)[\\w+.:-]{1,32}://([^/@:]*+:[^/@]*+@|[^?]*+\\?.*?(secret|token|password)[\\w-]{0,32}=)");
+          "(?is)[\\w+.:-]{1,32}://([^/@:]*+:[^/@]*+@|[^?]*+\\?.*?(secret|token|password)[\\w-]{0,32}=[\\w+/-])");
 
   /** A password in a connection string, as ATTACH takes it for other databases. */
   private static final Pattern CONNECTION_SECRET = Pattern.compile("(?i)\\bpassw(or)?d\\s*+=");
@@ -51,12 +51,13 @@ public final class Confidential {
       return message;
     }
     String told = message.split("\\s+LINE \\d+:| at or near ", 2)[0];
+    // One character stands for each, because a later text could match within the longer mark.
     for (Token token : Tokens.of(sql.substring(start))) {
       if (token.kind() == Token.Kind.STRING && token.value().length() > 2) {
-        told = told.replace(token.value(), "[redacted]");
+        told = told.replace(token.value(), "\0");
       }
     }
-    return told;
+    return told.replace("\0", "[redacted]");
   }
 
   private static int start(String sql) {

@@ -10,6 +10,7 @@ import io.mangonel.rights.sql.AccessParser;
 import io.mangonel.rights.sql.AccessStatement;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
@@ -19,9 +20,9 @@ import java.util.regex.Pattern;
 final class AuditedSql {
   private static final String REDACTED = "[redacted]";
 
-  /** In a bucket, a question mark without an assignment behind it is a wildcard. */
+  /** The query is optional, so that a text without any is passed only once. */
   private static final Pattern URL_QUERY =
-      Pattern.compile("(?i)(https?://[^\\s'\"?]*\\?|://[^\\s'\"?]*\\?(?=\\w+=))[\\w%&=+/.:~-]+");
+      Pattern.compile("(?i)((https?)?://[^\\s'\"?]*+)(\\?[\\w%&=+/.:~-]+)?");
 
   private static final Pattern URL_LOGIN = Pattern.compile("(://)[^\\s'\"/@]+@");
   private static final Pattern SECRET_NAME = Pattern.compile("(?i)passw|secret|token");
@@ -52,8 +53,14 @@ final class AuditedSql {
   /** Cuts logins and queries out of URLs, because a presigned URL is a credential. */
   static String withoutUrlSecrets(String text) {
     return URL_LOGIN
-        .matcher(URL_QUERY.matcher(text).replaceAll("$1" + REDACTED))
+        .matcher(URL_QUERY.matcher(text).replaceAll(AuditedSql::withoutQuery))
         .replaceAll("$1" + REDACTED + "@");
+  }
+
+  /** In a bucket, a question mark without an assignment behind it is a wildcard. */
+  private static String withoutQuery(MatchResult url) {
+    String query = url.group(3);
+    return query != null && (url.group(2) != null || query.contains("=")) ? "$1?" + REDACTED : "$0";
   }
 
   private static Optional<String> ofAccess(String sql) {

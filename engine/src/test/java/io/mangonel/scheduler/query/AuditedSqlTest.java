@@ -2,6 +2,9 @@ package io.mangonel.scheduler.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mangonel.planner.text.Confidential;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -33,5 +36,17 @@ class AuditedSqlTest {
           """)
   void keepsWhatHappenedAndDropsSecrets(boolean accepted, String sql, String kept) {
     assertThat(AuditedSql.of(sql, accepted)).contains(kept).doesNotContain("hush");
+  }
+
+  @Test
+  @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void aLongTextCostsNoMoreThanItsLength() {
+    String sql = "SELECT '" + "https://".repeat(500_000) + "'";
+    assertThat(AuditedSql.of(sql, false)).isEqualTo(sql);
+    assertThat(
+            Confidential.error(
+                "no column red", "SELECT red, 'a://u:p@'" + ", 'red', 'ted'".repeat(50)))
+        .isEqualTo("no column [redacted]");
+    assertThat(Confidential.holds("FROM t WHERE url LIKE 'https://h/?page_token=%'")).isFalse();
   }
 }
