@@ -156,6 +156,7 @@ class ObjectReadTest {
         "SELECT max(h) FROM read_parquet('{d}/' || lower('BIG') || '.parquet') WHERE k = 1",
         "SELECT count(*) FROM read_csv(['{d}/csv/k=' || i || '/*' for i in [0, 2]], header = true)",
         "SELECT count(*) FROM read_csv('{d}/csv/k=' || (year(today()) > 0)::INT || '/*')",
+        "SELECT max(filename), max(id) FROM read_parquet('{d}/' || 'big.parquet')",
         "FROM glob('{d}/hive/*/*') ORDER BY 1",
         "SELECT f FROM glob(['{d}/odd*', '{d}/none/*', '{d}/t.csv.gz']) g(f) ORDER BY 1",
         "SELECT count(file) FROM GLOB('{d}' || '/none/*')",

@@ -92,6 +92,7 @@ final class ComputedPaths {
         && query.tables().isEmpty()
         && query.files().isEmpty()
         && query.computed().isEmpty()
+        && query.queries().isEmpty()
         && !query.asksSession()
         && !query.asksCatalog()
         && query.functions().stream()

@@ -460,6 +460,14 @@ final class ReadCheck {
     String directory = site.directory;
     boolean admin = site.reader.isAdmin();
     parsed.names().forEach(name -> attached(name.parts(), site));
+    for (FileReference call : parsed.computed()) {
+      // An unbound parameter is only ever prepared.
+      if (FileFormats.isOfTable(call.function())
+          && !call.patterns().getFirst().matches("\\$\\d+")) {
+        site.reader.requireAdmin(
+            "compute the path of " + call.function() + ": write it as a string");
+      }
+    }
     for (FileReference file : parsed.files()) {
       if (attached(file.attachedName(session.definitions()), site)) {
         continue;

@@ -30,6 +30,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Finds what a statement refers to, in the tree that DuckDB's own parser makes of it. */
@@ -252,7 +253,7 @@ public final class StatementParser {
       if (at < 0 || !List.of("BASE_TABLE", "TABLE_FUNCTION").contains(from.path("type").asText())) {
         return;
       }
-      files.replaceAll(
+      UnaryOperator<FileReference> withHidden =
           file -> {
             if (file.start() != tokens.get(at).start()) {
               return file;
@@ -262,7 +263,9 @@ public final class StatementParser {
                 joined
                     ? HiddenColumns.inJoin(select, alias)
                     : HiddenColumns.of(select, alias, this::starAt));
-          });
+          };
+      files.replaceAll(withHidden);
+      computed.replaceAll(withHidden);
     }
 
     private int starAt(JsonNode star) {
