@@ -12,6 +12,7 @@ import io.mangonel.shuffle.DiscardQueue;
 import io.mangonel.shuffle.ShuffleDirectory;
 import io.mangonel.shuffle.StagedFiles;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -90,6 +91,9 @@ public final class Uploader implements AutoCloseable {
   /** The first part begins the upload, so a small file has none until the statement has ended. */
   private Upload streamed(String url) throws IOException {
     synchronized (beginning) {
+      if (Thread.currentThread().isInterrupted()) {
+        throw new InterruptedIOException("the upload was stopped");
+      }
       if (streamed == null) {
         begun = true;
         streamed = begin(List.of(url)).getFirst();
@@ -117,6 +121,10 @@ public final class Uploader implements AutoCloseable {
    * clean-up runs in the background, where it would hit the next round.
    */
   public void takeBack() throws IOException {
+    // An upload that is stopped while it begins has an id that no later note would find.
+    synchronized (beginning) {
+      stop();
+    }
     close();
     if (begun) {
       Upload sent = streamed;
