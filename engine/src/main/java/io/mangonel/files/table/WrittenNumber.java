@@ -36,14 +36,48 @@ public record WrittenNumber(Sign sign, String unit, String digits) {
     if (text.isEmpty() || text.length() > CHARACTERS_MAX || Character.isLetter(text.charAt(0))) {
       return null;
     }
-    int start = text.charAt(0) == '-' ? 1 : 0;
+    WrittenNumber usual = usual(text);
+    return usual == null ? decorated(text) : usual;
+  }
+
+  /** Reads the forms of most cells without the pattern: -1.5, -$1.5, 1,5 € and 1.5%. */
+  static @Nullable WrittenNumber usual(String text) {
+    Sign sign = text.charAt(0) == '-' ? Sign.MINUS : Sign.NONE;
+    int unit = sign == Sign.MINUS ? 1 : 0;
+    int start = unit < text.length() && isCurrency(text.charAt(unit)) ? unit + 1 : unit;
     int end = start;
-    while (end < text.length() && "0123456789.,".indexOf(text.charAt(end)) >= 0) {
+    while (end < text.length()
+        && (isDigit(text.charAt(end)) || text.charAt(end) == '.' || text.charAt(end) == ',')) {
       end++;
     }
-    if (end == text.length()) {
-      return new WrittenNumber(start == 0 ? Sign.NONE : Sign.MINUS, "", text.substring(start));
+    if (start == unit && end == text.length()) {
+      return new WrittenNumber(sign, "", text.substring(start));
     }
+    if (end == start || !isDigit(text.charAt(start)) || !isDigit(text.charAt(end - 1))) {
+      return null;
+    }
+    if (end == text.length()) {
+      return new WrittenNumber(sign, text.substring(unit, start), text.substring(start));
+    }
+    int last = text.length() - 1;
+    boolean suffix =
+        start == unit
+            && (end == last || (end == last - 1 && text.charAt(end) == ' '))
+            && (text.charAt(last) == '%' || isCurrency(text.charAt(last)));
+    return suffix
+        ? new WrittenNumber(sign, text.substring(last), text.substring(start, end))
+        : null;
+  }
+
+  private static boolean isDigit(char c) {
+    return c >= '0' && c <= '9';
+  }
+
+  private static boolean isCurrency(char c) {
+    return c == '$' || c == '€' || c == '£' || c == '¥';
+  }
+
+  static @Nullable WrittenNumber decorated(String text) {
     Matcher parts = DECORATED.matcher(narrow(text));
     if (!parts.matches()) {
       return null;
@@ -143,7 +177,7 @@ public record WrittenNumber(Sign sign, String unit, String digits) {
 
   private int endOfDigits(int start) {
     int end = start;
-    while (end < digits.length() && digits.charAt(end) >= '0' && digits.charAt(end) <= '9') {
+    while (end < digits.length() && isDigit(digits.charAt(end))) {
       end++;
     }
     return end;

@@ -20,6 +20,8 @@ import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +48,11 @@ final class Readings {
 
   private final PlanningConnection connection;
   private final Copies copies;
+
+  /** A second look asks what the first has asked, and DuckDB's answer takes longer than a look. */
+  private final Map<Question, Optional<Sniffed>> sniffed = new HashMap<>();
+
+  private record Question(FilePin file, String options) {}
 
   Readings(PlanningConnection connection, Copies copies) {
     this.connection = connection;
@@ -173,6 +180,14 @@ final class Readings {
 
   /** Returns what DuckDB detects in a CSV file, or empty if it refuses the file. */
   Optional<Sniffed> sniff(FilePin file, String options) throws IOException {
+    var question = new Question(file, options);
+    Optional<Sniffed> answer =
+        sniffed.containsKey(question) ? sniffed.get(question) : ask(file, options);
+    sniffed.put(question, answer);
+    return Objects.requireNonNull(answer);
+  }
+
+  private Optional<Sniffed> ask(FilePin file, String options) throws IOException {
     boolean inPlace = !file.needsCopy() && !LocalPins.hasGrown(file);
     String path = inPlace ? file.path() : copies.of(file, Copies.Extent.CSV_HEAD);
     List<List<@Nullable String>> rows;
@@ -189,7 +204,7 @@ final class Readings {
       rows = List.of();
     }
     if (inPlace && LocalPins.hasGrown(file)) {
-      return sniff(file, options);
+      return ask(file, options);
     }
     List<Sniffed.Detected> columns =
         rows.stream()

@@ -1,0 +1,4 @@
+@NullMarked
+package io.mangonel.files.table;
+
+import org.jspecify.annotations.NullMarked;
