@@ -2,7 +2,7 @@ package io.mangonel.executor;
 
 import com.google.common.collect.MapMaker;
 import com.google.common.hash.HashCode;
-import com.google.common.hash.Hashing;
+import io.mangonel.executor.task.QuickDigest;
 import io.mangonel.planner.stage.PlanCompression;
 import io.mangonel.planner.stage.StagePlan;
 import io.mangonel.planner.stage.StagePlanCodec;
@@ -19,7 +19,7 @@ final class DecodedStages {
     if (bytes.length < PlanCompression.BYTES_MIN) {
       return StagePlanCodec.decodeStage(bytes);
     }
-    HashCode digest = Hashing.sha256().hashBytes(bytes);
+    HashCode digest = QuickDigest.FUNCTION.hashBytes(bytes);
     synchronized (this) {
       return large.computeIfAbsent(digest, _ -> StagePlanCodec.decodeStage(bytes));
     }

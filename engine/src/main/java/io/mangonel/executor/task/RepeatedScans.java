@@ -2,7 +2,6 @@ package io.mangonel.executor.task;
 
 import com.google.common.hash.HashCode;
 import com.google.common.hash.Hasher;
-import com.google.common.hash.Hashing;
 import io.mangonel.core.Bytes;
 import io.mangonel.core.task.OutputFile;
 import io.mangonel.core.task.TaskAttemptId;
@@ -19,6 +18,7 @@ import io.mangonel.planner.stage.StagePlan;
 import io.mangonel.planner.stage.TaskSql;
 import io.mangonel.shuffle.ShuffleDirectory;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -60,7 +60,7 @@ final class RepeatedScans {
         || plan.prelude().containsAll(EngineSettings.MEASURING)) {
       return Optional.empty();
     }
-    Hasher digest = Hashing.sha256().newHasher();
+    Hasher digest = QuickDigest.FUNCTION.newHasher();
     for (StageInput input : plan.inputs()) {
       if (!(input instanceof StageInput.Scan scan)
           || scan.table() != null
@@ -72,7 +72,8 @@ final class RepeatedScans {
       }
     }
     digest.putInt(plan.tasks()).putUnencodedChars(plan.prelude() + " " + plan.output());
-    return Optional.of(digest.putUnencodedChars(TaskSql.select(plan, task, Map.of())).hash());
+    String select = TaskSql.select(plan, task, Map.of());
+    return Optional.of(digest.putString(select, StandardCharsets.UTF_8).hash());
   }
 
   /** Two plans may pin different lengths of one version of a log. */

@@ -75,6 +75,6 @@ public final class FileFormats {
   }
 
   public static boolean isGlob(String pattern) {
-    return pattern.chars().anyMatch(c -> c == '*' || c == '?' || c == '[');
+    return pattern.indexOf('*') >= 0 || pattern.indexOf('?') >= 0 || pattern.indexOf('[') >= 0;
   }
 }

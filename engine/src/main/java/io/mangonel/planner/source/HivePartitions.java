@@ -35,6 +35,7 @@ public final class HivePartitions {
    */
   static Set<String> keys(FileCall call, List<FilePin> files) {
     if (files.size() < 2
+        || !files.getFirst().path().contains("=")
         || !(files.stream().allMatch(file -> ObjectUrl.isUrl(file.path()))
             || ManyFiles.are(call.function(), files))
         || (call.function().equals(FileFormats.PARQUET) && !call.hasOnlySplittableOptions())
