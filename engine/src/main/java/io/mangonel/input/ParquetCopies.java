@@ -43,7 +43,7 @@ public final class ParquetCopies {
   private static final long GAP_BYTES_MAX = 256 << 10;
 
   /** ... and are read over while all gaps add no more than this share to the wanted bytes. */
-  private static final double GAPS_SHARE_MAX = 0.08;
+  private static final double GAPS_SHARE_MAX = 0.03;
 
   private static final long REQUEST_BYTES_MAX = 8 << 20;
   private static final int BUFFER_BYTES = 128 << 10;
@@ -236,8 +236,11 @@ public final class ParquetCopies {
   private static void write(FileChannel file, byte[] bytes, int length, long at)
       throws IOException {
     ByteBuffer buffer = ByteBuffer.wrap(bytes, 0, length);
-    while (buffer.hasRemaining()) {
-      file.write(buffer, at + buffer.position());
+    // Linux lets one thread write to a file at a time, and the others would spin.
+    synchronized (file) {
+      while (buffer.hasRemaining()) {
+        file.write(buffer, at + buffer.position());
+      }
     }
   }
 }
