@@ -82,7 +82,8 @@ public final class ChildProcess implements AutoCloseable {
       builder.environment().putAll(host.environment());
       Process process = builder.start();
       ChildProcess child = new ChildProcess(name, process, errors);
-      Thread.ofVirtual().start(child::readOutput);
+      // A read of a pipe blocks its carrier, and a small machine has few.
+      Thread.ofPlatform().daemon().name("child-output").start(child::readOutput);
       return child;
     } catch (IOException e) {
       throw CommandFailure.failed("cannot start " + name + ": " + e.getMessage());
