@@ -1,6 +1,5 @@
 package io.mangonel.workbench.bench;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -14,7 +13,6 @@ import io.mangonel.planner.postgres.PgType;
 import io.mangonel.planner.text.Parameters;
 import io.mangonel.workbench.chaos.load.ClientCalls;
 import java.io.IOException;
-import java.io.InputStream;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.net.URI;
@@ -182,23 +180,25 @@ final class PostgresBenchCommand implements Callable<Integer> {
   private static void idle(String url, ChildProcess scheduler) throws IOException, SQLException {
     // Queries leave jobs in the history and code in the compilers, with or without their
     // connections.
-    print("at first: %s", memory(scheduler));
+    print("at first: %s", SchedulerMemory.of(scheduler.pid()));
     for (int i = 0; i < CONNECTIONS; i++) {
       try (Connection connection = DriverManager.getConnection(url)) {
         timeMs(connection, "SELECT 1");
       }
     }
-    print("after %d connections, one at a time: %s", CONNECTIONS, memory(scheduler));
+    print(
+        "after %d connections, one at a time: %s",
+        CONNECTIONS, SchedulerMemory.of(scheduler.pid()));
     var connections = new ArrayList<Connection>();
     while (connections.size() < CONNECTIONS) {
       connections.add(DriverManager.getConnection(url));
       timeMs(connections.getLast(), "SELECT 1");
     }
-    print("with %d idle connections: %s", CONNECTIONS, memory(scheduler));
+    print("with %d idle connections: %s", CONNECTIONS, SchedulerMemory.of(scheduler.pid()));
     for (Connection connection : connections) {
       connection.close();
     }
-    print("after they have closed: %s", memory(scheduler));
+    print("after they have closed: %s", SchedulerMemory.of(scheduler.pid()));
   }
 
   private static void rows(Connection postgres, Connection flight, ChildProcess scheduler)
@@ -217,7 +217,7 @@ final class PostgresBenchCommand implements Callable<Integer> {
     for (int quarter = 1; quarter < 4; quarter++) {
       timeMs(postgres, "MOVE " + (ROWS / 4 - 100_000) + " IN slow");
       timeMs(postgres, "FETCH 100000 FROM slow");
-      print("a cursor at row %d: %s", quarter * ROWS / 4, memory(scheduler));
+      print("a cursor at row %d: %s", quarter * ROWS / 4, SchedulerMemory.of(scheduler.pid()));
     }
     postgres.setAutoCommit(true);
   }
@@ -298,24 +298,6 @@ final class PostgresBenchCommand implements Callable<Integer> {
       }
     }
     return (System.nanoTime() - startNs) / 1e6;
-  }
-
-  private static String memory(ChildProcess process) throws IOException {
-    String pid = String.valueOf(process.pid());
-    double heapBytes =
-        lastNumber(System.getProperty("java.home") + "/bin/jcmd", pid, "GC.class_histogram");
-    return String.format(
-        Locale.ROOT,
-        "the scheduler has %.1f MB of live heap, %.0f MB resident",
-        heapBytes / 1e6,
-        lastNumber("ps", "-o", "rss=", "-p", pid) * 1024 / 1e6);
-  }
-
-  private static double lastNumber(String... command) throws IOException {
-    try (InputStream output = new ProcessBuilder(command).start().getInputStream()) {
-      String text = new String(output.readAllBytes(), UTF_8).strip();
-      return Double.parseDouble(text.substring(text.lastIndexOf(' ') + 1));
-    }
   }
 
   @SuppressWarnings("AnnotateFormatMethod")

@@ -174,6 +174,11 @@ public final class ContestCluster implements AutoCloseable {
         .sum();
   }
 
+  /** Returns the process id of the first scheduler. */
+  public synchronized long schedulerPid() {
+    return children.getFirst().pid();
+  }
+
   synchronized long schedulerCpuMs() {
     return cpuMs(children.subList(0, setup.schedulers()));
   }
