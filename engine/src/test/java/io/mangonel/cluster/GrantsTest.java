@@ -290,6 +290,8 @@ final class GrantsTest {
       assertThat(cluster.run(root, sql)).as(sql).startsWith("!").doesNotContain("PLANTED");
       assertThat(Confidential.redacted(sql)).doesNotContain("PLANTED");
     }
+    assertThat(cluster.run(root, "FROM 's3://b/a.parquet?s3_session_token=PLANTED'"))
+        .contains("CREATE SECRET");
     assertThat(cluster.stored() + cluster.as(root).jobs(100)).doesNotContain("PLANTED");
     assertThat(cluster.run(root, "ROLLBACK")).contains("CREATE USER bound PASSWORD [redacted]");
     assertThat(Confidential.holds("SELECT token, password FROM users WHERE secret = 'x'"))

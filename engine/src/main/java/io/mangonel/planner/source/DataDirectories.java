@@ -2,6 +2,7 @@ package io.mangonel.planner.source;
 
 import io.mangonel.input.RemoteNames;
 import io.mangonel.objectstore.ObjectStores;
+import io.mangonel.objectstore.ObjectUrl;
 import io.mangonel.planner.database.RejectedException;
 import io.mangonel.planner.table.TableException;
 import java.io.IOException;
@@ -147,6 +148,11 @@ public final class DataDirectories {
         .replaceFirst(
             refusal -> {
               String path = refusal.group(1).replace('\0', ' ');
+              Optional<String> defect =
+                  ObjectUrl.isUrl(path) ? ObjectUrl.parse(path).defect() : Optional.empty();
+              if (defect.isPresent()) {
+                return Matcher.quoteReplacement("Permission Error: " + defect.get());
+              }
               if (path.contains("://")) {
                 return Matcher.quoteReplacement(
                     "Permission Error: '"
