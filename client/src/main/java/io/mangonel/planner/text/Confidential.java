@@ -16,7 +16,8 @@ public final class Confidential {
   /** A URL with a password, or with a key in its query. */
   private static final Pattern URL_WITH_SECRET =
       Pattern.compile(
-          "(?is)[\\w+.:-]{1,32}://([^/@:]*+:[^/@]*+@|[^?]*+\\?.*?(secret|token|password)[\\w-]{0,32}=[\\w+/-])");
+          "(?is)[\\w+.:-]{1,32}://([^/@:]*+:[^/@]*+@"
+              + "|[^?]*+\\?.*?(secret|token|password)[\\w-]{0,32}=[\\w+/-])");
 
   /** A password in a connection string, as ATTACH takes it for other databases. */
   private static final Pattern CONNECTION_SECRET = Pattern.compile("(?i)\\bpassw(or)?d\\s*+=");
