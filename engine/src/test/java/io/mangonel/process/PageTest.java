@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -201,12 +202,18 @@ class PageTest {
         var statement = connection.createStatement()) {
       statement.execute("SELECT 'of the board'");
     }
+    // The list is a snapshot that all readers share for a moment.
     JsonNode job =
-        ask("api/jobs", null)
-            .path("jobs")
-            .valueStream()
-            .filter(each -> each.path("application").asText().equals("board"))
-            .findFirst()
+        await()
+            .atMost(WAIT)
+            .until(
+                () ->
+                    ask("api/jobs", null)
+                        .path("jobs")
+                        .valueStream()
+                        .filter(each -> each.path("application").asText().equals("board"))
+                        .findFirst(),
+                Optional::isPresent)
             .orElseThrow();
     open("#/jobs/" + job.path("id").asText());
     page().awaitText("main", "anonymous (board)");
