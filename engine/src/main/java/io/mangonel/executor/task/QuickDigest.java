@@ -5,8 +5,8 @@ import com.google.common.hash.Hashing;
 import java.security.SecureRandom;
 
 /**
- * Tells large plans apart within one process. SHA-256 is ten times slower until the optimizing
- * compiler has taken it, and the secret key keeps users from making two plans collide.
+ * Tells large plans apart within one process. SHA-256 is slow until the optimizing compiler has
+ * taken it, and the secret key keeps users from making two plans collide.
  */
 public final class QuickDigest {
   public static final HashFunction FUNCTION = keyed(new SecureRandom());

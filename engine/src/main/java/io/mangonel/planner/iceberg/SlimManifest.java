@@ -71,7 +71,7 @@ final class SlimManifest {
     byte[] slim = cache.manifests.get(key).orElse(null);
     if (slim == null) {
       try {
-        slim = new SlimManifest(among(columns), BYTES_MAX).copy(manifest);
+        slim = of(manifest, columns);
       } catch (IOException damaged) {
         return manifest; // iceberg-core then says what is wrong with it.
       }
@@ -80,12 +80,14 @@ final class SlimManifest {
     return slim.length == 0 ? manifest : slim;
   }
 
-  /** Returns the same entries in the same order. The columns are field ids. */
+  /**
+   * Returns the same entries in the same order, or {@link #TOO_LARGE}. The columns are field ids.
+   */
   static byte[] of(byte[] manifest, Set<Integer> columns) throws IOException {
-    return new SlimManifest(among(columns), Integer.MAX_VALUE).copy(manifest);
+    return new SlimManifest(among(columns), BYTES_MAX).copy(manifest);
   }
 
-  /** As {@link #of}, but keeps the statistics of all other columns. */
+  /** Returns a copy of any size with the statistics of all other columns. */
   static byte[] without(byte[] manifest, Set<Integer> columns) throws IOException {
     return columns.isEmpty()
         ? manifest
