@@ -49,7 +49,7 @@ public final class PlannerLimits {
 
   public static final int CACHED_PLAN_CHARACTERS_MAX = 256 * 1024;
 
-  /** Parquet footers kept. */
+  /** Footers kept of tables that have several Parquet files. */
   public static final int FOOTERS_MAX = 50_000;
 
   /** Statements planned at once. */

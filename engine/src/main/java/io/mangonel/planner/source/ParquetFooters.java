@@ -94,14 +94,14 @@ public final class ParquetFooters {
   /** DuckDB reads 2,048 values at once, however few are asked for. */
   private static final int HEAVY_VALUE_BYTES = 4_096;
 
-  private final LruCache<Stamp, Footer> footers =
-      new LruCache<>(
-          PlannerLimits.FOOTERS_MAX,
-          BOUNDS_MAX,
-          footer ->
-              (long) footer.ranges().size()
-                  + footer.fewValues().size()
-                  + (footer.keys().size() + 1L) * footer.rowGroups().size());
+  /** A glob finds the footers of its old files here when it has a new one. */
+  private final LruCache<Stamp, Footer> ofGlobs = cache(PlannerLimits.FOOTERS_MAX);
+
+  /**
+   * A single file's footer is needed only while its table lasts. Kept apart, a long series of such
+   * files neither grows the heap nor displaces a glob.
+   */
+  private final LruCache<Stamp, Footer> ofSingleFiles = cache(PlannerLimits.SHADOW_TABLES_MAX);
 
   private final Predicate<Path> allowed;
 
@@ -113,8 +113,19 @@ public final class ParquetFooters {
     this.allowed = allowed;
   }
 
+  private static LruCache<Stamp, Footer> cache(int footersMax) {
+    return new LruCache<>(
+        footersMax,
+        BOUNDS_MAX * footersMax / PlannerLimits.FOOTERS_MAX,
+        footer ->
+            (long) footer.ranges().size()
+                + footer.fewValues().size()
+                + (footer.keys().size() + 1L) * footer.rowGroups().size());
+  }
+
   /** One footer per file, in order. A broken file is an error that names it. */
   List<Footer> read(PlanningConnection connection, List<Stamp> files) throws SQLException {
+    LruCache<Stamp, Footer> footers = files.size() == 1 ? ofSingleFiles : ofGlobs;
     List<Footer> found = new ArrayList<>();
     for (Stamp file : files) {
       Footer footer = footers.get(file).orElse(null);

@@ -3,6 +3,7 @@ package io.mangonel.planner.source;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mangonel.planner.cost.TableSource.KeyBounds;
+import io.mangonel.planner.database.PlannerLimits;
 import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.parquet.ParquetLayout;
@@ -13,6 +14,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -81,6 +83,28 @@ class ParquetFootersTest {
       var footer = new ParquetFooters(_ -> false).read(duckDb, List.of(file)).getFirst();
       assertThat(footer.rowGroups()).containsExactly(5L);
       assertThat(footer.keys()).isEmpty();
+    }
+  }
+
+  @Test
+  void aSeriesOfSingleFilesKeepsOnlyItsLastFootersAndLeavesThoseOfAGlob() throws Exception {
+    try (var duckDb = new PlanningConnection(DriverManager.getConnection("jdbc:duckdb:"))) {
+      var _ = footer(duckDb, "1");
+      String path = directory.resolve("one.parquet").toString();
+      var opened = new AtomicInteger();
+      var footers = new ParquetFooters(_ -> opened.incrementAndGet() > 0);
+      var glob = List.of(new FileListing.Stamp(path, 1, -1), new FileListing.Stamp(path, 1, -2));
+      footers.read(duckDb, glob);
+      int last = PlannerLimits.SHADOW_TABLES_MAX;
+      for (int version = 0; version <= last; version++) {
+        footers.read(duckDb, List.of(new FileListing.Stamp(path, 1, version)));
+      }
+      opened.set(0);
+      footers.read(duckDb, glob);
+      footers.read(duckDb, List.of(new FileListing.Stamp(path, 1, last)));
+      assertThat(opened).hasValue(0);
+      footers.read(duckDb, List.of(new FileListing.Stamp(path, 1, 0)));
+      assertThat(opened).hasValue(1);
     }
   }
 }
