@@ -1,10 +1,8 @@
 package io.mangonel.planner.stage;
 
-import io.mangonel.core.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
@@ -31,20 +29,6 @@ public final class PlanCompression extends OutputStream {
 
   PlanCompression(int plainBytesMax) {
     this.plainBytesMax = plainBytesMax;
-  }
-
-  /** Compresses an encoded plan, unless it is compressed already. */
-  public static Bytes compressed(Bytes body) {
-    byte[] plan = body.toByteArray();
-    if (isCompressed(plan)) {
-      return body;
-    }
-    try (var out = new PlanCompression(0)) {
-      out.write(plan);
-      return Bytes.of(out.finish());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 
   public static boolean isCompressed(byte[] plan) {

@@ -103,6 +103,10 @@ public record QueryPlan(
         .flatMap(input -> input.pins().stream());
   }
 
+  QueryPlan withoutStages() {
+    return new QueryPlan(List.of(), columns, fallback, analyze, small, notices);
+  }
+
   QueryPlan withStages(UnaryOperator<StagePlan> change) {
     return new QueryPlan(
         stages.stream().map(change).toList(), columns, fallback, analyze, small, notices);

@@ -10,17 +10,20 @@ import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.StdConverter;
+import io.mangonel.core.Bytes;
 import io.mangonel.files.Conversion;
 import io.mangonel.input.FilePin;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiFunction;
+import java.util.stream.IntStream;
 import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 
@@ -57,6 +60,8 @@ public final class StagePlanCodec {
   private static final byte[] HEAD_OF_PARTS = head(FORMAT_OF_PARTS);
   private static final byte[] HEAD_OF_COPIES = head(FORMAT);
 
+  private static final byte[] STAGES = "{\"stages\":[".getBytes(StandardCharsets.UTF_8);
+
   private static final ObjectMapper MAPPER =
       JsonMapper.builder()
           .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
@@ -83,17 +88,66 @@ public final class StagePlanCodec {
     return stages.stream().anyMatch(stage -> readsCopies(stage) || uploads(stage));
   }
 
+  /**
+   * @param whole the plan, as it is stored
+   * @param stages each stage, as executors get it
+   */
+  public record Encoded(Bytes whole, List<Bytes> stages) {}
+
   public static byte[] encode(QueryPlan plan) {
-    return write(
-        plan.withStages(StageLogs::without),
-        plan.stages(),
-        plan.notices(),
-        plan.parts() > 1 ? HEAD_OF_PARTS : HEAD,
-        Integer.MAX_VALUE);
+    return encodeAll(plan, Integer.MAX_VALUE).whole.toByteArray();
   }
 
   public static byte[] encode(StagePlan plan) {
-    return write(StageLogs.without(plan), List.of(plan), List.of(), HEAD, STAGE_BYTES_MAX);
+    return encode(plan, json(StageLogs.without(plan)));
+  }
+
+  private static byte[] encode(StagePlan plan, byte[] json) {
+    return write(out -> out.write(json), List.of(plan), List.of(), HEAD, STAGE_BYTES_MAX);
+  }
+
+  /**
+   * Encodes a plan and its stages, which share the JSON of each stage.
+   *
+   * @param plainBytesMax a larger plan is compressed, even if older versions could run it
+   */
+  public static Encoded encodeAll(QueryPlan plan, int plainBytesMax) {
+    List<byte[]> stages =
+        plan.stages().stream().map(stage -> json(StageLogs.without(stage))).toList();
+    byte[] frame = json(plan.withoutStages());
+    if (!beginsWith(frame, STAGES)) {
+      throw new IllegalStateException("a plan does not begin with its stages");
+    }
+    Json spliced =
+        out -> {
+          out.write(STAGES);
+          for (int i = 0; i < stages.size(); i++) {
+            if (i > 0) {
+              out.write(',');
+            }
+            out.write(stages.get(i));
+          }
+          out.write(frame, STAGES.length, frame.length - STAGES.length);
+        };
+    byte[] head = plan.parts() > 1 ? HEAD_OF_PARTS : HEAD;
+    return new Encoded(
+        Bytes.of(write(spliced, plan.stages(), plan.notices(), head, plainBytesMax)),
+        IntStream.range(0, stages.size())
+            .mapToObj(i -> Bytes.of(encode(plan.stages().get(i), stages.get(i))))
+            .toList());
+  }
+
+  private static byte[] json(Object value) {
+    try {
+      return MAPPER.writeValueAsBytes(value);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @FunctionalInterface
+  private interface Json {
+    void writeTo(OutputStream out) throws IOException;
   }
 
   /**
@@ -128,11 +182,11 @@ public final class StagePlanCodec {
    *     versions read it
    */
   private static byte[] write(
-      Object plan, List<StagePlan> stages, List<String> notices, byte[] head, int plainBytesMax) {
+      Json plan, List<StagePlan> stages, List<String> notices, byte[] head, int plainBytesMax) {
     boolean newest = needsNewestFormat(stages);
     try (var out = new PlanCompression(newest ? PlanCompression.BYTES_MIN : plainBytesMax)) {
       out.begin(newest ? HEAD_OF_COPIES : head);
-      MAPPER.writeValue(out, plan);
+      plan.writeTo(out);
       List<SourceMap> sources = stages.stream().map(StagePlan::source).toList();
       Extras extras = Extras.of(stages, notices);
       if (!extras.equals(Extras.NONE) || !sources.stream().allMatch(SourceMap.NONE::equals)) {

@@ -8,7 +8,6 @@ import io.mangonel.core.graph.StageSpec;
 import io.mangonel.core.record.JobPlan;
 import io.mangonel.input.FilePin;
 import io.mangonel.planner.source.ManyFiles;
-import io.mangonel.planner.stage.PlanCompression;
 import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.stage.StageOutput;
@@ -32,7 +31,15 @@ public record PlannedQuery(QueryPlan plan, Bytes body, List<Bytes> stageBytes, i
   }
 
   public static PlannedQuery of(QueryPlan plan) {
-    return of(plan, Bytes.of(StagePlanCodec.encode(plan)));
+    return of(plan, Integer.MAX_VALUE);
+  }
+
+  /**
+   * @param plainBytesMax a larger plan is stored compressed
+   */
+  static PlannedQuery of(QueryPlan plan, int plainBytesMax) {
+    var encoded = StagePlanCodec.encodeAll(plan, plainBytesMax);
+    return new PlannedQuery(plan, encoded.whole(), encoded.stages(), 0);
   }
 
   private static PlannedQuery of(QueryPlan plan, Bytes body) {
@@ -64,10 +71,6 @@ public record PlannedQuery(QueryPlan plan, Bytes body, List<Bytes> stageBytes, i
                         plan.pins().count(),
                         Math.ceilDiv(stage.length(), 1 << 20),
                         StagePlanCodec.STAGE_BYTES_MAX >> 20));
-  }
-
-  PlannedQuery compressed() {
-    return new PlannedQuery(plan, PlanCompression.compressed(body), stageBytes, number);
   }
 
   PlannedQuery withNumber(int other) {

@@ -170,10 +170,8 @@ public final class Planning implements AutoCloseable {
 
   /** Encodes a plan in the smallest form that all schedulers can read. */
   public PlannedQuery encoded(QueryPlan plan) {
-    PlannedQuery planned = PlannedQuery.of(plan);
-    return planned.body().length() >= PlanCompression.BYTES_MIN && parted.getAsBoolean()
-        ? planned.compressed()
-        : planned;
+    return PlannedQuery.of(
+        plan, parted.getAsBoolean() ? PlanCompression.BYTES_MIN : Integer.MAX_VALUE);
   }
 
   private Outcome measured(Statement statement, ClusterSize size) {
