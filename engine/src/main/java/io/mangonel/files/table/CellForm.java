@@ -2,6 +2,7 @@ package io.mangonel.files.table;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import java.nio.charset.StandardCharsets;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,59 @@ public sealed interface CellForm {
       char mark, String unit, boolean whole, boolean grouped, boolean accounting, boolean gaps)
       implements CellForm {
     private @Nullable String value(String text) {
+      String usual = usual(text);
+      return usual == null ? parsed(text) : usual;
+    }
+
+    /** Converts most cells in one pass, such as -$1,234.5, and returns null for the others. */
+    @Nullable String usual(String text) {
+      int length = text.length();
+      if (length > WrittenNumber.WHOLE_DIGITS_MAX || unit.equals("%")) {
+        return null;
+      }
+      byte[] value = new byte[length];
+      int size = 0;
+      int at = 0;
+      if (text.charAt(0) == '-') {
+        value[size++] = '-';
+        at++;
+      }
+      if (!unit.isEmpty() && text.startsWith(unit, at)) {
+        at += unit.length();
+      }
+      boolean zero = at < length && text.charAt(at) == '0';
+      int digits = 0;
+      boolean groups = false;
+      boolean fraction = false;
+      for (; at < length; at++) {
+        char c = text.charAt(at);
+        if (c >= '0' && c <= '9') {
+          value[size++] = (byte) c;
+          digits++;
+          if (zero && !fraction && (groups || digits > 1)) {
+            return null;
+          }
+          continue;
+        }
+        if (fraction || digits == 0 || (groups && digits != 3)) {
+          return null;
+        }
+        if (c == mark && !whole) {
+          value[size++] = '.';
+          fraction = true;
+        } else if (c == (mark == '.' ? ',' : '.') && grouped && digits <= 3) {
+          groups = true;
+        } else {
+          return null;
+        }
+        digits = 0;
+      }
+      return digits == 0 || (groups && !fraction && digits != 3)
+          ? null
+          : new String(value, 0, size, StandardCharsets.ISO_8859_1);
+    }
+
+    @Nullable String parsed(String text) {
       WrittenNumber number = WrittenNumber.of(text);
       if (number == null) {
         return !whole && text.matches("(?i)nan|-?inf(inity)?") ? text : null;

@@ -24,7 +24,7 @@ public record WrittenNumber(Sign sign, String unit, String digits) {
   private static final int CHARACTERS_MAX = 64;
 
   /** A BIGINT holds every number of this many digits. */
-  private static final int WHOLE_DIGITS_MAX = 18;
+  static final int WHOLE_DIGITS_MAX = 18;
 
   private static final Pattern EXPONENT = Pattern.compile("[eE][-+]?\\d{1,3}");
   private static final Pattern DECORATED =
