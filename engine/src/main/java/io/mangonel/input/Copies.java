@@ -22,6 +22,8 @@ public final class Copies implements AutoCloseable {
   public enum Extent {
     /** The copy is empty, and lends DuckDB only its name. */
     NAME,
+    /** The first rows of a CSV file, which show its dialect but not its types. */
+    CSV_START,
     CSV_HEAD,
     JSON_HEAD,
     WHOLE
@@ -131,8 +133,7 @@ public final class Copies implements AutoCloseable {
     }
     try (InputStream text = Compressed.reading(entry.path, in);
         OutputStream out = Compressed.writing(entry.path, file)) {
-      OutputStream target =
-          extent == Extent.WHOLE ? out : new TextHead(out, extent == Extent.JSON_HEAD);
+      OutputStream target = extent == Extent.WHOLE ? out : new TextHead(out, extent);
       try {
         if (entry.pin instanceof FilePin.Converted converted) {
           converted.conversion().copy(text, target);

@@ -4,18 +4,21 @@ import java.io.IOException;
 import java.io.OutputStream;
 
 /**
- * Passes on the first records of a CSV or JSON text. They are more than DuckDB looks at to find
+ * Passes on the first records of a CSV or JSON text. A head has more than DuckDB looks at to find
  * columns and types, so it finds the same in the head as in the whole.
  */
 final class TextHead extends OutputStream {
   /** DuckDB's default {@code sample_size} is 20,480, and it reads 2,048 rows at a time. */
-  private static final int RECORDS = 32_768;
+  private static final int RECORDS = 24_576;
+
+  private static final int START_RECORDS = 256;
 
   /** Tells the writer that the head is complete. */
   static final class CompleteException extends IOException {}
 
   private final OutputStream out;
   private final boolean json;
+  private final int recordsMax;
   private int records;
   private boolean quoted;
   private boolean escaped;
@@ -23,9 +26,10 @@ final class TextHead extends OutputStream {
   private boolean array;
   private int depth;
 
-  TextHead(OutputStream out, boolean json) {
+  TextHead(OutputStream out, Copies.Extent extent) {
     this.out = out;
-    this.json = json;
+    this.json = extent == Copies.Extent.JSON_HEAD;
+    this.recordsMax = extent == Copies.Extent.CSV_START ? START_RECORDS : RECORDS;
   }
 
   @Override
@@ -35,12 +39,12 @@ final class TextHead extends OutputStream {
 
   @Override
   public void write(byte[] bytes, int offset, int length) throws IOException {
-    if (records == RECORDS) {
+    if (records == recordsMax) {
       throw new CompleteException();
     }
     for (int i = 0; i < length; i++) {
       byte next = bytes[offset + i];
-      if ((json ? endsValue(next) : endsRow(next)) && ++records == RECORDS) {
+      if ((json ? endsValue(next) : endsRow(next)) && ++records == recordsMax) {
         out.write(bytes, offset, i + 1);
         if (array) {
           out.write(']');

@@ -56,7 +56,7 @@ class CopiesTest {
       assertThat(Rows.ofPlainDuckDb("DESCRIBE '" + head + "'"))
           .isEqualTo(Rows.ofPlainDuckDb("DESCRIBE '" + pin.path() + "'"));
       assertThat(Rows.ofPlainDuckDb("SELECT count(*) FROM '" + head + "'").values())
-          .hasToString(csv ? "[[32767]]" : "[[32768]]");
+          .hasToString(csv ? "[[24575]]" : "[[24576]]");
     }
   }
 

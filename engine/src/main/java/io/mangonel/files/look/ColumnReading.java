@@ -323,6 +323,11 @@ final class ColumnReading {
         && detected.filter(Detected::isText).isPresent();
   }
 
+  /** Returns whether the cells are rewritten whatever DuckDB detects. */
+  boolean changes() {
+    return changes;
+  }
+
   boolean hasCells() {
     return !tally.isEmpty();
   }

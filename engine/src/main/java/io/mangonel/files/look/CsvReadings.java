@@ -20,6 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses how the CSV files or workbooks of a call are read. It takes the first of three ways that
@@ -30,7 +31,11 @@ public final class CsvReadings {
   /** Asks DuckDB what it detects in a file. The answer is empty if DuckDB refuses the file. */
   @FunctionalInterface
   public interface Sniffer {
-    Optional<Sniffed> sniff(String path, Optional<Conversion> conversion, String options)
+    /**
+     * @param briefly whether DuckDB sees only the first rows
+     */
+    Optional<Sniffed> sniff(
+        String path, Optional<Conversion> conversion, String options, boolean briefly)
         throws IOException;
   }
 
@@ -39,6 +44,9 @@ public final class CsvReadings {
 
   /** A second look covers the 20,480 rows from which DuckDB takes types, and a margin. */
   private static final long SECOND_LOOK_ROWS = 24_000;
+
+  /** A wide table has fewer rows looked at, so that its look stays within 50 ms. */
+  private static final long SECOND_LOOK_CELLS = 200_000;
 
   private static final int SECOND_LOOK_BYTES_MIN = 1 << 20;
   private static final int SECOND_LOOK_BYTES_MAX = 4 << 20;
@@ -92,9 +100,9 @@ public final class CsvReadings {
     }
     var second = new CsvReadings(given, sniffer);
     long lineBytes = first.looks.values().stream().mapToLong(FileLook::lineBytes).sum();
-    second.look(
-        files,
-        Math.clamp(SECOND_LOOK_ROWS * lineBytes, SECOND_LOOK_BYTES_MIN, SECOND_LOOK_BYTES_MAX));
+    int width = first.tables.stream().mapToInt(TableLook::width).max().orElse(1);
+    long rows = Math.min(SECOND_LOOK_ROWS, SECOND_LOOK_CELLS / width);
+    second.look(files, Math.clamp(rows * lineBytes, SECOND_LOOK_BYTES_MIN, SECOND_LOOK_BYTES_MAX));
     return second.choose(files);
   }
 
@@ -185,17 +193,46 @@ public final class CsvReadings {
       return reading.get();
     }
     TableLook first = tables.getFirst();
-    Sniffed own =
-        given.sheet() == null && first.top().start() == 0 ? sniff(first, "").orElse(null) : null;
-    if (own == null
-        || !own.finds(first)
-        || own.header() == first.top().hasHeader()
-        || given.header() != null) {
+    Sniffed own = given.sheet() == null && first.top().start() == 0 ? ownReading() : null;
+    if (own == null || !disputesHeader(first, own)) {
       return rewritten();
     }
     var judged = new CsvReadings(given.withHeader(own.header()), sniffer);
     judged.look(files, lookedBytes);
     return judged.choose(files);
+  }
+
+  private boolean disputesHeader(TableLook table, Sniffed own) {
+    return table.top().start() == 0
+        && given.header() == null
+        && own.finds(table)
+        && own.header() != table.top().hasHeader();
+  }
+
+  /**
+   * Returns what DuckDB makes of the first table, or null if it refuses it. Its types take the most
+   * time, and do not matter to a table that is rewritten unless DuckDB splits it in another way.
+   */
+  private @Nullable Sniffed ownReading() throws IOException {
+    TableLook first = tables.getFirst();
+    if (!lookOf(first).whole()
+        && first.hashRow() == null
+        && !first.has(TableRewrite.Habit.COMMENTS)
+        && (areIrregular() || allColumns().anyMatch(ColumnReading::changes))) {
+      Optional<Sniffed> brief =
+          sniffer
+              .sniff(first.file(), lookOf(first).decoding(), "", true)
+              .filter(own -> !isDuckDbsDialect(first, own) && !disputesHeader(first, own));
+      if (brief.isPresent()) {
+        return brief.get();
+      }
+    }
+    return sniff(first, "").orElse(null);
+  }
+
+  private boolean areIrregular() {
+    return tables.stream()
+        .anyMatch(table -> table.isIrregular() || !isLike(tables.getFirst(), table));
   }
 
   /**
@@ -215,17 +252,17 @@ public final class CsvReadings {
                   .flatMap(look -> blocked(look.getKey()))));
     }
     TableLook first = tables.getFirst();
-    Sniffed own = lookOf(first).conversion().sheet() == null ? sniff(first, "").orElse(null) : null;
     for (TableLook table : tables) {
       List<String> misfit = table.misfit();
       if (misfit != null) {
         return Optional.of(reading("", decodings(), uneven(table, misfit)));
       }
     }
+    Sniffed own = lookOf(first).conversion().sheet() == null ? ownReading() : null;
     if (own != null && isDuckDbsDialect(first, own)) {
       return Optional.of(reading("", decodings(), disputed(first, own)));
     }
-    if (tables.stream().anyMatch(table -> table.isIrregular() || !isLike(first, table))) {
+    if (areIrregular() || allColumns().anyMatch(ColumnReading::changes)) {
       return Optional.empty();
     }
     String options = "";
@@ -358,7 +395,8 @@ public final class CsvReadings {
                         ? sniffer.sniff(
                             first.file(),
                             Optional.ofNullable(conversions.get(first.file())),
-                            TableRewrite.OPTIONS)
+                            TableRewrite.OPTIONS,
+                            false)
                         : Optional.empty())
                 .toList());
     tables.stream()
@@ -445,7 +483,7 @@ public final class CsvReadings {
   }
 
   private Optional<Sniffed> sniff(TableLook table, String options) throws IOException {
-    return sniffer.sniff(table.file(), lookOf(table).decoding(), options);
+    return sniffer.sniff(table.file(), lookOf(table).decoding(), options, false);
   }
 
   private static Remark doubt(String file, String text) {

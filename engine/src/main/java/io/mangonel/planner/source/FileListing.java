@@ -24,8 +24,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Which files a path or glob means, and their size and age now. Globs are DuckDB's; the answer for
- * a glob is remembered as long as its directories do not change.
+ * Which files a path or glob means, and their size and age now. Globs are DuckDB's, apart from a
+ * {@link FlatGlob}; the answer for a glob is remembered as long as its directories do not change.
  */
 public final class FileListing {
   /** A file as it is now; {@code modifiedMs} in milliseconds since 1970. */
@@ -38,6 +38,12 @@ public final class FileListing {
           PlannerLimits.CACHE_ENTRIES_MAX,
           4L * PlannerLimits.TABLE_FILES_MAX,
           listing -> (long) listing.paths.size() + listing.directories.versions().size());
+
+  private final DataDirectories dataDirectories;
+
+  FileListing(DataDirectories dataDirectories) {
+    this.dataDirectories = dataDirectories;
+  }
 
   /**
    * The files of all patterns in order; a file that two patterns mean is there twice, as in DuckDB.
@@ -53,9 +59,7 @@ public final class FileListing {
       if (ObjectUrl.isUrl(pattern)) {
         stamps.addAll(objects(stores, pattern));
       } else {
-        for (String path : paths(connection, pattern)) {
-          stamp(path).ifPresent(stamps::add);
-        }
+        stamps.addAll(files(connection, pattern));
       }
       if (stamps.size() == before) {
         throw new RejectedException(
@@ -113,22 +117,34 @@ public final class FileListing {
     return path.startsWith("/") && !FileFormats.isGlob(path) && Files.isDirectory(Path.of(path));
   }
 
-  private List<String> paths(PlanningConnection connection, String pattern)
+  private List<FilePin> files(PlanningConnection connection, String pattern)
       throws RejectedException, SQLException {
     if (!FileFormats.isGlob(pattern) || Files.exists(Path.of(pattern))) {
-      return List.of(pattern);
+      return stamps(List.of(pattern));
     }
     Optional<GlobDirectories> directories = GlobDirectories.of(pattern);
     Optional<Listing> known = listings.get(pattern);
     if (known.isPresent() && known.map(Listing::directories).equals(directories)) {
-      return known.get().paths;
+      return stamps(known.get().paths);
     }
+    Optional<List<FilePin>> flat =
+        FlatGlob.list(pattern, dataDirectories::isReallyInside, PlannerLimits.TABLE_FILES_MAX);
     List<String> paths =
-        connection.rows("SELECT file FROM glob(" + Sql.literal(pattern) + ")").stream()
-            .map(row -> String.valueOf(row.getFirst()))
-            .toList();
+        flat.isPresent()
+            ? flat.get().stream().map(FilePin::path).toList()
+            : connection.rows("SELECT file FROM glob(" + Sql.literal(pattern) + ")").stream()
+                .map(row -> String.valueOf(row.getFirst()))
+                .toList();
     directories.ifPresent(watched -> listings.put(pattern, new Listing(watched, paths)));
-    return paths;
+    return flat.isPresent() ? flat.get() : stamps(paths);
+  }
+
+  private static List<FilePin> stamps(List<String> paths) throws RejectedException {
+    List<FilePin> stamps = new ArrayList<>();
+    for (String path : paths) {
+      stamp(path).ifPresent(stamps::add);
+    }
+    return stamps;
   }
 
   private static Optional<FilePin> stamp(String path) throws RejectedException {

@@ -59,6 +59,9 @@ public final class HivePartitions {
    * partition. A key that occurs twice has an empty value.
    */
   static Map<String, String> values(String path) {
+    if (path.indexOf('=') < 0) {
+      return Map.of();
+    }
     Map<String, String> values = new TreeMap<>();
     for (String segment : path.substring(0, path.lastIndexOf('/')).split("/", -1)) {
       int equals = segment.indexOf('=');

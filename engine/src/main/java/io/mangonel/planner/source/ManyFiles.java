@@ -29,13 +29,16 @@ public final class ManyFiles {
     if (files.size() < FILES_MIN || !function.equals(FileFormats.PARQUET)) {
       return false;
     }
-    double bytesMax = Math.max((double) LARGE_BYTES, bytes(files) * LARGE_SHARE);
-    return files.stream()
-        .allMatch(
-            file ->
-                file instanceof FilePin.Fixed
-                    && (double) file.bytes() <= bytesMax
-                    && !FileFormats.isGlob(file.path()));
+    double all = 0;
+    long largest = 0;
+    for (FilePin file : files) {
+      if (!(file instanceof FilePin.Fixed fixed) || FileFormats.isGlob(fixed.path())) {
+        return false;
+      }
+      all += (double) fixed.bytes();
+      largest = Math.max(largest, fixed.bytes());
+    }
+    return largest <= LARGE_BYTES || (double) largest <= all * LARGE_SHARE;
   }
 
   public static boolean areReadBy(StagePlan stage) {

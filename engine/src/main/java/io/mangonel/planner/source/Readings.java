@@ -24,10 +24,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Decides how the files of a call are read. */
-final class Readings {
+public final class Readings {
   private static final String ENCODING = "encoding";
   private static final String SHEET = "sheet";
   private static final Set<String> OF_NUMBERS = Set.of("decimal_separator", "thousands");
@@ -38,13 +41,16 @@ final class Readings {
   private static final Set<String> NEUTRAL =
       Set.of("filename", "file_row_number", "union_by_name", "hive_partitioning");
 
+  private static final Pattern PLAIN_NAME =
+      Pattern.compile("[\\p{L}\\w]([\\p{L}\\w -]*[\\p{L}\\w])?");
+
   private static final Set<String> DUCKDB_ENCODINGS = Set.of("utf-8", "utf-16", "latin-1");
 
   /**
    * @param call the function and options with which DuckDB reads the files
    * @param files the files that it reads, each with its conversion if it needs one
    */
-  record Decision(FileCall call, List<FilePin> files, List<Remark> remarks) {}
+  public record Decision(FileCall call, List<FilePin> files, List<Remark> remarks) {}
 
   private final PlanningConnection connection;
   private final Copies copies;
@@ -52,15 +58,15 @@ final class Readings {
   /** A second look asks what the first has asked, and DuckDB's answer takes longer than a look. */
   private final Map<Question, Optional<Sniffed>> sniffed = new HashMap<>();
 
-  private record Question(FilePin file, String options) {}
+  private record Question(FilePin file, String options, boolean briefly) {}
 
-  Readings(PlanningConnection connection, Copies copies) {
+  public Readings(PlanningConnection connection, Copies copies) {
     this.connection = connection;
     this.copies = copies;
   }
 
   /** This is called once for each version of a call's files. */
-  Decision decide(FileCall call, List<FilePin> files) throws IOException, RejectedException {
+  public Decision decide(FileCall call, List<FilePin> files) throws IOException, RejectedException {
     boolean workbook = call.function().equals(FileFormats.XLSX);
     var unchanged = new Decision(call, files, List.of());
     if (call.function().equals(FileFormats.PARQUET) || !(call.looked() || workbook)) {
@@ -139,11 +145,14 @@ final class Readings {
         CsvReadings.of(
             bytes(files),
             given,
-            (path, conversion, more) -> {
+            (path, conversion, more, briefly) -> {
               FilePin pin =
                   files.stream().filter(file -> file.path().equals(path)).findFirst().orElseThrow();
               return sniff(
-                  converted(pin, conversion.orElse(null)), options.without(NEUTRAL).sql() + more);
+                  new Question(
+                      converted(pin, conversion.orElse(null)),
+                      options.without(NEUTRAL).sql() + more,
+                      briefly));
             });
     return decision(call, files, options, reading);
   }
@@ -178,18 +187,59 @@ final class Readings {
         .toList();
   }
 
+  /**
+   * Returns a subquery with the columns of a call, if the look has had DuckDB detect them already.
+   * Partitions add columns, and {@code read_csv} renames some.
+   */
+  Optional<String> detectedColumns(Decision decision) {
+    FilePin file = decision.files.getFirst();
+    if (decision.files.size() > 1
+        || !decision.call.options().isEmpty()
+        || file.path().contains("=")) {
+      return Optional.empty();
+    }
+    Set<String> names = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+    return sniffed
+        .getOrDefault(new Question(file, "", false), Optional.empty())
+        .map(Sniffed::columns)
+        .filter(
+            columns ->
+                columns.stream()
+                    .allMatch(
+                        column ->
+                            PLAIN_NAME.matcher(column.name()).matches()
+                                && names.add(column.name())))
+        .map(
+            columns ->
+                columns.stream()
+                    .map(
+                        column ->
+                            "CAST(NULL AS "
+                                + column.type()
+                                + ") AS "
+                                + Sql.identifier(column.name()))
+                    .collect(Collectors.joining(", ", "(SELECT ", ")")));
+  }
+
   /** Returns what DuckDB detects in a CSV file, or empty if it refuses the file. */
   Optional<Sniffed> sniff(FilePin file, String options) throws IOException {
-    var question = new Question(file, options);
+    return sniff(new Question(file, options, false));
+  }
+
+  private Optional<Sniffed> sniff(Question question) throws IOException {
     Optional<Sniffed> answer =
-        sniffed.containsKey(question) ? sniffed.get(question) : ask(file, options);
+        sniffed.containsKey(question) ? sniffed.get(question) : ask(question);
     sniffed.put(question, answer);
     return Objects.requireNonNull(answer);
   }
 
-  private Optional<Sniffed> ask(FilePin file, String options) throws IOException {
-    boolean inPlace = !file.needsCopy() && !LocalPins.hasGrown(file);
-    String path = inPlace ? file.path() : copies.of(file, Copies.Extent.CSV_HEAD);
+  private Optional<Sniffed> ask(Question question) throws IOException {
+    FilePin file = question.file;
+    boolean inPlace = !question.briefly && !file.needsCopy() && !LocalPins.hasGrown(file);
+    String path =
+        inPlace
+            ? file.path()
+            : copies.of(file, question.briefly ? Copies.Extent.CSV_START : Copies.Extent.CSV_HEAD);
     List<List<@Nullable String>> rows;
     try {
       rows =
@@ -199,12 +249,12 @@ final class Readings {
                 "Delimiter", "Quote", "Comment", "SkipRows", "HasHeader"
               FROM sniff_csv(%s%s)\
               """
-                  .formatted(Sql.literal(FilePlaces.withoutWildcards(path)), options));
+                  .formatted(Sql.literal(FilePlaces.withoutWildcards(path)), question.options));
     } catch (SQLException e) {
       rows = List.of();
     }
     if (inPlace && LocalPins.hasGrown(file)) {
-      return ask(file, options);
+      return ask(question);
     }
     List<Sniffed.Detected> columns =
         rows.stream()

@@ -110,7 +110,7 @@ public final class ShadowTables {
 
   private final CopyCache cache;
   private final DataDirectories directories;
-  private final FileListing listing = new FileListing();
+  private final FileListing listing;
   final ParquetFooters footers;
   private final ParquetSchemas schemas = new ParquetSchemas();
   private final LruCache<FileCall, Shadow> shadows =
@@ -126,6 +126,7 @@ public final class ShadowTables {
   public ShadowTables(PlanningDatabase database, CopyCache cache, DataDirectories directories) {
     this.directories = directories;
     this.cache = cache;
+    this.listing = new FileListing(directories);
     this.footers =
         new ParquetFooters(
             path -> path.startsWith(cache.root()) || directories.isReallyInside(path));
@@ -151,7 +152,8 @@ public final class ShadowTables {
         return keep(InspectedObjects.shadow(this, builder, call, listed, copies), retired);
       }
       List<FilePin> pins = pins(call, listed);
-      var decision = new Readings(builder, copies).decide(call, pins);
+      var readings = new Readings(builder, copies);
+      var decision = readings.decide(call, pins);
       List<FilePin> files = decision.files();
       var reading =
           new Reading(
@@ -166,7 +168,15 @@ public final class ShadowTables {
       while (true) {
         var readable = ReadableFiles.of(reading.call, files, reading.asWritten, copies);
         try {
-          Shadow shadow = describe(builder, call, listed, reading, files, readable);
+          Shadow shadow =
+              describe(
+                  builder,
+                  call,
+                  listed,
+                  reading,
+                  files,
+                  readable,
+                  readings.detectedColumns(decision).orElseGet(readable.call()::sql));
           if (!readable.grewInPlace(files)) {
             return keep(shadow, retired);
           }
@@ -304,14 +314,19 @@ public final class ShadowTables {
     return shadow;
   }
 
-  /** Reads only footers, or the head that DuckDB sniffs. */
+  /**
+   * Reads only footers, or the head that DuckDB sniffs.
+   *
+   * @param like a table expression with the files' columns
+   */
   private Shadow describe(
       PlanningConnection builder,
       FileCall asked,
       List<FilePin> listed,
       Reading reading,
       List<FilePin> pins,
-      ReadableFiles readable)
+      ReadableFiles readable,
+      String like)
       throws SQLException {
     FileCall call = readable.call();
     List<Stamp> stamps = readable.stamps();
@@ -320,7 +335,7 @@ public final class ShadowTables {
     boolean many = ManyFiles.are(call.function(), pins);
     List<Stamp> opened = keys.isEmpty() && !many ? stamps : stamps.subList(0, 1);
     List<Footer> read = footers(builder, call, opened);
-    String name = createEmpty(builder, asked, call.sql());
+    String name = createEmpty(builder, asked, like);
     try {
       List<Column> columns = builder.describe(qualified(name));
       double rows =

@@ -378,6 +378,58 @@ class OddFilesTest {
             + " 'a'");
   }
 
+  /** The chunk of the last column lies beyond the offsets that an int holds. */
+  @Test
+  void aRowGroupOfTwoGigabytesIsEstimatedAndRead() throws Exception {
+    plain.execute(
+        here(
+            """
+            COPY (SELECT i || repeat('x', 2200) AS text, i % 10 AS k FROM range(1_000_000) r(i))
+            TO '{dir}/large.parquet' (ROW_GROUP_SIZE 2_000_000, COMPRESSION uncompressed)\
+            """));
+    assertThat(
+            plain.rows(
+                here(
+                    "SELECT DISTINCT row_group_id, row_group_bytes > 2 ** 31"
+                        + " FROM parquet_metadata('{dir}/large.parquet')")))
+        .hasToString("[[0, true]]");
+    Files.createLink(directory.resolve("twin.parquet"), directory.resolve("large.parquet"));
+    String filtered = "SELECT k FROM '{dir}/*.parquet' WHERE k = 3";
+    assertThat(plan(filtered).stages().getFirst().estimatedRows()).isBetween(180_000.0, 220_000.0);
+    assertThat(
+            answersAsDuckDb(
+                "SELECT k, count(*) FROM '{dir}/*.parquet' WHERE text < '2' GROUP BY k"))
+        .isTrue();
+  }
+
+  /** The planner takes the columns from the sniffer's answer to the look. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "a,b c,Größe,x-1\n1,,1.5,true\n",
+        "day,at,zoned,time\n2024-01-31,2024-01-31 10:00:00,2024-01-31 10:00:00+01,10:00:00\n",
+        "big,huge,code\n9223372036854775808,1000000000000000000000000000000000000000000,007\n",
+        "a,A,a_1,\n1,2,3,4\n",
+        "1,2\n3,4\n"
+      })
+  void aCleanFileHasDuckDbsColumns(String text) throws Exception {
+    int row = text.indexOf('\n') + 1;
+    for (int rows : List.of(0, 1, 30_000)) {
+      Files.writeString(
+          directory.resolve(rows + ".csv"),
+          text.substring(0, row) + text.substring(row).repeat(rows));
+      String sql = "FROM '{dir}/" + rows + ".csv'";
+      assertThat(
+              plan(sql).columns().stream()
+                  .map(column -> List.of(column.name(), column.type()))
+                  .toList())
+          .hasToString(
+              plain
+                  .rows(here("SELECT column_name, column_type FROM (DESCRIBE " + sql + ")"))
+                  .toString());
+    }
+  }
+
   private static String columns(int count) {
     return IntStream.range(0, count)
         .mapToObj(c -> "hash(i + " + c + ") % 100 AS c" + c)

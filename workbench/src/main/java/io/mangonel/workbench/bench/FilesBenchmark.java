@@ -1,10 +1,19 @@
 package io.mangonel.workbench.bench;
 
 import io.mangonel.cli.options.CommandFailure;
+import io.mangonel.input.Copies;
+import io.mangonel.input.CopyCache;
+import io.mangonel.input.FilePin;
+import io.mangonel.objectstore.ObjectStores;
 import io.mangonel.planner.PlanRequest;
 import io.mangonel.planner.PlanResult;
 import io.mangonel.planner.Planner;
+import io.mangonel.planner.database.PlanningConnection;
+import io.mangonel.planner.database.PlanningDatabase;
+import io.mangonel.planner.database.RejectedException;
 import io.mangonel.planner.ir.Sql;
+import io.mangonel.planner.source.FileCall;
+import io.mangonel.planner.source.Readings;
 import io.mangonel.workbench.contest.ContestCluster;
 import io.mangonel.workbench.contest.Contestant;
 import io.mangonel.workbench.contest.PlainDuckDb;
@@ -15,6 +24,7 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -79,8 +89,11 @@ final class FilesBenchmark {
 
   /** Prints the medians of the later half of the runs. */
   void look(int runs) throws IOException {
-    out.printf("%-20s%8s%14s%16s%n", "look", "MB", "planned, ms", "without it, ms");
-    try (var planner = Planner.open(List.of(data))) {
+    out.printf("%-20s%8s%12s%14s%16s%n", "file", "MB", "look, ms", "planned, ms", "without it, ms");
+    var cache = new CopyCache(data.resolve("copies"), Long.MAX_VALUE, ObjectStores.none());
+    try (var planner = Planner.open(List.of(data));
+        var database = PlanningDatabase.open(List.of(data));
+        var connection = database.connect()) {
       for (Saved saved : SAVED) {
         Path file = Files.createTempDirectory(data, "look").resolve("saved.csv");
         try (var text = Files.newBufferedWriter(file, saved.charset)) {
@@ -98,9 +111,12 @@ final class FilesBenchmark {
                 .lines()
                 .dropWhile(line -> !line.matches("(id|c0)[,;].*"))
                 .toList());
+        List<Double> alone = new ArrayList<>();
         List<Double> looked = new ArrayList<>();
         List<Double> plain = new ArrayList<>();
         for (int run = 0; run < runs; run++) {
+          alone.add(
+              lookMs(connection, cache, Files.createLink(file.resolveSibling(run + ".csv"), file)));
           looked.add(
               planMs(planner, Files.createLink(file.resolveSibling(run + "a.csv"), file), "auto"));
           plain.add(
@@ -109,13 +125,30 @@ final class FilesBenchmark {
         }
         out.printf(
             Locale.ROOT,
-            "%-20s%8.0f%14.0f%16.0f%n",
+            "%-20s%8.0f%12.0f%14.0f%16.0f%n",
             saved.name,
             Files.size(file) / 1e6,
+            Figures.median(alone.subList(runs / 2, runs)),
             Figures.median(looked.subList(runs / 2, runs)),
             Figures.median(plain.subList(runs / 2, runs)));
       }
+    } catch (SQLException | RejectedException e) {
+      throw CommandFailure.failed("a file is not looked at: " + e.getMessage());
     }
+  }
+
+  /** Returns the time that it takes to choose a reading, with all that DuckDB is asked for it. */
+  private static double lookMs(PlanningConnection connection, CopyCache cache, Path file)
+      throws IOException, RejectedException {
+    var call = new FileCall("read_csv", List.of(file.toString()), "", true);
+    var pin =
+        new FilePin.Fixed(
+            file.toString(), Files.size(file), Files.getLastModifiedTime(file).toMillis());
+    long startNs = System.nanoTime();
+    try (var copies = new Copies(cache)) {
+      var _ = new Readings(connection, copies).decide(call, List.of(pin));
+    }
+    return (System.nanoTime() - startNs) / 1e6;
   }
 
   private static double planMs(Planner planner, Path file, String reading) {
