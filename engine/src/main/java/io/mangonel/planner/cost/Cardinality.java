@@ -1,6 +1,7 @@
 package io.mangonel.planner.cost;
 
 import io.mangonel.planner.cost.TableSource.ColumnStatistics;
+import io.mangonel.planner.cost.TableSource.Origin;
 import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.Column;
@@ -9,8 +10,12 @@ import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.ir.Relation.JoinCondition;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** How many rows an operator gives, from what is known of its inputs. */
@@ -28,6 +33,8 @@ public final class Cardinality {
   /** The share of rows that each MARK join marks. */
   private final IdentityHashMap<Relation, Double> marked = new IdentityHashMap<>();
 
+  private int scans;
+
   public Cardinality(Tables tables) {
     this.tables = tables;
   }
@@ -37,12 +44,27 @@ public final class Cardinality {
     if (source == null) {
       return unknown(1_000, scan.types().size());
     }
+    double kept = scan.filters().isEmpty() ? 1 : tables.selectivity().applyAsDouble(scan);
+    var origin = new Origin(++scans, source.statistics().rows() * kept);
     List<ColumnStatistics> columns = new ArrayList<>();
     for (@Nullable String name : scan.columns()) {
-      columns.add(name == null ? new ColumnStatistics(1, 1) : source.statistics().of(name));
+      columns.add(
+          name == null ? new ColumnStatistics(1, 1) : source.statistics().of(name).from(origin));
     }
-    double kept = scan.filters().isEmpty() ? 1 : tables.selectivity().applyAsDouble(scan);
-    return new Estimate(source.statistics().rows() * kept, columns);
+    return filtered(
+        new Estimate(source.statistics().rows(), columns), scan.filters(), origin.rows());
+  }
+
+  /** Conditions on a single column leave the same share of its values as of the rows. */
+  private static Estimate filtered(Estimate input, List<Expression> conditions, double rows) {
+    var read = Columns.read(conditions);
+    List<ColumnStatistics> columns = new ArrayList<>(input.columns());
+    if (read.size() == 1 && rows < input.rows()) {
+      ColumnStatistics column = columns.get(read.first());
+      columns.set(
+          read.first(), column.withDistinct(Math.max(1, column.distinct() * rows / input.rows())));
+    }
+    return new Estimate(rows, columns);
   }
 
   /** The estimate of a filter whose input, if it is a filtered scan, is known by counting. */
@@ -53,7 +75,7 @@ public final class Cardinality {
     }
     if (below instanceof Relation.Scan scan && tables.sources().get(scan.table()) != null) {
       double all = tables.sources().get(scan.table()).statistics().rows();
-      return input.withRows(all * tables.selectivity().applyAsDouble(filter));
+      return filtered(input, filter.conditions(), all * tables.selectivity().applyAsDouble(filter));
     }
     double rows = input.rows();
     for (Expression condition : filter.conditions()) {
@@ -95,10 +117,19 @@ public final class Cardinality {
   public Estimate aggregate(List<Expression> groups, int further, Estimate input) {
     double rows = 1;
     List<ColumnStatistics> columns = new ArrayList<>();
+    Map<Origin, Double> combinations = new LinkedHashMap<>();
     for (Expression group : groups) {
       ColumnStatistics column = column(group, input);
       columns.add(column);
-      rows *= Math.max(1, Math.min(column.distinct(), input.rows()));
+      double values = Math.max(1, Math.min(column.distinct(), input.rows()));
+      if (column.origin() == null) {
+        rows *= values;
+      } else {
+        combinations.merge(column.origin(), values, (some, more) -> some * more);
+      }
+    }
+    for (var ofScan : combinations.entrySet()) {
+      rows *= Math.max(1, Math.min(ofScan.getValue(), ofScan.getKey().rows()));
     }
     rows = Math.min(rows, Math.max(1, input.rows()));
     columns.addAll(Collections.nCopies(further, new ColumnStatistics(rows, 8)));
@@ -123,7 +154,12 @@ public final class Cardinality {
     switch (join.joinType()) {
       case INNER, LEFT, RIGHT, FULL, SINGLE, ASOF, ASOF_LEFT, POSITIONAL -> {
         columns.addAll(left.bounded());
-        columns.addAll(right.bounded());
+        // A common sub-plan that is joined with itself pairs different rows of one scan.
+        Set<@Nullable Origin> taken = new HashSet<>();
+        left.columns().forEach(column -> taken.add(column.origin()));
+        for (ColumnStatistics column : right.bounded()) {
+          columns.add(taken.contains(column.origin()) ? column.from(null) : column);
+        }
       }
       case SEMI, ANTI -> columns.addAll(left.columns());
       case RIGHT_SEMI, RIGHT_ANTI -> columns.addAll(right.columns());
@@ -179,6 +215,9 @@ public final class Cardinality {
   }
 
   private static double distinct(Expression expression, Estimate estimate) {
+    if (expression instanceof Expression.Cast cast) {
+      return distinct(cast.operand(), estimate); // Keys of two types are compared in the wider one.
+    }
     return expression instanceof Column(int index, var _)
         ? estimate.distinct(index)
         : Math.max(1, Math.min(UNKNOWN_DISTINCT, estimate.rows()));

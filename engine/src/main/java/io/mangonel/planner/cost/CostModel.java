@@ -33,7 +33,7 @@ public record CostModel(int tasks) {
   private static final double OPEN_NS = 200_000;
 
   /** Binding, starting and ending a task. The tasks of a stage take this time side by side. */
-  private static final double TASK_NS = 6e6;
+  private static final double TASK_NS = 12e6;
 
   /** One row that is looked up in a hash table. */
   private static final double PROBE_NS = 15;
@@ -95,6 +95,13 @@ public record CostModel(int tasks) {
     return TASK_NS + (ns + output.rows() * columns(output) * WRITE_NS) / (divided ? tasks : 1);
   }
 
+  /** Returns how much longer it takes to pass rows on by their hash than to pass them all. */
+  public double elapsedByHash(Estimate output) {
+    return output.rows()
+        * (columns(output) * (WRITE_PARTITIONED_NS - WRITE_NS) + PARTITION_ROW_NS)
+        / tasks;
+  }
+
   /**
    * Returns whether every task can take all of these rows in less time than a stage needs to start.
    */
@@ -119,7 +126,7 @@ public record CostModel(int tasks) {
   public static boolean isWorthStages(
       double scansNs, double operatorsNs, double elapsedNs, double oneStageBelowMs) {
     double aloneNs = (scansNs + operatorsNs) * ONE_STAGE_BELOW_MS / oneStageBelowMs;
-    return operatorsNs > 4 * TASK_NS && elapsedNs < (TASK_NS + aloneNs) * DIVIDED_SHARE_MAX;
+    return operatorsNs > 2 * TASK_NS && elapsedNs < (TASK_NS + aloneNs) * DIVIDED_SHARE_MAX;
   }
 
   /** Reading the output of a stage. */

@@ -27,6 +27,11 @@ public record Estimate(double rows, List<ColumnStatistics> columns) {
     return new Estimate(newRows, columns);
   }
 
+  /** Returns the estimate of a set operation, in which the rows of other scans join these. */
+  public Estimate withOthers(double allRows) {
+    return new Estimate(allRows, columns.stream().map(column -> column.from(null)).toList());
+  }
+
   public Estimate append(List<ColumnStatistics> further) {
     List<ColumnStatistics> all = new ArrayList<>(columns);
     all.addAll(further);
@@ -39,7 +44,7 @@ public record Estimate(double rows, List<ColumnStatistics> columns) {
    */
   List<ColumnStatistics> bounded() {
     return IntStream.range(0, columns.size())
-        .mapToObj(i -> new ColumnStatistics(distinct(i), columns.get(i).bytes()))
+        .mapToObj(i -> columns.get(i).withDistinct(distinct(i)))
         .toList();
   }
 }

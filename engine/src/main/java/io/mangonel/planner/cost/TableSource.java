@@ -143,6 +143,25 @@ public record TableSource(
   /**
    * @param distinct an upper bound or estimate of the number of distinct values, at least 1
    * @param bytes average size of a value, uncompressed
+   * @param origin the scan whose rows decide its values, or null
    */
-  public record ColumnStatistics(double distinct, double bytes) {}
+  public record ColumnStatistics(double distinct, double bytes, @Nullable Origin origin) {
+    public ColumnStatistics(double distinct, double bytes) {
+      this(distinct, bytes, null);
+    }
+
+    ColumnStatistics withDistinct(double values) {
+      return new ColumnStatistics(values, bytes, origin);
+    }
+
+    ColumnStatistics from(@Nullable Origin other) {
+      return new ColumnStatistics(distinct, bytes, other);
+    }
+  }
+
+  /**
+   * One scan of a statement. Its columns have no more combinations than it has rows, however often
+   * joins repeat them.
+   */
+  public record Origin(int scan, double rows) {}
 }

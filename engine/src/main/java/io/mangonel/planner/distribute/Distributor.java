@@ -242,7 +242,7 @@ final class Distributor {
     if (!input.isPartitioned() || input.distribution() instanceof Distribution.Hash) {
       return once;
     }
-    Located together = exchanges.hashOfAll(once);
+    Located together = exchanges.areFew(once) ? exchanges.gather(once) : exchanges.hashOfAll(once);
     return above(together, withoutDuplicates(together.relation()));
   }
 
@@ -337,7 +337,7 @@ final class Distributor {
             inputs.stream().map(Located::relation).toList(),
             operation.types()),
         distribution,
-        inputs.getFirst().estimate().withRows(rows));
+        inputs.getFirst().estimate().withOthers(rows));
   }
 
   private Located common(Relation.CommonReference reference) {

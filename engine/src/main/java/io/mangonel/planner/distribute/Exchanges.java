@@ -118,12 +118,17 @@ final class Exchanges {
       work.alike(rows, common);
       return new Located(common, new Distribution.Broadcast(), rows.estimate());
     }
-    if (savesStages && !unnests && CostModel.isSmall(rows.estimate())) {
+    if (areFew(rows)) {
       return read(cut(rows, EdgeKind.ALL), new Distribution.Broadcast());
     }
     Located source = rows.distribution() instanceof Distribution.Broadcast ? single(rows) : rows;
     EdgeKind kind = source.isPartitioned() ? EdgeKind.SAME : EdgeKind.ALL;
     return read(cut(source, kind), source.distribution());
+  }
+
+  /** Returns whether a stage of their own would take longer than these rows do in one task. */
+  boolean areFew(Located rows) {
+    return savesStages && !unnests && CostModel.isSmall(rows.estimate());
   }
 
   /** The cost of {@link #broadcast}, whichever way it goes. */

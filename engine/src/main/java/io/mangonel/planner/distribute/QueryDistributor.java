@@ -1,5 +1,6 @@
 package io.mangonel.planner.distribute;
 
+import io.mangonel.core.graph.EdgeKind;
 import io.mangonel.planner.carrier.ClientType;
 import io.mangonel.planner.cost.Cardinality;
 import io.mangonel.planner.cost.CostModel;
@@ -94,7 +95,11 @@ public final class QueryDistributor {
       DistributeRequest request, CostModel cost, Exchanges exchanges, Located answer) {
     double scansNs = 0;
     double operatorsNs = 0;
-    double elapsedNs = 0;
+    double elapsedNs =
+        exchanges.drafts().stream()
+            .filter(draft -> draft.kind() == EdgeKind.HASH)
+            .mapToDouble(draft -> cost.elapsedByHash(draft.rows().estimate()))
+            .sum();
     for (Located rows :
         Stream.concat(exchanges.drafts().stream().map(StageDraft::rows), Stream.of(answer))
             .toList()) {

@@ -39,8 +39,17 @@ final class TableSample {
   /** Up to this many rows a column takes no whole blocks. */
   private static final long VECTOR_ROWS = 2_048;
 
+  /**
+   * A table up to this size is read whole, and sampled evenly. The heads of its few row groups
+   * would miss most years of a calendar, and every join with it would seem to leave no rows.
+   */
+  private static final double EVEN_ROWS_MAX = 4.0 * PlannerLimits.SAMPLE_ROWS_MAX;
+
   private final PlanningConnection connection;
   private final String table;
+
+  /** Whether the sample has single rows from all over the table, instead of runs of them. */
+  private boolean even;
 
   /**
    * @param table the table's name, qualified and quoted
@@ -90,6 +99,7 @@ final class TableSample {
             && call.function().equals(FileFormats.PARQUET)
             && call.options().isEmpty()
             && source.statistics().rows() > rowsMax;
+    even = inPlaces && source.statistics().rows() <= EVEN_ROWS_MAX;
     String rows = inPlaces ? fromPlaces(source, sampled, earlier) : select + call.sql();
     connection.execute(
         "INSERT INTO " + table + " BY NAME " + rows + " LIMIT " + rowsMax,
@@ -100,14 +110,17 @@ final class TableSample {
   /**
    * The places are the same each time, so only the columns that the earlier sample lacks are read.
    */
-  private static String fromPlaces(TableSource source, List<Column> sampled, String earlier) {
+  private String fromPlaces(TableSource source, List<Column> sampled, String earlier) {
     Set<String> held = source.statistics().columns().keySet();
     List<Column> old = sampled.stream().filter(column -> held.contains(column.name())).toList();
     List<Column> added = sampled.stream().filter(column -> !held.contains(column.name())).toList();
     boolean widens = !old.isEmpty() && !added.isEmpty() && old.size() == held.size();
     String select = "SELECT " + values(source, widens ? added : sampled) + " FROM ";
+    List<String> places = places(source);
     String rows =
-        places(source).stream().map(select::concat).collect(Collectors.joining(" UNION ALL "));
+        even
+            ? select + evenly(source, places.size() * (long) CHUNK_ROWS)
+            : places.stream().map(select::concat).collect(Collectors.joining(" UNION ALL "));
     return widens
         ? "SELECT * FROM ("
             + rows
@@ -144,6 +157,16 @@ final class TableSample {
     return values.isEmpty()
         ? "NULL AS " + Sql.identifier(source.columns().getFirst().name())
         : String.join(", ", values);
+  }
+
+  /** Returns about this many rows. A hash chooses them, because a stride may meet a cycle. */
+  private static String evenly(TableSource source, long rows) {
+    return "read_parquet(%s%s) WHERE hash(file_row_number) %% %s < %s"
+        .formatted(
+            FileCall.list(source.files().stream().map(TableSource.SourceFile::path).toList()),
+            source.options(),
+            (long) source.statistics().rows(),
+            rows);
   }
 
   /** Returns the heads of row groups from all over Parquet files. Only their pages are read. */
@@ -269,12 +292,12 @@ final class TableSample {
    * column), their number grows with the rows; otherwise the values that occur once tell how many
    * were not seen (the "Duj1" estimator of Haas et al., 1995).
    */
-  private static double extrapolate(
+  private double extrapolate(
       double distinct, double once, double summed, double sampled, double rows) {
     double chunks = Math.max(1, sampled / CHUNK_ROWS);
     double perChunk = summed / chunks;
     double growth = chunks > 1 ? Math.log(distinct / perChunk) / Math.log(chunks) : 0;
-    if (growth > GROWING) {
+    if (!even && growth > GROWING) {
       return perChunk * Math.pow(rows / CHUNK_ROWS, growth);
     }
     double seen = sampled / rows;

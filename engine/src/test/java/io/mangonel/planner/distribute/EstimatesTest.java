@@ -1,0 +1,84 @@
+package io.mangonel.planner.distribute;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mangonel.planner.PlanRequest;
+import io.mangonel.planner.PlanResult;
+import io.mangonel.planner.Planner;
+import io.mangonel.planner.stage.StagePlan;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The estimates over a star schema are near the true numbers of rows. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class EstimatesTest {
+  private Path directory;
+  private Planner planner;
+
+  @BeforeAll
+  void write(@TempDir Path temporary) throws SQLException {
+    directory = temporary;
+    try (var plain = new Database()) {
+      for (String copy :
+          List.of(
+              "(SELECT i AS day, 1900 + i // 365 AS year FROM range(73000) r(i)) TO '%s/days.parquet'",
+              "(SELECT i AS id, 'a' || i AS a, 'b' || i AS b FROM range(1000) r(i)) TO"
+                  + " '%s/shops.parquet'",
+              "(SELECT 36500 + hash(i) %% 1825 AS day, i %% 1000 AS id FROM range(1000000) r(i)) TO"
+                  + " '%s/sales.parquet'")) {
+        plain.execute("COPY " + copy.formatted(directory));
+      }
+    }
+    planner = Planner.open(List.of(directory));
+  }
+
+  @AfterAll
+  void close() {
+    planner.close();
+  }
+
+  /** Returns the estimate for the last stage that has several tasks. */
+  private double rows(String sql) {
+    var settings = new TreeMap<>(Map.of("mangonel_join_mode", "broadcast"));
+    PlanResult result =
+        planner.plan(new PlanRequest(sql, settings, List.of(), directory.toString(), 2, 2));
+    assertThat(result).isInstanceOf(PlanResult.Query.class);
+    return ((PlanResult.Query) result)
+        .plan().stages().stream()
+            .filter(stage -> stage.tasks() > 1)
+            .map(StagePlan::estimatedRows)
+            .toList()
+            .getLast();
+  }
+
+  /** The keys have different types, so one of them is cast. */
+  @Test
+  void aYearFarFromTheHeadOfACalendarKeepsItsShareOfTheFacts() {
+    assertThat(
+            rows(
+                "SELECT id FROM 'sales.parquet' JOIN 'days.parquet' USING (day) WHERE year = 2001"
+                    + " ORDER BY id"))
+        .isBetween(100_000.0, 400_000.0);
+  }
+
+  /** Each of the two tasks has all 2,000 groups. */
+  @Test
+  void theColumnsOfOneTableMakeNoMoreGroupsThanItHasRows() {
+    assertThat(
+            rows(
+                """
+                SELECT a, b, year, count(*)
+                FROM 'sales.parquet' JOIN 'shops.parquet' USING (id) JOIN 'days.parquet' USING (day)
+                WHERE year BETWEEN 2001 AND 2002 GROUP BY ALL\
+                """))
+        .isBetween(2_000.0, 8_000.0);
+  }
+}
