@@ -97,9 +97,7 @@ public record CostModel(int tasks) {
 
   /** Returns how much longer it takes to pass rows on by their hash than to pass them all. */
   public double elapsedByHash(Estimate output) {
-    return output.rows()
-        * (columns(output) * (WRITE_PARTITIONED_NS - WRITE_NS) + PARTITION_ROW_NS)
-        / tasks;
+    return output.rows() * columns(output) * (WRITE_PARTITIONED_NS - WRITE_NS) / tasks;
   }
 
   /**
