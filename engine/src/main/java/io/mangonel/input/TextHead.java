@@ -9,9 +9,12 @@ import java.io.OutputStream;
  */
 final class TextHead extends OutputStream {
   /** DuckDB's default {@code sample_size} is 20,480, and it reads 2,048 rows at a time. */
-  private static final int RECORDS = 24_576;
+  private static final int RECORDS = 32_768;
 
   private static final int START_RECORDS = 256;
+
+  /** Beyond this a start ends with any line, because a stray quote hides the ends of rows. */
+  private static final long START_BYTES = 1 << 20;
 
   /** Tells the writer that the head is complete. */
   static final class CompleteException extends IOException {}
@@ -19,6 +22,8 @@ final class TextHead extends OutputStream {
   private final OutputStream out;
   private final boolean json;
   private final int recordsMax;
+  private final long bytesMax;
+  private long written;
   private int records;
   private boolean quoted;
   private boolean escaped;
@@ -30,6 +35,7 @@ final class TextHead extends OutputStream {
     this.out = out;
     this.json = extent == Copies.Extent.JSON_HEAD;
     this.recordsMax = extent == Copies.Extent.CSV_START ? START_RECORDS : RECORDS;
+    this.bytesMax = extent == Copies.Extent.CSV_START ? START_BYTES : Long.MAX_VALUE;
   }
 
   @Override
@@ -44,7 +50,12 @@ final class TextHead extends OutputStream {
     }
     for (int i = 0; i < length; i++) {
       byte next = bytes[offset + i];
-      if ((json ? endsValue(next) : endsRow(next)) && ++records == recordsMax) {
+      if (++written > bytesMax && (next == '\n' || next == '\r')) {
+        records = recordsMax;
+      } else if (json ? endsValue(next) : endsRow(next)) {
+        records++;
+      }
+      if (records == recordsMax) {
         out.write(bytes, offset, i + 1);
         if (array) {
           out.write(']');

@@ -405,6 +405,30 @@ final class SavedFilesTest {
   }
 
   @Test
+  void aLateGapInAWideTableIsNullOrHasANotice() throws IOException {
+    String header = IntStream.range(0, 20).mapToObj(c -> "c" + c).collect(Collectors.joining(","));
+    for (String cell : List.of(",123456", ",123456789012345")) {
+      String file =
+          write(
+              "wide" + cell.length() + ".csv",
+              header + "~" + lines(40_000, i -> (i == 17_000 ? "n/a" : "1") + cell.repeat(19)));
+      Read read = run(client, "SELECT count(c0) FROM " + file);
+      boolean seen = cell.length() < 10;
+      assertThat(read.rows).containsExactly(seen ? "39999" : "40000");
+      assertThat(read.notices.getFirst()).contains("c0", seen ? "n/a" : "a value further on");
+    }
+  }
+
+  @Test
+  void anUnclearFirstRowIsJudgedByAllOfDuckDbsSample() throws IOException {
+    String file =
+        write(
+            "stores.csv", "store,101,102~" + lines(30_000, i -> i == 900 ? "x,n/a,n/a" : "x,1,2"));
+    assertThat(run(client, "SELECT count(*) FROM " + file).notices.toString())
+        .contains("may be data");
+  }
+
+  @Test
   void fractionsBeyondDuckDbsSampleAreNotRounded() throws IOException {
     String file = write("fractions.csv", "a,b~" + lines(30_000, _ -> "x,1") + "y,1.5~");
     assertThat(rows("SELECT max(b) FROM " + file)).containsExactly("1.5");

@@ -56,7 +56,18 @@ class CopiesTest {
       assertThat(Rows.ofPlainDuckDb("DESCRIBE '" + head + "'"))
           .isEqualTo(Rows.ofPlainDuckDb("DESCRIBE '" + pin.path() + "'"));
       assertThat(Rows.ofPlainDuckDb("SELECT count(*) FROM '" + head + "'").values())
-          .hasToString(csv ? "[[24575]]" : "[[24576]]");
+          .hasToString(csv ? "[[32767]]" : "[[32768]]");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a,b\r", "12\" pipe,b\n"})
+  void aStartIsShortEvenIfItsRowsCannotBeCounted(String first) throws Exception {
+    String text = first + ("1,2" + first.charAt(first.length() - 1)).repeat(1_000_000);
+    FilePin pin = write("t.csv", text.getBytes(StandardCharsets.UTF_8));
+    try (var copies = new Copies(cache(1 << 30))) {
+      assertThat(Files.size(Path.of(copies.of(pin, Copies.Extent.CSV_START))))
+          .isLessThan(1_100_000);
     }
   }
 

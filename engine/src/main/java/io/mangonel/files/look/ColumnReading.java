@@ -369,6 +369,13 @@ final class ColumnReading {
    */
   List<Remark> remarks(Optional<Detected> detected, String sniffedFile) {
     Doubt open = doubt;
+    if (open == null && isSurprisedBy(detected) && showsPlainNumbers(sniffedFile)) {
+      return List.of(
+          remark(
+              Level.DOUBT,
+              tally.example(CellKind.NUMBER),
+              "text because of a value further on; read_csv with the option nullstr or types decides"));
+    }
     if (open == null) {
       return told;
     }
@@ -381,6 +388,14 @@ final class ColumnReading {
     }
     String how = text ? "text" : asDetected(open.example.value(), detected.orElseThrow());
     return List.of(remark(Level.DOUBT, open.example, how + ", but " + open.why));
+  }
+
+  private boolean showsPlainNumbers(String file) {
+    return told.isEmpty()
+        && tally.isAll(CellKind.NUMBER)
+        && tally.count(CellKind.GAP) == 0
+        && !tally.has(Trait.DECORATED)
+        && tally.example(CellKind.NUMBER).file().equals(file);
   }
 
   private static String asDetected(String value, Detected column) {

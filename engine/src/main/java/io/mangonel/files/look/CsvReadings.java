@@ -45,9 +45,6 @@ public final class CsvReadings {
   /** A second look covers the 20,480 rows from which DuckDB takes types, and a margin. */
   private static final long SECOND_LOOK_ROWS = 24_000;
 
-  /** A wide table has fewer rows looked at, so that its look stays within 50 ms. */
-  private static final long SECOND_LOOK_CELLS = 200_000;
-
   private static final int SECOND_LOOK_BYTES_MIN = 1 << 20;
   private static final int SECOND_LOOK_BYTES_MAX = 4 << 20;
 
@@ -100,9 +97,9 @@ public final class CsvReadings {
     }
     var second = new CsvReadings(given, sniffer);
     long lineBytes = first.looks.values().stream().mapToLong(FileLook::lineBytes).sum();
-    int width = first.tables.stream().mapToInt(TableLook::width).max().orElse(1);
-    long rows = Math.min(SECOND_LOOK_ROWS, SECOND_LOOK_CELLS / width);
-    second.look(files, Math.clamp(rows * lineBytes, SECOND_LOOK_BYTES_MIN, SECOND_LOOK_BYTES_MAX));
+    second.look(
+        files,
+        Math.clamp(SECOND_LOOK_ROWS * lineBytes, SECOND_LOOK_BYTES_MIN, SECOND_LOOK_BYTES_MAX));
     return second.choose(files);
   }
 
@@ -211,11 +208,12 @@ public final class CsvReadings {
 
   /**
    * Returns what DuckDB makes of the first table, or null if it refuses it. Its types take the most
-   * time, and do not matter to a table that is rewritten unless DuckDB splits it in another way.
+   * time. They do not matter to a rewritten table whose header and dialect are beyond dispute.
    */
   private @Nullable Sniffed ownReading() throws IOException {
     TableLook first = tables.getFirst();
     if (!lookOf(first).whole()
+        && first.top().isEvident()
         && first.hashRow() == null
         && !first.has(TableRewrite.Habit.COMMENTS)
         && (areIrregular() || allColumns().anyMatch(ColumnReading::changes))) {

@@ -189,13 +189,14 @@ public final class Readings {
 
   /**
    * Returns a subquery with the columns of a call, if the look has had DuckDB detect them already.
-   * Partitions add columns, and {@code read_csv} renames some.
+   * Partitions add columns, {@code read_csv} renames some, and a wildcard may mean another file.
    */
   Optional<String> detectedColumns(Decision decision) {
     FilePin file = decision.files.getFirst();
     if (decision.files.size() > 1
         || !decision.call.options().isEmpty()
-        || file.path().contains("=")) {
+        || file.path().contains("=")
+        || FileFormats.isGlob(file.path())) {
       return Optional.empty();
     }
     Set<String> names = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);

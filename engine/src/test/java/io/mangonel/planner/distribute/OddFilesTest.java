@@ -402,6 +402,13 @@ class OddFilesTest {
         .isTrue();
   }
 
+  @Test
+  void aNameThatMatchesAnotherFileHasThatFilesColumns() throws Exception {
+    Files.writeString(directory.resolve("report[1].csv"), "a\n1\n");
+    Files.writeString(directory.resolve("report1.csv"), "b,c\nx,2\n");
+    answersAsDuckDb("FROM '{dir}/report[1].csv'");
+  }
+
   /** The planner takes the columns from the sniffer's answer to the look. */
   @ParameterizedTest
   @ValueSource(
