@@ -216,7 +216,7 @@ public final class CsvReadings {
         && first.top().isEvident()
         && first.hashRow() == null
         && !first.has(TableRewrite.Habit.COMMENTS)
-        && (areIrregular() || allColumns().anyMatch(ColumnReading::changes))) {
+        && mustBeRewritten()) {
       Optional<Sniffed> brief =
           sniffer
               .sniff(first.file(), lookOf(first).decoding(), "", true)
@@ -228,9 +228,11 @@ public final class CsvReadings {
     return sniff(first, "").orElse(null);
   }
 
-  private boolean areIrregular() {
+  /** Returns whether the tables need a rewrite whatever types DuckDB detects. */
+  private boolean mustBeRewritten() {
     return tables.stream()
-        .anyMatch(table -> table.isIrregular() || !isLike(tables.getFirst(), table));
+            .anyMatch(table -> table.isIrregular() || !isLike(tables.getFirst(), table))
+        || allColumns().anyMatch(ColumnReading::changes);
   }
 
   /**
@@ -260,7 +262,7 @@ public final class CsvReadings {
     if (own != null && isDuckDbsDialect(first, own)) {
       return Optional.of(reading("", decodings(), disputed(first, own)));
     }
-    if (areIrregular() || allColumns().anyMatch(ColumnReading::changes)) {
+    if (mustBeRewritten()) {
       return Optional.empty();
     }
     String options = "";
