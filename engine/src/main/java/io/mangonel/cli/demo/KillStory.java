@@ -31,7 +31,7 @@ final class KillStory {
     out.println(LongQuery.SQL);
     line.add("submitted");
     LongQuery query = LongQuery.submit(cluster);
-    query.awaitMiddle();
+    var _ = query.awaitMiddle();
     Server scheduler = cluster.schedulers().getFirst();
     long pid = scheduler.process().pid();
     Instant killedAt = Instant.now();

@@ -33,8 +33,9 @@ final class LightsOffStory {
     out.println(LongQuery.SQL);
     line.add("submitted");
     LongQuery query = LongQuery.submit(cluster);
-    query.awaitMiddle();
+    Instant middle = query.awaitMiddle();
     switchOff(query);
+    Instant dark = Instant.now();
     cluster.start();
     cluster.awaitReady();
     line.add("lights on: the scheduler is back, with two executors that it has never seen");
@@ -43,7 +44,10 @@ final class LightsOffStory {
     line.addStages(query.runs());
     out.println("\n" + line.text() + "\n");
     LongQuery.print(out, rows);
-    if (query.checkAnswer(out, rows, data).finishedRerun() > 0) {
+    // A task that ends while the servers are being killed has nobody to report to.
+    TaskRuns runs = query.runs().unfinishedBetween(middle, dark);
+    LongQuery.checkAnswer(out, rows, runs, data);
+    if (runs.finishedRerun() > 0) {
       throw CommandFailure.failed("finished tasks were run again");
     }
   }

@@ -35,6 +35,9 @@ final class LongQuery {
    */
   private static final int LONGER = 2;
 
+  /** An owner has committed the end of a task within this time. */
+  private static final Duration REPORTED_WITHIN = Duration.ofMillis(500);
+
   /** On a machine that is busy with much else: its tasks make way for other work. */
   private static final Duration MIDDLE_MAX = Duration.ofMinutes(2);
 
@@ -73,10 +76,17 @@ final class LongQuery {
     return answer.job();
   }
 
-  /** Returns when some tasks are done and one runs that will for a while. */
-  void awaitMiddle() {
+  /**
+   * Returns when some tasks are done and one runs that will for a while.
+   *
+   * @return the moment at which this was so; no task had ended shortly before it
+   */
+  Instant awaitMiddle() {
     long deadlineNs = System.nanoTime() + MIDDLE_MAX.toNanos();
-    while (!isInTheMiddle()) {
+    for (Instant now = Instant.now(); ; now = Instant.now()) {
+      if (isInTheMiddle(now)) {
+        return now;
+      }
       if (answer.rows().isDone()) {
         var _ = rows();
         throw CommandFailure.failed("the query ended before its scheduler could be killed");
@@ -89,9 +99,13 @@ final class LongQuery {
     }
   }
 
-  private boolean isInTheMiddle() {
+  private boolean isInTheMiddle(Instant now) {
     TaskRuns runs = runs();
-    Instant now = Instant.now();
+    Instant reported = now.minus(REPORTED_WITHIN);
+    if (runs.runs().stream()
+        .anyMatch(run -> run.endedAt() != null && run.endedAt().isAfter(reported))) {
+      return false;
+    }
     return runs.runs().stream()
         .filter(Run::succeeded)
         .map(run -> Duration.between(run.startedAt(), run.endedAt()).multipliedBy(LONGER))
@@ -128,9 +142,9 @@ final class LongQuery {
     out.println("... " + rows.size() + " rows");
   }
 
-  /** Prints what ran twice and returns all runs; throws when the answer is wrong. */
-  TaskRuns checkAnswer(PrintStream out, List<String> rows, Path data) throws IOException {
-    TaskRuns runs = runs();
+  /** Prints what ran twice; throws when the answer is wrong. */
+  static void checkAnswer(PrintStream out, List<String> rows, TaskRuns runs, Path data)
+      throws IOException {
     out.printf(
         Locale.ROOT,
         "%d finished tasks rerun, %d running tasks rerun (counted in the executors' logs)%n",
@@ -141,12 +155,12 @@ final class LongQuery {
       throw CommandFailure.failed("the answer differs from plain DuckDB's: " + expected);
     }
     out.println("the answer is the one that plain DuckDB gives");
-    return runs;
   }
 
   /** Prints what ran twice; throws when anything did, or when the answer is wrong. */
   void check(PrintStream out, List<String> rows, List<Run> running, Path data) throws IOException {
-    TaskRuns runs = checkAnswer(out, rows, data);
+    TaskRuns runs = runs();
+    checkAnswer(out, rows, runs, data);
     if (running.isEmpty()) {
       throw CommandFailure.failed("no task ran when the scheduler was killed");
     }

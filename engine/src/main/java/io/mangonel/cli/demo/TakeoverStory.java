@@ -42,7 +42,7 @@ final class TakeoverStory {
     out.println(LongQuery.SQL);
     line.add("submitted; the client knows all schedulers");
     LongQuery query = LongQuery.submit(cluster);
-    query.awaitMiddle();
+    var _ = query.awaitMiddle();
     Owner owner = jobOwners.of(cluster.addresses(), query.job()).getLast();
     HostAndPort address = jobOwners.address(owner);
     Server victim = cluster.scheduler(address);

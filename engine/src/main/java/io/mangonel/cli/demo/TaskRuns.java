@@ -181,6 +181,18 @@ public final class TaskRuns {
     return new TaskRuns(runs.stream().filter(run -> run.job().equals(job)).toList());
   }
 
+  /** Takes the attempts that ended between two moments to have been cut off. */
+  TaskRuns unfinishedBetween(Instant from, Instant to) {
+    return new TaskRuns(
+        runs.stream()
+            .map(
+                run ->
+                    run.succeededBefore(to) && !run.succeededBefore(from)
+                        ? run.ended(to, false)
+                        : run)
+            .toList());
+  }
+
   /** By their start. */
   public List<Run> runs() {
     return List.copyOf(runs);

@@ -20,7 +20,7 @@ class FilesBenchCommandTest {
             .execute("--glob-files=30", "--series-files=2", "--runs=1", "--dir=" + directory);
     assertThat(exit).isZero();
     assertThat(out.toString())
-        .containsPattern("German, CP1252( +\\d+){3}\n")
+        .containsPattern("German, CP1252( +\\d+){4}\n")
         .containsPattern("30 parquet( +\\d+){3}\n30 csv( +\\d+){3}\n")
         .containsPattern("after 2 files of [\\d.]+ ms each, the scheduler has [\\d.]+ MB");
   }
