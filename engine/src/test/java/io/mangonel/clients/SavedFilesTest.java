@@ -420,6 +420,21 @@ final class SavedFilesTest {
   }
 
   @Test
+  void aLateGapInAWideRewrittenTableHasANotice() throws IOException {
+    String header = IntStream.range(0, 20).mapToObj(c -> "c" + c).collect(Collectors.joining(","));
+    String file =
+        write(
+            "wideamounts.csv",
+            header
+                + "~"
+                + lines(40_000, i -> (i == 17_000 ? "n/a" : "1") + ",$123456789012.50".repeat(19)));
+    Read read = run(client, "SELECT count(c0) FROM " + file);
+    assertThat(read.rows).containsExactly("40000");
+    assertThat(read.notices)
+        .anyMatch(notice -> notice.contains("c0") && notice.contains("further on"));
+  }
+
+  @Test
   void anUnclearFirstRowIsJudgedByAllOfDuckDbsSample() throws IOException {
     String file =
         write(

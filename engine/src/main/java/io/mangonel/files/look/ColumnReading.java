@@ -333,21 +333,22 @@ final class ColumnReading {
   }
 
   /**
+   * Returns whether DuckDB would misread the dates of this column.
+   *
    * @param separately whether DuckDB detects the format of each file, where it prefers the day
    *     first
    */
   boolean needsRewrite(Optional<Detected> detected, boolean separately) {
-    return changes
-        || (form instanceof CellForm.Dates dates
-            && ((separately && !dates.dayFirst())
-                || detected
-                    .filter(
-                        column ->
-                            column.type().equals(dates.type())
-                                && column
-                                    .format()
-                                    .matches(dates.dayFirst() ? "%d.%m.%Y.*" : "%m.%d.%Y.*"))
-                    .isEmpty()));
+    return (form instanceof CellForm.Dates dates
+        && ((separately && !dates.dayFirst())
+            || detected
+                .filter(
+                    column ->
+                        column.type().equals(dates.type())
+                            && column
+                                .format()
+                                .matches(dates.dayFirst() ? "%d.%m.%Y.*" : "%m.%d.%Y.*"))
+                .isEmpty()));
   }
 
   /** Leaves the column to DuckDB, with a doubt if it would have been converted. */
@@ -390,7 +391,7 @@ final class ColumnReading {
     return List.of(remark(Level.DOUBT, open.example, how + ", but " + open.why));
   }
 
-  private boolean showsPlainNumbers(String file) {
+  boolean showsPlainNumbers(String file) {
     return told.isEmpty()
         && tally.isAll(CellKind.NUMBER)
         && tally.count(CellKind.GAP) == 0

@@ -1,6 +1,5 @@
 package io.mangonel.files.look;
 
-import com.google.common.collect.EnumMultiset;
 import io.mangonel.files.table.WrittenDate;
 import io.mangonel.files.table.WrittenNumber;
 import java.util.EnumMap;
@@ -77,7 +76,7 @@ final class ColumnTally {
   private static final Pattern MEASURE =
       Pattern.compile("-?\\d[\\d.,]*\\h?(" + TableTop.UNIT + ")|(EUR|USD|GBP|CHF)\\h-?\\d[\\d.,]*");
 
-  private final EnumMultiset<CellKind> counts = EnumMultiset.create(CellKind.class);
+  private final int[] counts = new int[CellKind.values().length];
   private final Map<CellKind, Example> kinds = new EnumMap<>(CellKind.class);
   private final Map<Trait, Example> traits = new EnumMap<>(Trait.class);
   private final Set<String> units = new TreeSet<>();
@@ -90,7 +89,7 @@ final class ColumnTally {
     }
     CellKind known = seen.kindOf(text);
     if (known != null) {
-      counts.add(known);
+      add(known, 1);
       return;
     }
     CellKind kind =
@@ -100,7 +99,7 @@ final class ColumnTally {
       case NUMBER -> number(cell);
       case DATE -> date(cell, Objects.requireNonNull(WrittenDate.of(text)));
       case TEXT -> {
-        note(Trait.TEXT_FIRST, counts.isEmpty(), cell);
+        note(Trait.TEXT_FIRST, isEmpty(), cell);
         note(Trait.CODE, CODE.matcher(text).matches(), cell);
         note(Trait.QUALIFIED, QUALIFIED.matcher(text).matches(), cell);
         note(Trait.NO_MEASURE, !MEASURE.matcher(text).matches(), cell);
@@ -109,7 +108,7 @@ final class ColumnTally {
           note(Trait.YEAR_FIRST, text.startsWith("/", 4) || text.startsWith(".", 4), cell);
       case EMPTY, GAP -> {}
     }
-    counts.add(kind);
+    add(kind, 1);
     kinds.putIfAbsent(kind, cell);
     if (kind == CellKind.DATE) {
       seen.addDate(text);
@@ -119,7 +118,7 @@ final class ColumnTally {
   }
 
   void addAll(ColumnTally other) {
-    counts.addAll(other.counts);
+    other.kinds.keySet().forEach(kind -> add(kind, other.count(kind)));
     other.kinds.forEach(kinds::putIfAbsent);
     other.traits.forEach(traits::putIfAbsent);
     units.addAll(other.units);
@@ -193,8 +192,15 @@ final class ColumnTally {
     }
   }
 
+  @SuppressWarnings(
+      "EnumOrdinal") // A look counts half a million cells, for which a map is too slow.
+  private void add(CellKind kind, int cells) {
+    counts[kind.ordinal()] += cells;
+  }
+
+  @SuppressWarnings("EnumOrdinal") // As above.
   int count(CellKind kind) {
-    return counts.count(kind);
+    return counts[kind.ordinal()];
   }
 
   int values() {
@@ -202,7 +208,7 @@ final class ColumnTally {
   }
 
   boolean isEmpty() {
-    return counts.isEmpty();
+    return kinds.isEmpty();
   }
 
   /** Returns whether there are values of this kind, and apart from them only gaps. */

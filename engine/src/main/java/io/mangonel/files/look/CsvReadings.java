@@ -42,7 +42,9 @@ public final class CsvReadings {
   /** The files of a call share these bytes for their heads. */
   private static final int FIRST_LOOK_BYTES = 64 << 10;
 
-  /** A second look covers the 20,480 rows from which DuckDB takes types, and a margin. */
+  private static final int ROWS_DUCKDB_SNIFFS = 20_480;
+
+  /** A second look covers the rows from which DuckDB takes types, and a margin. */
   private static final long SECOND_LOOK_ROWS = 24_000;
 
   private static final int SECOND_LOOK_BYTES_MIN = 1 << 20;
@@ -391,7 +393,7 @@ public final class CsvReadings {
     var remarks =
         new ArrayList<>(
             findings(
-                    allColumns().anyMatch(ColumnReading::isDoubtful)
+                    allColumns().anyMatch(ColumnReading::isDoubtful) || maySurprise(first)
                         ? sniffer.sniff(
                             first.file(),
                             Optional.ofNullable(conversions.get(first.file())),
@@ -416,6 +418,14 @@ public final class CsvReadings {
                 column -> column.needsType() && (given.union() || names.contains(column.name()))),
         conversions,
         remarks.stream());
+  }
+
+  /** Returns whether DuckDB chooses the type of numbers by rows that this look has not seen. */
+  private boolean maySurprise(TableLook table) {
+    return !lookOf(table).whole()
+        && table.headRows() < ROWS_DUCKDB_SNIFFS
+        && allColumns()
+            .anyMatch(column -> !column.needsType() && column.showsPlainNumbers(table.file()));
   }
 
   /** Returns the option that fixes the types of some columns. */

@@ -43,7 +43,8 @@ record SplitRows(
       char separator = separators.charAt(i);
       if (i == 0 || head.indexOf(separator) >= 0) {
         char quote =
-            head.indexOf('"') < 0
+            head.indexOf('\'') >= 0
+                    && head.indexOf('"') < 0
                     && head.contains(separator + "'")
                     && head.contains("'" + separator)
                 ? '\''

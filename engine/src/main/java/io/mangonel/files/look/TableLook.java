@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class TableLook {
   record Seen(int position, String name, ColumnTally tally) {}
+
+  /** Threads share the columns of a large look in portions of about this many cells. */
+  private static final int CELLS_PER_THREAD = 100_000;
 
   private final String file;
   private final boolean sheet;
@@ -34,6 +38,7 @@ final class TableLook {
   private final List<Remark> remarks = new ArrayList<>();
   private final Set<Integer> blank = new HashSet<>();
   private TableBottom bottom = TableBottom.NONE;
+  private int headRows;
   private boolean irregular;
   private @Nullable List<String> misfit;
   private @Nullable List<String> hashRow;
@@ -139,6 +144,7 @@ final class TableLook {
   /** Returns the rows below the header in all pieces, without comments. */
   private Body body(SplitRows head, Excerpt excerpt) {
     var rows = new ArrayList<>(head.rows().subList(top.firstDataRow(), head.rows().size()));
+    headRows = rows.size();
     var lineEnds = new HashSet<>(head.lineEnds());
     boolean multiline = head.lastMultiline() > top.firstDataRow();
     boolean ended = excerpt.ended();
@@ -270,11 +276,11 @@ final class TableLook {
   private void examineColumns(List<String> header, List<List<String>> data) {
     var taken = new TreeSet<String>(String.CASE_INSENSITIVE_ORDER);
     List<ColumnTally> tallies = Stream.generate(ColumnTally::new).limit(width).toList();
-    for (List<String> row : data) {
-      for (int i = 0; i < Math.min(width, row.size()); i++) {
-        tallies.get(i).add(file, row.get(i).strip());
-      }
-    }
+    int shares = Math.clamp((long) data.size() * width / CELLS_PER_THREAD, 1, width);
+    IntStream.range(0, shares)
+        .parallel()
+        .forEach(
+            share -> tally(data, tallies, share * width / shares, (share + 1) * width / shares));
     for (int i = 0; i < width; i++) {
       ColumnTally tally = tallies.get(i);
       String written = top.hasHeader() ? SplitRows.cell(header, i).replace("\0", "") : "";
@@ -292,6 +298,14 @@ final class TableLook {
         name = base + "_" + repeat;
       }
       columns.add(new Seen(i, name, tally));
+    }
+  }
+
+  private void tally(List<List<String>> data, List<ColumnTally> tallies, int from, int to) {
+    for (List<String> row : data) {
+      for (int i = from; i < Math.min(to, row.size()); i++) {
+        tallies.get(i).add(file, row.get(i).strip());
+      }
     }
   }
 
@@ -356,6 +370,11 @@ final class TableLook {
 
   int width() {
     return width;
+  }
+
+  /** Returns how many rows below the header were seen without a gap. */
+  int headRows() {
+    return headRows;
   }
 
   List<Seen> columns() {

@@ -3,6 +3,7 @@ package io.mangonel.files.table;
 import java.io.IOException;
 import java.io.Reader;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -22,6 +23,7 @@ public final class RowSplitter {
   private final Reader in;
   private final CsvDialect dialect;
   private final char[] buffer = new char[8192];
+  private final int[] ends = new int[buffer.length];
   private final StringBuilder cell = new StringBuilder();
   private final Set<String> lineEnds = new HashSet<>();
   private int position;
@@ -43,21 +45,48 @@ public final class RowSplitter {
     }
     rows++;
     rowCharacters = 0;
+    List<String> plain = plainRow();
+    if (plain != null) {
+      takeEnd();
+      return plain;
+    }
     var cells = new ArrayList<String>(lastWidth);
-    while (true) {
+    do {
       cells.add(cell());
-      int end = take();
-      if (end == '\r' && peek() == '\n') {
-        position++;
-        lineEnds.add("\r\n");
-      } else if (end == '\r' || end == '\n') {
-        lineEnds.add(end == '\r' ? "\r" : "\n");
-      }
-      if (end != dialect.separator()) {
-        lastWidth = cells.size();
-        return cells;
+    } while (takeEnd() == dialect.separator());
+    lastWidth = cells.size();
+    return cells;
+  }
+
+  /** Takes a line up to its end, if it has no quote and lies within the buffer. */
+  private @Nullable List<String> plainRow() {
+    char separator = dialect.separator();
+    char quote = dialect.quote();
+    int start = position;
+    int cells = 0;
+    for (int at = start; at < limit && buffer[at] != quote; at++) {
+      char c = buffer[at];
+      if (c == separator) {
+        ends[cells++] = at - start;
+      } else if (c == '\n' || c == '\r') {
+        ends[cells++] = at - start;
+        position = at;
+        return new PlainRow(new String(buffer, start, at - start), Arrays.copyOf(ends, cells));
       }
     }
+    return null;
+  }
+
+  /** Takes what ends a cell, and returns its first character. */
+  private int takeEnd() throws IOException {
+    int end = take();
+    if (end == '\r' && peek() == '\n') {
+      position++;
+      lineEnds.add("\r\n");
+    } else if (end == '\r' || end == '\n') {
+      lineEnds.add(end == '\r' ? "\r" : "\n");
+    }
+    return end;
   }
 
   /** Returns the number of the last row, from 1. */
