@@ -23,6 +23,7 @@ import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.EncodingType;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
@@ -37,6 +38,7 @@ final class S3Requests {
 
   private final KeyRing ring;
   private final SignedReads reads;
+  private final RepeatedLists lists;
   private final S3Clients clients;
   private final Retries retries;
   private final long stallMs;
@@ -44,7 +46,8 @@ final class S3Requests {
   S3Requests(StoreSettings settings, HttpTransport transport, Retries retries, KeyRing ring) {
     this.ring = ring;
     this.reads = new SignedReads(transport);
-    this.clients = new S3Clients(settings, reads, ring);
+    this.lists = new RepeatedLists(reads);
+    this.clients = new S3Clients(settings, lists, ring);
     this.retries = retries;
     this.stallMs = settings.patience().stallMs();
   }
@@ -123,7 +126,7 @@ final class S3Requests {
             .encodingType(EncodingType.URL);
     boolean showsHidden = prefix.text().contains("/" + ObjectUrl.HIDDEN);
     while (true) {
-      var page = call(prefix, "s3:ListBucket", s3 -> s3.listObjectsV2(request.build()));
+      var page = page(prefix, request.build());
       for (S3Object object : page.contents()) {
         boolean folder = object.key().endsWith("/") && object.size() == 0;
         boolean hidden = !showsHidden && ("/" + object.key()).contains("/" + ObjectUrl.HIDDEN);
@@ -149,6 +152,16 @@ final class S3Requests {
       }
       request.continuationToken(page.nextContinuationToken());
     }
+  }
+
+  private ListObjectsV2Response page(ObjectUrl prefix, ListObjectsV2Request request)
+      throws IOException {
+    return retries.call(
+        prefix,
+        () ->
+            lists.page(
+                new RepeatedLists.Question(prefix, request, ring.find(prefix)),
+                () -> clients.call(prefix, "s3:ListBucket", s3 -> s3.listObjectsV2(request))));
   }
 
   /** Makes one try, because {@link RangeStream} does the repeating. */

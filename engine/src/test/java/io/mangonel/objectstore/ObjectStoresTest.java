@@ -279,4 +279,30 @@ class ObjectStoresTest {
       assertThatThrownBy(() -> read(object)).isInstanceOf(ObjectStoreException.class);
     }
   }
+
+  @Test
+  void aRepeatedListAsksTheStoreOnceAndSeesEveryChange() throws IOException {
+    for (int round = 0; round < 6; round++) {
+      if (round % 2 == 0) {
+        bucket.put("log/" + round % 4, "x".repeat(round));
+      }
+      int before = relay.requests().size();
+      List<StoredObject> listed = list("log/", true);
+      assertThat(relay.requests()).hasSize(before + 1);
+      assertThat(listed.stream().map(StoredObject::bytes))
+          .isEqualTo(List.of(List.of(0L), List.of(0L, 2L), List.of(4L, 2L)).get(round / 2));
+    }
+    relay.disturb(1, _ -> true, new Relay.Refuse(400, "ExpiredToken"));
+    assertThat(list("log/", true)).hasSize(2);
+    relay.disturb(1, _ -> true, new Relay.Cut(700));
+    assertThat(list("log/", true)).hasSize(2);
+    try (var _ =
+        stores.using(
+            List.of(
+                new ScopedKeys(bucket.url("log"), "nobody", "wrong", null, null, null, null)))) {
+      assertThatThrownBy(() -> list("log/", true)).isInstanceOf(ObjectStoreException.class);
+    }
+    relay.disturb(2, _ -> true, new Relay.Refuse(403, "AccessDenied"));
+    assertFails(() -> list("log/", true), Kind.DENIED, "s3:ListBucket");
+  }
 }
