@@ -63,3 +63,6 @@ SELECT 'x' AS l FROM (SELECT sum(id) FROM emp) UNION ALL SELECT 'y' FROM (SELECT
 SELECT count(*) FROM (SELECT sum(id) FROM emp), (SELECT max(id) FROM dept), emp;
 WITH c AS MATERIALIZED (SELECT sum(id) AS s FROM emp) SELECT 'x' AS l FROM c, c AS d;
 SELECT 'x' AS l FROM (SELECT sum(id) AS s FROM emp ORDER BY s LIMIT 5);
+SELECT substr(name, 1, 1), dept % 20, count(DISTINCT salary) FILTER (WHERE active), list(id ORDER BY hired, id) FROM emp GROUP BY 1, 2;
+SELECT dept // 20, median(dept), count(DISTINCT id) FROM emp GROUP BY 1;
+SELECT id + dept, count(DISTINCT 1) FROM emp GROUP BY 1;

@@ -42,3 +42,5 @@ SELECT e.id, v.name FROM emp e LEFT JOIN void v ON e.id = v.id;
 SELECT a.k, b.k FROM nest a JOIN nest b ON a.s = b.s AND a.e = b.e;
 SELECT a.k, b.k FROM nest a JOIN nest b ON a.l = b.l;
 SELECT a.k, b.k FROM tim a JOIN tim b ON a.ts = b.ts AND a.tz <= b.tz;
+SELECT a.id, b.id FROM emp a FULL JOIN emp b ON a.dept = b.dept AND a.id < b.id;
+SELECT a.dept, b.dept FROM (SELECT dept, count(*) n FROM emp GROUP BY dept) a JOIN (SELECT dept, count(*) n FROM emp GROUP BY dept) b ON a.n <= b.n;

@@ -3,6 +3,7 @@ package io.mangonel.planner.distribute;
 import io.mangonel.planner.aggregate.AggregateSplit;
 import io.mangonel.planner.cost.Cardinality;
 import io.mangonel.planner.cost.Estimate;
+import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.AggregateCall;
@@ -11,6 +12,7 @@ import io.mangonel.planner.ir.Expression.Column;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.ir.Relation.Aggregate;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -70,11 +72,47 @@ final class AggregateDistribution {
       Located rows = plain ? withoutDuplicates(aggregate, input) : input;
       return inPlace(aggregateOver(aggregate, rows), exchanges.gather(rows), estimate);
     }
+    List<Integer> arguments = List.copyOf(Columns.read(aggregate.aggregates()));
+    if (!aggregate.groups().stream().allMatch(Column.class::isInstance)
+        && aggregate.groups().size() + arguments.size() <= input.width()) {
+      return withKeysAhead(aggregate, arguments, input, estimate);
+    }
     Located together = exchanges.hash(input, aggregate.groups());
     Located result = inPlace(aggregate, together, estimate);
     // The keys are the groups whatever expressions they are.
     return new Located(
         result.relation(), Distribution.hashOfAll(aggregate.groups().size()), result.estimate());
+  }
+
+  /**
+   * Sends the groups' values in place of the columns that they are made of. They are computed once
+   * instead of three times, and are often much shorter.
+   */
+  private Located withKeysAhead(
+      Aggregate aggregate, List<Integer> arguments, Located input, Estimate estimate) {
+    int groups = aggregate.groups().size();
+    List<Expression> sent = new ArrayList<>(aggregate.groups());
+    arguments.forEach(column -> sent.add(new Column(column, input.types().get(column))));
+    var rows =
+        new Located(
+            new Relation.Project(input.relation(), sent),
+            new Distribution.Random(),
+            cardinality.project(sent, input.estimate()));
+    List<Expression> keys = Columns.all(rows.types().subList(0, groups));
+    var overKeys =
+        new Aggregate(
+            rows.relation(),
+            keys,
+            aggregate.groupingSets(),
+            aggregate.aggregates().stream()
+                .map(
+                    call ->
+                        Columns.remap(
+                            call, column -> groups + Collections.binarySearch(arguments, column)))
+                .toList(),
+            aggregate.groupingFunctions(),
+            aggregate.types());
+    return inPlace(overKeys, exchanges.hash(rows, keys), estimate);
   }
 
   /**

@@ -11,7 +11,9 @@ import io.mangonel.planner.ir.Expression.Column;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.split.ReplicatedScans;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** Moves relations from one distribution to another, which cuts the plan into stages. */
@@ -19,6 +21,17 @@ final class Exchanges {
   private final Tables tables;
   private final CostModel cost;
   private final List<StageDraft> drafts = new ArrayList<>();
+
+  /** All that decides which rows a deterministic stage gives, and to whom. */
+  private record Output(
+      Relation relation,
+      Distribution distribution,
+      EdgeKind kind,
+      PartitionFunction function,
+      List<Expression> keys) {}
+
+  /** A view or a self-join asks for the same rows twice. One stage then serves both readers. */
+  private final Map<Output, StageDraft> outputs = new HashMap<>();
 
   private final StageWork work;
   private final boolean savesStages;
@@ -180,6 +193,13 @@ final class Exchanges {
   private StageDraft cut(
       Located rows, EdgeKind kind, PartitionFunction function, List<? extends Expression> keys) {
     StageDraft draft = new StageDraft(drafts.size(), rows, kind, function, List.copyOf(keys));
+    if (Determinism.isDeterministic(rows.relation())) {
+      var output = new Output(rows.relation(), rows.distribution(), kind, function, draft.keys());
+      StageDraft earlier = outputs.putIfAbsent(output, draft);
+      if (earlier != null) {
+        return earlier;
+      }
+    }
     drafts.add(draft);
     return draft;
   }

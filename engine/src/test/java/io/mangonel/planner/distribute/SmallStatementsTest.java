@@ -52,6 +52,15 @@ class SmallStatementsTest {
   }
 
   @Test
+  void fewDistinctRowsMeetInOneTask() throws Exception {
+    try (Planning planning = SmallTables.in(directory)) {
+      String sql =
+          "SELECT count(*) FROM (SELECT DISTINCT g FROM facts JOIN (SELECT max(id) id FROM dims) ON k = id)";
+      assertThat(tasks(planning, sql, 1e8, 0, 2)).containsExactly(2, 1);
+    }
+  }
+
+  @Test
   void randomValuesOverASharedRelationAreMadeOnce() throws Exception {
     try (Planning planning = SmallTables.in(directory)) {
       String sql =
