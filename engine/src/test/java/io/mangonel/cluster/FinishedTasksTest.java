@@ -41,11 +41,11 @@ final class FinishedTasksTest {
                     part * ROWS / 4, (part + 1) * ROWS / 4, data.resolve(part + ".parquet")));
       }
     }
-    // Two scans, a join of some seconds, and its sum.
+    // Two scans that differ by a filter, a join of some seconds, and its sum.
     String sql =
         "SELECT count(*) AS n FROM '%1$s/*.parquet' a JOIN '%1$s/*.parquet' b ON a.grp = b.grp"
                 .formatted(data)
-            + " WHERE hash(a.id + b.id) % 7 = 0";
+            + " WHERE b.id > 0 AND hash(a.id + b.id) % 7 = 0";
     Path work = directory.resolve("work");
     try (var cluster = new TestCluster(work, data, "memory", 2, kind)) {
       JobId job = cluster.submit(sql, Map.of("mangonel_join_mode", "hash"));

@@ -65,14 +65,17 @@ class FaultsTest {
       FROM lineitem a JOIN lineitem b ON a.l_suppkey = b.l_suppkey AND a.l_orderkey < b.l_orderkey
       GROUP BY 1""";
 
-  /** Two stages read the one with random(); a join of both sees whether they read the same. */
+  /**
+   * Two stages read the one with random(); a join of both sees whether they read the same. Without
+   * the filter they would be one stage.
+   */
   private static final String TWO_READERS =
       """
       WITH r AS MATERIALIZED (
         SELECT l_orderkey AS k, l_linenumber AS n, random() AS x FROM lineitem)
       SELECT count(*) AS pairs, count(*) FILTER (a.k = b.k) AS same,
         count(*) FILTER (a.k = b.k AND a.x <> b.x) AS differing
-      FROM r a JOIN r b ON a.k % 20 = b.k % 20 AND a.n = b.n""";
+      FROM r a JOIN r b ON a.k % 20 = b.k % 20 AND a.n = b.n WHERE b.x < 2""";
 
   @TempDir static Path directory;
   private ProcessCluster cluster;

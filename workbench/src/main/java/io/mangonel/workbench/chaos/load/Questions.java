@@ -24,8 +24,9 @@ final class Questions {
       List.of(
           """
           WITH r AS MATERIALIZED (
-            SELECT l_orderkey AS k, l_linenumber AS n, random() AS x FROM lineitem)
-          SELECT count(*) AS pairs FROM r a JOIN r b ON a.k = b.k AND a.n = b.n AND a.x = b.x""",
+            SELECT l_orderkey AS k, l_linenumber AS n, l_quantity AS l, random() AS x FROM lineitem)
+          SELECT count(*) AS pairs FROM r a JOIN r b ON a.k = b.k AND a.n = b.n AND a.x = b.x
+          WHERE b.l > 0""",
           """
           SELECT count(*) AS n, count(DISTINCT u) AS d
           FROM (SELECT uuid() AS u, l_orderkey FROM lineitem)""",
