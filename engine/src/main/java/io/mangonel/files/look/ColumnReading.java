@@ -339,7 +339,7 @@ final class ColumnReading {
    *     first
    */
   boolean needsRewrite(Optional<Detected> detected, boolean separately) {
-    return (form instanceof CellForm.Dates dates
+    return form instanceof CellForm.Dates dates
         && ((separately && !dates.dayFirst())
             || detected
                 .filter(
@@ -348,7 +348,7 @@ final class ColumnReading {
                             && column
                                 .format()
                                 .matches(dates.dayFirst() ? "%d.%m.%Y.*" : "%m.%d.%Y.*"))
-                .isEmpty()));
+                .isEmpty());
   }
 
   /** Leaves the column to DuckDB, with a doubt if it would have been converted. */

@@ -83,8 +83,21 @@ final class ColumnTally {
 
   private final SeenCells seen = new SeenCells();
 
-  void add(String file, String text) {
-    if (text.isEmpty() || count(CellKind.TEXT) > TEXTS_ENOUGH + values()) {
+  /** Adds the cell that lies between two positions of a line. */
+  void add(String file, String line, int start, int end) {
+    if (count(CellKind.TEXT) > TEXTS_ENOUGH + values()) {
+      return;
+    }
+    CellKind known = seen.kindOfShape(line, start, end);
+    if (known == null) {
+      examine(file, line.substring(start, end).strip());
+    } else {
+      add(known, 1);
+    }
+  }
+
+  private void examine(String file, String text) {
+    if (text.isEmpty()) {
       return;
     }
     CellKind known = seen.kindOf(text);
@@ -192,8 +205,7 @@ final class ColumnTally {
     }
   }
 
-  @SuppressWarnings(
-      "EnumOrdinal") // A look counts half a million cells, for which a map is too slow.
+  @SuppressWarnings("EnumOrdinal") // The counts are read and written for every cell.
   private void add(CellKind kind, int cells) {
     counts[kind.ordinal()] += cells;
   }

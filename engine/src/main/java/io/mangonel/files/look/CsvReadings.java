@@ -28,7 +28,10 @@ import org.jspecify.annotations.Nullable;
  * of the files.
  */
 public final class CsvReadings {
-  /** Asks DuckDB what it detects in a file. The answer is empty if DuckDB refuses the file. */
+  /**
+   * Asks DuckDB what it detects in a file, and remembers the answer. It is empty if DuckDB refuses
+   * the file.
+   */
   @FunctionalInterface
   public interface Sniffer {
     /**
@@ -85,6 +88,14 @@ public final class CsvReadings {
     if (sheets || (allFiles && first.isAllSeen())) {
       return first.choose(files);
     }
+    var second = new CsvReadings(given, sniffer);
+    boolean foreseen = files.size() == 1 && !first.tables.isEmpty() && first.mustBeRewritten();
+    if (foreseen) {
+      // DuckDB rarely disputes a rewrite, so the second look does not wait for its answer.
+      List<ParallelCalls.Action<List<FileBytes>>> both =
+          List.of(_ -> first.ownReading(), all -> second.lookAfter(first, all));
+      ParallelCalls.each(both, step -> step.make(files));
+    }
     Optional<FileReading> enough =
         first
             .withoutRewrite(true)
@@ -97,12 +108,17 @@ public final class CsvReadings {
     if (FileReading.areTooMany(files)) {
       return FileReading.uncorrected(files, given.charset(), first.emptyFiles());
     }
-    var second = new CsvReadings(given, sniffer);
+    if (!foreseen) {
+      second.lookAfter(first, files);
+    }
+    return second.choose(files);
+  }
+
+  private void lookAfter(CsvReadings first, List<FileBytes> files) throws IOException {
     long lineBytes = first.looks.values().stream().mapToLong(FileLook::lineBytes).sum();
-    second.look(
+    look(
         files,
         Math.clamp(SECOND_LOOK_ROWS * lineBytes, SECOND_LOOK_BYTES_MIN, SECOND_LOOK_BYTES_MAX));
-    return second.choose(files);
   }
 
   private void look(List<FileBytes> files, int bytes) throws IOException {

@@ -1,6 +1,7 @@
 package io.mangonel.files.look;
 
 import com.google.common.base.Utf8;
+import com.google.common.primitives.Bytes;
 import io.mangonel.files.table.SheetText;
 import java.io.EOFException;
 import java.io.IOException;
@@ -122,8 +123,15 @@ record Excerpt(
   private static List<String> pieces(List<byte[]> parts, boolean ended, Charset charset) {
     var pieces = new ArrayList<String>();
     for (int i = 0; i < parts.size(); i++) {
-      pieces.add(
-          wholeLines(new String(parts.get(i), charset), i == 0, ended && i == parts.size() - 1));
+      byte[] part = parts.get(i);
+      boolean endsFile = ended && i == parts.size() - 1;
+      // Cutting the bytes spares a copy of a head of megabytes.
+      int lines =
+          endsFile || !charset.equals(StandardCharsets.UTF_8)
+              ? 0
+              : Bytes.lastIndexOf(part, (byte) '\n') + 1;
+      var text = new String(part, 0, lines == 0 ? part.length : lines, charset);
+      pieces.add(wholeLines(text, i == 0, endsFile));
     }
     return pieces;
   }

@@ -1,5 +1,6 @@
 package io.mangonel.files.look;
 
+import com.google.common.io.ByteStreams;
 import io.mangonel.input.RemoteNames;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,7 +25,9 @@ public record FileBytes(String path, long size, Ranges ranges) {
       return new byte[0];
     }
     try (InputStream in = ranges.open(offset, length)) {
-      return in.readAllBytes();
+      byte[] bytes = new byte[Math.toIntExact(length)];
+      ByteStreams.readFully(in, bytes);
+      return bytes;
     }
   }
 }

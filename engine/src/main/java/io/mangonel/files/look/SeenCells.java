@@ -29,13 +29,18 @@ final class SeenCells {
         return CellKind.DATE;
       }
     }
-    long shape = shape(text);
+    return kindOfShape(text, 0, text.length());
+  }
+
+  /** As {@link #kindOf}, for a part of a line, and without the dates. */
+  @Nullable CellKind kindOfShape(String line, int start, int end) {
+    long shape = shape(line, start, end);
     return shapes[slot(shape)] == shape ? kinds[slot(shape)] : null;
   }
 
   /** Adds a cell whose digits do not matter, apart from leading zeros. */
   void addShape(String text, CellKind kind) {
-    long shape = shape(text);
+    long shape = shape(text, 0, text.length());
     shapes[slot(shape)] = shape;
     kinds[slot(shape)] = kind;
   }
@@ -51,11 +56,11 @@ final class SeenCells {
     return (int) (shape >>> (Long.SIZE - SLOT_BITS));
   }
 
-  private static long shape(String text) {
+  private static long shape(String line, int start, int end) {
     long shape = 1;
     boolean inDigits = false;
-    for (int i = 0; i < text.length(); i++) {
-      char c = text.charAt(i);
+    for (int i = start; i < end; i++) {
+      char c = line.charAt(i);
       boolean digit = c >= '0' && c <= '9';
       shape = (shape + (digit && (inDigits || c != '0') ? '1' : c)) * FACTOR;
       inDigits = digit;

@@ -30,10 +30,11 @@ record TableBottom(List<List<String>> footer, @Nullable List<String> suspect) {
 
   /**
    * @param rows the rows below the header that were seen, up to the end of the file
+   * @param filled those of them that are not blank
    * @param all whether they are all rows of the file
    */
-  static TableBottom of(List<List<String>> rows, int width, boolean all) {
-    List<List<String>> filled = rows.stream().filter(row -> !RowSplitter.isBlank(row)).toList();
+  static TableBottom of(
+      List<List<String>> rows, List<List<String>> filled, int width, boolean all) {
     int end = filled.size();
     boolean apart =
         rows.reversed().stream()

@@ -3,6 +3,7 @@ package io.mangonel.files.look;
 import io.mangonel.files.look.Remark.Level;
 import io.mangonel.files.table.CellForm;
 import io.mangonel.files.table.CsvDialect;
+import io.mangonel.files.table.PlainRow;
 import io.mangonel.files.table.RowSplitter;
 import io.mangonel.files.table.TableRewrite;
 import io.mangonel.files.table.TableRewrite.Habit;
@@ -26,7 +27,7 @@ final class TableLook {
   record Seen(int position, String name, ColumnTally tally) {}
 
   /** Threads share the columns of a large look in portions of about this many cells. */
-  private static final int CELLS_PER_THREAD = 100_000;
+  private static final int CELLS_PER_THREAD = 200_000;
 
   private final String file;
   private final boolean sheet;
@@ -184,8 +185,10 @@ final class TableLook {
   private record Body(List<List<String>> rows, boolean ended) {}
 
   private List<List<String>> withoutFooter(Body body, Excerpt excerpt) {
+    List<List<String>> filled =
+        body.rows.stream().filter(row -> !RowSplitter.isBlank(row)).toList();
     if (body.ended) {
-      bottom = TableBottom.of(body.rows, width, excerpt.isWholeFile());
+      bottom = TableBottom.of(body.rows, filled, width, excerpt.isWholeFile());
     }
     if (!bottom.footer().isEmpty()) {
       irregular = true;
@@ -210,6 +213,7 @@ final class TableLook {
     }
     boolean spacers = habits.contains(Habit.SPACER_ROWS);
     if (!sheet
+        && filled.size() < body.rows.size()
         && body.rows.stream()
             .anyMatch(
                 row ->
@@ -230,8 +234,6 @@ final class TableLook {
               null,
               "the bare separators at its end are read as rows of NULLs; WHERE can leave them out"));
     }
-    List<List<String>> filled =
-        body.rows.stream().filter(row -> !RowSplitter.isBlank(row)).toList();
     return filled.subList(0, filled.size() - bottom.footer().size());
   }
 
@@ -280,7 +282,11 @@ final class TableLook {
     IntStream.range(0, shares)
         .parallel()
         .forEach(
-            share -> tally(data, tallies, share * width / shares, (share + 1) * width / shares));
+            share -> {
+              int from = share * width / shares;
+              int to = (share + 1) * width / shares;
+              data.forEach(row -> tally(row, tallies, from, Math.min(to, row.size())));
+            });
     for (int i = 0; i < width; i++) {
       ColumnTally tally = tallies.get(i);
       String written = top.hasHeader() ? SplitRows.cell(header, i).replace("\0", "") : "";
@@ -301,10 +307,12 @@ final class TableLook {
     }
   }
 
-  private void tally(List<List<String>> data, List<ColumnTally> tallies, int from, int to) {
-    for (List<String> row : data) {
-      for (int i = from; i < Math.min(to, row.size()); i++) {
-        tallies.get(i).add(file, row.get(i).strip());
+  private void tally(List<String> row, List<ColumnTally> tallies, int from, int to) {
+    for (int i = from; i < to; i++) {
+      if (row instanceof PlainRow plain) {
+        tallies.get(i).add(file, plain.line(), plain.start(i), plain.end(i));
+      } else {
+        tallies.get(i).add(file, row.get(i), 0, row.get(i).length());
       }
     }
   }
