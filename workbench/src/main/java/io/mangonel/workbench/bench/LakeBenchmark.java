@@ -51,6 +51,8 @@ final class LakeBenchmark {
 
   static final long FAR_DELAY_MS = 20;
 
+  private static final int CACHED_TURNS = 6;
+
   private final TpchData data;
   private final long limitMs;
   private final String bucket;
@@ -148,12 +150,27 @@ final class LakeBenchmark {
     figures.put(Measure.HTTPFS_MB, (between - before) / 1e6);
     figures.put(Measure.READ_MB, (link.receivedBytes() - between) / 1e6);
 
-    // The JVMs go on compiling for a moment after a cold run, which should burden neither of the
-    // two.
-    answer(local, sql);
-    figures.put(Measure.CACHED_MS, ms(lake, sql, expected));
-    figures.put(Measure.LOCAL_MS, ms(local, sql, expected));
+    compareCached(sql, expected, figures);
     return figures;
+  }
+
+  /**
+   * The two times differ by less than either varies, so they take turns, and each goes first as
+   * often as the other. A pair that does not count absorbs what the cold run has left to do.
+   */
+  private void compareCached(String sql, ContestAnswer expected, Map<Measure, Double> figures) {
+    answer(lake, sql);
+    answer(local, sql);
+    List<Double> cachedMs = new ArrayList<>();
+    List<Double> localMs = new ArrayList<>();
+    for (int turn = 0; turn < CACHED_TURNS; turn++) {
+      cachedMs.add(ms(lake, sql, expected));
+      localMs.add(ms(local, sql, expected));
+      localMs.add(ms(local, sql, expected));
+      cachedMs.add(ms(lake, sql, expected));
+    }
+    figures.put(Measure.CACHED_MS, Figures.median(cachedMs));
+    figures.put(Measure.LOCAL_MS, Figures.median(localMs));
   }
 
   /**
