@@ -60,6 +60,12 @@ public record CostModel(int tasks) {
   /** A division that is in doubt must promise to leave no more than this share of the time. */
   private static final double DIVIDED_SHARE_MAX = 0.85;
 
+  /** A task that takes this long gains little from doing more, and loses more to a failure. */
+  private static final double SHARED_TASK_NS_MAX = 100 * TASK_NS;
+
+  /** DuckDB orders the parts of a shared stage as it does joins, which takes long for many. */
+  private static final int SHARING_PARTS_MAX = 16;
+
   /** Beyond this many rows a hash table in every task is out of the question. */
   private static final double BROADCAST_ROWS_MAX = 40e6;
 
@@ -88,6 +94,11 @@ public record CostModel(int tasks) {
    */
   public boolean isQuickerAlone(double ns, Estimate estimate) {
     return ns < elapsed(ns, estimate, true);
+  }
+
+  /** Returns whether so many independent parts, of this much work together, can be one stage. */
+  public boolean mayShareStage(int parts, double ns) {
+    return parts <= SHARING_PARTS_MAX && ns / tasks <= SHARED_TASK_NS_MAX;
   }
 
   /** Returns the time from the start of a stage to its end. */
@@ -166,7 +177,12 @@ public record CostModel(int tasks) {
     return tasks * estimate.rows() * BUILD_NS;
   }
 
-  /** Both sides to one task: always possible, never wanted. */
+  /** Few rows to one task. */
+  public double gatherFew(Estimate estimate) {
+    return tasks * TASK_NS + estimate.rows() * columns(estimate) * (WRITE_NS + READ_NS);
+  }
+
+  /** Both sides to one task: always possible, but not wanted for many rows. */
   public double gather(Estimate left, Estimate right) {
     return PROHIBITIVE_NS
         + left.rows() * columns(left) * WRITE_NS

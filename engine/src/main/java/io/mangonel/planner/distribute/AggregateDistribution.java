@@ -263,7 +263,11 @@ final class AggregateDistribution {
               .aggregate(aggregate.groups(), partial.types().size() - groups, input.estimate())
               .withRows(groups == 0 ? tasks : partialRows);
       Located rows = new Located(partial, new Distribution.Random(), carried);
-      boolean gathered = (plain && groups == 0) || partialRows < GATHER_ROWS_MAX;
+      if (plain && groups == 0) {
+        Relation totals = combined(exchanges.gatherTotals(rows).relation(), keyCount);
+        return new Located(totals, new Distribution.Single(), estimate);
+      }
+      boolean gathered = partialRows < GATHER_ROWS_MAX;
       Located together =
           gathered
               ? exchanges.gather(rows)

@@ -6,15 +6,19 @@ import io.mangonel.planner.cost.Estimate;
 import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.cost.Tables;
 import io.mangonel.planner.ir.Columns;
+import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.Column;
 import io.mangonel.planner.ir.Relation;
+import io.mangonel.planner.ir.Relation.JoinType;
 import io.mangonel.planner.split.ReplicatedScans;
+import io.mangonel.planner.stage.TaskSql;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Moves relations from one distribution to another, which cuts the plan into stages. */
 final class Exchanges {
@@ -33,6 +37,13 @@ final class Exchanges {
   /** A view or a self-join asks for the same rows twice. One stage then serves both readers. */
   private final Map<Output, StageDraft> outputs = new HashMap<>();
 
+  /** The rows that {@link #gatherTotals} gave, so that equal totals are computed once. */
+  private final Map<Relation, Located> totals = new HashMap<>();
+
+  /** The stage that further totals may join, once it has some. */
+  private int totalsStage;
+
+  private int totalsInStage;
   private final StageWork work;
   private final boolean savesStages;
   private int commons;
@@ -74,6 +85,64 @@ final class Exchanges {
           isQuickerAlone(rows)
               ? undivided(rows, new Distribution.Single())
               : read(cut(rows, EdgeKind.ALL), new Distribution.Single());
+    };
+  }
+
+  /**
+   * Gathers an aggregate of which each task has exactly one row. Cheap ones share a stage, whose
+   * row has their columns side by side, because a stage for each would mostly start and end tasks.
+   */
+  Located gatherTotals(Located rows) {
+    if (isQuickerAlone(rows) || !readsOnlyParquet(rows.relation())) {
+      return gather(rows);
+    }
+    return Determinism.isDeterministic(rows.relation())
+        ? totals.computeIfAbsent(rows.relation(), _ -> withOtherTotals(rows))
+        : withOtherTotals(rows);
+  }
+
+  private Located withOtherTotals(Located rows) {
+    StageDraft stage = totalsInStage == 0 ? null : drafts.get(totalsStage);
+    if (stage == null
+        || !cost.mayShareStage(
+            totalsInStage + 1, work.of(stage.rows()).ns() + work.of(rows).ns())) {
+      StageDraft own = cut(rows, EdgeKind.ALL);
+      totalsStage = own.id();
+      totalsInStage = 1;
+      return read(own, new Distribution.Single());
+    }
+    // The stage's earlier readers name only their own columns, which stay the first ones.
+    Located earlier = stage.rows();
+    List<DataType> types = Stream.concat(earlier.types().stream(), rows.types().stream()).toList();
+    var both =
+        new Located(
+            new Relation.Join(
+                earlier.relation(), rows.relation(), JoinType.INNER, List.of(), 0, null, types),
+            new Distribution.Random(),
+            earlier.estimate().append(rows.estimate().columns()));
+    var widened = new StageDraft(stage.id(), both, stage.kind(), stage.function(), List.of());
+    drafts.set(stage.id(), widened);
+    totalsInStage++;
+    return new Located(
+        new Relation.Project(
+            read(widened, new Distribution.Single()).relation(),
+            Columns.all(types).subList(earlier.width(), types.size())),
+        new Distribution.Single(),
+        rows.estimate());
+  }
+
+  /**
+   * An input from a stage could come from the shared one itself, and a text that is read twice
+   * cannot be streamed.
+   */
+  private boolean readsOnlyParquet(Relation relation) {
+    return switch (relation) {
+      case Relation.Input _ -> false;
+      case Relation.Scan scan -> {
+        TableSource source = tables.sources().get(ReplicatedScans.table(scan.table()));
+        yield source != null && source.function().equals(TaskSql.READ_PARQUET);
+      }
+      default -> relation.inputs().stream().allMatch(this::readsOnlyParquet);
     };
   }
 

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Brings the two sides of a join together: by hash of the keys, or one side to every task. */
 final class JoinDistribution {
@@ -103,13 +104,28 @@ final class JoinDistribution {
     candidates.add(
         new Candidate(
             false,
-            cost.gather(left.estimate(), right.estimate()),
+            gatherCost(join, left, right),
             () -> new Sides(exchanges.gather(left), exchanges.gather(right), Placement.SINGLE)));
     return candidates.stream()
         .min(Comparator.comparingDouble(Candidate::costNs))
         .orElseThrow()
         .sides()
         .get();
+  }
+
+  /** A join of few rows in one task spares the stages that would divide them by hash. */
+  private double gatherCost(Join join, Located left, Located right) {
+    if (!exchanges.areFew(left)
+        || !exchanges.areFew(right)
+        || keys(join).isEmpty()
+        || !CostModel.isSmall(cardinality.join(join, left.estimate(), right.estimate()))) {
+      return cost.gather(left.estimate(), right.estimate());
+    }
+    return cost.build(left.estimate(), right.estimate())
+        + Stream.of(left, right)
+            .filter(Located::isPartitioned)
+            .mapToDouble(side -> cost.gatherFew(side.estimate()))
+            .sum();
   }
 
   private boolean isLarge(Join join, Located left, Located right) {

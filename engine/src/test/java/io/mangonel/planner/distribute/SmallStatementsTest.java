@@ -61,6 +61,26 @@ class SmallStatementsTest {
   }
 
   @Test
+  void fewRowsOfBothSidesAreJoinedInOneTask() throws Exception {
+    try (Planning planning = SmallTables.in(directory)) {
+      String sql =
+          "SELECT count(*) FROM (FROM facts WHERE k = 1 AND h = 2) a FULL JOIN (FROM facts WHERE k"
+              + " = 3 AND h = 4) b USING (v)";
+      assertThat(tasks(planning, sql, 1e8, 0, 2, 1e-5)).containsExactly(2, 2, 1);
+      assertThat(tasks(planning, sql, 1e8, 0, 2, 1)).containsExactly(2, 2, 2, 1);
+    }
+  }
+
+  @Test
+  void onlyCheapTotalsShareAStage() throws Exception {
+    try (Planning planning = SmallTables.in(directory)) {
+      String sql = "SELECT (SELECT max(k) FROM facts WHERE g = 1) + (SELECT min(h) FROM facts)";
+      assertThat(tasks(planning, sql, 2e7, 0, 2)).containsExactly(2, 1);
+      assertThat(tasks(planning, sql, 1e9, 0, 2)).containsExactly(2, 2, 1);
+    }
+  }
+
+  @Test
   void randomValuesOverASharedRelationAreMadeOnce() throws Exception {
     try (Planning planning = SmallTables.in(directory)) {
       String sql =
@@ -81,13 +101,20 @@ class SmallStatementsTest {
     }
   }
 
+  private static List<Integer> tasks(
+      Planning planning, String sql, double rows, long objectBytes, int executors)
+      throws SQLException {
+    return tasks(planning, sql, rows, objectBytes, executors, 1);
+  }
+
   /**
    * Returns the tasks of each stage if the facts had this size.
    *
    * @param objectBytes of each of their files; 0 leaves them local
+   * @param kept the share of the rows that a filter keeps
    */
   private static List<Integer> tasks(
-      Planning planning, String sql, double rows, long objectBytes, int executors)
+      Planning planning, String sql, double rows, long objectBytes, int executors, double kept)
       throws SQLException {
     var sources = new TreeMap<>(planning.tables().sources());
     sources.computeIfPresent(
@@ -112,7 +139,7 @@ class SmallStatementsTest {
         new DistributeRequest(
             ColumnPruning.prune(((ReadOutcome.Plan) planning.read(sql)).relation()),
             List.of("n"),
-            new Tables(sources, _ -> 1),
+            new Tables(sources, _ -> kept),
             List.of(),
             executors,
             JoinMode.AUTO,
