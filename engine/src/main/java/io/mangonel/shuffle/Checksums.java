@@ -24,8 +24,10 @@ public final class Checksums {
   /** CRC-32C of a whole file. */
   public static long of(Path file) throws IOException {
     CRC32C checksum = new CRC32C();
-    ByteBuffer buffer = ByteBuffer.allocateDirect(ShuffleLimits.CHECKSUM_BUFFER_BYTES);
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
+      // A direct buffer would hold its memory outside the heap until the next collection.
+      ByteBuffer buffer =
+          ByteBuffer.allocate(Math.clamp(channel.size(), 1, ShuffleLimits.CHECKSUM_BUFFER_BYTES));
       while (channel.read(buffer) >= 0) {
         checksum.update(buffer.flip());
         buffer.clear();

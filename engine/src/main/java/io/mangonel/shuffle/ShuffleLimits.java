@@ -24,7 +24,13 @@ public final class ShuffleLimits {
   public static final int TOKEN_BYTES_MAX = 128;
 
   /** Read at once for a checksum. */
-  public static final int CHECKSUM_BUFFER_BYTES = 256 << 10;
+  public static final int CHECKSUM_BUFFER_BYTES = 64 << 10;
+
+  /** A task checks a file of this machine up to this size itself, because a thread costs more. */
+  static final long NEAR_FILE_BYTES_MAX = 256 << 10;
+
+  /** It does so for this many files, because a link may fail and become a fetch. */
+  static final int NEAR_FILES_MAX = 32;
 
   /** Files whose checksum is remembered. */
   public static final int CHECKSUMS_MAX = 10_000;

@@ -23,6 +23,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -99,14 +100,33 @@ public final class ShuffleReader {
       List<InputLocation> locations, Map<ExecutorId, HostPort> peers, Path linkDirectory) {
     try (ExecutorService workers = Executors.newVirtualThreadPerTaskExecutor()) {
       List<Future<One>> futures = new ArrayList<>();
+      List<Runnable> near = new ArrayList<>();
       for (InputLocation location : locations) {
         HostPort peer = peers.get(location.executor());
         for (OutputFile file : location.files()) {
           Path link = linkDirectory.resolve(futures.size() + suffix(file));
-          futures.add(workers.submit(() -> one(location, peer, file, link)));
+          var one = new FutureTask<>(() -> one(location, peer, file, link));
+          futures.add(one);
+          if (near.size() < ShuffleLimits.NEAR_FILES_MAX && isNear(location, peer, file)) {
+            near.add(one);
+          } else {
+            workers.execute(one);
+          }
         }
       }
+      near.forEach(Runnable::run);
       return collect(futures);
+    }
+  }
+
+  /** Returns whether a file is small, and known to be on this machine. */
+  private boolean isNear(InputLocation location, @Nullable HostPort peer, OutputFile file) {
+    if (file.inExchange() || file.bytes() > ShuffleLimits.NEAR_FILE_BYTES_MAX) {
+      return false;
+    }
+    synchronized (neighbours) {
+      Neighbour known = neighbours.get(peer);
+      return location.executor().equals(self) || (known != null && known.directory().isPresent());
     }
   }
 
