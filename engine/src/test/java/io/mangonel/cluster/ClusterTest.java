@@ -239,6 +239,12 @@ class ClusterTest {
   }
 
   @Test
+  void explainAnalyzeTellsOfATaskThatRanAheadOfTheStore() throws IOException {
+    assertThat(cluster.rows("EXPLAIN ANALYZE FROM range(7)", Map.of()).values().toString())
+        .containsPattern("task 0 on \\S+: 7 rows, ");
+  }
+
+  @Test
   void aStatementIsDescribedWithoutRunning() {
     assertThat(
             cluster

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.MDC;
@@ -137,6 +138,9 @@ public final class JobHistories {
   private void end(JobId job, TerminalRecord record) {
     of(job).end(record.endedAtMs());
     ended.add(job);
+    synchronized (this) {
+      notifyAll();
+    }
     while (ended.size() > ShellLimits.ENDED_IN_MEMORY_MAX) {
       JobId oldest = ended.poll();
       if (oldest != null) {
@@ -148,6 +152,23 @@ public final class JobHistories {
   /** Empty when it is no longer, or not, in memory. */
   public Optional<JobHistory.View> find(JobId job) {
     return Optional.ofNullable(histories.get(job)).map(JobHistory::view);
+  }
+
+  /** Waits until a job's history has its end, which follows a light job's answer (rule D12). */
+  public synchronized void awaitEnd(JobId job, long timeoutMs) {
+    long untilNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+    try {
+      while (!hasEnded(job) && untilNs - System.nanoTime() > 0) {
+        TimeUnit.NANOSECONDS.timedWait(this, untilNs - System.nanoTime());
+      }
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private boolean hasEnded(JobId job) {
+    JobHistory history = histories.get(job);
+    return history != null && history.hasEnded();
   }
 
   /** Returns zeros for a job that is not in memory. */

@@ -114,6 +114,10 @@ public final class JobHistory {
                 : line);
   }
 
+  synchronized boolean hasEnded() {
+    return ended;
+  }
+
   /** Drops the attempts of a replaced plan, whose stages the job no longer has. */
   synchronized void forgetAttempts() {
     attempts.clear();

@@ -169,6 +169,9 @@ public final class ShellLimits {
   /** And how often it asks in vain who has just taken a job of that statement over. */
   public static final int REATTACH_SEARCHES_MAX = 5;
 
+  /** EXPLAIN ANALYZE of a light job waits this long for the commit that has its attempt. */
+  public static final long HISTORY_WAIT_MS = 1_000;
+
   /**
    * A client may name a job of another scheduler before the store has it, because a light read is
    * answered while its creation is committed (rule D12): so long is it looked for, this often.

@@ -15,7 +15,10 @@ import io.mangonel.planner.stage.TaskTerms;
 import io.mangonel.scheduler.insight.JobHistories;
 import io.mangonel.scheduler.insight.JobHistory;
 import io.mangonel.scheduler.job.JobDirectory;
+import io.mangonel.scheduler.job.JobIds;
 import io.mangonel.scheduler.job.PlannedQuery;
+import io.mangonel.scheduler.job.TrackedJob;
+import io.mangonel.scheduler.limits.ShellLimits;
 import io.mangonel.scheduler.loop.EventQueue;
 import io.mangonel.scheduler.store.JobArchive;
 import io.mangonel.scheduler.store.StoredState;
@@ -128,6 +131,14 @@ public final class JobReports {
     }
     Optional<JobDetail> ended = stored.ended(id).map(this::detail);
     return ended.isPresent() ? ended : foreign(id);
+  }
+
+  /** Returns a job whose answer is there, with all of its attempts. */
+  Optional<JobDetail> ended(TrackedJob job) {
+    if (JobIds.isLight(job.id()) && !jobs.isForeign(job)) {
+      histories.awaitEnd(job.id(), ShellLimits.HISTORY_WAIT_MS);
+    }
+    return job(job.id());
   }
 
   /**

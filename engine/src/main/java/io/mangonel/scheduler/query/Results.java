@@ -172,7 +172,7 @@ public final class Results {
 
   /** Answers EXPLAIN ANALYZE with a report on the job's stages, instead of their rows. */
   private Answer<ResultStream> analyzed(TrackedJob job, PlannedQuery plan) {
-    Optional<JobDetail> detail = reports.job(job.id());
+    Optional<JobDetail> detail = reports.ended(job);
     if (detail.isEmpty()) {
       return new Answer.Retryable<>("the scheduler is overloaded; try again later");
     }
