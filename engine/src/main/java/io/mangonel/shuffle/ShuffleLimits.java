@@ -29,7 +29,7 @@ public final class ShuffleLimits {
   /** A task checks a file of this machine up to this size itself, because a thread costs more. */
   static final long NEAR_FILE_BYTES_MAX = 256 << 10;
 
-  /** It does so for this many files, because a link may fail and become a fetch. */
+  /** It does so among its first files only, because a slow disk serves many threads sooner. */
   static final int NEAR_FILES_MAX = 32;
 
   /** Files whose checksum is remembered. */

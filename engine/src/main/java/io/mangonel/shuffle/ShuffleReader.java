@@ -19,11 +19,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -100,34 +100,37 @@ public final class ShuffleReader {
       List<InputLocation> locations, Map<ExecutorId, HostPort> peers, Path linkDirectory) {
     try (ExecutorService workers = Executors.newVirtualThreadPerTaskExecutor()) {
       List<Future<One>> futures = new ArrayList<>();
-      List<Runnable> near = new ArrayList<>();
       for (InputLocation location : locations) {
         HostPort peer = peers.get(location.executor());
         for (OutputFile file : location.files()) {
           Path link = linkDirectory.resolve(futures.size() + suffix(file));
-          var one = new FutureTask<>(() -> one(location, peer, file, link));
-          futures.add(one);
-          if (near.size() < ShuffleLimits.NEAR_FILES_MAX && isNear(location, peer, file)) {
-            near.add(one);
-          } else {
-            workers.execute(one);
-          }
+          Optional<One> near =
+              futures.size() < ShuffleLimits.NEAR_FILES_MAX
+                  ? near(location, peer, file, link)
+                  : Optional.empty();
+          futures.add(
+              near.isPresent()
+                  ? CompletableFuture.completedFuture(near.get())
+                  : workers.submit(() -> one(location, peer, file, link)));
         }
       }
-      near.forEach(Runnable::run);
       return collect(futures);
     }
   }
 
-  /** Returns whether a file is small, and known to be on this machine. */
-  private boolean isNear(InputLocation location, @Nullable HostPort peer, OutputFile file) {
+  /** Returns a small file of this machine, if that takes no call to a peer. */
+  private Optional<One> near(
+      InputLocation location, @Nullable HostPort peer, OutputFile file, Path link) {
     if (file.inExchange() || file.bytes() > ShuffleLimits.NEAR_FILE_BYTES_MAX) {
-      return false;
+      return Optional.empty();
     }
-    synchronized (neighbours) {
-      Neighbour known = neighbours.get(peer);
-      return location.executor().equals(self) || (known != null && known.directory().isPresent());
-    }
+    return location.executor().equals(self)
+        ? Optional.of(one(location, peer, file, link))
+        : Optional.ofNullable(peer)
+            .flatMap(this::recentNeighbour)
+            .flatMap(Neighbour::directory)
+            .flatMap(directory -> link(directory, file, link))
+            .map(source -> checked(location.producer(), file, source, link));
   }
 
   private sealed interface One {
@@ -176,7 +179,10 @@ public final class ShuffleReader {
     if (peer == null) {
       return lost(producer, "the address of executor " + location.executor() + " is unknown");
     }
-    Optional<Path> neighbours = inPlace ? linkNeighbour(peer, file, link) : Optional.empty();
+    Optional<Path> neighbours =
+        inPlace
+            ? neighbour(peer).flatMap(directory -> link(directory, file, link))
+            : Optional.empty();
     if (neighbours.isPresent()) {
       return checked(producer, file, neighbours.get(), link);
     }
@@ -213,14 +219,10 @@ public final class ShuffleReader {
   }
 
   /** Makes the link and returns what it links to; empty when the file has to be fetched. */
-  private Optional<Path> linkNeighbour(HostPort peer, OutputFile file, Path link) {
-    Optional<Path> directory = neighbour(peer);
-    if (directory.isEmpty()) {
-      return Optional.empty();
-    }
+  private static Optional<Path> link(Path directory, OutputFile file, Path link) {
     try {
-      Path source = directory.get().resolve(file.path()).normalize();
-      if (!source.startsWith(directory.get()) || Files.size(source) != file.bytes()) {
+      Path source = directory.resolve(file.path()).normalize();
+      if (!source.startsWith(directory) || Files.size(source) != file.bytes()) {
         return Optional.empty();
       }
       Files.createLink(link, source);
@@ -233,14 +235,19 @@ public final class ShuffleReader {
     }
   }
 
-  private Optional<Path> neighbour(HostPort peer) {
-    long nowMs = clockMs.getAsLong();
+  private Optional<Neighbour> recentNeighbour(HostPort peer) {
     synchronized (neighbours) {
-      Neighbour known = neighbours.get(peer);
-      if (known != null && nowMs - known.askedAtMs() < ShuffleLimits.NEIGHBOUR_MS) {
-        return known.directory();
-      }
+      return Optional.ofNullable(neighbours.get(peer))
+          .filter(known -> clockMs.getAsLong() - known.askedAtMs() < ShuffleLimits.NEIGHBOUR_MS);
     }
+  }
+
+  private Optional<Path> neighbour(HostPort peer) {
+    Optional<Neighbour> known = recentNeighbour(peer);
+    if (known.isPresent()) {
+      return known.get().directory();
+    }
+    long nowMs = clockMs.getAsLong();
     if (!(client.describeShuffle(peer) instanceof Reply.Answered<ShuffleDescription> answered)) {
       return Optional.empty(); // The answer is not cached, so the next file asks again.
     }

@@ -1,6 +1,7 @@
 package io.mangonel.planner.distribute;
 
 import io.mangonel.core.graph.EdgeKind;
+import io.mangonel.input.FilePin;
 import io.mangonel.planner.cost.CostModel;
 import io.mangonel.planner.cost.Estimate;
 import io.mangonel.planner.cost.TableSource;
@@ -93,7 +94,7 @@ final class Exchanges {
    * row has their columns side by side, because a stage for each would mostly start and end tasks.
    */
   Located gatherTotals(Located rows) {
-    if (isQuickerAlone(rows) || !readsOnlyParquet(rows.relation())) {
+    if (isQuickerAlone(rows) || !readsOnlyLocalParquet(rows.relation())) {
       return gather(rows);
     }
     return Determinism.isDeterministic(rows.relation())
@@ -132,17 +133,20 @@ final class Exchanges {
   }
 
   /**
-   * An input from a stage could come from the shared one itself, and a text that is read twice
-   * cannot be streamed.
+   * An input from a stage could come from the shared one itself. A text that is read twice cannot
+   * be streamed, and of an object a stage fetches all scans' columns in all scans' row groups.
    */
-  private boolean readsOnlyParquet(Relation relation) {
+  private boolean readsOnlyLocalParquet(Relation relation) {
     return switch (relation) {
       case Relation.Input _ -> false;
       case Relation.Scan scan -> {
         TableSource source = tables.sources().get(ReplicatedScans.table(scan.table()));
-        yield source != null && source.function().equals(TaskSql.READ_PARQUET);
+        yield source != null
+            && source.function().equals(TaskSql.READ_PARQUET)
+            && source.slices() == null
+            && source.pins().stream().noneMatch(FilePin::needsCopy);
       }
-      default -> relation.inputs().stream().allMatch(this::readsOnlyParquet);
+      default -> relation.inputs().stream().allMatch(this::readsOnlyLocalParquet);
     };
   }
 

@@ -77,6 +77,7 @@ class SmallStatementsTest {
       String sql = "SELECT (SELECT max(k) FROM facts WHERE g = 1) + (SELECT min(h) FROM facts)";
       assertThat(tasks(planning, sql, 2e7, 0, 2)).containsExactly(2, 1);
       assertThat(tasks(planning, sql, 1e9, 0, 2)).containsExactly(2, 2, 1);
+      assertThat(tasks(planning, sql, 2e7, 1L << 20, 2)).containsExactly(2, 2, 1);
     }
   }
 
