@@ -177,9 +177,9 @@ public record CostModel(int tasks) {
     return tasks * estimate.rows() * BUILD_NS;
   }
 
-  /** Few rows to one task. */
+  /** Few rows from all tasks of a stage to one task. */
   public double gatherFew(Estimate estimate) {
-    return tasks * TASK_NS + estimate.rows() * columns(estimate) * (WRITE_NS + READ_NS);
+    return (tasks - 1) * TASK_NS + handOver(estimate);
   }
 
   /** Both sides to one task: always possible, but not wanted for many rows. */
