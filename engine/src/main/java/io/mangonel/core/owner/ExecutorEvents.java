@@ -38,6 +38,8 @@ final class ExecutorEvents {
   private final List<Effect> effects;
   private final UnreachableHolders holders;
   private final Lanes lanes = new Lanes();
+  private final SpareSlots spares = new SpareSlots();
+  private final Membership membership;
 
   /** The executors known only from the store, and when this scheduler last announced itself. */
   private final Map<ExecutorId, Long> announcedAtMs = new TreeMap<>();
@@ -51,12 +53,14 @@ final class ExecutorEvents {
       ExecutorManager executors,
       Takeover takeover,
       JobLifecycle jobs,
+      Membership membership,
       List<Effect> effects) {
     this.committer = committer;
     this.tasks = tasks;
     this.executors = executors;
     this.takeover = takeover;
     this.jobs = jobs;
+    this.membership = membership;
     this.effects = effects;
     this.holders = new UnreachableHolders(tasks, executors, OwnerLimits.EXECUTOR_SILENT_MS);
   }
@@ -136,6 +140,7 @@ final class ExecutorEvents {
       executors.track(job, id, nowMs);
     }
     lanes.forget(id);
+    spares.forget(id);
   }
 
   /**
@@ -184,8 +189,35 @@ final class ExecutorEvents {
     }
     var filled = tasks.fillReservations(usable, executors, nowMs);
     executors.launch(filled.assigned(), nowMs);
-    filled.left().stream().filter(slot -> !takeover.keepSlot(slot, nowMs)).forEach(unusable::add);
+    for (ExecutorReservation slot : filled.left()) {
+      if (!takeover.keepSlot(slot, nowMs) && !keepSpare(slot, nowMs)) {
+        unusable.add(slot);
+      }
+    }
     executors.cancelReservations(unusable);
+  }
+
+  /** Only a scheduler that is alone keeps slots, because another one could be waiting for them. */
+  private boolean keepSpare(ExecutorReservation slot, long nowMs) {
+    return membership.isAlone()
+        && tasks.demand() == 0
+        && !executors.polls(slot.executor())
+        && spares.keep(slot, nowMs);
+  }
+
+  /**
+   * Waiting tasks take spare slots. If some still wait then, all others are returned, because a
+   * request must not wait for a slot that this scheduler holds itself.
+   */
+  void useSpares(long nowMs) {
+    if (spares.isEmpty() || tasks.demand() + takeover.demand(nowMs) == 0) {
+      return;
+    }
+    executors.cancelReservations(spares.takeDue(nowMs));
+    fill(spares.take(tasks.demand(), executors.rooms(nowMs)), nowMs);
+    if (tasks.demand() + takeover.demand(nowMs) > 0) {
+      executors.cancelReservations(spares.takeAll());
+    }
   }
 
   /** Jobs that were adopted take the slots that were found for them meanwhile. */
@@ -314,6 +346,7 @@ final class ExecutorEvents {
 
   /** Gives up silent executors and missing attempts, and repeats unanswered messages. */
   void tick(long nowMs) {
+    executors.cancelReservations(membership.isAlone() ? spares.takeDue(nowMs) : spares.takeAll());
     var findings = executors.tick(nowMs);
     for (ExecutorInfo info : findings.lost()) {
       lose(
@@ -340,5 +373,6 @@ final class ExecutorEvents {
     out.list(announcedAtMs.entrySet(), (o, e) -> o.text(e.getKey().value()).number(e.getValue()));
     holders.encode(out);
     lanes.encode(out);
+    spares.encode(out);
   }
 }

@@ -195,6 +195,21 @@ final class ExecutorManager {
     }
   }
 
+  /** Returns the {@link #room} of each executor that takes requests for slots. */
+  Map<ExecutorId, Integer> rooms(long nowMs) {
+    var rooms = new TreeMap<ExecutorId, Integer>();
+    inReach(nowMs).stream()
+        .filter(id -> !polls(id))
+        .forEach(id -> rooms.put(id, room(executor(id))));
+    return rooms;
+  }
+
+  /** Returns whether a known executor asks for its tasks by itself. */
+  boolean polls(ExecutorId id) {
+    return executor(id).info.pull();
+  }
+
+  /** Counts the slots that run no task of this scheduler. */
   private static int room(Executor executor) {
     return executor.info.slots() - executor.attempts.size();
   }

@@ -40,6 +40,11 @@ final class Membership {
     return listed;
   }
 
+  /** Returns whether no other scheduler has a key. */
+  boolean isAlone() {
+    return present.size() <= 1;
+  }
+
   /** Returns whether this scheduler does the cluster-wide chores, such as compaction. */
   boolean isFirst() {
     return present.isEmpty() || present.first().equals(self);

@@ -102,6 +102,9 @@ public record OwnerLimits(
   /** A reservation, and a wait for one, expire after this time. */
   public static final long RESERVATION_TTL_MS = 3_000;
 
+  /** A scheduler that is alone keeps a reservation that no task wants until it is this old. */
+  static final long SPARE_MS = 1_000;
+
   /** An unanswered slot request, inventory request or announcement is repeated after this time. */
   public static final long ASK_MS = 1_000;
 

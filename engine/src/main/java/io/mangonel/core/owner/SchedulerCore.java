@@ -79,8 +79,9 @@ public final class SchedulerCore {
     this.takeover = new Takeover(tasks, executors, limits);
     this.jobs = new JobLifecycle(limits, committer, tasks, admission, executors, takeover, effects);
     this.intake = new JobIntake(limits, committer, tasks, admission, takeover, jobs, effects);
-    this.executorEvents = new ExecutorEvents(committer, tasks, executors, takeover, jobs, effects);
     this.membership = new Membership(self);
+    this.executorEvents =
+        new ExecutorEvents(committer, tasks, executors, takeover, jobs, membership, effects);
     this.suspicions = new Suspicions(self);
     this.reach = new Reach();
   }
@@ -320,6 +321,7 @@ public final class SchedulerCore {
     }
     executorEvents.useLanes(steppedAtMs);
     executorEvents.useKept(steppedAtMs);
+    executorEvents.useSpares(steppedAtMs);
     int demand = tasks.demand() + takeover.demand(steppedAtMs);
     if (demand > 0) {
       executors.reserveSlots(demand, tasks.avoided(executors, steppedAtMs), steppedAtMs);
