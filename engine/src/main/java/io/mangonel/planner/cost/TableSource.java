@@ -75,8 +75,8 @@ public record TableSource(
    *
    * @param rowGroups the rows of each row group of a Parquet file, in order; empty for other
    *     formats
-   * @param keys by column of integers or dates what the footer proves of each row group, in order;
-   *     only for columns by which the row groups are sorted, or nearly
+   * @param keys by column of integers, dates or timestamps what the footer proves of each row
+   *     group, in order; only for columns by which the row groups are sorted, or nearly
    */
   public record SourceFile(
       FilePin pin, List<Long> rowGroups, SortedMap<String, List<KeyBounds>> keys) {
@@ -100,7 +100,8 @@ public record TableSource(
   }
 
   /**
-   * The keys of a row group: no value is outside. A date is the number of days since 1970.
+   * The keys of a row group: no value is outside. A date is the number of days since 1970, and a
+   * timestamp that of whole seconds.
    *
    * @param smallest above {@code largest} when all are NULL
    * @param nulls how many are NULL

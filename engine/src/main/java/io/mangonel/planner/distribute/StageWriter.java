@@ -12,6 +12,7 @@ import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.print.ExpressionPrinter;
 import io.mangonel.planner.print.SqlPrinter;
 import io.mangonel.planner.split.Colocation;
+import io.mangonel.planner.split.EvenRuns;
 import io.mangonel.planner.split.GrowingParts;
 import io.mangonel.planner.split.RangeSplit;
 import io.mangonel.planner.split.ReplicatedScans;
@@ -96,12 +97,17 @@ final class StageWriter {
   }
 
   private StagePlan stage(int id, Located rows, StageOutput output) {
+    boolean inOrder = hasOrderOfFiles(rows.relation(), output);
     return stage(
         id,
         rows,
         output,
         rows.isPartitioned() ? tasks : 1,
-        hasOrderOfFiles(rows.relation(), output) ? ScanSplits::inOrder : ScanSplits::divided);
+        (table, count) ->
+            EvenRuns.orUsual(
+                table,
+                rows.relation(),
+                inOrder ? ScanSplits.inOrder(table, count) : ScanSplits.divided(table, count)));
   }
 
   private StagePlan stage(

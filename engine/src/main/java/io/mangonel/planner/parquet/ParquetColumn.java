@@ -2,6 +2,7 @@ package io.mangonel.planner.parquet;
 
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.math.RoundingMode;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Objects;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name the name of the table's column that it is, or is nested in
  * @param width the bytes of a little-endian number; 0 if values are strings of bytes
- * @param scale the decimal places of a {@link Kind#SCALED} number
+ * @param scale the decimal places of a {@link Kind#SCALED} number or a {@link Kind#TIMESTAMP}
  */
 public record ParquetColumn(String name, Kind kind, int width, int scale) {
   private static final long DAY_SECONDS = 86_400;
@@ -27,8 +28,10 @@ public record ParquetColumn(String name, Kind kind, int width, int scale) {
     SIGNED,
     UNSIGNED,
     DATE,
-    /** A decimal, or a timestamp as seconds. */
+    /** A decimal. */
     SCALED,
+    /** A timestamp, as seconds with decimal places. */
+    TIMESTAMP,
     DOUBLE,
     TEXT,
     /** Its bounds are not used. */
@@ -53,8 +56,11 @@ public record ParquetColumn(String name, Kind kind, int width, int scale) {
     LogicalType logical = element.getLogicalType();
     ConvertedType converted = element.getConverted_type();
     Type type = element.getType();
-    if (converted == ConvertedType.DECIMAL || (logical != null && logical.isSetTIMESTAMP())) {
+    if (converted == ConvertedType.DECIMAL) {
       return Kind.SCALED;
+    }
+    if (logical != null && logical.isSetTIMESTAMP()) {
+      return Kind.TIMESTAMP;
     }
     if (type != Type.INT32 && type != Type.INT64) {
       return type == Type.DOUBLE ? Kind.DOUBLE : type == Type.BYTE_ARRAY ? Kind.TEXT : Kind.OTHER;
@@ -66,7 +72,7 @@ public record ParquetColumn(String name, Kind kind, int width, int scale) {
       case INT_8, INT_16, INT_32, INT_64 -> Kind.SIGNED;
       case UINT_8, UINT_16, UINT_32, UINT_64 -> Kind.UNSIGNED;
       case DATE -> Kind.DATE;
-      case TIMESTAMP_MILLIS, TIMESTAMP_MICROS -> Kind.SCALED;
+      case TIMESTAMP_MILLIS, TIMESTAMP_MICROS -> Kind.TIMESTAMP;
       default -> Kind.OTHER;
     };
   }
@@ -96,9 +102,15 @@ public record ParquetColumn(String name, Kind kind, int width, int scale) {
           case SIGNED -> true;
           case UNSIGNED -> value >= 0;
           case DATE -> Math.abs(value) < Integer.MAX_VALUE;
-          case SCALED, DOUBLE, TEXT, OTHER -> false;
+          case SCALED, TIMESTAMP, DOUBLE, TEXT, OTHER -> false;
         };
     return isKey ? value : null;
+  }
+
+  /** Returns the second since 1970 in which a bound of timestamps lies; null for any other. */
+  public @Nullable Long second(@Nullable String bound) {
+    BigDecimal seconds = bound == null || kind != Kind.TIMESTAMP ? null : number(bound);
+    return seconds == null ? null : seconds.setScale(0, RoundingMode.FLOOR).longValue();
   }
 
   /** Compares a bound with a value of {@link WantedValues}. Returns null if they have no order. */
@@ -123,7 +135,7 @@ public record ParquetColumn(String name, Kind kind, int width, int scale) {
       case SIGNED -> BigDecimal.valueOf(bits);
       case UNSIGNED -> new BigDecimal(Long.toUnsignedString(bits));
       case DATE -> BigDecimal.valueOf(bits * DAY_SECONDS);
-      case SCALED -> BigDecimal.valueOf(bits, scale);
+      case SCALED, TIMESTAMP -> BigDecimal.valueOf(bits, scale);
       case DOUBLE -> {
         double value = Double.longBitsToDouble(bits);
         yield Double.isFinite(value) ? BigDecimal.valueOf(value) : null;

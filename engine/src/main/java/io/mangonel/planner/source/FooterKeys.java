@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a file's footer proves of columns of integers and dates: exact bounds and the number of
  * NULLs of every row group. A column with a gap in the proof, or whose row groups are not sorted,
- * is left out.
+ * is left out. Timestamps are kept to the second, which serves to weigh row groups, not to cut.
  */
 final class FooterKeys {
 
@@ -35,8 +35,10 @@ final class FooterKeys {
     if (chunk.nulls() < 0 || chunk.column().kind() == ParquetColumn.Kind.OTHER) {
       return null;
     }
-    Long smallest = chunk.column().key(chunk.smallest());
-    Long largest = chunk.column().key(chunk.largest());
+    ParquetColumn column = chunk.column();
+    boolean time = column.kind() == ParquetColumn.Kind.TIMESTAMP;
+    Long smallest = time ? column.second(chunk.smallest()) : column.key(chunk.smallest());
+    Long largest = time ? column.second(chunk.largest()) : column.key(chunk.largest());
     if (smallest != null && largest != null && smallest <= largest && chunk.exact()) {
       return new KeyBounds(smallest, largest, chunk.nulls());
     }

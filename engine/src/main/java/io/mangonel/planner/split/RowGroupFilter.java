@@ -11,6 +11,9 @@ import io.mangonel.planner.ir.Expression.ComparisonOperator;
 import io.mangonel.planner.ir.Expression.Conjunction;
 import io.mangonel.planner.ir.Expression.Constant;
 import io.mangonel.planner.ir.Relation;
+import io.mangonel.planner.table.RowFilters;
+import io.mangonel.planner.table.TableValues;
+import java.time.DateTimeException;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.List;
@@ -119,7 +122,7 @@ final class RowGroupFilter {
     return number == null ? Long.MAX_VALUE : number;
   }
 
-  /** The integer, or the date as days since 1970; null for anything else. */
+  /** The integer, date or timestamp as {@link KeyBounds} has them; null for anything else. */
   private static @Nullable Long number(Expression expression) {
     if (!(expression instanceof Constant(String sql, DataType type))) {
       return null;
@@ -130,10 +133,21 @@ final class RowGroupFilter {
           ? LocalDate.parse(date.group(1)).toEpochDay()
           : null;
     }
+    if (type.sql().startsWith("TIMESTAMP")) {
+      return second(RowFilters.literal(sql));
+    }
     Matcher quoted = QUOTED_INTEGER.matcher(sql);
     if (quoted.matches() && type.sql().endsWith("INT")) {
       return Long.valueOf(quoted.group(1));
     }
     return INTEGER.matcher(sql).matches() ? Long.valueOf(sql) : null;
+  }
+
+  private static @Nullable Long second(@Nullable String timestamp) {
+    try {
+      return timestamp == null ? null : TableValues.instant(timestamp).getEpochSecond();
+    } catch (DateTimeException infinite) {
+      return null;
+    }
   }
 }

@@ -6,6 +6,7 @@ import io.mangonel.input.FilePin;
 import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.cost.TableSource.SourceFile;
 import io.mangonel.planner.cost.TableSource.TableStatistics;
+import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.stage.StageInput.Column;
 import io.mangonel.planner.stage.StageInput.FileSlice;
 import io.mangonel.planner.stage.StageInput.RowRange;
@@ -96,6 +97,34 @@ class ScanSplitsTest {
       assertThat(rowsInOrder(files, parts)).as("run %s", run).isEqualTo(rows);
       assertThat(parts).as("run %s", run).hasSizeLessThan(150);
     }
+  }
+
+  @Test
+  void evenRunsKeepEachRowOnceAndInOrder() {
+    var random = new Random(23);
+    int taken = 0;
+    for (int run = 0; run < 300; run++) {
+      List<SourceFile> files = new ArrayList<>();
+      long rows = 0;
+      for (int i = 0; i <= random.nextInt(6); i++) {
+        Long[] groups = new Long[random.nextInt(12)];
+        for (int group = 0; group < groups.length; group++) {
+          groups[group] = (long) random.nextInt(3) * random.nextInt(50_000);
+          rows += groups[group];
+        }
+        files.add(file("f" + i, random.nextLong(1L << 30), groups));
+      }
+      TableSource table = source("", files.toArray(SourceFile[]::new));
+      var usual = ScanSplits.divided(table, 2 + random.nextInt(6));
+      var scan = new Relation.Scan("t", List.of(), List.of(), List.of());
+      var runs = EvenRuns.orUsual(table, scan, usual);
+      if (!runs.equals(usual)) {
+        taken++;
+        assertThat(runs).as("run %s", run).hasSameSizeAs(usual);
+        assertThat(rowsInOrder(files, runs)).as("run %s", run).isEqualTo(rows);
+      }
+    }
+    assertThat(taken).isPositive();
   }
 
   /** Checks that each part goes on where the one before it ended; counts the rows. */

@@ -1,0 +1,125 @@
+package io.mangonel.planner.split;
+
+import io.mangonel.planner.cost.TableSource;
+import io.mangonel.planner.cost.TableSource.SourceFile;
+import io.mangonel.planner.ir.Relation;
+import io.mangonel.planner.stage.StageInput.FileSlice;
+import io.mangonel.planner.stage.StageInput.RowRange;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Divides a table into runs of row groups of which a stage reads equally much. Division by the
+ * sizes of files can leave most work to one task: a filter on a sorted column, such as the time,
+ * keeps neighbouring row groups, and three equal files do not halve.
+ */
+public final class EvenRuns {
+  /**
+   * Runs must shorten the longest task to this share. Otherwise a table is divided as for other
+   * statements, which finds its objects where they are cached.
+   */
+  private static final double LONGEST_SHARE_MAX = 0.85;
+
+  /** Opening a file takes as long as reading this much of it. */
+  private static final double OPEN_BYTES = 64 << 10;
+
+  /** A row group, or a file whose row groups are unknown, with the bytes that are read of it. */
+  private record Unit(long firstRow, long rows, double bytes) {}
+
+  private final TableSource source;
+  private final Map<String, List<Unit>> units = new HashMap<>();
+
+  private EvenRuns(TableSource source, Relation stage) {
+    this.source = source;
+    var filter = new RowGroupFilter(stage);
+    source.files().forEach(file -> units.put(file.path(), units(file, filter)));
+  }
+
+  /**
+   * Returns runs if they are much better balanced than the usual division, and else that one. Each
+   * row is in one run whether the stage's filters keep it or not, and in the order of the files.
+   */
+  public static List<List<FileSlice>> orUsual(
+      TableSource source, Relation stage, List<List<FileSlice>> usual) {
+    if (usual.size() == 1 || source.slices() != null || ScanSplits.isIndivisible(source)) {
+      return usual;
+    }
+    var table = new EvenRuns(source, stage);
+    List<List<FileSlice>> runs = table.runs(usual.size());
+    return table.longest(runs) <= table.longest(usual) * LONGEST_SHARE_MAX ? runs : usual;
+  }
+
+  private List<Unit> units(SourceFile file, RowGroupFilter filter) {
+    long rows = file.rowGroups().stream().mapToLong(Long::longValue).sum();
+    if (rows == 0) {
+      return List.of(new Unit(0, 0, OPEN_BYTES + (double) file.bytes()));
+    }
+    List<Unit> all = new ArrayList<>();
+    long first = 0;
+    for (int group = 0; group < file.rowGroups().size(); group++) {
+      long count = file.rowGroups().get(group);
+      if (count > 0) {
+        double read =
+            filter.reads(source.name(), file, group) ? (double) file.bytes() * count / rows : 0;
+        all.add(new Unit(first, count, read + (first == 0 ? OPEN_BYTES : 0)));
+        first += count;
+      }
+    }
+    return all;
+  }
+
+  private List<Unit> units(String path) {
+    return units.getOrDefault(path, List.of());
+  }
+
+  private List<List<FileSlice>> runs(int tasks) {
+    double all =
+        source.files().stream().mapToDouble(file -> bytes(new FileSlice(file.path(), null))).sum();
+    List<List<FileSlice>> runs = new ArrayList<>();
+    for (int task = 0; task < tasks; task++) {
+      runs.add(new ArrayList<>());
+    }
+    double before = 0;
+    for (SourceFile file : source.files()) {
+      List<Unit> ofFile = units(file.path());
+      int[] taskOf = new int[ofFile.size()];
+      for (int i = 0; i < taskOf.length; i++) {
+        double bytes = ofFile.get(i).bytes;
+        taskOf[i] = Math.min(tasks - 1, (int) ((before + bytes / 2) * tasks / all));
+        before += bytes;
+      }
+      int from = 0;
+      for (int to = 1; to <= taskOf.length; to++) {
+        if (to == taskOf.length || taskOf[to] != taskOf[from]) {
+          Unit last = ofFile.get(to - 1);
+          RowRange range =
+              to - from == taskOf.length
+                  ? null
+                  : new RowRange(ofFile.get(from).firstRow, last.firstRow + last.rows - 1);
+          runs.get(taskOf[from]).add(new FileSlice(file.path(), range));
+          from = to;
+        }
+      }
+    }
+    return runs;
+  }
+
+  private double longest(List<List<FileSlice>> tasks) {
+    return tasks.stream()
+        .mapToDouble(slices -> slices.stream().mapToDouble(this::bytes).sum())
+        .max()
+        .orElse(0);
+  }
+
+  private double bytes(FileSlice slice) {
+    RowRange range = slice.range();
+    return units(slice.path()).stream()
+        .filter(
+            unit ->
+                range == null || (unit.firstRow >= range.first() && unit.firstRow <= range.last()))
+        .mapToDouble(Unit::bytes)
+        .sum();
+  }
+}
