@@ -44,10 +44,11 @@ public final class PlannerLimits {
   /** Parsed statements, described statements, counted filters and file listings kept, each. */
   public static final int CACHE_ENTRIES_MAX = 2_000;
 
-  /** Plans kept as JSON, and the characters of the longest of them: 64 MB in all. */
+  /** Plans kept as JSON, the characters of the longest of them, and those of all together. */
   public static final int CACHED_PLANS_MAX = 256;
 
-  public static final int CACHED_PLAN_CHARACTERS_MAX = 256 * 1024;
+  public static final int CACHED_PLAN_CHARACTERS_MAX = 2 << 20;
+  public static final int CACHED_PLANS_CHARACTERS_MAX = 64 << 20;
 
   /** Footers kept of tables that have several Parquet files. */
   public static final int FOOTERS_MAX = 50_000;
