@@ -55,7 +55,10 @@ public final class Cardinality {
         new Estimate(source.statistics().rows(), columns), scan.filters(), origin.rows());
   }
 
-  /** Conditions on a single column leave the same share of its values as of the rows. */
+  /**
+   * Conditions on a single column leave the same share of its values as of the rows, and no
+   * condition leaves more than it names.
+   */
   private static Estimate filtered(Estimate input, List<Expression> conditions, double rows) {
     var read = Columns.read(conditions);
     List<ColumnStatistics> columns = new ArrayList<>(input.columns());
@@ -64,7 +67,32 @@ public final class Cardinality {
       columns.set(
           read.first(), column.withDistinct(Math.max(1, column.distinct() * rows / input.rows())));
     }
+    for (Expression condition : conditions) {
+      var column = Columns.read(condition);
+      if (column.size() == 1) {
+        ColumnStatistics known = columns.get(column.first());
+        columns.set(
+            column.first(), known.withDistinct(Math.min(known.distinct(), named(condition))));
+      }
+    }
     return new Estimate(rows, columns);
+  }
+
+  /** Returns how many values a condition on one column names, or infinity if it keeps others. */
+  private static double named(Expression condition) {
+    return switch (condition) {
+      case Expression.Comparison(var operator, Column _, Expression.Constant _, var _)
+          when operator == ComparisonOperator.EQUAL ->
+          1;
+      case Expression.Operation(var operator, var operands, var _)
+          when operator == Expression.Operator.IN && operands.getFirst() instanceof Column ->
+          operands.size() - 1;
+      case Expression.Conjunction(boolean and, var operands, var _) -> {
+        var each = operands.stream().mapToDouble(Cardinality::named);
+        yield and ? each.min().orElseThrow() : each.sum();
+      }
+      default -> Double.POSITIVE_INFINITY;
+    };
   }
 
   /** The estimate of a filter whose input, if it is a filtered scan, is known by counting. */
@@ -134,6 +162,12 @@ public final class Cardinality {
     rows = Math.min(rows, Math.max(1, input.rows()));
     columns.addAll(Collections.nCopies(further, new ColumnStatistics(rows, 8)));
     return new Estimate(rows, columns);
+  }
+
+  /** As {@link #aggregate}, when each of so many tasks forms the groups of its own rows. */
+  public Estimate inEachTask(List<Expression> groups, int further, Estimate input, int tasks) {
+    Estimate all = aggregate(groups, further, input);
+    return all.withRows(Math.min(input.rows(), all.rows() * tasks));
   }
 
   public Estimate join(Relation.Join join, Estimate left, Estimate right) {

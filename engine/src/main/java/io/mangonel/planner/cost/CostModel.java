@@ -69,6 +69,9 @@ public record CostModel(int tasks) {
   /** Beyond this many rows a hash table in every task is out of the question. */
   private static final double BROADCAST_ROWS_MAX = 40e6;
 
+  /** Grouping rows ahead of their use must leave no more than this share of them. */
+  private static final double REDUCED_SHARE_MAX = 0.5;
+
   /** An alternative that is legal but the last resort. */
   private static final double PROHIBITIVE_NS = 1e15;
 
@@ -136,6 +139,11 @@ public record CostModel(int tasks) {
       double scansNs, double operatorsNs, double elapsedNs, double oneStageBelowMs) {
     double aloneNs = (scansNs + operatorsNs) * ONE_STAGE_BELOW_MS / oneStageBelowMs;
     return operatorsNs > 2 * TASK_NS && elapsedNs < (TASK_NS + aloneNs) * DIVIDED_SHARE_MAX;
+  }
+
+  /** Returns whether the groups are so much fewer than their rows that it pays to form them. */
+  public static boolean isReduced(Estimate rows, Estimate groups) {
+    return groups.rows() <= rows.rows() * REDUCED_SHARE_MAX;
   }
 
   /** Reading the output of a stage. */

@@ -178,7 +178,8 @@ final class AggregateDistribution {
         : Optional.empty();
   }
 
-  private static Located inPlace(Aggregate aggregate, Located input, Estimate estimate) {
+  /** Each task groups the rows that it has. */
+  static Located inPlace(Aggregate aggregate, Located input, Estimate estimate) {
     Relation relation =
         new Aggregate(
             input.relation(),
@@ -211,7 +212,8 @@ final class AggregateDistribution {
     return columns;
   }
 
-  private static boolean isPlain(Aggregate aggregate) {
+  /** Whether it has one grouping set, of all its groups. */
+  static boolean isPlain(Aggregate aggregate) {
     return aggregate.groupingFunctions().isEmpty()
         && aggregate.groupingSets().size() == 1
         && new HashSet<>(aggregate.groupingSets().getFirst()).size() == aggregate.groups().size();

@@ -32,6 +32,7 @@ final class Distributor {
   private final Cardinality cardinality;
   private final JoinDistribution joins;
   private final AggregateDistribution aggregates;
+  private final EarlyAggregation early;
   private final int tasks;
   private final Map<Integer, Common> commons = new HashMap<>();
 
@@ -55,6 +56,7 @@ final class Distributor {
     this.cardinality = cardinality;
     this.joins = new JoinDistribution(exchanges, cardinality, cost, mode);
     this.aggregates = new AggregateDistribution(exchanges, cardinality, cost.tasks());
+    this.early = new EarlyAggregation(exchanges, cardinality, cost);
     this.tasks = cost.tasks();
   }
 
@@ -69,7 +71,10 @@ final class Distributor {
   }
 
   Located distribute(Relation relation) {
-    Located rows = locate(relation);
+    return noted(locate(relation));
+  }
+
+  private Located noted(Located rows) {
     var _ = exchanges.effort(rows);
     return rows;
   }
@@ -84,8 +89,7 @@ final class Distributor {
               Cardinality.unknown(values.rows().size(), values.types().size()));
       case Relation.Filter filter -> filter(filter, distribute(filter.input()));
       case Relation.Project project -> project(project, distribute(project.input()));
-      case Relation.Aggregate aggregate ->
-          aggregates.aggregate(aggregate, distribute(aggregate.input()));
+      case Relation.Aggregate aggregate -> aggregate(aggregate);
       case Relation.Join join -> join(join, distribute(join.left()), distribute(join.right()));
       case Relation.Sort sort -> {
         Located input = exchanges.gather(distribute(sort.input()));
@@ -109,6 +113,35 @@ final class Distributor {
       case Relation.Input input ->
           throw new IllegalStateException("input of a stage in a statement: " + input.name());
     };
+  }
+
+  private Located aggregate(Relation.Aggregate aggregate) {
+    Relation.Aggregate direct = EarlyAggregation.overJoin(aggregate).orElse(aggregate);
+    if (!(direct.input() instanceof Relation.Join join)) {
+      return aggregates.aggregate(aggregate, distribute(aggregate.input()));
+    }
+    Located left = distribute(join.left());
+    Located right = distribute(join.right());
+    return early
+        .of(direct, join, left, right)
+        .map(this::groupedEarly)
+        .orElseGet(
+            () ->
+                aggregates.aggregate(
+                    aggregate, projected(aggregate.input(), noted(join(join, left, right)))));
+  }
+
+  private Located groupedEarly(EarlyAggregation.Rewritten plan) {
+    Located joined = noted(joins.join(plan.join(), noted(plan.left()), noted(plan.right())));
+    Located combined = noted(aggregates.aggregate(plan.combined(), joined));
+    return project(new Relation.Project(plan.combined(), plan.results()), combined);
+  }
+
+  /** Adds the projections at the top of a relation to the rows of what lies below them. */
+  private Located projected(Relation relation, Located below) {
+    return relation instanceof Relation.Project project
+        ? noted(project(project, projected(project.input(), below)))
+        : below;
   }
 
   private Located join(Relation.Join join, Located left, Located right) {

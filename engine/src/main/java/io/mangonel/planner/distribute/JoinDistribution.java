@@ -3,6 +3,7 @@ package io.mangonel.planner.distribute;
 import io.mangonel.planner.cost.Cardinality;
 import io.mangonel.planner.cost.CostModel;
 import io.mangonel.planner.cost.Estimate;
+import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.Column;
 import io.mangonel.planner.ir.Expression.ComparisonOperator;
@@ -49,7 +50,37 @@ final class JoinDistribution {
     if (join.joinType() == JoinType.POSITIONAL) {
       throw new Undistributable("positional join: it depends on the order of rows in files");
     }
-    return joined(join, place(join, left, right));
+    return joined(
+        join,
+        switch (join.joinType()) {
+          case SEMI, ANTI, MARK -> place(join, left, searched(join, right));
+          case RIGHT_SEMI, RIGHT_ANTI -> place(join, searched(join, left), right);
+          case INNER, LEFT, RIGHT, FULL, SINGLE, ASOF, ASOF_LEFT, POSITIONAL ->
+              place(join, left, right);
+        });
+  }
+
+  /**
+   * Returns the side in which a join only looks for a partner. Before its rows leave their tasks,
+   * each task removes its duplicates if there are many.
+   */
+  private Located searched(Join join, Located side) {
+    Estimate distinct =
+        cardinality.inEachTask(Columns.all(side.types()), 0, side.estimate(), cost.tasks());
+    if (!(side.distribution() instanceof Distribution.Random)
+        || !CostModel.isReduced(side.estimate(), distinct)
+        || side.width() == 0
+        || !side.types().stream().allMatch(Arithmetic::isExact)
+        || !Determinism.isDeterministic(join)) {
+      return side;
+    }
+    var once =
+        new Located(
+            new Relation.Distinct(side.relation(), List.of(), List.of()),
+            side.distribution(),
+            distinct);
+    var _ = exchanges.effort(once);
+    return once;
   }
 
   /** The join of sides that stay where they are: one is divided among tasks, the other in each. */

@@ -254,7 +254,9 @@ final class TableSample {
           + " GROUP BY 1)";
     }
     // A bit for each chunk is cheaper than count(DISTINCT chunk), which keeps a set for each value.
-    return "count(*), count(*) FILTER (n = 1), sum(bit_count(chunks)), "
+    // NULL is left out: it occurs in every chunk, and would hide that a sorted column keeps
+    // growing.
+    return "count(*), count(*) FILTER (n = 1), coalesce(sum(bit_count(chunks)), 0), "
         + bytes
         + " FROM (SELECT "
         + value
@@ -262,7 +264,7 @@ final class TableSample {
         + CHUNK_ROWS
         + " & 15)) AS chunks FROM "
         + table
-        + " GROUP BY 1)";
+        + " GROUP BY 1) WHERE the_value IS NOT NULL";
   }
 
   private static double number(@Nullable String value) {

@@ -33,7 +33,9 @@ class EstimatesTest {
               "(SELECT i AS id, 'a' || i AS a, 'b' || i AS b FROM range(1000) r(i)) TO"
                   + " '%s/shops.parquet'",
               "(SELECT 36500 + hash(i) %% 1825 AS day, i %% 1000 AS id FROM range(1000000) r(i)) TO"
-                  + " '%s/sales.parquet'")) {
+                  + " '%s/sales.parquet'",
+              "(SELECT CASE WHEN i %% 200 > 0 THEN 36500 + i // 1100 END AS day, i %% 1000 AS id"
+                  + " FROM range(2000000) r(i)) TO '%s/sorted.parquet'")) {
         plain.execute("COPY " + copy.formatted(directory));
       }
     }
@@ -80,5 +82,26 @@ class EstimatesTest {
                 WHERE year BETWEEN 2001 AND 2002 GROUP BY ALL\
                 """))
         .isBetween(2_000.0, 8_000.0);
+  }
+
+  @Test
+  void nullsDoNotHideHowManyDaysASortedTableHas() {
+    assertThat(
+            rows(
+                "SELECT id FROM 'sorted.parquet' JOIN 'days.parquet' USING (day) WHERE year = 2001"
+                    + " ORDER BY id"))
+        .isBetween(200_000.0, 800_000.0);
+  }
+
+  /** Each of the two tasks has the 1,000 groups of one year. */
+  @Test
+  void aColumnHasNoMoreValuesThanItsFilterNames() {
+    assertThat(
+            rows(
+                """
+                SELECT id, year, count(*) FROM 'sales.parquet' JOIN 'days.parquet' USING (day)
+                WHERE year = 2001 AND day % 2 = 0 GROUP BY ALL\
+                """))
+        .isBetween(1_000.0, 4_000.0);
   }
 }

@@ -1,0 +1,269 @@
+package io.mangonel.planner.distribute;
+
+import io.mangonel.planner.aggregate.AggregateSplit;
+import io.mangonel.planner.cost.Cardinality;
+import io.mangonel.planner.cost.CostModel;
+import io.mangonel.planner.ir.Columns;
+import io.mangonel.planner.ir.DataType;
+import io.mangonel.planner.ir.Expression;
+import io.mangonel.planner.ir.Expression.AggregateCall;
+import io.mangonel.planner.ir.Expression.Column;
+import io.mangonel.planner.ir.Relation;
+import io.mangonel.planner.ir.Relation.Aggregate;
+import io.mangonel.planner.ir.Relation.Join;
+import io.mangonel.planner.ir.Relation.JoinCondition;
+import io.mangonel.planner.ir.Relation.JoinType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.IntUnaryOperator;
+import java.util.stream.Stream;
+
+/**
+ * Groups one side of a join ahead of it (Yan and Larson, 1995). Each task reduces its own rows to
+ * partial values, by all columns that the join and the groups read of them. The join repeats or
+ * drops a partial value as it would each of its rows, and the aggregate above combines them.
+ */
+final class EarlyAggregation {
+  /** The join must keep this share of the rows. Else its filter saves more, in their scan. */
+  private static final double KEPT_SHARE_MIN = 0.7;
+
+  private static final Set<String> FUNCTIONS =
+      Set.of("count", "count_star", "sum", "avg", "min", "max");
+
+  private static final DataType BIGINT = new DataType.Simple("BIGINT");
+
+  private final Exchanges exchanges;
+  private final Cardinality cardinality;
+  private final CostModel cost;
+
+  EarlyAggregation(Exchanges exchanges, Cardinality cardinality, CostModel cost) {
+    this.exchanges = exchanges;
+    this.cardinality = cardinality;
+    this.cost = cost;
+  }
+
+  /**
+   * What takes the place of an aggregate over a join.
+   *
+   * @param combined is over the join of {@code left} and {@code right}
+   * @param results the columns of the original aggregate, over those of {@code combined}
+   */
+  record Rewritten(
+      Located left, Located right, Join join, Aggregate combined, List<Expression> results) {}
+
+  /**
+   * Returns the same aggregate directly over a join, if only projections of columns lie between.
+   */
+  static Optional<Aggregate> overJoin(Aggregate aggregate) {
+    if (aggregate.input() instanceof Relation.Project(Relation below, List<Expression> columns)
+        && columns.stream().allMatch(Column.class::isInstance)) {
+      IntUnaryOperator source = column -> ((Column) columns.get(column)).index();
+      return overJoin(
+          new Aggregate(
+              below,
+              Columns.remap(aggregate.groups(), source),
+              aggregate.groupingSets(),
+              aggregate.aggregates().stream().map(call -> Columns.remap(call, source)).toList(),
+              aggregate.groupingFunctions(),
+              aggregate.types()));
+    }
+    return Optional.of(aggregate).filter(_ -> aggregate.input() instanceof Join);
+  }
+
+  /** Returns nothing if neither side may be grouped early, or if that would not pay. */
+  Optional<Rewritten> of(Aggregate aggregate, Join join, Located left, Located right) {
+    if (!isSimple(aggregate) || !isSimple(join)) {
+      return Optional.empty();
+    }
+    return Stream.of(true, false)
+        .map(ofLeft -> new Side(aggregate, join, left, right, ofLeft))
+        .filter(side -> side.isAllowed() && side.pays())
+        .findFirst()
+        .map(Side::rewritten);
+  }
+
+  private static boolean isSimple(Aggregate aggregate) {
+    return !aggregate.groups().isEmpty()
+        && AggregateDistribution.isPlain(aggregate)
+        && Determinism.areStable(aggregate.groups())
+        && aggregate.aggregates().stream().allMatch(EarlyAggregation::isSimple);
+  }
+
+  /** The call also gets the rows that the join drops, so it must not fail on any. */
+  private static boolean isSimple(AggregateCall call) {
+    return FUNCTIONS.contains(call.name())
+        && !call.distinct()
+        && !call.exportState()
+        && call.filter() == null
+        && AggregateSplit.of(call).isPresent()
+        && call.arguments().stream()
+            .allMatch(
+                argument ->
+                    Arithmetic.neverFails(argument)
+                        && (call.name().equals("count") || Arithmetic.isNarrow(argument.type())));
+  }
+
+  private static boolean isSimple(Join join) {
+    return Set.of(JoinType.INNER, JoinType.LEFT, JoinType.RIGHT).contains(join.joinType())
+        && join.residual() == null
+        && !join.conditions().isEmpty()
+        && join.conditions().stream()
+            .allMatch(
+                condition ->
+                    condition.operator() == Expression.ComparisonOperator.EQUAL
+                        && Determinism.areStable(List.of(condition.left(), condition.right())));
+  }
+
+  /** One side of the join, as the one that is grouped early. */
+  private final class Side {
+    private final Aggregate aggregate;
+    private final Join join;
+    private final boolean isLeft;
+    private final Located rows;
+    private final Located other;
+
+    /** Where the side's columns begin among those of the join. */
+    private final int offset;
+
+    /** The side's columns that the join's conditions and the groups read, in order. */
+    private final List<Integer> keys;
+
+    Side(Aggregate aggregate, Join join, Located left, Located right, boolean isLeft) {
+      this.aggregate = aggregate;
+      this.join = join;
+      this.isLeft = isLeft;
+      this.rows = isLeft ? left : right;
+      this.other = isLeft ? right : left;
+      this.offset = isLeft ? 0 : left.width();
+      var read = new TreeSet<Integer>();
+      join.conditions()
+          .forEach(each -> read.addAll(Columns.read(isLeft ? each.left() : each.right())));
+      Columns.read(aggregate.groups()).stream()
+          .filter(this::has)
+          .forEach(column -> read.add(column - offset));
+      this.keys = List.copyOf(read);
+    }
+
+    private boolean has(int columnOfJoin) {
+      return columnOfJoin >= offset && columnOfJoin < offset + rows.width();
+    }
+
+    /** Whether the join puts NULLs in the place of this side for rows without a partner. */
+    private boolean isPadded() {
+      return join.joinType() == (isLeft ? JoinType.RIGHT : JoinType.LEFT);
+    }
+
+    /** A padded row has no partial value, so it must count for nothing in every aggregate. */
+    boolean isAllowed() {
+      return rows.isPartitioned()
+          && !keys.isEmpty()
+          && keys.stream().map(rows.types()::get).allMatch(Arithmetic::isExact)
+          && Columns.read(aggregate.aggregates()).stream().allMatch(this::has)
+          && (!isPadded()
+              || aggregate.aggregates().stream()
+                  .allMatch(
+                      call ->
+                          call.arguments().size() == 1
+                              && call.arguments().getFirst() instanceof Column));
+    }
+
+    /** It pays if many rows become few before they are shuffled, or grouped by texts. */
+    boolean pays() {
+      Located partial = partial();
+      Located left = isLeft ? rows : other;
+      Located right = isLeft ? other : rows;
+      double joinedRows = cardinality.join(join, left.estimate(), right.estimate()).rows();
+      return CostModel.isReduced(rows.estimate(), partial.estimate())
+          && joinedRows >= rows.estimate().rows() * KEPT_SHARE_MIN
+          && (groupsByText() || wouldBeShuffled());
+    }
+
+    private boolean groupsByText() {
+      return aggregate.groups().stream().anyMatch(group -> group.type().sql().equals("VARCHAR"));
+    }
+
+    private boolean wouldBeShuffled() {
+      return rows.distribution() instanceof Distribution.Random
+          && (isPadded() || exchanges.broadcastCost(other) > cost.hash(rows.estimate()));
+    }
+
+    private List<AggregateSplit> splits() {
+      return aggregate.aggregates().stream()
+          .map(call -> AggregateSplit.of(call).orElseThrow())
+          .toList();
+    }
+
+    private Located partial() {
+      List<Expression> groups =
+          keys.stream().<Expression>map(key -> new Column(key, rows.types().get(key))).toList();
+      List<AggregateCall> calls =
+          splits().stream()
+              .flatMap(split -> split.partials().stream())
+              .map(call -> Columns.remap(call, column -> column - offset))
+              .toList();
+      return AggregateDistribution.inPlace(
+          grouped(rows.relation(), groups, calls),
+          rows,
+          cardinality.inEachTask(groups, calls.size(), rows.estimate(), cost.tasks()));
+    }
+
+    Rewritten rewritten() {
+      Located partial = partial();
+      Located left = isLeft ? partial : other;
+      Located right = isLeft ? other : partial;
+      Join joined =
+          new Join(
+              left.relation(),
+              right.relation(),
+              join.joinType(),
+              join.conditions().stream().map(this::overKeys).toList(),
+              0,
+              null,
+              Stream.concat(left.types().stream(), right.types().stream()).toList());
+      int shift = isLeft ? partial.width() - rows.width() : 0;
+      List<Expression> groups =
+          Columns.remap(
+              aggregate.groups(),
+              column -> has(column) ? offset + keys.indexOf(column - offset) : column + shift);
+      List<Expression> results =
+          new ArrayList<>(Columns.all(aggregate.types().subList(0, groups.size())));
+      List<AggregateCall> calls = new ArrayList<>();
+      int from = offset + keys.size();
+      for (AggregateSplit split : splits()) {
+        Expression result = split.finish().apply(groups.size() + calls.size());
+        boolean counts =
+            aggregate.aggregates().get(results.size() - groups.size()).name().equals("count");
+        results.add(counts && isPadded() ? orZero(result) : result);
+        calls.addAll(split.combine().apply(from));
+        from += split.partials().size();
+      }
+      return new Rewritten(left, right, joined, grouped(joined, groups, calls), results);
+    }
+
+    private JoinCondition overKeys(JoinCondition condition) {
+      return new JoinCondition(
+          condition.operator(),
+          isLeft ? Columns.remap(condition.left(), keys::indexOf) : condition.left(),
+          isLeft ? condition.right() : Columns.remap(condition.right(), keys::indexOf));
+    }
+  }
+
+  private static Expression orZero(Expression count) {
+    var zero = new Expression.Constant("CAST('0' AS BIGINT)", BIGINT);
+    return new Expression.Operation(Expression.Operator.COALESCE, List.of(count, zero), BIGINT);
+  }
+
+  private static Aggregate grouped(
+      Relation input, List<Expression> groups, List<AggregateCall> calls) {
+    return new Aggregate(
+        input,
+        groups,
+        List.of(AggregateSplit.allGroups(groups.size())),
+        calls,
+        List.of(),
+        Stream.concat(groups.stream(), calls.stream()).map(Expression::type).toList());
+  }
+}

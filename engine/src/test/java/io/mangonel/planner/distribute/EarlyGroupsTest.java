@@ -1,0 +1,168 @@
+package io.mangonel.planner.distribute;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mangonel.planner.ir.Relation;
+import io.mangonel.planner.read.ReadOutcome;
+import io.mangonel.planner.stage.QueryPlan;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Sides of joins are grouped ahead of them where that is right, and answers stay DuckDB's. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class EarlyGroupsTest {
+  private static final int FILES = 3;
+
+  /**
+   * Shops 0 to 4 occur twice, and have sales; 45 to 59 have none; 40 to 44 have only sales. The
+   * sales of shop 44 have values on which arithmetic fails.
+   */
+  private static final Map<String, String> TABLES =
+      Map.of(
+          "sales",
+          """
+          SELECT nullif(i % 46, 45)::INTEGER AS shop, nullif(i % 3, 0)::INTEGER AS year,
+            CASE WHEN i % 46 <> 7 THEN (i % 900 / 4)::DECIMAL(7, 2) END AS price,
+            (i % 11)::DECIMAL(7, 2) AS rebate, (i % 8 / 4)::DOUBLE AS weight,
+            CASE WHEN i % 46 = 44 THEN 2147483647 ELSE i % 9 END::INTEGER AS amount,
+            CASE WHEN i % 46 = 44 THEN 'x' ELSE (i % 5)::VARCHAR END AS code,
+            CASE WHEN i % 2 = 0 THEN 0.0::DOUBLE ELSE -(0.0::DOUBLE) END AS zero
+          FROM range({f} * 4000, {f} * 4000 + 4000) r(i)\
+          """,
+          "shops",
+          """
+          SELECT nullif(k, 44)::INTEGER AS id, k::BIGINT AS wide, 'shop ' || k % 17 AS name,
+            i % 4 AS size
+          FROM (SELECT i, i * 7 % 60 AS k FROM range(70) r(i) WHERE i % 3 = {f})
+          WHERE k NOT BETWEEN 40 AND 43\
+          """);
+
+  private static final String JOIN = " FROM sales JOIN shops ON shop = id ";
+
+  @TempDir static Path directory;
+  private Planning planning;
+  private Database executor;
+
+  static Stream<String> grouped() {
+    return Stream.of(
+        "SELECT name, sum(price), count(*), count(price), min(amount), max(weight)"
+            + JOIN
+            + "GROUP BY name",
+        "SELECT year, name, avg(amount), avg(weight), sum((price - rebate) / 2)"
+            + JOIN
+            + "GROUP BY year, name",
+        "SELECT name || year, size + shop, count(code)" + JOIN + "GROUP BY ALL",
+        "SELECT name, year" + JOIN + "GROUP BY name, year",
+        "SELECT name, sum(price) FROM sales JOIN shops ON shop = wide GROUP BY name",
+        "SELECT name, count(*), sum(price) FROM sales LEFT JOIN shops ON shop = id GROUP BY name",
+        "SELECT id, year, count(price), sum(price), avg(amount), min(rebate)"
+            + " FROM shops LEFT JOIN sales ON shop = id GROUP BY id, year",
+        "SELECT n, count(*) FROM (SELECT id, count(price) AS n FROM shops LEFT JOIN sales"
+            + " ON shop = id AND amount < 5 GROUP BY id) GROUP BY n",
+        "SELECT id, name FROM shops WHERE id IN (SELECT shop FROM sales)",
+        "SELECT id, name FROM shops WHERE NOT EXISTS (FROM sales WHERE shop = id)",
+        "SELECT id, id NOT IN (SELECT shop FROM sales) FROM shops");
+  }
+
+  static Stream<String> leftAlone() {
+    return Stream.of(
+        // The join drops the rows on which these would fail.
+        "SELECT name, sum(amount + 1)" + JOIN + "GROUP BY name",
+        "SELECT name, sum(code::INTEGER)" + JOIN + "GROUP BY name",
+        // A shop without sales counts for something.
+        "SELECT name, count(*) FROM shops LEFT JOIN sales ON shop = id GROUP BY name",
+        "SELECT name, sum(coalesce(price, 1)) FROM shops LEFT JOIN sales ON shop = id GROUP BY 1",
+        "SELECT name, count(price) FROM shops FULL JOIN sales ON shop = id GROUP BY name",
+        // Equal values differ.
+        "SELECT name, zero::VARCHAR, count(*)" + JOIN + "GROUP BY ALL",
+        "SELECT name, sum(price), sum(size)" + JOIN + "GROUP BY name",
+        "SELECT name, count(DISTINCT price)" + JOIN + "GROUP BY name",
+        "SELECT name, sum(price) FILTER (size > 1)" + JOIN + "GROUP BY name",
+        "SELECT name, count(*)" + JOIN + "GROUP BY ROLLUP (name)",
+        "SELECT name, sum(price)" + JOIN + "AND amount > size GROUP BY name",
+        // The join's filter saves more.
+        "SELECT name, sum(price)" + JOIN + "WHERE name = 'shop 3' GROUP BY name");
+  }
+
+  @BeforeAll
+  void write() throws SQLException, IOException {
+    executor = new Database();
+    Map<String, List<Path>> files = new TreeMap<>();
+    for (var table : TABLES.entrySet()) {
+      List<Path> paths = new ArrayList<>();
+      for (int file = 0; file < FILES; file++) {
+        paths.add(directory.resolve(table.getKey() + file + ".parquet"));
+        String rows = table.getValue().replace("{f}", Integer.toString(file));
+        executor.execute("COPY (" + rows + ") TO '" + paths.getLast() + "'");
+      }
+      files.put(table.getKey(), paths);
+    }
+    planning = new Planning(files);
+  }
+
+  @AfterAll
+  void close() throws SQLException {
+    planning.close();
+    executor.close();
+  }
+
+  @ParameterizedTest
+  @MethodSource("grouped")
+  void salesAreGroupedAheadOfTheJoin(String sql) throws SQLException, IOException {
+    assertThat(groupsSalesAlone(sql)).isTrue();
+    answersAsDuckDb(sql);
+  }
+
+  @ParameterizedTest
+  @MethodSource("leftAlone")
+  void salesAreJoinedFirst(String sql) throws SQLException, IOException {
+    assertThat(groupsSalesAlone(sql)).isFalse();
+    answersAsDuckDb(sql);
+  }
+
+  private DistributeRequest request(String sql, JoinMode mode, int tasks) throws SQLException {
+    Relation relation = ((ReadOutcome.Plan) planning.read(sql)).relation();
+    return Planning.request(relation, planning.tables(), tasks, mode);
+  }
+
+  private boolean groupsSalesAlone(String sql) throws SQLException {
+    var cut = QueryDistributor.cut(request(sql, JoinMode.HASH, 2), 2);
+    return cut.stages().stream().anyMatch(stage -> groupsSalesAlone(stage.rows().relation()));
+  }
+
+  private static boolean groupsSalesAlone(Relation relation) {
+    return ((relation instanceof Relation.Aggregate || relation instanceof Relation.Distinct)
+            && relation.joins() == 0
+            && relation.scans().stream().anyMatch(scan -> scan.table().equals("sales")))
+        || relation.inputs().stream().anyMatch(EarlyGroupsTest::groupsSalesAlone);
+  }
+
+  private void answersAsDuckDb(String sql) throws SQLException, IOException {
+    List<List<String>> expected = planning.plain(sql);
+    assertThat(expected).isNotEmpty();
+    for (JoinMode mode : JoinMode.values()) {
+      for (int tasks = 2; tasks <= FILES; tasks++) {
+        QueryPlan plan =
+            ((DistributeOutcome.Stages) QueryDistributor.distribute(request(sql, mode, tasks)))
+                .plan();
+        Path work = Files.createTempDirectory(directory, "work");
+        assertThat(new StageRunner(executor, work, false).run(plan))
+            .as("%s in %s tasks", mode, tasks)
+            .containsExactlyInAnyOrderElementsOf(expected);
+      }
+    }
+  }
+}
