@@ -195,8 +195,10 @@ public final class Cardinality {
           columns.add(taken.contains(column.origin()) ? column.from(null) : column);
         }
       }
-      case SEMI, ANTI -> columns.addAll(left.columns());
-      case RIGHT_SEMI, RIGHT_ANTI -> columns.addAll(right.columns());
+      case SEMI -> columns.addAll(matched(join, left, right, false));
+      case RIGHT_SEMI -> columns.addAll(matched(join, right, left, true));
+      case ANTI -> columns.addAll(left.columns());
+      case RIGHT_ANTI -> columns.addAll(right.columns());
       case MARK -> {
         marked.put(join, match(join, left, right, false));
         columns.addAll(left.columns());
@@ -242,6 +244,23 @@ public final class Cardinality {
       }
     }
     return 1;
+  }
+
+  /** Returns the columns of the rows that have a partner. Their keys are among the partners'. */
+  private static List<ColumnStatistics> matched(
+      Relation.Join join, Estimate kept, Estimate other, boolean keptIsRight) {
+    List<ColumnStatistics> columns = new ArrayList<>(kept.columns());
+    for (JoinCondition condition : join.conditions()) {
+      Expression mine = keptIsRight ? condition.right() : condition.left();
+      Expression theirs = keptIsRight ? condition.left() : condition.right();
+      if (isEquality(condition)
+          && mine instanceof Column(int key, var _)
+          && theirs instanceof Column) {
+        ColumnStatistics all = columns.get(key);
+        columns.set(key, all.withDistinct(Math.min(all.distinct(), distinct(theirs, other))));
+      }
+    }
+    return columns;
   }
 
   private static double unmatched(double match) {

@@ -117,6 +117,13 @@ final class EarlyAggregation {
                         && Determinism.areStable(List.of(condition.left(), condition.right())));
   }
 
+  /** A projection is printed where its value is used, which would move ahead of the join, too. */
+  private static boolean projectsSafely(Relation relation) {
+    return (!(relation instanceof Relation.Project project)
+            || project.expressions().stream().allMatch(Arithmetic::neverFails))
+        && relation.inputs().stream().allMatch(EarlyAggregation::projectsSafely);
+  }
+
   /** One side of the join, as the one that is grouped early. */
   private final class Side {
     private final Aggregate aggregate;
@@ -160,6 +167,7 @@ final class EarlyAggregation {
     boolean isAllowed() {
       return rows.isPartitioned()
           && !keys.isEmpty()
+          && projectsSafely(rows.relation())
           && keys.stream().map(rows.types()::get).allMatch(Arithmetic::isExact)
           && Columns.read(aggregate.aggregates()).stream().allMatch(this::has)
           && (!isPadded()

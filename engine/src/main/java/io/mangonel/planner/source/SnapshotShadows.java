@@ -41,6 +41,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -339,6 +340,11 @@ public final class SnapshotShadows {
                         new FileListing.Stamp(
                             files.path(pin), pin.bytes(), ((FilePin.Committed) pin).commit()))
                 .toList());
+    Set<String> times =
+        table.fields().stream()
+            .filter(field -> field.type().startsWith("TIMESTAMP"))
+            .map(TableField::name)
+            .collect(Collectors.toSet());
     Map<FilePin, Footer> footers = new LinkedHashMap<>();
     for (int i = 0; i < pins.size(); i++) {
       Footer stored = read.get(i);
@@ -357,7 +363,9 @@ public final class SnapshotShadows {
               (name, inFile) -> {
                 Optional.ofNullable(stored.ranges().get(inFile))
                     .ifPresent(range -> footer.ranges().put(name, range));
-                Optional.ofNullable(stored.keys().get(inFile))
+                // A date that was widened to a timestamp has its bounds in days.
+                boolean widened = times.contains(name) && stored.ranges().containsKey(inFile);
+                Optional.ofNullable(widened ? null : stored.keys().get(inFile))
                     .ifPresent(keys -> footer.keys().put(name, keys));
                 if (stored.heavy().contains(inFile)) {
                   footer.heavy().add(name);

@@ -299,7 +299,7 @@ final class TableSample {
     double chunks = Math.max(1, sampled / CHUNK_ROWS);
     double perChunk = summed / chunks;
     double growth = chunks > 1 ? Math.log(distinct / perChunk) / Math.log(chunks) : 0;
-    if (!even && growth > GROWING) {
+    if (!even && perChunk >= 1 && growth > GROWING) {
       return perChunk * Math.pow(rows / CHUNK_ROWS, growth);
     }
     double seen = sampled / rows;

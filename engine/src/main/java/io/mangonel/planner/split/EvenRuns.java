@@ -25,6 +25,9 @@ public final class EvenRuns {
   /** Opening a file takes as long as reading this much of it. */
   private static final double OPEN_BYTES = 64 << 10;
 
+  /** For an object it takes a round trip. */
+  private static final double OPEN_OBJECT_BYTES = 1 << 20;
+
   /** A row group, or a file whose row groups are unknown, with the bytes that are read of it. */
   private record Unit(long firstRow, long rows, double bytes) {}
 
@@ -34,7 +37,9 @@ public final class EvenRuns {
   private EvenRuns(TableSource source, Relation stage) {
     this.source = source;
     var filter = new RowGroupFilter(stage);
-    source.files().forEach(file -> units.put(file.path(), units(file, filter)));
+    double columns = Math.max(1, ScanDemands.of(stage, source.name()).columns().size());
+    double share = columns / source.columns().size();
+    source.files().forEach(file -> units.put(file.path(), units(file, filter, share)));
   }
 
   /**
@@ -51,10 +56,14 @@ public final class EvenRuns {
     return table.longest(runs) <= table.longest(usual) * LONGEST_SHARE_MAX ? runs : usual;
   }
 
-  private List<Unit> units(SourceFile file, RowGroupFilter filter) {
+  /**
+   * @param share of the table's columns that the stage reads
+   */
+  private List<Unit> units(SourceFile file, RowGroupFilter filter, double share) {
+    double open = file.pin().needsCopy() ? OPEN_OBJECT_BYTES : OPEN_BYTES;
     long rows = file.rowGroups().stream().mapToLong(Long::longValue).sum();
     if (rows == 0) {
-      return List.of(new Unit(0, 0, OPEN_BYTES + (double) file.bytes()));
+      return List.of(new Unit(0, 0, open + (double) file.bytes()));
     }
     List<Unit> all = new ArrayList<>();
     long first = 0;
@@ -62,8 +71,10 @@ public final class EvenRuns {
       long count = file.rowGroups().get(group);
       if (count > 0) {
         double read =
-            filter.reads(source.name(), file, group) ? (double) file.bytes() * count / rows : 0;
-        all.add(new Unit(first, count, read + (first == 0 ? OPEN_BYTES : 0)));
+            filter.reads(source.name(), file, group)
+                ? share * (double) file.bytes() * count / rows
+                : 0;
+        all.add(new Unit(first, count, read + (first == 0 ? open : 0)));
         first += count;
       }
     }

@@ -82,6 +82,8 @@ class EarlyGroupsTest {
         // The join drops the rows on which these would fail.
         "SELECT name, sum(amount + 1)" + JOIN + "GROUP BY name",
         "SELECT name, sum(code::INTEGER)" + JOIN + "GROUP BY name",
+        "SELECT name, sum(v) FROM (SELECT shop, weight::INTEGER AS v FROM sales)"
+            + " JOIN shops ON shop = id GROUP BY name",
         // A shop without sales counts for something.
         "SELECT name, count(*) FROM shops LEFT JOIN sales ON shop = id GROUP BY name",
         "SELECT name, sum(coalesce(price, 1)) FROM shops LEFT JOIN sales ON shop = id GROUP BY 1",

@@ -104,4 +104,15 @@ class EstimatesTest {
                 """))
         .isBetween(1_000.0, 4_000.0);
   }
+
+  @Test
+  void rowsWithAPartnerHaveOnlyItsKeys() {
+    assertThat(
+            rows(
+                """
+                SELECT id, count(*) FROM 'sales.parquet'
+                WHERE id IN (SELECT id FROM 'shops.parquet' WHERE a LIKE '%00') GROUP BY id\
+                """))
+        .isLessThan(50);
+  }
 }

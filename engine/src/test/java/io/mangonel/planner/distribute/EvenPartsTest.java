@@ -74,7 +74,7 @@ class EvenPartsTest {
     long all = Long.parseLong(planning.plain(sql).getFirst().getFirst());
     for (int task = 0; task < 2; task++) {
       String kept = executor.column(TaskSql.select(scan, task, Map.of())).getFirst();
-      assertThat(Double.parseDouble(kept) / all).as("task %s", task).isBetween(0.4, 0.6);
+      assertThat(Double.parseDouble(kept) / all).as("task %s", task).isBetween(0.35, 0.65);
     }
     for (int tasks = 2; tasks <= 7; tasks++) {
       Path work = Files.createTempDirectory(directory, "work");

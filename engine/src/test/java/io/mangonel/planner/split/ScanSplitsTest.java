@@ -6,6 +6,8 @@ import io.mangonel.input.FilePin;
 import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.cost.TableSource.SourceFile;
 import io.mangonel.planner.cost.TableSource.TableStatistics;
+import io.mangonel.planner.ir.DataType;
+import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.stage.StageInput.Column;
 import io.mangonel.planner.stage.StageInput.FileSlice;
@@ -15,8 +17,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ScanSplitsTest {
@@ -125,6 +129,32 @@ class ScanSplitsTest {
       }
     }
     assertThat(taken).isPositive();
+  }
+
+  /** The filter keeps the last ten of 900 files, of which one column in fifty is read. */
+  @Test
+  void noRunOpensAllFilesThatAFilterSkips() {
+    List<SourceFile> files = new ArrayList<>();
+    for (long i = 0; i < 900; i++) {
+      var keys = new TreeMap<>(Map.of("c0", List.of(new TableSource.KeyBounds(i, i, 0))));
+      files.add(new SourceFile(new FilePin.Fixed("f" + i, 100 << 20, 0), List.of(1_000L), keys));
+    }
+    var columns = IntStream.range(0, 50).mapToObj(i -> new Column("c" + i, "BIGINT")).toList();
+    var table =
+        new TableSource(
+            "t", "read_parquet", "", columns, files, new TableStatistics(1, new TreeMap<>()));
+    var type = new DataType.Simple("BIGINT");
+    var late =
+        new Expression.Comparison(
+            Expression.ComparisonOperator.GREATER_OR_EQUAL,
+            new Expression.Column(0, type),
+            new Expression.Constant("890", type),
+            new DataType.Simple("BOOLEAN"));
+    var scan = new Relation.Scan("t", List.of("c0"), List.of(type), List.of(late));
+    assertThat(EvenRuns.orUsual(table, scan, ScanSplits.inOrder(table, 16)))
+        .allSatisfy(run -> assertThat(run).hasSizeLessThan(100))
+        .filteredOn(run -> run.stream().anyMatch(slice -> slice.path().matches("f89.")))
+        .hasSizeGreaterThan(3);
   }
 
   /** Checks that each part goes on where the one before it ended; counts the rows. */
