@@ -201,7 +201,7 @@ final class Exchanges {
               id,
               ReplicatedScans.in(rows.relation()),
               new Relation.CommonReference(id, rows.types()));
-      work.alike(rows, common);
+      work.undivided(rows, common);
       return new Located(common, new Distribution.Broadcast(), rows.estimate());
     }
     if (areFew(rows)) {
@@ -251,7 +251,7 @@ final class Exchanges {
   /** What is right for any number of tasks is right for one that reads all files. */
   private Located undivided(Located rows, Distribution distribution) {
     Relation relation = ReplicatedScans.in(rows.relation());
-    work.alike(rows, relation);
+    work.undivided(rows, relation);
     return new Located(relation, distribution, rows.estimate());
   }
 

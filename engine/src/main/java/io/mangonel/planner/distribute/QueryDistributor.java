@@ -106,7 +106,9 @@ public final class QueryDistributor {
       StageWork.Effort effort = exchanges.effort(rows);
       scansNs += effort.scansNs();
       operatorsNs += effort.operatorsNs();
-      elapsedNs += cost.elapsed(effort.ns(), rows.estimate(), rows.isPartitioned());
+      double dividedNs = effort.ns() - effort.repeatedNs();
+      elapsedNs +=
+          effort.repeatedNs() + cost.elapsed(dividedNs, rows.estimate(), rows.isPartitioned());
     }
     return CostModel.isWorthStages(scansNs, operatorsNs, elapsedNs, request.oneStageBelowMs());
   }

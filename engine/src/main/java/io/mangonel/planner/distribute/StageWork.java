@@ -16,9 +16,11 @@ import java.util.OptionalDouble;
 final class StageWork {
   /**
    * @param scansNs the time to read files and the outputs of stages
+   * @param repeatedNs the part of both that every task spends in full
    * @param movable whether one task can compute all rows, in a time that is known
    */
-  record Effort(double rows, double scansNs, double operatorsNs, boolean movable) {
+  record Effort(
+      double rows, double scansNs, double operatorsNs, double repeatedNs, boolean movable) {
     double ns() {
       return scansNs + operatorsNs;
     }
@@ -45,17 +47,20 @@ final class StageWork {
   void input(Located rows, boolean all) {
     known.put(
         rows.relation(),
-        new Effort(rows.estimate().rows(), CostModel.read(rows.estimate()), 0, all));
+        new Effort(rows.estimate().rows(), CostModel.read(rows.estimate()), 0, 0, all));
   }
 
-  /** Notes that two relations take the same effort. */
-  void alike(Located rows, Relation other) {
-    known.put(other, of(rows));
+  /** Notes that each task that needs these rows computes all of them, as {@code whole}. */
+  void undivided(Located rows, Relation whole) {
+    Effort once = of(rows);
+    known.put(
+        whole, new Effort(once.rows, once.scansNs, once.operatorsNs, once.ns(), once.movable));
   }
 
   private Effort estimate(Relation relation, OptionalDouble givenRows) {
     double scansNs = 0;
     double operatorsNs = 0;
+    double repeatedNs = 0;
     boolean movable = !(relation instanceof Relation.Unnest || relation instanceof Relation.Input);
     List<Double> inputRows = new ArrayList<>();
     for (Relation input : relation.inputs()) {
@@ -64,6 +69,7 @@ final class StageWork {
               known.get(input), () -> estimate(input, OptionalDouble.empty()));
       scansNs += below.scansNs;
       operatorsNs += below.operatorsNs;
+      repeatedNs += below.repeatedNs;
       movable &= below.movable;
       inputRows.add(below.rows);
     }
@@ -74,6 +80,10 @@ final class StageWork {
     }
     double rows = givenRows.orElse(inputRows.isEmpty() ? 1 : Collections.max(inputRows));
     return new Effort(
-        rows, scansNs, operatorsNs + CostModel.operator(relation, inputRows, rows), movable);
+        rows,
+        scansNs,
+        operatorsNs + CostModel.operator(relation, inputRows, rows),
+        repeatedNs,
+        movable);
   }
 }
