@@ -1,5 +1,6 @@
 package io.mangonel.planner.distribute;
 
+import io.mangonel.planner.ir.Expression;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -62,6 +63,18 @@ sealed interface Distribution {
                 })
             .toList();
     return mapped.stream().anyMatch(Set::isEmpty) ? new Random() : new Hash(function, mapped);
+  }
+
+  /** Whether each row is in the task that this function names for these keys, in their order. */
+  default boolean isBy(PartitionFunction wanted, List<? extends Expression> arguments) {
+    return this instanceof Hash(var function, var keys)
+        && function.equals(wanted)
+        && keys.size() == arguments.size()
+        && IntStream.range(0, keys.size())
+            .allMatch(
+                i ->
+                    arguments.get(i) instanceof Expression.Column(int index, var _)
+                        && keys.get(i).contains(index));
   }
 
   /** Whether rows that agree in all of {@code columns} are in one task. */

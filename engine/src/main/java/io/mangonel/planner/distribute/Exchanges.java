@@ -174,6 +174,9 @@ final class Exchanges {
    * if all keys are columns.
    */
   Located partition(Located rows, PartitionFunction function, List<? extends Expression> keys) {
+    if (rows.distribution().isBy(function, keys)) {
+      return rows;
+    }
     Located source = rows.distribution() instanceof Distribution.Broadcast ? single(rows) : rows;
     boolean allColumns = keys.stream().allMatch(Column.class::isInstance);
     Distribution distribution =

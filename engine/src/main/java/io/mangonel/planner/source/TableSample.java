@@ -3,6 +3,7 @@ package io.mangonel.planner.source;
 import io.mangonel.input.Copies;
 import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.cost.TableSource.ColumnStatistics;
+import io.mangonel.planner.cost.TableSource.KeyBounds;
 import io.mangonel.planner.database.PlannerLimits;
 import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.ir.Sql;
@@ -231,6 +232,11 @@ final class TableSample {
           rows <= sampled
               ? distinct
               : extrapolate(distinct, number(row.get(2)), number(row.get(3)), sampled, rows);
+      if (rows > sampled && !even) {
+        // Sorted files may all begin with the same values, which are all that their heads show.
+        double changesPerRow = (number(row.get(3)) - sampled / CHUNK_ROWS) / sampled;
+        estimate = Math.max(estimate, changesPerRow * sortedRows(column, footers));
+      }
       statistics.put(column.name(), limited(column, footers, estimate, size, rows));
     }
   }
@@ -265,6 +271,21 @@ final class TableSample {
         + " & 15)) AS chunks FROM "
         + table
         + " GROUP BY 1) WHERE the_value IS NOT NULL";
+  }
+
+  /** Returns the rows of the largest file whose row groups rise in a column, or 0. */
+  private static long sortedRows(Column column, List<Footer> footers) {
+    return footers.stream()
+        .filter(footer -> rises(footer.keys().getOrDefault(column.name(), List.of())))
+        .mapToLong(Footer::rows)
+        .max()
+        .orElse(0);
+  }
+
+  private static boolean rises(List<KeyBounds> groups) {
+    return groups.size() > 1
+        && IntStream.range(1, groups.size())
+            .allMatch(i -> groups.get(i - 1).largest() <= groups.get(i).smallest());
   }
 
   private static double number(@Nullable String value) {

@@ -38,6 +38,12 @@ class EstimatesTest {
                   + " FROM range(2000000) r(i)) TO '%s/sorted.parquet'")) {
         plain.execute("COPY " + copy.formatted(directory));
       }
+      for (int writer = 0; writer < 4; writer++) {
+        plain.execute(
+            ("COPY (SELECT 36500 + i // 200 AS day, i %% 1000 AS id FROM range(360000) r(i))"
+                    + " TO '%s/writer%s.parquet'")
+                .formatted(directory, writer));
+      }
     }
     planner = Planner.open(List.of(directory));
   }
@@ -114,5 +120,14 @@ class EstimatesTest {
                 WHERE id IN (SELECT id FROM 'shops.parquet' WHERE a LIKE '%00') GROUP BY id\
                 """))
         .isLessThan(50);
+  }
+
+  @Test
+  void sortedFilesThatBeginAlikeHaveAllTheirDays() {
+    assertThat(
+            rows(
+                "SELECT id FROM 'writer*.parquet' JOIN 'days.parquet' USING (day) WHERE year = 2001"
+                    + " ORDER BY id"))
+        .isBetween(150_000.0, 600_000.0);
   }
 }
