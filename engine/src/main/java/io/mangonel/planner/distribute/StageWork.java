@@ -16,7 +16,7 @@ import java.util.OptionalDouble;
 final class StageWork {
   /**
    * @param scansNs the time to read files and the outputs of stages
-   * @param repeatedNs the part of both that every task spends in full
+   * @param repeatedNs the part of both that is for tables which every task reads whole
    * @param movable whether one task can compute all rows, in a time that is known
    */
   record Effort(

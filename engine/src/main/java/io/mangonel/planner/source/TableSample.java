@@ -282,8 +282,10 @@ final class TableSample {
         .orElse(0);
   }
 
-  private static boolean rises(List<KeyBounds> groups) {
+  private static boolean rises(List<KeyBounds> all) {
+    List<KeyBounds> groups = all.stream().filter(group -> !group.isAllNull()).toList();
     return groups.size() > 1
+        && groups.getFirst().smallest() < groups.getLast().largest()
         && IntStream.range(1, groups.size())
             .allMatch(i -> groups.get(i - 1).largest() <= groups.get(i).smallest());
   }

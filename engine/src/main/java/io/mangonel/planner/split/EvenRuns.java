@@ -5,6 +5,7 @@ import io.mangonel.planner.cost.TableSource.SourceFile;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.stage.StageInput.FileSlice;
 import io.mangonel.planner.stage.StageInput.RowRange;
+import io.mangonel.planner.stage.TaskSql;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -28,8 +29,12 @@ public final class EvenRuns {
   /** For an object it takes a round trip. */
   private static final double OPEN_OBJECT_BYTES = 1 << 20;
 
-  /** A row group, or a file whose row groups are unknown, with the bytes that are read of it. */
-  private record Unit(long firstRow, long rows, double bytes) {}
+  /**
+   * A row group, or a file whose row groups are unknown, with the bytes that are read of it.
+   *
+   * @param open what a task pays for the file, once, if it has any of its units
+   */
+  private record Unit(long firstRow, long rows, double bytes, double open) {}
 
   private final TableSource source;
   private final Map<String, List<Unit>> units = new HashMap<>();
@@ -63,7 +68,8 @@ public final class EvenRuns {
     double open = file.pin().needsCopy() ? OPEN_OBJECT_BYTES : OPEN_BYTES;
     long rows = file.rowGroups().stream().mapToLong(Long::longValue).sum();
     if (rows == 0) {
-      return List.of(new Unit(0, 0, open + (double) file.bytes()));
+      double read = source.function().equals(TaskSql.READ_PARQUET) ? share : 1;
+      return List.of(new Unit(0, 0, read * (double) file.bytes(), open));
     }
     List<Unit> all = new ArrayList<>();
     long first = 0;
@@ -74,7 +80,7 @@ public final class EvenRuns {
             filter.reads(source.name(), file, group)
                 ? share * (double) file.bytes() * count / rows
                 : 0;
-        all.add(new Unit(first, count, read + (first == 0 ? open : 0)));
+        all.add(new Unit(first, count, read, open));
         first += count;
       }
     }
@@ -97,7 +103,7 @@ public final class EvenRuns {
       List<Unit> ofFile = units(file.path());
       int[] taskOf = new int[ofFile.size()];
       for (int i = 0; i < taskOf.length; i++) {
-        double bytes = ofFile.get(i).bytes;
+        double bytes = ofFile.get(i).bytes + (i == 0 ? ofFile.get(i).open : 0);
         taskOf[i] = Math.min(tasks - 1, (int) ((before + bytes / 2) * tasks / all));
         before += bytes;
       }
@@ -126,11 +132,14 @@ public final class EvenRuns {
 
   private double bytes(FileSlice slice) {
     RowRange range = slice.range();
-    return units(slice.path()).stream()
-        .filter(
-            unit ->
-                range == null || (unit.firstRow >= range.first() && unit.firstRow <= range.last()))
-        .mapToDouble(Unit::bytes)
-        .sum();
+    List<Unit> ofFile = units(slice.path());
+    return ofFile.getFirst().open
+        + ofFile.stream()
+            .filter(
+                unit ->
+                    range == null
+                        || (unit.firstRow >= range.first() && unit.firstRow <= range.last()))
+            .mapToDouble(Unit::bytes)
+            .sum();
   }
 }

@@ -38,6 +38,11 @@ class EstimatesTest {
                   + " FROM range(2000000) r(i)) TO '%s/sorted.parquet'")) {
         plain.execute("COPY " + copy.formatted(directory));
       }
+      for (String id : List.of("NULL", "hash(i) % 1000")) {
+        plain.execute(
+            "COPY (SELECT (%s)::BIGINT * 1000000 AS id FROM range(1000000) r(i)) TO '%s/late%s.parquet'"
+                .formatted(id, directory, id.length()));
+      }
       for (int writer = 0; writer < 4; writer++) {
         plain.execute(
             ("COPY (SELECT 36500 + i // 200 AS day, i %% 1000 AS id FROM range(360000) r(i))"
@@ -129,5 +134,11 @@ class EstimatesTest {
                 "SELECT id FROM 'writer*.parquet' JOIN 'days.parquet' USING (day) WHERE year = 2001"
                     + " ORDER BY id"))
         .isBetween(150_000.0, 600_000.0);
+  }
+
+  /** Each of the two tasks has at most the 1,000 groups. */
+  @Test
+  void aFileOfNullsDoesNotCountAsSorted() {
+    assertThat(rows("SELECT id, count(*) FROM 'late*.parquet' GROUP BY id")).isLessThan(4_000);
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mangonel.planner.read.ReadOutcome;
 import io.mangonel.planner.stage.QueryPlan;
+import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.stage.StagePlan;
 import io.mangonel.planner.stage.TaskSql;
 import java.io.IOException;
@@ -81,6 +82,15 @@ class EvenPartsTest {
       assertThat(new StageRunner(executor, work, false).run(plan(sql, tasks)))
           .isEqualTo(planning.plain(sql));
     }
+  }
+
+  /** The bounds of timestamps are rounded, so they prove no range. */
+  @ParameterizedTest
+  @CsvSource({"i,true", "t,false", "z,false"})
+  void onlyExactKeysAreCutIntoRanges(String key, boolean cut) throws SQLException {
+    QueryPlan plan = plan("SELECT " + key + ", max(v) FROM three GROUP BY 1", 3);
+    var scan = (StageInput.Scan) plan.stages().getFirst().inputs().getFirst();
+    assertThat(scan.cut() != null).isEqualTo(cut);
   }
 
   private QueryPlan plan(String sql, int tasks) throws SQLException {

@@ -44,6 +44,17 @@ class ParquetFootersTest {
   }
 
   @Test
+  void aTimestampIsItsSecondInEveryUnit() throws SQLException, IOException {
+    try (var duckDb = new PlanningConnection(DriverManager.getConnection("jdbc:duckdb:"))) {
+      for (String type : List.of("TIMESTAMP", "TIMESTAMP_MS", "TIMESTAMP_NS")) {
+        assertThat(footer(duckDb, type + " '1969-12-31 23:59:58.5'").keys())
+            .as(type)
+            .containsEntry("k", List.of(new KeyBounds(-2, -2, 0)));
+      }
+    }
+  }
+
+  @Test
   void otherValuesAreNoKeys() throws SQLException, IOException {
     try (var duckDb = new PlanningConnection(DriverManager.getConnection("jdbc:duckdb:"))) {
       for (String value :
@@ -52,7 +63,6 @@ class ParquetFootersTest {
               "1.50",
               "3::DOUBLE",
               "DATE 'infinity'",
-              "TIMESTAMP '2020-01-01'",
               "18446744073709551615::UBIGINT",
               "{a: 1}")) {
         assertThat(footer(duckDb, value).keys()).as(value).isEmpty();
