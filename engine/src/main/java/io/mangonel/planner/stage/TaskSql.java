@@ -38,11 +38,11 @@ public final class TaskSql {
   private static final String TABLE_ALIAS = " AS t";
 
   /**
-   * DuckDB's measured best for files that are read once, soon, by another DuckDB: encodings without
-   * dictionary, a fast codec, no bloom filters.
+   * DuckDB's measured best for files that are read once, soon, by another DuckDB: a fast codec, no
+   * bloom filters, and dictionaries only for few values, which readers then hash once each.
    */
   private static final String FORMAT =
-      "FORMAT parquet, PARQUET_VERSION V2, COMPRESSION lz4_raw, DICTIONARY_SIZE_LIMIT 1,"
+      "FORMAT parquet, PARQUET_VERSION V2, COMPRESSION lz4_raw, DICTIONARY_SIZE_LIMIT 1000,"
           + " WRITE_BLOOM_FILTER false";
 
   /** DuckDB parses and binds one long text much faster than a list of as many names. */
