@@ -7,6 +7,7 @@ import io.mangonel.planner.bind.Sampling;
 import io.mangonel.planner.bind.StatementBinder;
 import io.mangonel.planner.bind.TypeText;
 import io.mangonel.planner.cost.CostModel;
+import io.mangonel.planner.cost.HotKey;
 import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.cost.Tables;
 import io.mangonel.planner.database.RejectedException;
@@ -18,6 +19,7 @@ import io.mangonel.planner.distribute.PartitionFilter;
 import io.mangonel.planner.distribute.QueryDistributor;
 import io.mangonel.planner.distribute.WholeStatement;
 import io.mangonel.planner.ir.DataType;
+import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.print.SqlPrinter;
@@ -184,7 +186,10 @@ final class StagePlanner {
     return new DistributeRequest(
         relation,
         bound.columns().stream().map(Column::name).toList(),
-        new Tables(tables, scan -> selectivity(bound, tables, scan)),
+        new Tables(
+            tables,
+            scan -> selectivity(bound, tables, scan),
+            (keys, shareMin) -> hotKeys(bound, keys, shareMin)),
         SessionSettings.statements(request.settings()),
         request.slots(),
         mode,
@@ -258,7 +263,7 @@ final class StagePlanner {
       return 1;
     }
     TableSource source = bound.tables().get(scan.table());
-    if (source == null || !isSampled(relation, source)) {
+    if (source == null || !isSampled(relation, List.of(), source)) {
       return 1;
     }
     String table = Sql.identifier(scan.table());
@@ -277,11 +282,18 @@ final class StagePlanner {
         : 1;
   }
 
+  private List<HotKey> hotKeys(Bound bound, Relation.Project keys, double shareMin) {
+    TableSource source = bound.tables().get(keys.scans().getFirst().table());
+    return source != null && isSampled(keys.input(), keys.expressions(), source)
+        ? HotKey.in(SqlPrinter.print(keys), shareMin, sql -> binder.count(bound, sql))
+        : List.of();
+  }
+
   /**
    * A column that is not sampled is NULL in the sample, where a filter on it would keep nothing.
    */
-  private static boolean isSampled(Relation filtered, TableSource source) {
-    return ColumnPruning.prune(new Relation.Project(filtered, List.of()))
+  private static boolean isSampled(Relation filtered, List<Expression> values, TableSource source) {
+    return ColumnPruning.prune(new Relation.Project(filtered, values))
         .scans()
         .getFirst()
         .columns()

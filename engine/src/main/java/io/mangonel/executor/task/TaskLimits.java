@@ -1,5 +1,6 @@
 package io.mangonel.executor.task;
 
+import io.mangonel.planner.stage.EngineSettings;
 import java.nio.file.Path;
 
 /** The limits of one attempt. Their defaults are the constants of the same names. */
@@ -10,12 +11,6 @@ public record TaskLimits(
 
   /** Publishing that takes longer is continued on another executor (rule T16). */
   private static final long PUBLISH_MS = 300_000;
-
-  /**
-   * Up to this many partitions share one file that readers filter, which was measured to cost less
-   * than splitting. More partitions get a file each.
-   */
-  private static final int PARTITIONS_IN_ONE_FILE_MAX = 5;
 
   /**
    * A result up to this size travels in the task's status (rule D9). The parts of one answer share
@@ -39,7 +34,11 @@ public record TaskLimits(
 
   public static final TaskLimits DEFAULTS =
       new TaskLimits(
-          TIMEOUT_MS, PUBLISH_MS, PARTITIONS_IN_ONE_FILE_MAX, INLINE_BYTES_MAX, BATCH_ROWS);
+          TIMEOUT_MS,
+          PUBLISH_MS,
+          EngineSettings.PARTITIONS_IN_ONE_FILE_MAX,
+          INLINE_BYTES_MAX,
+          BATCH_ROWS);
 
   /** Returns the most bytes that one status may carry when the answer has this many parts. */
   int inlineBytesMax(int parts) {

@@ -164,6 +164,14 @@ public final class Cardinality {
     return new Estimate(rows, columns);
   }
 
+  /** Returns the rows of all grouping sets together, if each of so many tasks forms its own. */
+  public double groups(Relation.Aggregate aggregate, Estimate input, int tasks) {
+    return aggregate.groupingSets().stream()
+        .map(set -> set.stream().map(aggregate.groups()::get).toList())
+        .mapToDouble(groups -> Math.max(1, inEachTask(groups, 0, input, tasks).rows()))
+        .sum();
+  }
+
   /** As {@link #aggregate}, when each of so many tasks forms the groups of its own rows. */
   public Estimate inEachTask(List<Expression> groups, int further, Estimate input, int tasks) {
     Estimate all = aggregate(groups, further, input);
@@ -234,16 +242,20 @@ public final class Cardinality {
     return product / divisor * (others == 0 ? 1 : CONDITION_SELECTIVITY);
   }
 
+  /** Returns the share of the kept side's keys that the other side has. */
   private static double match(
       Relation.Join join, Estimate kept, Estimate other, boolean keptIsRight) {
+    double mine = 1;
+    double theirs = 1;
     for (JoinCondition condition : join.conditions()) {
-      Expression mine = keptIsRight ? condition.right() : condition.left();
-      Expression theirs = keptIsRight ? condition.left() : condition.right();
       if (isEquality(condition)) {
-        return Math.min(1, distinct(theirs, other) / Math.max(1, distinct(mine, kept)));
+        mine *= distinct(keptIsRight ? condition.right() : condition.left(), kept);
+        theirs *= distinct(keptIsRight ? condition.left() : condition.right(), other);
       }
     }
-    return 1;
+    // Several keys have no more combinations than there are rows.
+    return Math.min(
+        1, Math.min(theirs, Math.max(1, other.rows())) / Math.min(mine, Math.max(1, kept.rows())));
   }
 
   /** Returns the columns of the rows that have a partner. Their keys are among the partners'. */

@@ -1,6 +1,7 @@
 package io.mangonel.planner.cost;
 
 import io.mangonel.planner.ir.Relation;
+import io.mangonel.planner.stage.EngineSettings;
 import io.mangonel.planner.stage.TaskSql;
 import java.util.Collections;
 import java.util.List;
@@ -38,6 +39,9 @@ public record CostModel(int tasks) {
   /** One row that is looked up in a hash table. */
   private static final double PROBE_NS = 15;
 
+  /** One row of a hot key in its join and in the operators that follow in the stage. */
+  private static final double HOT_ROW_NS = 40;
+
   /** One row that a join's filter drops in the scan. */
   private static final double FILTER_NS = 3;
 
@@ -71,6 +75,9 @@ public record CostModel(int tasks) {
 
   /** Grouping rows ahead of their use must leave no more than this share of them. */
   private static final double REDUCED_SHARE_MAX = 0.5;
+
+  /** The tasks' numbers of key values then differ by about a tenth. */
+  private static final double EVEN_VALUES_PER_TASK = 100;
 
   /** An alternative that is legal but the last resort. */
   private static final double PROHIBITIVE_NS = 1e15;
@@ -111,7 +118,14 @@ public record CostModel(int tasks) {
 
   /** Returns how much longer it takes to pass rows on by their hash than to pass them all. */
   public double elapsedByHash(Estimate output) {
-    return output.rows() * columns(output) * (WRITE_PARTITIONED_NS - WRITE_NS) / tasks;
+    return output.rows() * columns(output) * (partitionedNs() - WRITE_NS) / tasks;
+  }
+
+  /** Writing one value for its partition. In a shared file, all other tasks read it in vain. */
+  private double partitionedNs() {
+    return tasks <= EngineSettings.PARTITIONS_IN_ONE_FILE_MAX
+        ? WRITE_NS + (tasks - 1) * READ_NS
+        : WRITE_PARTITIONED_NS;
   }
 
   /**
@@ -146,6 +160,11 @@ public record CostModel(int tasks) {
     return groups.rows() <= rows.rows() * REDUCED_SHARE_MAX;
   }
 
+  /** Returns whether a hash of keys with so many values gives the tasks about equal shares. */
+  public boolean dividesEvenly(double values) {
+    return values >= tasks * EVEN_VALUES_PER_TASK;
+  }
+
   /** Reading the output of a stage. */
   public static double read(Estimate estimate) {
     return OPEN_NS + estimate.rows() * columns(estimate) * READ_NS;
@@ -173,6 +192,16 @@ public record CostModel(int tasks) {
     return tasks * TASK_NS
         + estimate.rows()
             * (columns(estimate) * (WRITE_PARTITIONED_NS + READ_NS) + PARTITION_ROW_NS);
+  }
+
+  /** The time for which all tasks wait while one joins the rows of a key with this share. */
+  public double waitForHotKey(Estimate estimate, double share) {
+    return (tasks - 1) * share * estimate.rows() * (columns(estimate) * READ_NS + HOT_ROW_NS);
+  }
+
+  /** Telling the hot keys of a join's sides from the others. */
+  public static double spread(Estimate left, Estimate right) {
+    return (left.rows() + right.rows()) * PROBE_NS;
   }
 
   /** The smaller side's hash table, built once over all tasks. */

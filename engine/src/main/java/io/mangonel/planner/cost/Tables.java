@@ -1,8 +1,10 @@
 package io.mangonel.planner.cost;
 
 import io.mangonel.planner.ir.Relation;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.ToDoubleFunction;
 
 /**
@@ -12,8 +14,18 @@ import java.util.function.ToDoubleFunction;
  * @param selectivity the fraction, from 0 to 1, of the table's rows that a filtered scan keeps. It
  *     is asked only about a {@link Relation.Scan} or {@link Relation.Filter}s on one; the answer
  *     may come from counting on a sample
+ * @param hotKeys the values, most frequent first, that have at least a given share of the one
+ *     column of a projection. It is asked only about projections of such filtered scans
  */
-public record Tables(Map<String, TableSource> sources, ToDoubleFunction<Relation> selectivity) {
+public record Tables(
+    Map<String, TableSource> sources,
+    ToDoubleFunction<Relation> selectivity,
+    BiFunction<Relation.Project, Double, List<HotKey>> hotKeys) {
+  /** Tables of whose keys none is known to be hot. */
+  public Tables(Map<String, TableSource> sources, ToDoubleFunction<Relation> selectivity) {
+    this(sources, selectivity, (_, _) -> List.of());
+  }
+
   public Tables {
     sources = new TreeMap<>(sources);
   }

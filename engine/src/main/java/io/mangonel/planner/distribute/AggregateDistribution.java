@@ -43,9 +43,15 @@ final class AggregateDistribution {
     this.tasks = tasks;
   }
 
-  Located aggregate(Aggregate aggregate, Located input) {
+  /**
+   * @param advised the groups by which later operators want the rows divided; see {@link LaterKeys}
+   */
+  Located aggregate(Aggregate aggregate, Located input, List<Integer> advised) {
     int further = aggregate.types().size() - aggregate.groups().size();
-    Estimate estimate = cardinality.aggregate(aggregate.groups(), further, input.estimate());
+    Estimate estimate =
+        cardinality
+            .aggregate(aggregate.groups(), further, input.estimate())
+            .withRows(cardinality.groups(aggregate, input.estimate(), 1));
     boolean plain = isPlain(aggregate);
     boolean together =
         plain
@@ -55,13 +61,22 @@ final class AggregateDistribution {
       return inPlace(aggregate, input, estimate);
     }
     Optional<List<AggregateSplit>> splits = splits(aggregate);
-    double partialRows = Math.min(input.estimate().rows(), estimate.rows() * tasks);
+    double partialRows = cardinality.groups(aggregate, input.estimate(), tasks);
     boolean pays =
         aggregate.groups().isEmpty()
             || partialRows < PARTIAL_ROWS_MIN
             || partialRows < PARTIAL_SHARE_MAX * input.estimate().rows();
     if (splits.isPresent() && (pays || !plain)) {
-      return new TwoPhases(aggregate, splits.get()).distribute(input, estimate, partialRows);
+      return new TwoPhases(aggregate, splits.get())
+          .distribute(input, estimate, partialRows, advised);
+    }
+    List<Expression> keys = advised.stream().map(aggregate.groups()::get).toList();
+    if (keys.stream().allMatch(Column.class::isInstance)) {
+      var ofInput = keys.stream().map(key -> ((Column) key).index()).toList();
+      if (exchanges.advisedKeys(input, ofInput).isPresent()
+          && Determinism.areStable(aggregate.groups())) {
+        return inPlace(aggregate, exchanges.hash(input, keys), estimate);
+      }
     }
     return rawRows(aggregate, plain, input, estimate);
   }
@@ -257,7 +272,8 @@ final class AggregateDistribution {
       this.groups = aggregate.groups().size();
     }
 
-    Located distribute(Located input, Estimate estimate, double partialRows) {
+    Located distribute(
+        Located input, Estimate estimate, double partialRows, List<Integer> advised) {
       Relation partial = partial(input.relation());
       int keyCount = plain ? groups : groups + 1;
       Estimate carried =
@@ -269,15 +285,14 @@ final class AggregateDistribution {
         Relation totals = combined(exchanges.gatherTotals(rows).relation(), keyCount);
         return new Located(totals, new Distribution.Single(), estimate);
       }
-      boolean gathered = partialRows < GATHER_ROWS_MAX;
+      Optional<List<Expression>> keys = exchanges.advisedKeys(rows, advised);
+      if (keys.isEmpty() && partialRows < GATHER_ROWS_MAX) {
+        Relation all = combined(exchanges.gather(rows).relation(), keyCount);
+        return new Located(all, new Distribution.Single(), estimate);
+      }
       Located together =
-          gathered
-              ? exchanges.gather(rows)
-              : exchanges.hash(rows, columns(partial.types().subList(0, keyCount)));
-      Distribution distribution =
-          gathered
-              ? new Distribution.Single()
-              : plain ? Distribution.hashOfAll(groups) : new Distribution.Random();
+          exchanges.hash(rows, keys.orElse(columns(partial.types().subList(0, keyCount))));
+      Distribution distribution = plain ? together.distribution() : new Distribution.Random();
       return new Located(combined(together.relation(), keyCount), distribution, estimate);
     }
 

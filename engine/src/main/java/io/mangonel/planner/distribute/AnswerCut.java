@@ -46,6 +46,7 @@ record AnswerCut(List<StageDraft> stages, Located answer, List<GrowingParts.Part
             cost,
             request.joinMode(),
             Colocation.none(),
+            LaterKeys.none(),
             streamed.joins());
     Located answer = distributor.distribute(request.relation());
     if (!isLarge(request, streamed, answer.estimate().rows())) {

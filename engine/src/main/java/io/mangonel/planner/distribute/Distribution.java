@@ -31,6 +31,14 @@ sealed interface Distribution {
     }
   }
 
+  /** Returns the distribution by a function of some keys. It is known only if all are columns. */
+  static Distribution by(PartitionFunction function, List<? extends Expression> keys) {
+    return keys.stream().allMatch(Expression.Column.class::isInstance)
+        ? new Hash(
+            function, keys.stream().map(key -> Set.of(((Expression.Column) key).index())).toList())
+        : new Random();
+  }
+
   static Distribution hashOfAll(int columns) {
     return new Hash(
         new PartitionFunction.HashOfKeys(), IntStream.range(0, columns).mapToObj(Set::of).toList());

@@ -4,6 +4,7 @@ import io.mangonel.planner.cost.Cardinality;
 import io.mangonel.planner.cost.CostModel;
 import io.mangonel.planner.cost.Estimate;
 import io.mangonel.planner.cost.TableSource.ColumnStatistics;
+import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.Column;
 import io.mangonel.planner.ir.Expression.WindowCall;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class Distributor {
   private final Exchanges exchanges;
   private final Colocation colocation;
+  private final LaterKeys later;
   private final Cardinality cardinality;
   private final JoinDistribution joins;
   private final AggregateDistribution aggregates;
@@ -49,10 +51,12 @@ final class Distributor {
       CostModel cost,
       JoinMode mode,
       Colocation colocation,
+      LaterKeys later,
       List<StreamedScans.Passage> streamed) {
     streamed.forEach(passage -> passages.put(passage.join(), passage));
     this.exchanges = exchanges;
     this.colocation = colocation;
+    this.later = later;
     this.cardinality = cardinality;
     this.joins = new JoinDistribution(exchanges, cardinality, cost, mode);
     this.aggregates = new AggregateDistribution(exchanges, cardinality, cost.tasks());
@@ -116,24 +120,27 @@ final class Distributor {
   }
 
   private Located aggregate(Relation.Aggregate aggregate) {
-    Relation.Aggregate direct = EarlyAggregation.overJoin(aggregate).orElse(aggregate);
+    List<Integer> advised = later.advisedFor(aggregate);
+    Relation.Aggregate direct = EarlyAggregation.withoutProjections(aggregate);
     if (!(direct.input() instanceof Relation.Join join)) {
-      return aggregates.aggregate(aggregate, distribute(aggregate.input()));
+      return aggregates.aggregate(aggregate, distribute(aggregate.input()), advised);
     }
     Located left = distribute(join.left());
     Located right = distribute(join.right());
     return early
         .of(direct, join, left, right)
-        .map(this::groupedEarly)
+        .map(plan -> groupedEarly(plan, advised))
         .orElseGet(
             () ->
                 aggregates.aggregate(
-                    aggregate, projected(aggregate.input(), noted(join(join, left, right)))));
+                    aggregate,
+                    projected(aggregate.input(), noted(join(join, left, right))),
+                    advised));
   }
 
-  private Located groupedEarly(EarlyAggregation.Rewritten plan) {
+  private Located groupedEarly(EarlyAggregation.Rewritten plan, List<Integer> advised) {
     Located joined = noted(joins.join(plan.join(), noted(plan.left()), noted(plan.right())));
-    Located combined = noted(aggregates.aggregate(plan.combined(), joined));
+    Located combined = noted(aggregates.aggregate(plan.combined(), joined, advised));
     return project(new Relation.Project(plan.combined(), plan.results()), combined);
   }
 
@@ -259,7 +266,7 @@ final class Distributor {
       return above(input, new Relation.Distinct(input.relation(), distinct.on(), distinct.order()));
     }
     if (distinct.on().isEmpty()) {
-      return distinctRows(input);
+      return distinctRows(input, later.advisedFor(distinct));
     }
     Located together =
         Determinism.areStable(distinct.on())
@@ -270,12 +277,16 @@ final class Distributor {
   }
 
   /** Each task removes its own duplicates. The rest meet in one task by the hash of the row. */
-  private Located distinctRows(Located input) {
+  private Located distinctRows(Located input, List<Integer> advised) {
     Located once = above(input, withoutDuplicates(input.relation()));
     if (!input.isPartitioned() || input.distribution() instanceof Distribution.Hash) {
       return once;
     }
-    Located together = exchanges.areFew(once) ? exchanges.gather(once) : exchanges.hashOfAll(once);
+    Located together =
+        exchanges.areFew(once)
+            ? exchanges.gather(once)
+            : exchanges.hash(
+                once, exchanges.advisedKeys(once, advised).orElse(Columns.all(once.types())));
     return above(together, withoutDuplicates(together.relation()));
   }
 
@@ -297,7 +308,11 @@ final class Distributor {
       if (common.isEmpty()) {
         together = exchanges.gather(input);
       } else if (!input.distribution().isTogether(columns)) {
-        together = exchanges.hash(input, List.copyOf(common));
+        List<Integer> advised =
+            later.advisedFor(window).stream().filter(columns::contains).toList();
+        together =
+            exchanges.hash(
+                input, exchanges.advisedKeys(input, advised).orElse(List.copyOf(common)));
       }
     }
     Estimate estimate =
@@ -312,7 +327,7 @@ final class Distributor {
         estimate);
   }
 
-  private static Set<Expression> commonPartition(List<WindowCall> calls) {
+  static Set<Expression> commonPartition(List<WindowCall> calls) {
     Set<Expression> common = new LinkedHashSet<>(calls.getFirst().partitionBy());
     calls.forEach(call -> common.retainAll(call.partitionBy()));
     common.removeIf(key -> !Determinism.isStable(key));
@@ -342,22 +357,29 @@ final class Distributor {
           operation, inputs.stream().map(exchanges::gather).toList(), new Distribution.Single());
     }
     if (union && operation.all()) {
-      return combined(
-          operation,
+      List<Located> divided =
           inputs.stream()
               .map(input -> input.isPartitioned() ? input : exchanges.hashOfAll(input))
-              .toList(),
-          new Distribution.Random());
+              .toList();
+      Distribution first = divided.getFirst().distribution();
+      boolean alike =
+          sameTypes && divided.stream().allMatch(input -> input.distribution().equals(first));
+      return combined(operation, divided, alike ? first : new Distribution.Random());
     }
+    List<Expression> keys =
+        exchanges
+            .advisedKeys(inputs.getFirst(), later.advisedFor(operation))
+            .orElse(Columns.all(operation.types()));
     List<Located> together = new ArrayList<>();
     for (Located input : inputs) {
+      boolean stays = input.distribution().isBy(new PartitionFunction.HashOfKeys(), keys);
       Located once =
-          operation.all() || !input.isPartitioned()
+          operation.all() || !input.isPartitioned() || stays
               ? input
               : above(input, withoutDuplicates(input.relation()));
-      together.add(exchanges.hashOfAll(once));
+      together.add(exchanges.hash(once, keys));
     }
-    return combined(operation, together, Distribution.hashOfAll(operation.types().size()));
+    return combined(operation, together, Distribution.by(new PartitionFunction.HashOfKeys(), keys));
   }
 
   private static Located combined(

@@ -54,14 +54,12 @@ final class EarlyAggregation {
   record Rewritten(
       Located left, Located right, Join join, Aggregate combined, List<Expression> results) {}
 
-  /**
-   * Returns the same aggregate directly over a join, if only projections of columns lie between.
-   */
-  static Optional<Aggregate> overJoin(Aggregate aggregate) {
+  /** Returns the same aggregate without the projections of columns that lie directly below it. */
+  static Aggregate withoutProjections(Aggregate aggregate) {
     if (aggregate.input() instanceof Relation.Project(Relation below, List<Expression> columns)
         && columns.stream().allMatch(Column.class::isInstance)) {
       IntUnaryOperator source = column -> ((Column) columns.get(column)).index();
-      return overJoin(
+      return withoutProjections(
           new Aggregate(
               below,
               Columns.remap(aggregate.groups(), source),
@@ -70,7 +68,7 @@ final class EarlyAggregation {
               aggregate.groupingFunctions(),
               aggregate.types()));
     }
-    return Optional.of(aggregate).filter(_ -> aggregate.input() instanceof Join);
+    return aggregate;
   }
 
   /** Returns nothing if neither side may be grouped early, or if that would not pay. */

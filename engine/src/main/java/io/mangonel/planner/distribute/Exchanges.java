@@ -6,6 +6,7 @@ import io.mangonel.planner.cost.CostModel;
 import io.mangonel.planner.cost.Estimate;
 import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.cost.Tables;
+import io.mangonel.planner.distribute.StageDraft.Reading;
 import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
@@ -18,7 +19,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Moves relations from one distribution to another, which cuts the plan into stages. */
@@ -28,12 +29,7 @@ final class Exchanges {
   private final List<StageDraft> drafts = new ArrayList<>();
 
   /** All that decides which rows a deterministic stage gives, and to whom. */
-  private record Output(
-      Relation relation,
-      Distribution distribution,
-      EdgeKind kind,
-      PartitionFunction function,
-      List<Expression> keys) {}
+  private record Output(Relation relation, Distribution distribution, Reading reading) {}
 
   /** A view or a self-join asks for the same rows twice. One stage then serves both readers. */
   private final Map<Output, StageDraft> outputs = new HashMap<>();
@@ -60,6 +56,10 @@ final class Exchanges {
     this.savesStages = savesStages;
     this.tables = tables;
     this.cost = cost;
+  }
+
+  Tables tables() {
+    return tables;
   }
 
   /** The stages cut so far, producers first. */
@@ -121,7 +121,7 @@ final class Exchanges {
                 earlier.relation(), rows.relation(), JoinType.INNER, List.of(), 0, null, types),
             new Distribution.Random(),
             earlier.estimate().append(rows.estimate().columns()));
-    var widened = new StageDraft(stage.id(), both, stage.kind(), stage.function(), List.of());
+    var widened = new StageDraft(stage.id(), both, stage.readings());
     drafts.set(stage.id(), widened);
     totalsInStage++;
     return new Located(
@@ -155,7 +155,7 @@ final class Exchanges {
     if (rows.distribution() instanceof Distribution.Broadcast) {
       return rows;
     }
-    if (isReadWhole(rows.relation())) {
+    if (readWhole(rows.relation()).isPresent()) {
       return new Located(rows.relation(), new Distribution.Broadcast(), rows.estimate());
     }
     if (replicationCost(rows) < cost.broadcast(rows.estimate())) {
@@ -177,14 +177,52 @@ final class Exchanges {
     if (rows.distribution().isBy(function, keys)) {
       return rows;
     }
+    var reading = new Reading(EdgeKind.HASH, function, List.copyOf(keys));
+    Optional<Relation> filtered =
+        areFew(rows) && !rows.isPartitioned()
+            ? partitionOf(rows.relation(), reading)
+            : Optional.empty();
+    if (filtered.isPresent()) {
+      var own = new Located(filtered.get(), Distribution.by(function, keys), rows.estimate());
+      work.input(own, false);
+      return own;
+    }
     Located source = rows.distribution() instanceof Distribution.Broadcast ? single(rows) : rows;
-    boolean allColumns = keys.stream().allMatch(Column.class::isInstance);
-    Distribution distribution =
-        allColumns
-            ? new Distribution.Hash(
-                function, keys.stream().map(key -> Set.of(((Column) key).index())).toList())
-            : new Distribution.Random();
-    return read(cut(source, EdgeKind.HASH, function, keys), distribution);
+    return read(cut(source, reading), Distribution.by(function, keys));
+  }
+
+  /**
+   * Lets each task filter its partition out of an output that it could read whole, which spares a
+   * stage that only divides it. Returns nothing if the rows are made in another way.
+   */
+  private Optional<Relation> partitionOf(Relation relation, Reading reading) {
+    return switch (relation) {
+      case Relation.Filter(var input, var conditions) ->
+          partitionOf(input, reading).map(rows -> new Relation.Filter(rows, conditions));
+      case Relation.Project(var input, var outputs)
+          when Columns.read(reading.keys()).stream()
+              .allMatch(column -> outputs.get(column) instanceof Column) -> {
+        var keys = Columns.remap(reading.keys(), column -> ((Column) outputs.get(column)).index());
+        yield partitionOf(input, new Reading(EdgeKind.HASH, reading.function(), keys))
+            .map(rows -> new Relation.Project(rows, outputs));
+      }
+      default ->
+          readWhole(relation)
+              .map(
+                  producer -> {
+                    StageDraft both = producer.alsoRead(reading);
+                    drafts.set(both.id(), both);
+                    return new Relation.Input(both.name(reading), relation.types());
+                  });
+    };
+  }
+
+  /** Returns the advised columns as keys, if they have enough values to divide the rows evenly. */
+  Optional<List<Expression>> advisedKeys(Located rows, List<Integer> advised) {
+    double values = advised.stream().mapToDouble(rows.estimate()::distinct).max().orElse(0);
+    return cost.dividesEvenly(values)
+        ? Optional.of(advised.stream().map(Columns.all(rows.types())::get).toList())
+        : Optional.empty();
   }
 
   Located hashOfAll(Located rows) {
@@ -222,7 +260,8 @@ final class Exchanges {
 
   /** The cost of {@link #broadcast}, whichever way it goes. */
   double broadcastCost(Located rows) {
-    if (rows.distribution() instanceof Distribution.Broadcast || isReadWhole(rows.relation())) {
+    if (rows.distribution() instanceof Distribution.Broadcast
+        || readWhole(rows.relation()).isPresent()) {
       return cost.buildEverywhere(rows.estimate());
     }
     return Math.min(replicationCost(rows), cost.broadcast(rows.estimate()));
@@ -238,11 +277,13 @@ final class Exchanges {
         source == null ? rows.estimate().rows() : source.statistics().rows(), rows.estimate());
   }
 
-  /** Whether it is the output of a stage whose readers get all rows anyway. */
-  private boolean isReadWhole(Relation relation) {
+  /** Returns the stage whose output this is, if its readers get all rows anyway. */
+  private Optional<StageDraft> readWhole(Relation relation) {
     return relation instanceof Relation.Input(var name, var _)
-        && drafts.stream()
-            .anyMatch(draft -> draft.name().equals(name) && draft.kind() == EdgeKind.ALL);
+        ? drafts.stream()
+            .filter(draft -> draft.name().equals(name) && draft.kind() == EdgeKind.ALL)
+            .findFirst()
+        : Optional.empty();
   }
 
   private boolean isQuickerAlone(Located rows) {
@@ -263,14 +304,13 @@ final class Exchanges {
   }
 
   private StageDraft cut(Located rows, EdgeKind kind) {
-    return cut(rows, kind, new PartitionFunction.HashOfKeys(), List.of());
+    return cut(rows, new Reading(kind, new PartitionFunction.HashOfKeys(), List.of()));
   }
 
-  private StageDraft cut(
-      Located rows, EdgeKind kind, PartitionFunction function, List<? extends Expression> keys) {
-    StageDraft draft = new StageDraft(drafts.size(), rows, kind, function, List.copyOf(keys));
+  private StageDraft cut(Located rows, Reading reading) {
+    StageDraft draft = new StageDraft(drafts.size(), rows, List.of(reading));
     if (Determinism.isDeterministic(rows.relation())) {
-      var output = new Output(rows.relation(), rows.distribution(), kind, function, draft.keys());
+      var output = new Output(rows.relation(), rows.distribution(), reading);
       StageDraft earlier = outputs.putIfAbsent(output, draft);
       if (earlier != null) {
         return earlier;

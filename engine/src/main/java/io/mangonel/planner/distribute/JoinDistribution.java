@@ -12,12 +12,14 @@ import io.mangonel.planner.ir.Relation.Join;
 import io.mangonel.planner.ir.Relation.JoinCondition;
 import io.mangonel.planner.ir.Relation.JoinType;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
 /** Brings the two sides of a join together: by hash of the keys, or one side to every task. */
@@ -44,20 +46,26 @@ final class JoinDistribution {
     BROADCAST
   }
 
-  private record Candidate(boolean hash, double costNs, Supplier<Sides> sides) {}
+  /**
+   * @param shuffled the sides that it divides by hash
+   */
+  private record Candidate(
+      boolean hash, double costNs, List<Located> shuffled, Supplier<Sides> sides) {
+    Candidate(boolean hash, double costNs, Supplier<Sides> sides) {
+      this(hash, costNs, List.of(), sides);
+    }
+  }
 
   Located join(Join join, Located left, Located right) {
     if (join.joinType() == JoinType.POSITIONAL) {
       throw new Undistributable("positional join: it depends on the order of rows in files");
     }
-    return joined(
-        join,
-        switch (join.joinType()) {
-          case SEMI, ANTI, MARK -> place(join, left, searched(join, right));
-          case RIGHT_SEMI, RIGHT_ANTI -> place(join, searched(join, left), right);
-          case INNER, LEFT, RIGHT, FULL, SINGLE, ASOF, ASOF_LEFT, POSITIONAL ->
-              place(join, left, right);
-        });
+    return switch (join.joinType()) {
+      case SEMI, ANTI, MARK -> place(join, left, searched(join, right));
+      case RIGHT_SEMI, RIGHT_ANTI -> place(join, searched(join, left), right);
+      case INNER, LEFT, RIGHT, FULL, SINGLE, ASOF, ASOF_LEFT, POSITIONAL ->
+          place(join, left, right);
+    };
   }
 
   /**
@@ -110,7 +118,7 @@ final class JoinDistribution {
     return new Located(reduced, distribution(join, sides), estimate);
   }
 
-  private Sides place(Join join, Located left, Located right) {
+  private Located place(Join join, Located left, Located right) {
     if (!left.isPartitioned() && !right.isPartitioned()) {
       if (left.distribution() instanceof Distribution.Broadcast
           && mayBroadcastRight(join.joinType())
@@ -120,9 +128,11 @@ final class JoinDistribution {
       boolean everywhere =
           left.distribution() instanceof Distribution.Broadcast
               && right.distribution() instanceof Distribution.Broadcast;
-      return everywhere
-          ? new Sides(left, right, Placement.BROADCAST)
-          : new Sides(exchanges.gather(left), exchanges.gather(right), Placement.SINGLE);
+      return joined(
+          join,
+          everywhere
+              ? new Sides(left, right, Placement.BROADCAST)
+              : new Sides(exchanges.gather(left), exchanges.gather(right), Placement.SINGLE));
     }
     List<Candidate> candidates = new ArrayList<>();
     addBroadcasts(join.joinType(), left, right, candidates);
@@ -137,11 +147,43 @@ final class JoinDistribution {
             false,
             gatherCost(join, left, right),
             () -> new Sides(exchanges.gather(left), exchanges.gather(right), Placement.SINGLE)));
-    return candidates.stream()
-        .min(Comparator.comparingDouble(Candidate::costNs))
-        .orElseThrow()
-        .sides()
-        .get();
+    Candidate best = cheapest(candidates, Candidate::costNs);
+    Optional<SkewedJoin> skew =
+        best.shuffled().stream().allMatch(exchanges::areFew)
+            ? Optional.empty()
+            : SkewedJoin.of(join, left, right, exchanges.tables(), cost.tasks());
+    return joined(
+        join,
+        skew.map(hot -> withHotKeys(hot, candidates, left, right)).orElse(best).sides().get());
+  }
+
+  private static Candidate cheapest(List<Candidate> all, ToDoubleFunction<Candidate> costNs) {
+    return Collections.min(all, Comparator.comparingDouble(costNs));
+  }
+
+  /** Chooses again with the time that a hot key costs, and with spreading it as one more way. */
+  private Candidate withHotKeys(
+      SkewedJoin skew, List<Candidate> usual, Located left, Located right) {
+    Located skewed = skew.leftIsSkewed() ? left : right;
+    double waitNs = cost.waitForHotKey(skewed.estimate(), skew.hottestShare());
+    var spread =
+        new Candidate(
+            true,
+            bothByHashNs(left, right) + CostModel.spread(left.estimate(), right.estimate()),
+            () ->
+                new Sides(
+                    skew.divided(exchanges, left, true),
+                    skew.divided(exchanges, right, false),
+                    Placement.AS_LEFT));
+    return cheapest(
+        Stream.concat(usual.stream(), Stream.of(spread)).toList(),
+        each -> each.costNs() + (each.shuffled().contains(skewed) ? waitNs : 0));
+  }
+
+  private double bothByHashNs(Located left, Located right) {
+    return cost.build(left.estimate(), right.estimate())
+        + cost.hash(left.estimate())
+        + cost.hash(right.estimate());
   }
 
   /** A join of few rows in one task spares the stages that would divide them by hash. */
@@ -203,6 +245,7 @@ final class JoinDistribution {
                 new Candidate(
                     true,
                     build + cost.hash(right.estimate()),
+                    List.of(right),
                     () ->
                         new Sides(
                             left, as.align(exchanges, right, rightKeys), Placement.AS_LEFT))));
@@ -212,12 +255,14 @@ final class JoinDistribution {
                 new Candidate(
                     true,
                     build + cost.hash(left.estimate()),
+                    List.of(left),
                     () ->
                         new Sides(as.align(exchanges, left, leftKeys), right, Placement.AS_LEFT))));
     candidates.add(
         new Candidate(
             true,
-            build + cost.hash(left.estimate()) + cost.hash(right.estimate()),
+            bothByHashNs(left, right),
+            List.of(left, right),
             () ->
                 new Sides(
                     exchanges.hash(left, leftKeys),
@@ -229,7 +274,7 @@ final class JoinDistribution {
    * The conditions whose values decide the task. None for a NULL-aware MARK join: one NULL on the
    * right changes every answer.
    */
-  private static List<JoinCondition> keys(Join join) {
+  static List<JoinCondition> keys(Join join) {
     if (join.joinType() == JoinType.MARK && join.correlated() < join.conditions().size()) {
       return List.of();
     }

@@ -9,4 +9,7 @@ sealed interface PartitionFunction {
 
   /** The range that the only key is in: the type of the boundaries is the key's. */
   record RangesOfKey(KeyRanges ranges) implements PartitionFunction {}
+
+  /** The only key is the number of the task. */
+  record NamedTask() implements PartitionFunction {}
 }

@@ -1,6 +1,5 @@
 package io.mangonel.planner.distribute;
 
-import io.mangonel.core.graph.EdgeKind;
 import io.mangonel.planner.carrier.ClientType;
 import io.mangonel.planner.cost.Cardinality;
 import io.mangonel.planner.cost.CostModel;
@@ -20,7 +19,6 @@ import io.mangonel.planner.stage.StagePlan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** A bound relation to stages: distributed bottom-up, cut at the exchanges, written as SQL. */
 public final class QueryDistributor {
@@ -84,33 +82,11 @@ public final class QueryDistributor {
     }
     try {
       return Optional.of(cut(request, tasks))
-          .filter(Distributed::worthwhile)
+          .filter(cut -> cut.time().isWorthStages(request.oneStageBelowMs()))
           .map(cut -> stages(request, cut, tasks));
     } catch (Undistributable onlyInOneStage) {
       return Optional.empty();
     }
-  }
-
-  private static boolean isWorthwhile(
-      DistributeRequest request, CostModel cost, Exchanges exchanges, Located answer) {
-    double scansNs = 0;
-    double operatorsNs = 0;
-    double elapsedNs =
-        exchanges.drafts().stream()
-            .filter(draft -> draft.kind() == EdgeKind.HASH)
-            .mapToDouble(draft -> cost.elapsedByHash(draft.rows().estimate()))
-            .sum();
-    for (Located rows :
-        Stream.concat(exchanges.drafts().stream().map(StageDraft::rows), Stream.of(answer))
-            .toList()) {
-      StageWork.Effort effort = exchanges.effort(rows);
-      scansNs += effort.scansNs();
-      operatorsNs += effort.operatorsNs();
-      double dividedNs = effort.ns() - effort.repeatedNs();
-      elapsedNs +=
-          effort.repeatedNs() + cost.elapsed(dividedNs, rows.estimate(), rows.isPartitioned());
-    }
-    return CostModel.isWorthStages(scansNs, operatorsNs, elapsedNs, request.oneStageBelowMs());
   }
 
   /**
@@ -205,22 +181,35 @@ public final class QueryDistributor {
    * @param stages the stages before the last, producers first
    * @param answer what the last stage computes
    * @param colocation how the tables that it reads are divided
-   * @param worthwhile whether these stages are estimated to be quicker than one
    */
   record Distributed(
-      List<StageDraft> stages, Located answer, Colocation colocation, boolean worthwhile) {
+      List<StageDraft> stages, Located answer, Colocation colocation, PlanTime time) {
     Distributed {
       stages = List.copyOf(stages);
     }
   }
 
   /**
+   * Cuts the relation with and without regard to the keys of later operators, and returns the cut
+   * that is estimated to be quicker.
+   *
    * @throws Undistributable when it has to run whole
    */
   static Distributed cut(DistributeRequest request, int tasks) {
+    Colocation colocation = Colocation.of(request.relation(), request.tables(), tasks);
+    Distributed plain = cut(request, tasks, colocation, LaterKeys.none());
+    LaterKeys later = LaterKeys.of(request.relation());
+    if (later.isEmpty()) {
+      return plain;
+    }
+    Distributed advised = cut(request, tasks, colocation, later);
+    return advised.time().elapsedNs() < plain.time().elapsedNs() ? advised : plain;
+  }
+
+  private static Distributed cut(
+      DistributeRequest request, int tasks, Colocation colocation, LaterKeys later) {
     CostModel cost = new CostModel(tasks);
     Exchanges exchanges = new Exchanges(request.tables(), cost, request.savesStages());
-    Colocation colocation = Colocation.of(request.relation(), request.tables(), tasks);
     Distributor distributor =
         new Distributor(
             exchanges,
@@ -228,6 +217,7 @@ public final class QueryDistributor {
             cost,
             request.joinMode(),
             colocation,
+            later,
             List.of());
     Located rows = distributor.distribute(request.relation());
     boolean apart =
@@ -235,7 +225,7 @@ public final class QueryDistributor {
             || (request.wantsParts(rows.estimate().rows()) && tasks <= AnswerCut.PARTS_MAX);
     Located answer = apart && rows.isPartitioned() ? rows : exchanges.gather(rows);
     return new Distributed(
-        exchanges.drafts(), answer, colocation, isWorthwhile(request, cost, exchanges, answer));
+        exchanges.drafts(), answer, colocation, PlanTime.of(cost, exchanges, answer));
   }
 
   private static QueryPlan stages(DistributeRequest request, Distributed distributed, int tasks) {

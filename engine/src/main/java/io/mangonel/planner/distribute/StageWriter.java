@@ -6,6 +6,7 @@ import io.mangonel.planner.carrier.ColumnCarrier;
 import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.cost.Tables;
 import io.mangonel.planner.database.PlannerLimits;
+import io.mangonel.planner.distribute.StageDraft.Reading;
 import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Relation;
@@ -29,9 +30,11 @@ import io.mangonel.planner.stage.StageOutput.Partitioning;
 import io.mangonel.planner.stage.StagePlan;
 import io.mangonel.planner.stage.TableSlices;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -72,7 +75,7 @@ final class StageWriter {
     }
     Partitioning partitioning =
         draft.kind() == EdgeKind.HASH
-            ? new Partitioning.ByExpression(partition(draft), tasks)
+            ? new Partitioning.ByExpression(partition(draft.readings().getFirst()), tasks)
             : new Partitioning.None();
     return stage(draft.id(), draft.rows(), new StageOutput.Shuffle(carrier, partitioning));
   }
@@ -118,7 +121,7 @@ final class StageWriter {
       BiFunction<TableSource, Integer, List<List<FileSlice>>> divided) {
     boolean inParts = output instanceof StageOutput.Result && stageTasks > 1;
     SortedMap<String, SortedSet<String>> scanned = new TreeMap<>();
-    SortedSet<Integer> read = new TreeSet<>();
+    Set<String> read = new HashSet<>();
     collect(rows.relation(), scanned, read);
     List<StageInput> inputs = new ArrayList<>();
     scanned.forEach(
@@ -129,7 +132,11 @@ final class StageWriter {
                   ? scan.withDemand(ScanDemands.of(rows.relation(), table))
                   : scan);
         });
-    read.forEach(producer -> inputs.add(exchange(drafts.get(producer))));
+    for (StageDraft producer : drafts) {
+      producer.readings().stream()
+          .filter(reading -> read.contains(producer.name(reading)))
+          .forEach(reading -> inputs.add(exchange(producer, reading)));
+    }
     var plan =
         new StagePlan(
             id,
@@ -169,7 +176,7 @@ final class StageWriter {
 
   /** Collects the columns of tables, and the stages, that a relation reads. */
   private void collect(
-      Relation relation, SortedMap<String, SortedSet<String>> scanned, SortedSet<Integer> read) {
+      Relation relation, SortedMap<String, SortedSet<String>> scanned, Set<String> read) {
     if (relation instanceof Relation.Scan scan) {
       SortedSet<String> columns = scanned.computeIfAbsent(scan.table(), _ -> new TreeSet<>());
       for (@Nullable String column : scan.columns()) {
@@ -178,7 +185,7 @@ final class StageWriter {
         }
       }
     } else if (relation instanceof Relation.Input input) {
-      read.add(Integer.parseInt(input.name().substring(1)));
+      read.add(input.name());
     }
     relation.inputs().forEach(below -> collect(below, scanned, read));
   }
@@ -237,7 +244,7 @@ final class StageWriter {
     return source;
   }
 
-  private StageInput exchange(StageDraft producer) {
+  private StageInput exchange(StageDraft producer, Reading reading) {
     List<Column> columns = new ArrayList<>();
     List<String> read = new ArrayList<>();
     for (ColumnCarrier carrier : carriers(carried(producer))) {
@@ -245,13 +252,13 @@ final class StageWriter {
       read.add(carrier.read());
     }
     return new StageInput.Exchange(
-        producer.name(),
+        producer.name(reading),
         producer.id(),
-        producer.kind(),
+        reading.kind(),
         columns,
         read,
         carried(producer).stream().map(DataType::sql).toList(),
-        producer.kind() == EdgeKind.HASH ? partition(producer) : null);
+        reading.kind() == EdgeKind.HASH ? partition(reading) : null);
   }
 
   /** A file needs a column even where only the number of its rows counts. */
@@ -260,13 +267,14 @@ final class StageWriter {
     return types.isEmpty() ? List.of(new DataType.Simple("NULL")) : types;
   }
 
-  private String partition(StageDraft draft) {
-    if (draft.keys().isEmpty()) {
+  private String partition(Reading reading) {
+    if (reading.keys().isEmpty()) {
       return "0";
     }
-    List<String> keys = draft.keys().stream().map(this::expression).toList();
-    return switch (draft.function()) {
+    List<String> keys = reading.keys().stream().map(this::expression).toList();
+    return switch (reading.function()) {
       case PartitionFunction.HashOfKeys _ -> "hash(" + String.join(", ", keys) + ") % " + tasks;
+      case PartitionFunction.NamedTask _ -> "(" + keys.getFirst() + ")";
       case PartitionFunction.RangesOfKey(var ranges) -> ranges.partition(keys.getFirst());
     };
   }

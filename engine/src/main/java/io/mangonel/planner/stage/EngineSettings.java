@@ -59,6 +59,12 @@ public final class EngineSettings {
    */
   public static final long STACK_BYTES = 64L << 20;
 
+  /**
+   * Up to this many partitions share one file that readers filter, which was measured to cost less
+   * than splitting. More partitions get a file each.
+   */
+  public static final int PARTITIONS_IN_ONE_FILE_MAX = 5;
+
   private EngineSettings() {}
 
   /** For one connection alone: without the scope DuckDB sets some of them for all connections. */

@@ -114,11 +114,8 @@ public record PlannedQuery(QueryPlan plan, Bytes body, List<Bytes> stageBytes, i
     Map<Integer, EdgeKind> kinds = new TreeMap<>();
     for (StageInput input : stage.inputs()) {
       if (input instanceof StageInput.Exchange exchange) {
-        EdgeKind before = kinds.put(exchange.stage(), exchange.kind());
-        if (before != null && before != exchange.kind()) {
-          throw new IllegalStateException(
-              "stage %d reads stage %d in two ways".formatted(stage.id(), exchange.stage()));
-        }
+        // A task that reads an output whole and by partition needs all of its files, once.
+        kinds.merge(exchange.stage(), exchange.kind(), (a, b) -> a == b ? a : EdgeKind.ALL);
       }
     }
     List<StageEdge> edges =

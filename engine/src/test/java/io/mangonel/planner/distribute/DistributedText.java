@@ -16,12 +16,17 @@ final class DistributedText {
   static String of(QueryDistributor.Distributed distributed) {
     var text = new StringBuilder();
     for (StageDraft stage : distributed.stages()) {
-      String keys = stage.keys().isEmpty() ? "" : " by " + list(stage.keys());
-      String how = stage.function() instanceof PartitionFunction.RangesOfKey ? " in ranges" : "";
-      add(text, stage.name() + ", read " + stage.kind() + how + keys, stage.rows());
+      List<String> ways = stage.readings().stream().map(DistributedText::of).toList();
+      add(text, stage.name() + ", read " + String.join(" and ", ways), stage.rows());
     }
     add(text, "answer", distributed.answer());
     return text.toString();
+  }
+
+  private static String of(StageDraft.Reading reading) {
+    String keys = reading.keys().isEmpty() ? "" : " by " + list(reading.keys());
+    String how = reading.function() instanceof PartitionFunction.RangesOfKey ? " in ranges" : "";
+    return reading.kind() + how + keys;
   }
 
   private static void add(StringBuilder text, String head, Located rows) {
@@ -49,6 +54,7 @@ final class DistributedText {
   private static String named(PartitionFunction function) {
     return switch (function) {
       case PartitionFunction.HashOfKeys _ -> "parts by ";
+      case PartitionFunction.NamedTask _ -> "the tasks named by ";
       case PartitionFunction.RangesOfKey(var ranges) ->
           "ranges cut at " + String.join(", ", ranges.boundaries()) + " of ";
     };

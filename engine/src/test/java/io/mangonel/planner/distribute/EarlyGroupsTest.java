@@ -3,16 +3,10 @@ package io.mangonel.planner.distribute;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mangonel.planner.ir.Relation;
-import io.mangonel.planner.read.ReadOutcome;
-import io.mangonel.planner.stage.QueryPlan;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -53,8 +47,7 @@ class EarlyGroupsTest {
   private static final String JOIN = " FROM sales JOIN shops ON shop = id ";
 
   @TempDir static Path directory;
-  private Planning planning;
-  private Database executor;
+  private MadeTables tables;
 
   static Stream<String> grouped() {
     return Stream.of(
@@ -101,47 +94,30 @@ class EarlyGroupsTest {
 
   @BeforeAll
   void write() throws SQLException, IOException {
-    executor = new Database();
-    Map<String, List<Path>> files = new TreeMap<>();
-    for (var table : TABLES.entrySet()) {
-      List<Path> paths = new ArrayList<>();
-      for (int file = 0; file < FILES; file++) {
-        paths.add(directory.resolve(table.getKey() + file + ".parquet"));
-        String rows = table.getValue().replace("{f}", Integer.toString(file));
-        executor.execute("COPY (" + rows + ") TO '" + paths.getLast() + "'");
-      }
-      files.put(table.getKey(), paths);
-    }
-    planning = new Planning(files);
+    tables = new MadeTables(directory, FILES, TABLES);
   }
 
   @AfterAll
   void close() throws SQLException {
-    planning.close();
-    executor.close();
+    tables.close();
   }
 
   @ParameterizedTest
   @MethodSource("grouped")
   void salesAreGroupedAheadOfTheJoin(String sql) throws SQLException, IOException {
     assertThat(groupsSalesAlone(sql)).isTrue();
-    answersAsDuckDb(sql);
+    tables.answerAsDuckDb(sql, 2, FILES);
   }
 
   @ParameterizedTest
   @MethodSource("leftAlone")
   void salesAreJoinedFirst(String sql) throws SQLException, IOException {
     assertThat(groupsSalesAlone(sql)).isFalse();
-    answersAsDuckDb(sql);
-  }
-
-  private DistributeRequest request(String sql, JoinMode mode, int tasks) throws SQLException {
-    Relation relation = ((ReadOutcome.Plan) planning.read(sql)).relation();
-    return Planning.request(relation, planning.tables(), tasks, mode);
+    tables.answerAsDuckDb(sql, 2, FILES);
   }
 
   private boolean groupsSalesAlone(String sql) throws SQLException {
-    var cut = QueryDistributor.cut(request(sql, JoinMode.HASH, 2), 2);
+    var cut = QueryDistributor.cut(tables.request(sql, JoinMode.HASH, 2), 2);
     return cut.stages().stream().anyMatch(stage -> groupsSalesAlone(stage.rows().relation()));
   }
 
@@ -150,21 +126,5 @@ class EarlyGroupsTest {
             && relation.joins() == 0
             && relation.scans().stream().anyMatch(scan -> scan.table().equals("sales")))
         || relation.inputs().stream().anyMatch(EarlyGroupsTest::groupsSalesAlone);
-  }
-
-  private void answersAsDuckDb(String sql) throws SQLException, IOException {
-    List<List<String>> expected = planning.plain(sql);
-    assertThat(expected).isNotEmpty();
-    for (JoinMode mode : JoinMode.values()) {
-      for (int tasks = 2; tasks <= FILES; tasks++) {
-        QueryPlan plan =
-            ((DistributeOutcome.Stages) QueryDistributor.distribute(request(sql, mode, tasks)))
-                .plan();
-        Path work = Files.createTempDirectory(directory, "work");
-        assertThat(new StageRunner(executor, work, false).run(plan))
-            .as("%s in %s tasks", mode, tasks)
-            .containsExactlyInAnyOrderElementsOf(expected);
-      }
-    }
   }
 }

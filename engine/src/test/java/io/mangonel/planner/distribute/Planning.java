@@ -1,6 +1,7 @@
 package io.mangonel.planner.distribute;
 
 import io.mangonel.input.FilePin;
+import io.mangonel.planner.cost.HotKey;
 import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.cost.TableSource.ColumnStatistics;
 import io.mangonel.planner.cost.TableSource.SourceFile;
@@ -119,7 +120,18 @@ final class Planning implements AutoCloseable {
   }
 
   Tables tables() {
-    return new Tables(sources, this::selectivity);
+    return new Tables(
+        sources,
+        this::selectivity,
+        (keys, shareMin) -> HotKey.in(SqlPrinter.print(keys), shareMin, this::number));
+  }
+
+  private double number(String sql) {
+    try {
+      return Double.parseDouble(database.column("SELECT coalesce((" + sql + "), 0)").getFirst());
+    } catch (SQLException e) {
+      return Double.NaN;
+    }
   }
 
   private double selectivity(Relation relation) {

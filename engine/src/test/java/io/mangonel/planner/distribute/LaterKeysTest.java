@@ -1,0 +1,114 @@
+package io.mangonel.planner.distribute;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mangonel.core.graph.EdgeKind;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** One shuffle serves several operators where it can, and answers stay DuckDB's. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class LaterKeysTest {
+  private static final int FILES = 3;
+
+  private static final String ROWS =
+      """
+      SELECT nullif(hash(i, %1$d) %% 900, 0)::INTEGER AS item, nullif(hash(i, 3) %% 700, 1)::INTEGER AS day,
+        (i %% 3)::INTEGER AS kind, (hash(i, 4) %% 50)::INTEGER AS amount
+      FROM range({f} * %2$d, {f} * %2$d + %2$d) r(i)\
+      """;
+
+  private static final Map<String, String> TABLES =
+      Map.of("sales", ROWS.formatted(1, 120_000), "orders", ROWS.formatted(2, 110_000));
+
+  private static final String DAILY =
+      "SELECT item, day, sum(amount) AS total FROM sales GROUP BY item, day";
+  private static final String ORDERED = DAILY.replace("sales", "orders");
+
+  @TempDir static Path directory;
+  private MadeTables tables;
+
+  @BeforeAll
+  void write() throws SQLException, IOException {
+    tables = new MadeTables(directory, FILES, TABLES);
+  }
+
+  @AfterAll
+  void close() throws SQLException {
+    tables.close();
+  }
+
+  /** Statements, and how many of their stages shuffle by a hash. */
+  static Stream<Arguments> statements() {
+    return Stream.of(
+        Arguments.of(
+            "SELECT sum(total) OVER (PARTITION BY item ORDER BY day) AS v FROM (" + DAILY + ")", 1),
+        Arguments.of("SELECT max(total) * count(*) AS v FROM (" + DAILY + ") GROUP BY day", 1),
+        Arguments.of(
+            "SELECT sum(m) OVER (PARTITION BY item) AS v FROM"
+                + " (SELECT item, day, count(DISTINCT amount) AS m FROM sales GROUP BY item, day)",
+            1),
+        Arguments.of(
+            "SELECT count(*) OVER (PARTITION BY item) + day AS v FROM (SELECT DISTINCT day, item FROM sales)",
+            1),
+        Arguments.of(
+            "SELECT sum(r) OVER (PARTITION BY day) AS v FROM"
+                + " (SELECT day, rank() OVER (PARTITION BY item, day ORDER BY amount) AS r FROM sales)",
+            1),
+        Arguments.of(
+            "SELECT sum(total) OVER (PARTITION BY item) AS v FROM ("
+                + DAILY
+                + " UNION ALL "
+                + ORDERED
+                + ")",
+            2),
+        Arguments.of(
+            "SELECT count(*) OVER (PARTITION BY day) + item AS v FROM"
+                + " (SELECT item, day FROM sales EXCEPT SELECT item, day FROM orders)",
+            2),
+        Arguments.of(
+            "SELECT a.total * b.total AS v FROM ("
+                + DAILY
+                + ") a JOIN ("
+                + ORDERED
+                + ") b"
+                + " ON a.item = b.item AND a.day = b.day + 1",
+            2),
+        // Three values would leave tasks without rows, so the groups go by all their keys first.
+        Arguments.of(
+            "SELECT sum(total) OVER (PARTITION BY kind) AS v FROM"
+                + " (SELECT kind, item, day, sum(amount) AS total FROM sales GROUP BY ALL)",
+            2),
+        // The inputs of a union are divided by different columns of it.
+        Arguments.of(
+            "SELECT sum(total) OVER (PARTITION BY item) AS v FROM ("
+                + DAILY
+                + " UNION ALL SELECT day + 1, item, total FROM ("
+                + ORDERED
+                + "))",
+            3));
+  }
+
+  @ParameterizedTest
+  @MethodSource("statements")
+  void shufflesAreShared(String values, int shuffles) throws SQLException, IOException {
+    String sql = "SELECT count(*), sum(v), sum(hash(v)) FROM (" + values + ")";
+    var cut = QueryDistributor.cut(tables.request(sql, JoinMode.HASH, 2), 2);
+
+    assertThat(cut.stages())
+        .as(DistributedText.of(cut))
+        .filteredOn(stage -> stage.kind() == EdgeKind.HASH)
+        .hasSize(shuffles);
+    tables.answerAsDuckDb(sql, 2, FILES);
+  }
+}

@@ -1,0 +1,84 @@
+package io.mangonel.planner.distribute;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mangonel.planner.ir.Relation;
+import io.mangonel.planner.read.ReadOutcome;
+import io.mangonel.planner.stage.QueryPlan;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Tables of several Parquet files, over which distributed answers are compared with DuckDB's. */
+final class MadeTables implements AutoCloseable {
+  private final Path directory;
+  private final Database executor;
+  private final Planning planning;
+
+  /**
+   * @param tables the query for each table's rows, in which {@code {f}} is the number of the file
+   */
+  MadeTables(Path directory, int files, Map<String, String> tables)
+      throws SQLException, IOException {
+    this.directory = directory;
+    executor = new Database();
+    Map<String, List<Path>> written = new TreeMap<>();
+    for (var table : tables.entrySet()) {
+      List<Path> paths = new ArrayList<>();
+      for (int file = 0; file < files; file++) {
+        paths.add(directory.resolve(table.getKey() + file + ".parquet"));
+        String rows = table.getValue().replace("{f}", Integer.toString(file));
+        executor.execute("COPY (" + rows + ") TO '" + paths.getLast() + "'");
+      }
+      written.put(table.getKey(), paths);
+    }
+    planning = new Planning(written);
+  }
+
+  DistributeRequest request(String sql, JoinMode mode, int tasks) throws SQLException {
+    Relation relation = ((ReadOutcome.Plan) planning.read(sql)).relation();
+    return Planning.request(relation, planning.tables(), tasks, mode);
+  }
+
+  /** Runs the statement in every join mode, with shared files or a file for each partition. */
+  void answerAsDuckDb(String sql, int... taskCounts) throws SQLException, IOException {
+    List<List<String>> expected = planning.plain(sql);
+    assertThat(expected).isNotEmpty();
+    for (JoinMode mode : JoinMode.values()) {
+      for (int tasks : taskCounts) {
+        assertThat(run(plan(request(sql, mode, tasks)), tasks > 2))
+            .as("%s in %s tasks", mode, tasks)
+            .containsExactlyInAnyOrderElementsOf(expected);
+      }
+    }
+  }
+
+  static QueryPlan plan(DistributeRequest request) {
+    return ((DistributeOutcome.Stages) QueryDistributor.distribute(request)).plan();
+  }
+
+  private List<List<String>> run(QueryPlan plan, boolean partitionBy)
+      throws SQLException, IOException {
+    return new StageRunner(executor, Files.createTempDirectory(directory, "work"), partitionBy)
+        .run(plan);
+  }
+
+  /** Runs a plan, and returns a column of what all tasks of a stage have written. */
+  List<String> column(QueryPlan plan, int stage, String column) throws SQLException, IOException {
+    Path work = Files.createTempDirectory(directory, "work");
+    var _ = new StageRunner(executor, work, false).run(plan);
+    return executor.column(
+        "SELECT " + column + " FROM '" + work.resolve("s" + stage + "_t*") + ".parquet'");
+  }
+
+  @Override
+  public void close() throws SQLException {
+    planning.close();
+    executor.close();
+  }
+}
