@@ -197,7 +197,9 @@ final class Exchanges {
    */
   private Optional<Relation> partitionOf(Relation relation, Reading reading) {
     return switch (relation) {
-      case Relation.Filter(var input, var conditions) ->
+      // The keys are then computed also for rows that the filter drops.
+      case Relation.Filter(var input, var conditions)
+          when reading.keys().stream().allMatch(Arithmetic::neverFails) ->
           partitionOf(input, reading).map(rows -> new Relation.Filter(rows, conditions));
       case Relation.Project(var input, var outputs)
           when Columns.read(reading.keys()).stream()

@@ -18,7 +18,8 @@ final class ScanNames {
   private static final Pattern EXTENSION = Pattern.compile("(\\.[A-Za-z0-9]{1,8})?(#[0-9]+)?$");
 
   /** The names of stages' outputs, and what SQL would read as something else. */
-  private static final Pattern TAKEN = Pattern.compile("(s|t|c|cte)[0-9]+|task|carried");
+  private static final Pattern TAKEN =
+      Pattern.compile("(s|t|c|cte)[0-9]+|s[0-9]+p[0-9]+|task|carried");
 
   private static final String REPLICATED = "_all";
 

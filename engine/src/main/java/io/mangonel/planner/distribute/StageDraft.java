@@ -40,7 +40,7 @@ record StageDraft(int id, Located rows, List<Reading> readings) {
 
   String name(Reading reading) {
     int number = readings.indexOf(reading);
-    return number == 0 ? name() : name() + "_" + number;
+    return number == 0 ? name() : name() + "p" + number;
   }
 
   StageDraft alsoRead(Reading reading) {

@@ -3,6 +3,7 @@ package io.mangonel.planner.distribute;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mangonel.core.graph.EdgeKind;
+import io.mangonel.planner.stage.PlanText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +36,11 @@ class LaterKeysTest {
   private static final String DAILY =
       "SELECT item, day, sum(amount) AS total FROM sales GROUP BY item, day";
   private static final String ORDERED = DAILY.replace("sales", "orders");
+  private static final String BEST =
+      "WITH c AS MATERIALIZED (SELECT item, max(total) AS best,"
+          + " if(item % 9 = 0, 'none', item::VARCHAR) AS code FROM ("
+          + DAILY
+          + ") GROUP BY item) ";
 
   @TempDir static Path directory;
   private MadeTables tables;
@@ -110,5 +117,38 @@ class LaterKeysTest {
         .filteredOn(stage -> stage.kind() == EdgeKind.HASH)
         .hasSize(shuffles);
     tables.answerAsDuckDb(sql, 2, FILES);
+  }
+
+  @Test
+  void tasksFilterTheirPartitionOutOfASmallOutput() throws SQLException, IOException {
+    var plan =
+        tables.answerInFewStages(
+            BEST
+                + "SELECT count(*), sum(best), sum(other) FROM"
+                + " (SELECT c.best, d.best AS other FROM orders o FULL JOIN (FROM c WHERE best > 60) c ON o.day = c.item"
+                + " LEFT JOIN c d ON o.item = d.item)");
+
+    assertThat(PlanText.of(plan))
+        .containsPattern("reads (s\\d+): all rows.*\\n *reads \\1p1: its partition");
+  }
+
+  @Test
+  void aKeyIsNotComputedForRowsThatAFilterDrops() throws SQLException, IOException {
+    var plan =
+        tables.answerInFewStages(
+            BEST
+                + "SELECT count(*), sum(best), (SELECT max(code) FROM c) FROM orders o"
+                + " FULL JOIN (FROM c WHERE regexp_matches(code, '^[0-9]+$')) c ON o.day = c.code::INTEGER");
+
+    assertThat(PlanText.of(plan)).doesNotContainPattern("s\\d+p1");
+  }
+
+  @Test
+  void zerosKeepTheirSignsInAShuffle() throws SQLException, IOException {
+    tables.answerAsDuckDb(
+        "SELECT count(*) FILTER (signbit(z)), count(*) FILTER (signbit(f)), max(r) FROM (SELECT z, f,"
+            + " count(*) OVER (PARTITION BY item ORDER BY z, f) AS r FROM (SELECT item,"
+            + " round((kind - 1) / 4::DOUBLE) AS z, z::FLOAT AS f FROM sales))",
+        2);
   }
 }

@@ -58,6 +58,27 @@ final class MadeTables implements AutoCloseable {
     }
   }
 
+  /**
+   * Runs a statement in two tasks as a cluster would, with cheap work in the stage that reads it.
+   */
+  QueryPlan answerInFewStages(String sql) throws SQLException, IOException {
+    DistributeRequest usual = request(sql, JoinMode.AUTO, 2);
+    QueryPlan plan =
+        plan(
+            new DistributeRequest(
+                usual.relation(),
+                usual.columnNames(),
+                usual.tables(),
+                List.of(),
+                2,
+                JoinMode.AUTO,
+                Double.MIN_VALUE));
+    assertThat(run(plan, true))
+        .isNotEmpty()
+        .containsExactlyInAnyOrderElementsOf(planning.plain(sql));
+    return plan;
+  }
+
   static QueryPlan plan(DistributeRequest request) {
     return ((DistributeOutcome.Stages) QueryDistributor.distribute(request)).plan();
   }
