@@ -154,10 +154,26 @@ final class Stages {
         // A client waits for the parts of an answer in their order, so only the next may overtake.
         int ahead = stage.spec.id() == stages.size() - 1 ? 1 : PREFERRED_AHEAD_MAX;
         return Optional.of(
-            new Place(stage, stage.preferredPending(partition, ahead, executor, preferred)));
+            new Place(
+                stage,
+                stage.preferredPending(
+                    partition, ahead, executor, nearInputs(stage, executor).orElse(preferred))));
       }
     }
     return Optional.empty();
+  }
+
+  /** If each task reads the output of one earlier task, returns those whose input is here. */
+  private Optional<IntPredicate> nearInputs(Stage stage, ExecutorId executor) {
+    return stage.spec.inputs().stream()
+        .filter(edge -> edge.kind() == EdgeKind.SAME)
+        .findFirst()
+        .map(edge -> stages.get(edge.producer()))
+        .map(
+            producer ->
+                partition ->
+                    producer.task(partition) instanceof Task.Successful winner
+                        && winner.executor().equals(executor));
   }
 
   /** Returns, for each avoided executor, how many tasks of {@link #launchable} avoid it. */
