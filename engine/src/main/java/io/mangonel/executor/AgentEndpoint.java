@@ -152,7 +152,7 @@ final class AgentEndpoint implements ExecutorEndpoint {
     }
     Map<String, TaskWork> plans = new HashMap<>();
     for (PlanBytes plan : batch.plans()) {
-      plans.put(key(plan.job().value(), plan.stage()), decode(plan, peers, batch.exchange()));
+      plans.put(key(plan.job().value(), plan.stage()), decode(plan, peers, batch));
     }
     Map<TaskAttemptId, TaskWork> works = new HashMap<>();
     for (TaskLaunch launch : batch.message().launches()) {
@@ -167,15 +167,16 @@ final class AgentEndpoint implements ExecutorEndpoint {
     return works;
   }
 
-  private TaskWork decode(PlanBytes plan, Map<ExecutorId, HostPort> peers, String exchange) {
+  private TaskWork decode(PlanBytes plan, Map<ExecutorId, HostPort> peers, LaunchBatch batch) {
     try {
       KeyedStage keyed = KeyedStage.decode(plan.plan());
       return new TaskWork(
           stages.decode(keyed.stage().toByteArray()),
           peers,
-          exchange,
+          batch.exchange(),
           keyed.keys(),
-          keyed.refusal());
+          keyed.refusal(),
+          batch.inputs());
     } catch (IllegalArgumentException | UnreadableRecordException unreadable) {
       throw new Reply.Rejection(
           "the plan of job "

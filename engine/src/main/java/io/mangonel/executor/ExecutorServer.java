@@ -105,7 +105,8 @@ public final class ExecutorServer implements AutoCloseable {
     ExecutorInfo info = info(config, incarnation);
     core = new AgentCore(info, limits.agent(), recovered);
     links =
-        new SchedulerLinks(info, config, client, directory, endpoint, agent, this::fail, clockMs);
+        new SchedulerLinks(
+            info, config, client, directory, endpoint, work.shuffle(), agent, this::fail, clockMs);
     ExecutorClient peers = new ExecutorClient(channels);
     cache = new FetchCache(work.fetched(), limits.fetchCacheBytesMax(), peers);
     exchange = new ExchangeStore(config.stores());

@@ -1,5 +1,6 @@
 package io.mangonel.executor;
 
+import io.mangonel.core.Bytes;
 import io.mangonel.core.agent.AgentEffect;
 import io.mangonel.core.agent.AgentEvent;
 import io.mangonel.core.message.TaskUpdate;
@@ -16,6 +17,7 @@ import io.mangonel.core.task.JobId;
 import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.core.task.TaskOutcome;
 import io.mangonel.core.task.TaskOutput;
+import io.mangonel.shuffle.ShuffleDirectory;
 import io.mangonel.wire.HostPort;
 import io.mangonel.wire.Reply;
 import io.mangonel.wire.Turns;
@@ -26,6 +28,7 @@ import io.mangonel.wire.scheduler.SchedulerMessages.HeartbeatAnswer;
 import io.mangonel.wire.scheduler.SchedulerMessages.Registration;
 import io.mangonel.wire.scheduler.SchedulerMessages.RegistrationAnswer;
 import io.mangonel.wire.scheduler.SchedulerMessages.StatusAnswer;
+import io.mangonel.wire.server.SmallOutputs;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -53,6 +56,7 @@ final class SchedulerLinks {
   private final SchedulerClient client;
   private final SchedulerDirectory directory;
   private final AgentEndpoint endpoint;
+  private final ShuffleDirectory shuffle;
   private final Consumer<AgentEvent> agent;
   private final Consumer<String> refused;
   private final LongSupplier clockMs;
@@ -83,6 +87,7 @@ final class SchedulerLinks {
       SchedulerClient client,
       SchedulerDirectory directory,
       AgentEndpoint endpoint,
+      ShuffleDirectory shuffle,
       Consumer<AgentEvent> agent,
       Consumer<String> refused,
       LongSupplier clockMs) {
@@ -91,6 +96,7 @@ final class SchedulerLinks {
     this.client = client;
     this.directory = directory;
     this.endpoint = endpoint;
+    this.shuffle = shuffle;
     this.agent = agent;
     this.refused = refused;
     this.clockMs = clockMs;
@@ -213,13 +219,28 @@ final class SchedulerLinks {
   private void report(HostPort peer, List<TaskUpdate> reports) {
     var update =
         new TaskUpdates(self.id(), self.incarnation(), reports).shifted(-clockMs.getAsLong());
-    if (client.updateTaskStatus(peer, update) instanceof Reply.Answered<StatusAnswer> answered) {
+    if (client.updateTaskStatus(peer, update, smallOutputs(reports))
+        instanceof Reply.Answered<StatusAnswer> answered) {
       List<TaskAttemptId> acknowledged = answered.value().acknowledged();
       if (!acknowledged.isEmpty()) {
         agent.accept(
             new AgentEvent.Received(new AcknowledgeStatuses(self.incarnation(), acknowledged)));
       }
     }
+  }
+
+  private Map<TaskAttemptId, Bytes> smallOutputs(List<TaskUpdate> reports) {
+    var outputs = new SmallOutputs();
+    for (TaskUpdate report : reports) {
+      if (report.status().outcome() instanceof TaskOutcome.Succeeded(TaskOutput output)
+          && output.files().size() == 1
+          && outputs.hasRoom(output.files().getFirst().bytes())) {
+        shuffle
+            .exchanged(output.files().getFirst())
+            .ifPresent(content -> outputs.offer(report.status().id(), content));
+      }
+    }
+    return outputs.all();
   }
 
   private Optional<Thread> start(

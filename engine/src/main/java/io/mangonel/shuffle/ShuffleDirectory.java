@@ -1,6 +1,8 @@
 package io.mangonel.shuffle;
 
+import io.mangonel.core.Bytes;
 import io.mangonel.core.task.JobId;
+import io.mangonel.core.task.OutputFile;
 import io.mangonel.core.task.TaskAttemptId;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -234,5 +236,24 @@ public final class ShuffleDirectory {
             return FileVisitResult.CONTINUE;
           }
         });
+  }
+
+  /**
+   * Returns the content of a small file that a task here has written for another stage. It returns
+   * nothing for other files, and for one that cannot be read, which its reader will report.
+   */
+  public Optional<Bytes> exchanged(OutputFile output) {
+    if (output.checksum() == OutputFile.NO_CHECKSUM || !output.path().endsWith(".parquet")) {
+      return Optional.empty();
+    }
+    Optional<Path> path =
+        file(output.inExchange() ? ExchangeStore.localPath(output) : output.path());
+    try {
+      return path.isPresent() && Files.size(path.get()) == output.bytes()
+          ? Optional.of(Bytes.of(Files.readAllBytes(path.get())))
+          : Optional.empty();
+    } catch (IOException unreadable) {
+      return Optional.empty();
+    }
   }
 }

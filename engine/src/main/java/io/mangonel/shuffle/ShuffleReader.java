@@ -1,5 +1,6 @@
 package io.mangonel.shuffle;
 
+import io.mangonel.core.Bytes;
 import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.Failure;
 import io.mangonel.core.task.InputLocation;
@@ -25,6 +26,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.LongSupplier;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -98,6 +100,17 @@ public final class ShuffleReader {
    */
   public Located locate(
       List<InputLocation> locations, Map<ExecutorId, HostPort> peers, Path linkDirectory) {
+    return locate(locations, peers, Map.of(), linkDirectory);
+  }
+
+  /**
+   * @param copies of small outputs, by their attempts. One that is intact spares a fetch
+   */
+  public Located locate(
+      List<InputLocation> locations,
+      Map<ExecutorId, HostPort> peers,
+      Map<TaskAttemptId, Bytes> copies,
+      Path linkDirectory) {
     try (ExecutorService workers = Executors.newVirtualThreadPerTaskExecutor()) {
       List<Future<One>> futures = new ArrayList<>();
       for (InputLocation location : locations) {
@@ -108,6 +121,10 @@ public final class ShuffleReader {
               futures.size() < ShuffleLimits.NEAR_FILES_MAX
                   ? near(location, peer, file, link)
                   : Optional.empty();
+          Bytes copy = copies.get(location.producer());
+          if (near.isEmpty() && copy != null) {
+            near = written(copy, new LocalInput(location.producer(), file, link));
+          }
           futures.add(
               near.isPresent()
                   ? CompletableFuture.completedFuture(near.get())
@@ -115,6 +132,23 @@ public final class ShuffleReader {
         }
       }
       return collect(futures);
+    }
+  }
+
+  /** Writes a copy to the input's path. Returns nothing if the copy is damaged. */
+  private static Optional<One> written(Bytes copy, LocalInput input) {
+    byte[] content = copy.toByteArray();
+    var checksum = new CRC32C();
+    checksum.update(content);
+    if (content.length != input.file().bytes() || checksum.getValue() != input.file().checksum()) {
+      return Optional.empty();
+    }
+    try {
+      Files.write(input.path(), content);
+      return Optional.of(new One.Here(input));
+    } catch (IOException failed) {
+      return Optional.of(
+          new One.Failed(new Failure.Io("cannot write an input: " + failed.getMessage())));
     }
   }
 

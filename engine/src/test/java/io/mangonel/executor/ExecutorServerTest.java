@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.mangonel.core.Bytes;
 import io.mangonel.core.graph.EdgeKind;
 import io.mangonel.core.message.JobEpoch;
 import io.mangonel.core.message.ToExecutor.CancelReservations;
@@ -33,6 +34,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -163,6 +165,45 @@ final class ExecutorServerTest {
         .satisfies(
             failure ->
                 assertThat(readInPlace || failure instanceof Failure.HolderUnreachable).isTrue());
+  }
+
+  @Test
+  void aSmallOutputTravelsWithItsStatusAndSparesTheFetch() throws Exception {
+    ExecutorServer producer = start("producer", false);
+    ExecutorServer consumer = start("consumer", false);
+    TaskAttemptId small = Plans.id("j", 0, 0);
+    TaskAttemptId large = Plans.id("j", 0, 1);
+    String rows = "SELECT range AS c0, md5(range::VARCHAR) AS c1 FROM range(%d)";
+    scheduler.launch(
+        producer.id(), small, Plans.stage(0, 2, rows.formatted(100), Plans.oneOutput()));
+    var output = ((TaskOutcome.Succeeded) scheduler.awaitStatus(small).outcome()).output();
+    scheduler.launch(
+        producer.id(), large, Plans.stage(0, 2, rows.formatted(9_000), Plans.oneOutput()));
+    assertThat(scheduler.awaitStatus(large).outcome()).isInstanceOf(TaskOutcome.Succeeded.class);
+    assertThat(scheduler.smallOutputs).containsOnlyKeys(small);
+    var input = new InputLocation(small, producer.id(), output.files());
+    StagePlan all =
+        Plans.stage(
+            1,
+            3,
+            "SELECT c0 FROM input",
+            new StageOutput.Result(),
+            Plans.exchange(0, EdgeKind.ALL, 1));
+    Path fetched = directory.resolve("consumer/fetched");
+
+    scheduler.passedOn = Map.copyOf(scheduler.smallOutputs);
+    assertThat(rowsOf(consumer, 0, all, input)).isEqualTo(100);
+    assertThat(fetched).isEmptyDirectory();
+
+    scheduler.passedOn = Map.of(small, Bytes.of(new byte[(int) output.bytes()]));
+    assertThat(rowsOf(consumer, 1, all, input)).as("with a damaged copy").isEqualTo(100);
+    assertThat(fetched).isNotEmptyDirectory();
+  }
+
+  private long rowsOf(ExecutorServer executor, int partition, StagePlan plan, InputLocation input) {
+    TaskAttemptId id = Plans.id("j", plan.id(), partition);
+    scheduler.launch(executor.id(), id, plan, input);
+    return ((TaskOutcome.Succeeded) scheduler.awaitStatus(id).outcome()).output().rows();
   }
 
   /** One bit, in the middle: the file is still Parquet. */

@@ -63,6 +63,11 @@ final class TestScheduler implements SchedulerEndpoint, AutoCloseable {
 
   final Map<ExecutorId, Registration> registrations = new ConcurrentHashMap<>();
   final List<TaskStatus> statuses = new CopyOnWriteArrayList<>();
+  final Map<TaskAttemptId, Bytes> smallOutputs = new ConcurrentHashMap<>();
+
+  /** The copies of small outputs that go with every launch. */
+  volatile Map<TaskAttemptId, Bytes> passedOn = Map.of();
+
   final List<Leaving> departures = new CopyOnWriteArrayList<>();
   final AtomicInteger unknownAsks = new AtomicInteger();
   final AtomicInteger heartbeats = new AtomicInteger();
@@ -165,7 +170,9 @@ final class TestScheduler implements SchedulerEndpoint, AutoCloseable {
     return new LaunchBatch(
         new LaunchTasks(awaitRegistration(executor).incarnation(), incarnation, List.of(launch)),
         List.of(bytes),
-        peers);
+        peers,
+        "",
+        passedOn);
   }
 
   /** Launches a task on a slot that it reserves. */
@@ -235,6 +242,11 @@ final class TestScheduler implements SchedulerEndpoint, AutoCloseable {
     update.updates().forEach(this::giveBack);
     return new StatusAnswer(
         acknowledges ? reported.stream().map(TaskStatus::id).toList() : List.of());
+  }
+
+  @Override
+  public void keepOutputs(Map<TaskAttemptId, Bytes> copies) {
+    smallOutputs.putAll(copies);
   }
 
   private void giveBack(TaskUpdate report) {

@@ -139,10 +139,24 @@ class ExchangeTest {
   }
 
   @Test
+  void smallOutputsAreUploadedButNeverDownloaded() throws IOException {
+    PendingAnswer answer = submit(grouping());
+
+    assertGroups(answer);
+    assertThat(bucket.relay().requests())
+        .filteredOn(request -> request.target().contains(answer.job()))
+        .filteredOn(request -> request.target().contains("parquet"))
+        .extracting(Relay.Request::method)
+        .contains("PUT")
+        .doesNotContain("GET");
+  }
+
+  @Test
   void damagedShuffleObjectsAreMadeAgain() throws IOException {
     PendingAnswer answer;
     try (Held reads = hold("GET", "parquet")) {
-      answer = submit(grouping());
+      // The hashes make the outputs too large to travel with their statuses.
+      answer = submit(grouping() + " HAVING max(hash(i)) > 0");
       reads.awaitOne();
       for (String key : keys(answer, "parquet")) {
         byte[] content = bucket.bytes(key);

@@ -222,7 +222,7 @@ public final class TaskRunner {
   private Located located(TaskLaunch launch, TaskWork task, Path links, TaskStop stop) {
     stop.waits();
     try {
-      return reader.locate(launch.inputs(), task.peers(), links);
+      return reader.locate(launch.inputs(), task.peers(), task.copies(), links);
     } finally {
       stop.waited();
     }

@@ -1,6 +1,8 @@
 package io.mangonel.executor.task;
 
+import io.mangonel.core.Bytes;
 import io.mangonel.core.task.ExecutorId;
+import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.objectstore.ScopedKeys;
 import io.mangonel.planner.stage.StagePlan;
 import io.mangonel.wire.HostPort;
@@ -14,14 +16,17 @@ import java.util.Map;
  * @param exchange the URL of the folder into which it uploads its output, or empty
  * @param keys the credentials of its statement
  * @param refusal why it has no credentials and must fail, or empty
+ * @param copies of small inputs, by the attempts that made them
  */
 public record TaskWork(
     StagePlan plan,
     Map<ExecutorId, HostPort> peers,
     String exchange,
     List<ScopedKeys> keys,
-    String refusal) {
+    String refusal,
+    Map<TaskAttemptId, Bytes> copies) {
   public TaskWork {
+    copies = Map.copyOf(copies);
     peers = Map.copyOf(peers);
   }
 
@@ -32,6 +37,6 @@ public record TaskWork(
 
   /** Makes the work of a task that uses its executor's credentials. */
   public TaskWork(StagePlan plan, Map<ExecutorId, HostPort> peers, String exchange) {
-    this(plan, peers, exchange, List.of(), "");
+    this(plan, peers, exchange, List.of(), "", Map.of());
   }
 }

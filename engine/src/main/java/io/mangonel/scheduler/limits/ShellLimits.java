@@ -243,5 +243,11 @@ public final class ShellLimits {
   /** For threads to end when a server closes. */
   public static final long CLOSE_GRACE_MS = 5_000;
 
+  /** The copies of small outputs that are held for their readers. */
+  public static final int SMALL_OUTPUTS_MAX = 10_000;
+
+  /** The bytes of those copies. */
+  public static final long SMALL_OUTPUTS_BYTES_MAX = 8L << 20;
+
   private ShellLimits() {}
 }

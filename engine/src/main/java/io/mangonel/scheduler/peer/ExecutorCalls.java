@@ -107,7 +107,7 @@ public final class ExecutorCalls {
 
   /** A launch without an answer needs no event, because the core repeats it after a while. */
   private void launch(ExecutorId to, LaunchTasks message) {
-    for (LaunchBatch batch : batches.of(message)) {
+    for (LaunchBatch batch : batches.of(to, message)) {
       if (polls.answer(to, message.target(), batch)) {
         // A polling executor never answers a batch; heartbeats show what it does not run.
         var accepted =

@@ -1,5 +1,6 @@
 package io.mangonel.scheduler.peer;
 
+import io.mangonel.core.Bytes;
 import io.mangonel.core.message.ToScheduler;
 import io.mangonel.core.message.ToScheduler.Heartbeat;
 import io.mangonel.core.message.ToScheduler.Leaving;
@@ -25,6 +26,7 @@ import io.mangonel.wire.scheduler.SchedulerMessages.RegistrationAnswer;
 import io.mangonel.wire.scheduler.SchedulerMessages.SchedulerDescription;
 import io.mangonel.wire.scheduler.SchedulerMessages.StatusAnswer;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -41,6 +43,7 @@ public final class ExecutorRequestService implements SchedulerEndpoint {
   private final ExecutorDirectory executors;
   private final StatusWaits statuses;
   private final PollWaits polls;
+  private final RecentOutputs outputs;
 
   /**
    * The scheduler behind the service.
@@ -65,13 +68,15 @@ public final class ExecutorRequestService implements SchedulerEndpoint {
       EventQueue events,
       ExecutorDirectory executors,
       StatusWaits statuses,
-      PollWaits polls) {
+      PollWaits polls,
+      RecentOutputs outputs) {
     this.host = host;
     this.clock = clock;
     this.events = events;
     this.executors = executors;
     this.statuses = statuses;
     this.polls = polls;
+    this.outputs = outputs;
   }
 
   @Override
@@ -131,6 +136,11 @@ public final class ExecutorRequestService implements SchedulerEndpoint {
     long call = statuses.open(attempts);
     boolean taken = events.offer(received(update));
     return new StatusAnswer(taken ? statuses.await(call) : statuses.abandon(call));
+  }
+
+  @Override
+  public void keepOutputs(Map<TaskAttemptId, Bytes> copies) {
+    outputs.keep(copies);
   }
 
   @Override

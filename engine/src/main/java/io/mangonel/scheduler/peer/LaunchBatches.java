@@ -33,22 +33,28 @@ public final class LaunchBatches {
   private final TaskKeys keys;
   private final JobDirectory jobs;
   private final ExecutorDirectory executors;
+  private final RecentOutputs outputs;
   private final String exchange;
 
   /**
    * @param exchange the URL of the folder into which tasks upload their outputs, or empty
    */
   public LaunchBatches(
-      TaskKeys keys, JobDirectory jobs, ExecutorDirectory executors, String exchange) {
+      TaskKeys keys,
+      JobDirectory jobs,
+      ExecutorDirectory executors,
+      RecentOutputs outputs,
+      String exchange) {
     this.keys = keys;
 
     this.jobs = jobs;
     this.executors = executors;
+    this.outputs = outputs;
     this.exchange = exchange;
   }
 
   /** Launches whose plan is gone are left out: their job has ended, or has a later plan. */
-  List<LaunchBatch> of(LaunchTasks message) {
+  List<LaunchBatch> of(ExecutorId to, LaunchTasks message) {
     List<LaunchBatch> batches = new ArrayList<>();
     List<TaskLaunch> launches = new ArrayList<>();
     Map<String, PlanBytes> plans = new LinkedHashMap<>();
@@ -64,14 +70,14 @@ public final class LaunchBatches {
         bytes += plan.get().plan().length();
       }
       if (bytes >= WireLimits.BATCH_BYTES_MAX) {
-        batches.add(batch(message, launches, plans));
+        batches.add(batch(to, message, launches, plans));
         launches.clear();
         plans.clear();
         bytes = 0;
       }
     }
     if (!launches.isEmpty()) {
-      batches.add(batch(message, launches, plans));
+      batches.add(batch(to, message, launches, plans));
     }
     return batches;
   }
@@ -83,7 +89,7 @@ public final class LaunchBatches {
   }
 
   private LaunchBatch batch(
-      LaunchTasks whole, List<TaskLaunch> launches, Map<String, PlanBytes> plans) {
+      ExecutorId to, LaunchTasks whole, List<TaskLaunch> launches, Map<String, PlanBytes> plans) {
     List<Peer> peers = new ArrayList<>();
     for (ExecutorId producer : producers(launches)) {
       executors.address(producer).ifPresent(address -> peers.add(new Peer(producer, address)));
@@ -92,7 +98,8 @@ public final class LaunchBatches {
         new LaunchTasks(whole.target(), whole.scheduler(), launches),
         List.copyOf(plans.values()),
         peers,
-        exchange);
+        exchange,
+        outputs.readBy(launches, to));
   }
 
   private Optional<PlanBytes> plan(TaskLaunch launch) {

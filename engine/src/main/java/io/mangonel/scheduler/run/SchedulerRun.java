@@ -39,6 +39,7 @@ import io.mangonel.scheduler.peer.ExecutorDirectory;
 import io.mangonel.scheduler.peer.ExecutorRequestService;
 import io.mangonel.scheduler.peer.LaunchBatches;
 import io.mangonel.scheduler.peer.PollWaits;
+import io.mangonel.scheduler.peer.RecentOutputs;
 import io.mangonel.scheduler.peer.StatusWaits;
 import io.mangonel.scheduler.query.CatalogStatements;
 import io.mangonel.scheduler.query.ClusterReports;
@@ -90,6 +91,7 @@ public final class SchedulerRun implements AutoCloseable {
   private final ExecutorDirectory executors = new ExecutorDirectory();
   private final StatusWaits statuses = new StatusWaits();
   private final PollWaits polls = new PollWaits();
+  private final RecentOutputs outputs = new RecentOutputs();
   private final ExecutorClient client;
   private final StoredState stored;
   private final SchedulerMetrics metrics = new SchedulerMetrics();
@@ -224,7 +226,8 @@ public final class SchedulerRun implements AutoCloseable {
         events,
         executors,
         statuses,
-        polls);
+        polls,
+        outputs);
   }
 
   /**
@@ -274,7 +277,7 @@ public final class SchedulerRun implements AutoCloseable {
             client,
             executors,
             new LaunchBatches(
-                new TaskKeys(setup.statements), jobs, executors, setup.exchange.folder()),
+                new TaskKeys(setup.statements), jobs, executors, outputs, setup.exchange.folder()),
             polls,
             events,
             setup.clock);

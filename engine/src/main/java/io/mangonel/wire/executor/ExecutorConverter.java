@@ -26,6 +26,7 @@ import io.mangonel.wire.proto.RemoveJobDataRequest;
 import io.mangonel.wire.proto.ReserveSlotsRequest;
 import io.mangonel.wire.proto.ReserveSlotsResponse;
 import io.mangonel.wire.server.GraphConverter;
+import io.mangonel.wire.server.SmallOutputs;
 import java.util.List;
 
 /**
@@ -78,6 +79,7 @@ public final class ExecutorConverter {
             .setTarget(batch.message().target().value())
             .setScheduler(batch.message().scheduler().value())
             .setExchange(batch.exchange())
+            .addAllInputs(SmallOutputs.write(batch.inputs()))
             .addAllLaunches(
                 batch.message().launches().stream().map(GraphConverter::write).toList());
     for (PlanBytes plan : batch.plans()) {
@@ -105,7 +107,8 @@ public final class ExecutorConverter {
             request.getLaunchesList().stream().map(GraphConverter::read).toList()),
         request.getPlansList().stream().map(ExecutorConverter::read).toList(),
         request.getPeersList().stream().map(ExecutorConverter::read).toList(),
-        request.getExchange());
+        request.getExchange(),
+        SmallOutputs.read(request.getInputsList()));
   }
 
   private static PlanBytes read(LaunchTasksRequest.Plan plan) {

@@ -5,8 +5,10 @@ import io.mangonel.core.message.ToExecutor.LaunchTasks;
 import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.JobId;
 import io.mangonel.core.task.OutputFile;
+import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.wire.HostPort;
 import java.util.List;
+import java.util.Map;
 
 /** The parts of the executor's service that the cores do not see: plans, addresses and files. */
 public final class ExecutorMessages {
@@ -18,13 +20,24 @@ public final class ExecutorMessages {
    * @param plans the plan of each launched stage, once
    * @param peers every executor that the inputs of the launches name
    * @param exchange the URL of the folder into which the tasks upload their outputs, or empty
+   * @param inputs copies of small inputs of the launches, by the attempts that made them
    */
   public record LaunchBatch(
-      LaunchTasks message, List<PlanBytes> plans, List<Peer> peers, String exchange) {
+      LaunchTasks message,
+      List<PlanBytes> plans,
+      List<Peer> peers,
+      String exchange,
+      Map<TaskAttemptId, Bytes> inputs) {
     public LaunchBatch {
-
+      inputs = Map.copyOf(inputs);
       plans = List.copyOf(plans);
       peers = List.copyOf(peers);
+    }
+
+    /** Makes launches that fetch all their inputs. */
+    public LaunchBatch(
+        LaunchTasks message, List<PlanBytes> plans, List<Peer> peers, String exchange) {
+      this(message, plans, peers, exchange, Map.of());
     }
 
     /** Makes launches whose outputs stay on their executor. */

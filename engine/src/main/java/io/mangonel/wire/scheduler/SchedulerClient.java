@@ -1,5 +1,6 @@
 package io.mangonel.wire.scheduler;
 
+import io.mangonel.core.Bytes;
 import io.mangonel.core.message.ToScheduler.Heartbeat;
 import io.mangonel.core.message.ToScheduler.Leaving;
 import io.mangonel.core.message.ToScheduler.Offer;
@@ -7,6 +8,7 @@ import io.mangonel.core.message.ToScheduler.TaskUpdates;
 import io.mangonel.core.suspicion.Sighting;
 import io.mangonel.core.task.Incarnation;
 import io.mangonel.core.task.JobId;
+import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.wire.Channels;
 import io.mangonel.wire.HostPort;
 import io.mangonel.wire.Reply;
@@ -26,7 +28,9 @@ import io.mangonel.wire.scheduler.SchedulerMessages.SchedulerDescription;
 import io.mangonel.wire.scheduler.SchedulerMessages.StatusAnswer;
 import io.mangonel.wire.server.Calls;
 import io.mangonel.wire.server.Sightings;
+import io.mangonel.wire.server.SmallOutputs;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** Calls schedulers. Each method blocks up to its deadline, so call it on a virtual thread. */
@@ -88,12 +92,18 @@ public final class SchedulerClient {
   }
 
   public Reply<StatusAnswer> updateTaskStatus(HostPort peer, TaskUpdates update) {
+    return updateTaskStatus(peer, update, Map.of());
+  }
+
+  /** Sends statuses with copies of their {@link SmallOutputs}. */
+  public Reply<StatusAnswer> updateTaskStatus(
+      HostPort peer, TaskUpdates update, Map<TaskAttemptId, Bytes> outputs) {
     return Calls.ask(
         peer,
         () ->
             SchedulerConverter.read(
                 stub(peer, WireLimits.STATUS_DEADLINE_MS)
-                    .updateTaskStatus(SchedulerConverter.write(update))));
+                    .updateTaskStatus(SchedulerConverter.write(update, outputs))));
   }
 
   public Reply<LaunchBatch> pollWork(HostPort peer, Offer offer) {

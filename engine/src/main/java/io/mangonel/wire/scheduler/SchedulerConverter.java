@@ -1,5 +1,6 @@
 package io.mangonel.wire.scheduler;
 
+import io.mangonel.core.Bytes;
 import io.mangonel.core.message.TaskUpdate;
 import io.mangonel.core.message.ToScheduler.Heartbeat;
 import io.mangonel.core.message.ToScheduler.Leaving;
@@ -9,6 +10,7 @@ import io.mangonel.core.message.ToScheduler.TaskUpdates;
 import io.mangonel.core.record.ExecutorInfo;
 import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.Incarnation;
+import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.wire.HostPort;
 import io.mangonel.wire.proto.DescribeSchedulerResponse;
 import io.mangonel.wire.proto.HeartbeatRequest;
@@ -25,6 +27,8 @@ import io.mangonel.wire.scheduler.SchedulerMessages.RegistrationAnswer;
 import io.mangonel.wire.scheduler.SchedulerMessages.SchedulerDescription;
 import io.mangonel.wire.scheduler.SchedulerMessages.StatusAnswer;
 import io.mangonel.wire.server.GraphConverter;
+import io.mangonel.wire.server.SmallOutputs;
+import java.util.Map;
 
 /**
  * Converts the messages of the scheduler's service between protobuf and records; see {@link
@@ -155,9 +159,10 @@ final class SchedulerConverter {
         request.getGone());
   }
 
-  static UpdateTaskStatusRequest write(TaskUpdates update) {
+  static UpdateTaskStatusRequest write(TaskUpdates update, Map<TaskAttemptId, Bytes> outputs) {
     UpdateTaskStatusRequest.Builder builder =
         UpdateTaskStatusRequest.newBuilder()
+            .addAllOutputs(SmallOutputs.write(outputs))
             .setExecutor(update.executor().value())
             .setIncarnation(update.incarnation().value());
     for (TaskUpdate report : update.updates()) {

@@ -1,5 +1,6 @@
 package io.mangonel.wire.scheduler;
 
+import io.mangonel.core.Bytes;
 import io.mangonel.core.message.ToScheduler.Heartbeat;
 import io.mangonel.core.message.ToScheduler.Leaving;
 import io.mangonel.core.message.ToScheduler.Offer;
@@ -7,6 +8,7 @@ import io.mangonel.core.message.ToScheduler.TaskUpdates;
 import io.mangonel.core.suspicion.Sighting;
 import io.mangonel.core.task.Incarnation;
 import io.mangonel.core.task.JobId;
+import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.wire.HostPort;
 import io.mangonel.wire.Reply;
 import io.mangonel.wire.WireLimits;
@@ -17,6 +19,7 @@ import io.mangonel.wire.scheduler.SchedulerMessages.RegistrationAnswer;
 import io.mangonel.wire.scheduler.SchedulerMessages.SchedulerDescription;
 import io.mangonel.wire.scheduler.SchedulerMessages.StatusAnswer;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The service that a scheduler offers to executors and other schedulers. Methods run on virtual
@@ -38,6 +41,9 @@ public interface SchedulerEndpoint {
 
   /** Takes statuses. The call may return before their commit; they are then acknowledged later. */
   StatusAnswer updateTaskStatus(TaskUpdates update);
+
+  /** Takes the copies of small outputs that come with statuses, ahead of the statuses. */
+  default void keepOutputs(Map<TaskAttemptId, Bytes> copies) {}
 
   /**
    * Waits a little for work. Reservations of the offer that no launch uses are the executor's again

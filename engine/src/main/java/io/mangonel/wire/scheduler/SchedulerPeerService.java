@@ -27,6 +27,7 @@ import io.mangonel.wire.proto.WitnessSchedulerRequest;
 import io.mangonel.wire.proto.WitnessSchedulerResponse;
 import io.mangonel.wire.server.Calls;
 import io.mangonel.wire.server.Sightings;
+import io.mangonel.wire.server.SmallOutputs;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -100,9 +101,12 @@ public final class SchedulerPeerService implements SchedulerServiceGrpc.AsyncSer
     Calls.answer(
         "UpdateTaskStatus",
         observer,
-        () ->
-            SchedulerConverter.write(
-                endpoint.get().updateTaskStatus(SchedulerConverter.read(request))));
+        () -> {
+          SchedulerEndpoint scheduler = endpoint.get();
+          scheduler.keepOutputs(SmallOutputs.read(request.getOutputsList()));
+          return SchedulerConverter.write(
+              scheduler.updateTaskStatus(SchedulerConverter.read(request)));
+        });
   }
 
   @Override

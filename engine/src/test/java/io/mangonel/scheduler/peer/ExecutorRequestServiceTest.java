@@ -31,7 +31,8 @@ class ExecutorRequestServiceTest {
         new EventQueue(),
         new ExecutorDirectory(),
         new StatusWaits(),
-        new PollWaits());
+        new PollWaits(),
+        new RecentOutputs());
   }
 
   @Test
