@@ -155,8 +155,8 @@ class ExchangeTest {
   void damagedShuffleObjectsAreMadeAgain() throws IOException {
     PendingAnswer answer;
     try (Held reads = hold("GET", "parquet")) {
-      // The hashes make the outputs too large to travel with their statuses.
-      answer = submit(grouping() + " HAVING max(hash(i)) > 0");
+      // The texts make the outputs too large to travel with their statuses.
+      answer = submit(grouping() + " HAVING max(md5(a.t)) > ''");
       reads.awaitOne();
       for (String key : keys(answer, "parquet")) {
         byte[] content = bucket.bytes(key);
