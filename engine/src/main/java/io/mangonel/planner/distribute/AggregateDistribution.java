@@ -70,19 +70,13 @@ final class AggregateDistribution {
       return new TwoPhases(aggregate, splits.get())
           .distribute(input, estimate, partialRows, advised);
     }
-    List<Expression> keys = advised.stream().map(aggregate.groups()::get).toList();
-    if (keys.stream().allMatch(Column.class::isInstance)) {
-      var ofInput = keys.stream().map(key -> ((Column) key).index()).toList();
-      if (exchanges.advisedKeys(input, ofInput).isPresent()
-          && Determinism.areStable(aggregate.groups())) {
-        return inPlace(aggregate, exchanges.hash(input, keys), estimate);
-      }
-    }
-    return rawRows(aggregate, plain, input, estimate);
+    return rawRows(aggregate, input, estimate, advised);
   }
 
   /** All rows of a group go to one task. */
-  private Located rawRows(Aggregate aggregate, boolean plain, Located input, Estimate estimate) {
+  private Located rawRows(
+      Aggregate aggregate, Located input, Estimate estimate, List<Integer> advised) {
+    boolean plain = isPlain(aggregate);
     if (!plain || aggregate.groups().isEmpty() || !Determinism.areStable(aggregate.groups())) {
       Located rows = plain ? withoutDuplicates(aggregate, input) : input;
       return inPlace(aggregateOver(aggregate, rows), exchanges.gather(rows), estimate);
@@ -90,7 +84,13 @@ final class AggregateDistribution {
     List<Integer> arguments = List.copyOf(Columns.read(aggregate.aggregates()));
     if (!aggregate.groups().stream().allMatch(Column.class::isInstance)
         && aggregate.groups().size() + arguments.size() <= input.width()) {
-      return withKeysAhead(aggregate, arguments, input, estimate);
+      return withKeysAhead(aggregate, arguments, input, estimate, advised);
+    }
+    List<Integer> advisedInputs =
+        LaterKeys.indexes(advised.stream().map(aggregate.groups()::get).toList());
+    Optional<List<Expression>> fewer = exchanges.advisedKeys(input, advisedInputs);
+    if (fewer.isPresent()) {
+      return inPlace(aggregate, exchanges.hash(input, fewer.get()), estimate);
     }
     Located together = exchanges.hash(input, aggregate.groups());
     Located result = inPlace(aggregate, together, estimate);
@@ -104,7 +104,11 @@ final class AggregateDistribution {
    * instead of three times, and are often much shorter.
    */
   private Located withKeysAhead(
-      Aggregate aggregate, List<Integer> arguments, Located input, Estimate estimate) {
+      Aggregate aggregate,
+      List<Integer> arguments,
+      Located input,
+      Estimate estimate,
+      List<Integer> advised) {
     int groups = aggregate.groups().size();
     List<Expression> sent = new ArrayList<>(aggregate.groups());
     arguments.forEach(column -> sent.add(new Column(column, input.types().get(column))));
@@ -127,7 +131,10 @@ final class AggregateDistribution {
                 .toList(),
             aggregate.groupingFunctions(),
             aggregate.types());
-    return inPlace(overKeys, exchanges.hash(rows, keys), estimate);
+    return inPlace(
+        overKeys,
+        exchanges.hash(rows, exchanges.advisedKeys(rows, advised).orElse(keys)),
+        estimate);
   }
 
   /**

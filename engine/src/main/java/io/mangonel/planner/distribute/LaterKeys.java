@@ -184,7 +184,8 @@ final class LaterKeys {
     return indexes(Columns.all(relation.types()));
   }
 
-  private static List<Integer> indexes(Collection<Expression> expressions) {
+  /** Returns the positions of those expressions that are columns. */
+  static List<Integer> indexes(Collection<Expression> expressions) {
     return expressions.stream()
         .filter(Column.class::isInstance)
         .map(column -> ((Column) column).index())

@@ -91,6 +91,10 @@ class LaterKeysTest {
                 + ") b"
                 + " ON a.item = b.item AND a.day = b.day + 1",
             2),
+        Arguments.of(
+            "SELECT sum(m) OVER (PARTITION BY item) AS v FROM (SELECT item, count(DISTINCT amount) AS m"
+                + " FROM sales GROUP BY day // 2, item)",
+            1),
         // Three values would leave tasks without rows, so the groups go by all their keys first.
         Arguments.of(
             "SELECT sum(total) OVER (PARTITION BY kind) AS v FROM"
