@@ -141,4 +141,14 @@ class EstimatesTest {
   void aFileOfNullsDoesNotCountAsSorted() {
     assertThat(rows("SELECT id, count(*) FROM 'late*.parquet' GROUP BY id")).isLessThan(4_000);
   }
+
+  /** Every shop occurs among the first sales, but only a tenth of the pairs of day and shop. */
+  @Test
+  void anAntiJoinByTwoKeysKeepsTheRowsWhosePairIsMissing() {
+    assertThat(
+            rows(
+                "SELECT id FROM 'sales.parquet' ANTI JOIN (FROM 'sales.parquet' LIMIT 100000) b"
+                    + " USING (id, day) ORDER BY id"))
+        .isGreaterThan(700_000.0);
+  }
 }

@@ -129,7 +129,8 @@ class LaterKeysTest {
         tables.answerInFewStages(
             BEST
                 + "SELECT count(*), sum(best), sum(other) FROM"
-                + " (SELECT c.best, d.best AS other FROM orders o FULL JOIN (FROM c WHERE best > 60) c ON o.day = c.item"
+                + " (SELECT c.best, d.best AS other FROM orders o"
+                + " FULL JOIN (FROM c WHERE best > 60) c ON o.day = c.item"
                 + " LEFT JOIN c d ON o.item = d.item)");
 
     assertThat(PlanText.of(plan))
