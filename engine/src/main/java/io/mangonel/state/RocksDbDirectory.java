@@ -80,6 +80,7 @@ final class RocksDbDirectory {
     try {
       waived = Acknowledged.isWaived(directory);
       if (hasDatabase(directory, waived)) {
+        checkReadable(directory, waived);
         if (waived) {
           LOG.warn("{} opens with what is left of it: views or jobs may be missing", directory);
         } else {
@@ -128,15 +129,11 @@ final class RocksDbDirectory {
    * @throws StateException when there was one, by the files that are left of it
    */
   private static boolean hasDatabase(Path directory, boolean waived) throws IOException {
-    List<String> files;
-    try (Stream<Path> all = Files.list(directory)) {
-      files = all.map(file -> String.valueOf(file.getFileName())).sorted().toList();
-    }
+    List<String> files = names(directory);
     boolean hasLog = files.stream().anyMatch(LOG_FILE.asMatchPredicate());
     boolean hasRows = files.stream().anyMatch(ROWS_FILE.asMatchPredicate());
     if (files.contains("CURRENT")) {
-      String current =
-          Files.readString(directory.resolve("CURRENT"), StandardCharsets.ISO_8859_1).strip();
+      String current = current(directory);
       boolean hadLog = MANIFEST.matcher(current).matches() && !current.equals(FIRST_MANIFEST);
       if (hadLog && !hasLog && !waived) {
         throw damaged(directory, "its log, a file like 000004.log, is missing", USE_WHAT_IS_LEFT);
@@ -157,6 +154,40 @@ final class RocksDbDirectory {
       LOG.warn("{} had no state, but other files such as {}: it begins empty", directory, others);
     }
     return false;
+  }
+
+  private static List<String> names(Path directory) throws IOException {
+    try (Stream<Path> all = Files.list(directory)) {
+      return all.map(file -> String.valueOf(file.getFileName())).sorted().toList();
+    }
+  }
+
+  /** The name of the manifest that counts, or whatever a damaged {@code CURRENT} holds. */
+  private static String current(Path directory) throws IOException {
+    return Files.readString(directory.resolve("CURRENT"), StandardCharsets.ISO_8859_1).strip();
+  }
+
+  /** Keeps RocksDB from the records that it would read for ever. */
+  private static void checkReadable(Path directory, boolean waived) throws IOException {
+    String current = current(directory);
+    for (String name : names(directory)) {
+      boolean isLog = LOG_FILE.matcher(name).matches();
+      if (!isLog && !name.equals(current)) {
+        continue;
+      }
+      List<Long> records = RocksDbLog.unreadableRecords(directory.resolve(name));
+      if (records.isEmpty()) {
+        continue;
+      }
+      if (isLog && waived) {
+        RocksDbLog.makeReportable(directory.resolve(name), records);
+      } else {
+        throw damaged(
+            directory,
+            name + " has no valid record at byte " + records.getFirst(),
+            isLog ? USE_WHAT_IS_LEFT : BEGIN_ANEW);
+      }
+    }
   }
 
   /** Reads what there is without a change to it. */

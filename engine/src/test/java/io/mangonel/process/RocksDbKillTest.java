@@ -18,9 +18,12 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A process that commits and is killed with -9, and what the store has afterwards. */
+// No interrupt ends a call into RocksDB.
+@Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class RocksDbKillTest {
   private static final Duration MAX = Duration.ofSeconds(60);
   private static final int KILLS = Integer.getInteger("mangonel.crash.kills", 8);

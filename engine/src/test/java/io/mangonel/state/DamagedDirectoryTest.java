@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.fail;
 import io.mangonel.core.Bytes;
 import io.mangonel.state.StateBackend.CommitOutcome;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,18 +17,24 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.WriteOptions;
 
 /** Files of a state directory that are lost or damaged while no process has it open. */
+// No interrupt ends a call into RocksDB.
+@Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class DamagedDirectoryTest {
   private static final int COMMITS = 20;
   private static final String LOG = "[0-9]+\\.log";
@@ -150,6 +158,78 @@ class DamagedDirectoryTest {
     assertThat(left).isEqualTo(written.subList(0, left.size()));
   }
 
+  /** RocksDB itself never returns from some of the types. */
+  @ParameterizedTest
+  @CsvSource({"[0-9]+\\.log, 0", "[0-9]+\\.log, 1", "MANIFEST.*, 0", "MANIFEST.*, 1"})
+  void aRecordOfAnyOtherTypeIsRefused(String name, int record) throws IOException {
+    Path file = file(name);
+    byte[] whole = Files.readAllBytes(file);
+    int position = typePosition(whole, record);
+    for (int other = 1; other < 256; other++) {
+      byte[] bytes = whole.clone();
+      bytes[position] ^= (byte) other;
+      Files.write(file, bytes);
+      assertThatThrownBy(this::open)
+          .as("type %d", bytes[position])
+          .hasMessageContaining("the state directory " + directory + " is damaged: ");
+      assertThat(file).hasBinaryContent(bytes);
+    }
+    Files.write(file, whole);
+    assertThat(keys()).isEqualTo(written);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {5, 6, 7, 8, 11, 131})
+  void commitsUpToARecordOfARecycledTypeAreLeft(int type) throws IOException {
+    setType(file(LOG), 7, type);
+    assertThatThrownBy(this::open)
+        .hasMessageContaining(".log has no valid record at byte ")
+        .hasMessageContaining("put an empty file named acknowledged");
+    Files.write(directory.resolve("acknowledged"), new byte[0]);
+    assertThat(keys()).isEqualTo(written.subList(0, COMMITS + 7));
+  }
+
+  @Test
+  void aLaterLogIsNotAppliedBehindARecordOfARecycledType() throws Exception {
+    Path copy = temporary.resolve("copy");
+    fillTwoLogs(copy);
+    directory = copy;
+    Path older = files(LOG).getFirst();
+    byte[] bytes = Files.readAllBytes(older);
+    // The third row of a megabyte is in these blocks.
+    bytes[(70 << 15) + 6] = 7;
+    bytes[(71 << 15) + 6] = 7;
+    Files.write(older, bytes);
+    Files.write(directory.resolve("acknowledged"), new byte[0]);
+    RocksDbDirectory.Opened opened = RocksDbDirectory.open(directory);
+    try {
+      assertThat(IntStream.range(0, 20).filter(row -> opened.db().keyExists(row(row))))
+          .containsExactly(0, 1);
+    } finally {
+      opened.close();
+    }
+  }
+
+  private static void setType(Path log, int record, int type) throws IOException {
+    byte[] bytes = Files.readAllBytes(log);
+    bytes[typePosition(bytes, record)] = (byte) type;
+    Files.write(log, bytes);
+  }
+
+  /** A header has four bytes of checksum, two of length and one of type. */
+  private static int typePosition(byte[] log, int record) {
+    ByteBuffer bytes = ByteBuffer.wrap(log).order(ByteOrder.LITTLE_ENDIAN);
+    int position = 0;
+    for (int i = 0; i < record; i++) {
+      position += 7 + bytes.getShort(position + 4);
+    }
+    return position + 6;
+  }
+
+  private static byte[] row(int number) {
+    return ("\1row" + number).getBytes(StandardCharsets.UTF_8);
+  }
+
   @Test
   void aStoreThatNeverKeptWhatWasAcknowledgedOpensAndNeedsItsLog() throws IOException {
     Files.delete(directory.resolve("acknowledged"));
@@ -179,7 +259,7 @@ class DamagedDirectoryTest {
     try (WriteOptions durably = new WriteOptions().setSync(true)) {
       opened.db().pauseBackgroundWork();
       for (int i = 0; i < 20; i++) {
-        opened.db().put(durably, ("\1row" + i).getBytes(StandardCharsets.UTF_8), new byte[1 << 20]);
+        opened.db().put(durably, row(i), new byte[1 << 20]);
       }
       Files.createDirectory(copy);
       for (Path file : files(".*")) {
