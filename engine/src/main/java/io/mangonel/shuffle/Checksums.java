@@ -36,6 +36,13 @@ public final class Checksums {
     return checksum.getValue();
   }
 
+  /** CRC-32C of a file's content. */
+  static long of(byte[] content) {
+    var checksum = new CRC32C();
+    checksum.update(content);
+    return checksum.getValue();
+  }
+
   /** Whether {@code path} has the size and checksum of {@code file}. */
   boolean isIntact(Path path, OutputFile file) throws IOException {
     return Files.size(path) == file.bytes() && isIntact(path, file.checksum());

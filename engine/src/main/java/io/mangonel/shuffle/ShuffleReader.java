@@ -26,7 +26,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.LongSupplier;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,13 +96,6 @@ public final class ShuffleReader {
    *
    * @param peers addresses of the executors named in the locations
    * @param linkDirectory an empty directory of the task, for links; whoever made it deletes it
-   */
-  public Located locate(
-      List<InputLocation> locations, Map<ExecutorId, HostPort> peers, Path linkDirectory) {
-    return locate(locations, peers, Map.of(), linkDirectory);
-  }
-
-  /**
    * @param copies of small outputs, by their attempts. One that is intact spares a fetch
    */
   public Located locate(
@@ -138,9 +130,8 @@ public final class ShuffleReader {
   /** Writes a copy to the input's path. Returns nothing if the copy is damaged. */
   private static Optional<One> written(Bytes copy, LocalInput input) {
     byte[] content = copy.toByteArray();
-    var checksum = new CRC32C();
-    checksum.update(content);
-    if (content.length != input.file().bytes() || checksum.getValue() != input.file().checksum()) {
+    if (content.length != input.file().bytes()
+        || Checksums.of(content) != input.file().checksum()) {
       return Optional.empty();
     }
     try {

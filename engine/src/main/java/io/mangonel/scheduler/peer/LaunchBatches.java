@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 
 /** Adds plans and addresses to launches, and splits them into messages of bounded size. */
 public final class LaunchBatches {
@@ -91,7 +90,9 @@ public final class LaunchBatches {
   private LaunchBatch batch(
       ExecutorId to, LaunchTasks whole, List<TaskLaunch> launches, Map<String, PlanBytes> plans) {
     List<Peer> peers = new ArrayList<>();
-    for (ExecutorId producer : producers(launches)) {
+    List<InputLocation> inputs = inputs(launches);
+    for (ExecutorId producer :
+        inputs.stream().map(InputLocation::executor).distinct().sorted().toList()) {
       executors.address(producer).ifPresent(address -> peers.add(new Peer(producer, address)));
     }
     return new LaunchBatch(
@@ -99,7 +100,7 @@ public final class LaunchBatches {
         List.copyOf(plans.values()),
         peers,
         exchange,
-        outputs.readBy(launches, to));
+        outputs.readBy(inputs, to));
   }
 
   private Optional<PlanBytes> plan(TaskLaunch launch) {
@@ -112,15 +113,14 @@ public final class LaunchBatches {
         .map(bytes -> new PlanBytes(launch.id().job(), stage, bytes));
   }
 
-  /** Returns every executor that the inputs of {@code launches} name. */
-  private static List<ExecutorId> producers(List<TaskLaunch> launches) {
+  private static List<InputLocation> inputs(List<TaskLaunch> launches) {
     Set<List<InputLocation>> seen = Collections.newSetFromMap(new IdentityHashMap<>());
-    Set<ExecutorId> producers = new TreeSet<>();
+    List<InputLocation> inputs = new ArrayList<>();
     for (TaskLaunch launch : launches) {
       if (seen.add(launch.inputs())) { // Tasks of a stage that read the same share the list.
-        launch.inputs().forEach(input -> producers.add(input.executor()));
+        inputs.addAll(launch.inputs());
       }
     }
-    return List.copyOf(producers);
+    return inputs;
   }
 }

@@ -9,7 +9,6 @@ import io.mangonel.core.task.InputLocation;
 import io.mangonel.core.task.JobId;
 import io.mangonel.core.task.OutputFile;
 import io.mangonel.core.task.TaskAttemptId;
-import io.mangonel.core.task.TaskLaunch;
 import io.mangonel.wire.server.SmallOutputs;
 import java.util.List;
 import java.util.Map;
@@ -27,8 +26,8 @@ final class RecentOutputsTest {
     InputLocation read = written(0, 100);
     var _ = written(1, 100);
 
-    assertThat(outputs.readBy(launch(List.of(read)), READER)).containsOnlyKeys(read.producer());
-    assertThat(outputs.readBy(launch(List.of(read)), WRITER)).isEmpty();
+    assertThat(outputs.readBy(List.of(read), READER)).containsOnlyKeys(read.producer());
+    assertThat(outputs.readBy(List.of(read), WRITER)).isEmpty();
   }
 
   @Test
@@ -36,7 +35,7 @@ final class RecentOutputsTest {
     var inputs =
         IntStream.range(0, 10).mapToObj(i -> written(i, SmallOutputs.FILE_BYTES_MAX)).toList();
 
-    assertThat(outputs.readBy(launch(inputs), READER)).hasSize(4);
+    assertThat(outputs.readBy(inputs, READER)).hasSize(4);
   }
 
   @Test
@@ -44,7 +43,7 @@ final class RecentOutputsTest {
     var inputs =
         IntStream.range(0, 200).mapToObj(i -> written(i, SmallOutputs.FILE_BYTES_MAX)).toList();
 
-    assertThat(outputs.readBy(launch(List.of(inputs.getFirst(), inputs.getLast())), READER))
+    assertThat(outputs.readBy(List.of(inputs.getFirst(), inputs.getLast()), READER))
         .containsOnlyKeys(inputs.getLast().producer());
   }
 
@@ -52,10 +51,6 @@ final class RecentOutputsTest {
     outputs.keep(Map.of(id(0, partition), Bytes.of(new byte[bytes])));
     var file = new OutputFile(OutputFile.ALL_PARTITIONS, "data.parquet", 1, bytes, 0);
     return new InputLocation(id(0, partition), WRITER, List.of(file));
-  }
-
-  private static List<TaskLaunch> launch(List<InputLocation> inputs) {
-    return List.of(new TaskLaunch(id(1, 0), "r1", 1, inputs));
   }
 
   private static TaskAttemptId id(int stage, int partition) {
