@@ -2,10 +2,14 @@ package io.mangonel.planner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mangonel.planner.bind.Binding;
+import io.mangonel.planner.bind.StatementBinder;
+import io.mangonel.planner.bind.StatementContext;
 import io.mangonel.planner.database.SessionSettings;
 import io.mangonel.planner.stage.StagePlan;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -61,5 +65,29 @@ class RepeatedPlanningTest {
 
       assertThat(both.plan().stages().getFirst().estimatedRows()).isBetween(42_000.0, 44_000.0);
     }
+  }
+
+  @Test
+  void aHundredStatementsOverDifferentViewsAreAllKept() throws Exception {
+    try (var planner = Planner.open(List.of(directory));
+        var binder = StatementBinder.open(List.of(directory))) {
+      List<StatementContext> contexts = new ArrayList<>();
+      for (int i = 0; i < 100; i++) {
+        var create = request("CREATE VIEW v AS SELECT " + i + " AS n");
+        var view = ((PlanResult.Create) planner.plan(create)).definition();
+        contexts.add(Planner.context(create, List.of(view)));
+      }
+      Function<StatementContext, Binding.Bound> bound =
+          context -> (Binding.Bound) binder.bind("FROM v", context);
+      List<Binding.Bound> first = contexts.stream().map(bound).toList();
+
+      assertThat(bound.apply(contexts.getFirst()).planJson())
+          .isNotNull()
+          .isSameAs(first.getFirst().planJson());
+    }
+  }
+
+  private PlanRequest request(String sql) {
+    return new PlanRequest(sql, new TreeMap<>(), List.of(), directory.toString(), 2, 2);
   }
 }

@@ -26,8 +26,8 @@ public final class PlannerLimits {
   /** Tables that the planning database holds; the least recently used one goes first. */
   public static final int SHADOW_TABLES_MAX = 256;
 
-  /** Sets of views that the planning database holds. */
-  public static final int SCOPES_MAX = 64;
+  /** Sets of views that the planning database holds. A cached plan is found only with its set. */
+  public static final int SCOPES_MAX = 256;
 
   /** Files of one table. */
   public static final int TABLE_FILES_MAX = 100_000;
