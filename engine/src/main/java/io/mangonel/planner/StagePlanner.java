@@ -8,6 +8,7 @@ import io.mangonel.planner.bind.StatementBinder;
 import io.mangonel.planner.bind.TypeText;
 import io.mangonel.planner.cost.CostModel;
 import io.mangonel.planner.cost.HotKey;
+import io.mangonel.planner.cost.KeySpan;
 import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.cost.Tables;
 import io.mangonel.planner.database.RejectedException;
@@ -189,7 +190,8 @@ final class StagePlanner {
         new Tables(
             tables,
             scan -> selectivity(bound, tables, scan),
-            (keys, shareMin) -> hotKeys(bound, keys, shareMin)),
+            (keys, shareMin) -> hotKeys(bound, keys, shareMin),
+            keys -> keySpan(bound, keys)),
         SessionSettings.statements(request.settings()),
         request.slots(),
         mode,
@@ -283,10 +285,20 @@ final class StagePlanner {
   }
 
   private List<HotKey> hotKeys(Bound bound, Relation.Project keys, double shareMin) {
-    TableSource source = bound.tables().get(keys.scans().getFirst().table());
-    return source != null && isSampled(keys.input(), keys.expressions(), source)
+    return isSampled(bound, keys)
         ? HotKey.in(SqlPrinter.print(keys), shareMin, sql -> binder.count(bound, sql))
         : List.of();
+  }
+
+  private KeySpan keySpan(Bound bound, Relation.Project keys) {
+    return isSampled(bound, keys)
+        ? KeySpan.in(keys, SqlPrinter::print, sql -> binder.count(bound, sql))
+        : KeySpan.ALL;
+  }
+
+  private static boolean isSampled(Bound bound, Relation.Project keys) {
+    TableSource source = bound.tables().get(keys.scans().getFirst().table());
+    return source != null && isSampled(keys.input(), keys.expressions(), source);
   }
 
   /**

@@ -26,6 +26,11 @@ public final class Cardinality {
   /** An anti join keeps at least this share: the distinct counts are bounds, not facts. */
   private static final double ANTI_SELECTIVITY_MIN = 0.2;
 
+  /**
+   * This share is ten rows of a sample, which may all belong to one key that is there by chance.
+   */
+  private static final double UNSEEN_SHARE_MAX = 2e-4;
+
   private static final double UNKNOWN_DISTINCT = 100;
 
   private final Tables tables;
@@ -57,7 +62,8 @@ public final class Cardinality {
 
   /**
    * Conditions on a single column leave the same share of its values as of the rows, and no
-   * condition leaves more than it names.
+   * condition leaves more than it names. Named values that are too rare for a sample have the mean
+   * number of rows.
    */
   private static Estimate filtered(Estimate input, List<Expression> conditions, double rows) {
     var read = Columns.read(conditions);
@@ -67,15 +73,20 @@ public final class Cardinality {
       columns.set(
           read.first(), column.withDistinct(Math.max(1, column.distinct() * rows / input.rows())));
     }
+    double kept = rows;
     for (Expression condition : conditions) {
       var column = Columns.read(condition);
       if (column.size() == 1) {
+        if (rows <= input.rows() * UNSEEN_SHARE_MAX) {
+          double values = Math.max(1, input.columns().get(column.first()).distinct());
+          kept = Math.min(kept, Math.max(1, named(condition) * input.rows() / values));
+        }
         ColumnStatistics known = columns.get(column.first());
         columns.set(
             column.first(), known.withDistinct(Math.min(known.distinct(), named(condition))));
       }
     }
-    return new Estimate(rows, columns);
+    return new Estimate(kept, columns);
   }
 
   /** Returns how many values a condition on one column names, or infinity if it keeps others. */

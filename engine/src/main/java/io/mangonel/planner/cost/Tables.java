@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 
 /**
@@ -16,14 +17,16 @@ import java.util.function.ToDoubleFunction;
  *     may come from counting on a sample
  * @param hotKeys the values, most frequent first, that have at least a given share of the one
  *     column of a projection. It is asked only about projections of such filtered scans
+ * @param keySpan where the values of the one column of such a projection lie, an integer or a date
  */
 public record Tables(
     Map<String, TableSource> sources,
     ToDoubleFunction<Relation> selectivity,
-    BiFunction<Relation.Project, Double, List<HotKey>> hotKeys) {
-  /** Tables of whose keys none is known to be hot. */
+    BiFunction<Relation.Project, Double, List<HotKey>> hotKeys,
+    Function<Relation.Project, KeySpan> keySpan) {
+  /** Tables of whose keys nothing is known. */
   public Tables(Map<String, TableSource> sources, ToDoubleFunction<Relation> selectivity) {
-    this(sources, selectivity, (_, _) -> List.of());
+    this(sources, selectivity, (_, _) -> List.of(), _ -> KeySpan.ALL);
   }
 
   public Tables {

@@ -12,6 +12,7 @@ import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.split.Colocation;
 import io.mangonel.planner.split.ScanDemands;
 import io.mangonel.planner.split.ScanSplits;
+import io.mangonel.planner.split.ScannedRows;
 import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.stage.QueryPlan.ResultColumn;
 import io.mangonel.planner.stage.StageOutput;
@@ -129,11 +130,12 @@ public final class QueryDistributor {
 
   /** Estimated CPU time of all scans. */
   private static double scanMs(DistributeRequest request) {
+    var scanned = new ScannedRows(request.relation());
     double ns = 0;
     for (Relation.Scan scan : request.relation().scans()) {
       TableSource source = request.tables().sources().get(scan.table());
       if (source != null) {
-        ns += CostModel.scan(source.statistics().rows(), scan.columns().size());
+        ns += CostModel.scan(scanned.of(source), scan.columns().size());
         ns += CostModel.open(source.fileCount());
       }
     }
@@ -141,13 +143,14 @@ public final class QueryDistributor {
   }
 
   /**
-   * Returns the rows of the largest table. A proper estimate for a plan of one stage would double
+   * Returns the rows of the largest scan. A proper estimate for a plan of one stage would double
    * the planning time of a look-up, for a figure that only EXPLAIN shows.
    */
   private static double scannedRows(DistributeRequest request) {
+    var scanned = new ScannedRows(request.relation());
     return request.relation().scans().stream()
         .map(scan -> request.tables().sources().get(scan.table()))
-        .mapToDouble(source -> source == null ? 1 : source.statistics().rows())
+        .mapToDouble(source -> source == null ? 1 : scanned.of(source))
         .max()
         .orElse(1);
   }

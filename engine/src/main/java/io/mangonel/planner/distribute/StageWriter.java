@@ -110,6 +110,7 @@ final class StageWriter {
             EvenRuns.orUsual(
                 table,
                 rows.relation(),
+                colocation.joined(),
                 inOrder ? ScanSplits.inOrder(table, count) : ScanSplits.divided(table, count)));
   }
 

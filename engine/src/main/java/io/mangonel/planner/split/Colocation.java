@@ -1,5 +1,6 @@
 package io.mangonel.planner.split;
 
+import io.mangonel.planner.cost.KeySpan;
 import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.cost.Tables;
 import io.mangonel.planner.ir.Relation;
@@ -9,7 +10,10 @@ import io.mangonel.planner.split.KeyedTable.RowGroup;
 import io.mangonel.planner.stage.KeyRanges;
 import java.time.LocalDate;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,7 +27,7 @@ import java.util.TreeMap;
  * boundaries, which are taken from the biggest.
  *
  * <p>Ranges that do not balance are not used. Row groups that the filters exclude count as empty,
- * because a filter on the key could leave all work to one task.
+ * because a filter on the key could leave all work to one task. So could one on a dimension.
  */
 public final class Colocation {
   /** A task may read this many times the mean, or the tables are divided by bytes. */
@@ -46,21 +50,26 @@ public final class Colocation {
 
   private final SortedMap<String, RangeSplit> splits = new TreeMap<>();
 
-  private Colocation() {}
+  private final JoinedKeys joined;
+
+  private Colocation(JoinedKeys joined) {
+    this.joined = joined;
+  }
 
   /** All tables divided by bytes. */
   public static Colocation none() {
-    return new Colocation();
+    return new Colocation(JoinedKeys.none());
   }
 
   /**
    * @param tasks at least 2
    */
   public static Colocation of(Relation statement, Tables tables, int tasks) {
-    Colocation colocation = new Colocation();
+    List<SortedSet<KeyColumn>> uses = KeyUses.of(statement);
+    var colocation = new Colocation(JoinedKeys.of(statement, uses, tables));
     RowGroupFilter filter = new RowGroupFilter(statement);
     List<List<KeyedTable>> domains = new ArrayList<>();
-    for (SortedSet<KeyColumn> keys : KeyUses.of(statement)) {
+    for (SortedSet<KeyColumn> keys : uses) {
       List<KeyedTable> domain = new ArrayList<>();
       for (KeyColumn key : keys) {
         TableSource source = tables.sources().get(key.table());
@@ -84,6 +93,11 @@ public final class Colocation {
     return Optional.ofNullable(splits.get(table));
   }
 
+  /** What matters for the tables that are not divided by a key. */
+  public JoinedKeys joined() {
+    return joined;
+  }
+
   private void divide(List<KeyedTable> domain, int tasks) {
     List<KeyedTable> free =
         domain.stream().filter(table -> !splits.containsKey(table.key().table())).toList();
@@ -92,7 +106,7 @@ public final class Colocation {
       return;
     }
     List<Long> boundaries = boundaries(biggest.get().rowGroups(), tasks);
-    if (boundaries.isEmpty()) {
+    if (boundaries.isEmpty() || hasUnevenPartners(biggest.get(), boundaries)) {
       return;
     }
     Map<String, RangeSplit> divided = new TreeMap<>();
@@ -120,6 +134,23 @@ public final class Colocation {
     if (balanced && divided.containsKey(biggest.get().key().table())) {
       splits.putAll(divided);
     }
+  }
+
+  /** Returns whether a filtered dimension leaves most of the table's rows in few of the ranges. */
+  private boolean hasUnevenPartners(KeyedTable table, List<Long> boundaries) {
+    KeySpan span = joined.span(table.key());
+    if (span.equals(KeySpan.ALL)) {
+      return false;
+    }
+    double[] matched = new double[boundaries.size() + 1];
+    for (RowGroup group : table.rowGroups()) {
+      if (span.meets(group.bounds())) {
+        int found = Collections.binarySearch(boundaries, group.bounds().smallest());
+        matched[found >= 0 ? found + 1 : -found - 1] += group.rows();
+      }
+    }
+    DoubleSummaryStatistics rows = Arrays.stream(matched).summaryStatistics();
+    return rows.getMax() > rows.getAverage() * SKEW_MAX;
   }
 
   private static RangeSplit split(KeyColumn key, List<Long> boundaries, Reading reading) {

@@ -15,6 +15,9 @@ import java.util.Map;
  * Divides a table into runs of row groups of which a stage reads equally much. Division by the
  * sizes of files can leave most work to one task: a filter on a sorted column, such as the time,
  * keeps neighbouring row groups, and three equal files do not halve.
+ *
+ * <p>Row groups without partners in a dimension are shared out in runs of their own. DuckDB usually
+ * skips them, but no plan can be sure of it.
  */
 public final class EvenRuns {
   /**
@@ -33,14 +36,25 @@ public final class EvenRuns {
    * A row group, or a file whose row groups are unknown, with the bytes that are read of it.
    *
    * @param open what a task pays for the file, once, if it has any of its units
+   * @param unmatched whether it is read although none of its rows may find a partner
    */
-  private record Unit(long firstRow, long rows, double bytes, double open) {}
+  private record Unit(long firstRow, long rows, double bytes, double open, boolean unmatched) {
+    int kind() {
+      return unmatched ? 1 : 0;
+    }
+
+    double weight() {
+      return bytes + (firstRow == 0 ? open : 0);
+    }
+  }
 
   private final TableSource source;
+  private final JoinedKeys joined;
   private final Map<String, List<Unit>> units = new HashMap<>();
 
-  private EvenRuns(TableSource source, Relation stage) {
+  private EvenRuns(TableSource source, Relation stage, JoinedKeys joined) {
     this.source = source;
+    this.joined = stage.joins() > 0 ? joined : JoinedKeys.none();
     var filter = new RowGroupFilter(stage);
     double columns = Math.max(1, ScanDemands.of(stage, source.name()).columns().size());
     double share = columns / source.columns().size();
@@ -49,14 +63,15 @@ public final class EvenRuns {
 
   /**
    * Returns runs if they are much better balanced than the usual division, and else that one. Each
-   * row is in one run whether the stage's filters keep it or not, and in the order of the files.
+   * row is in one run whether the stage's filters keep it or not. In a stage without joins the runs
+   * are in the order of the files.
    */
   public static List<List<FileSlice>> orUsual(
-      TableSource source, Relation stage, List<List<FileSlice>> usual) {
+      TableSource source, Relation stage, JoinedKeys joined, List<List<FileSlice>> usual) {
     if (usual.size() == 1 || source.slices() != null || ScanSplits.isIndivisible(source)) {
       return usual;
     }
-    var table = new EvenRuns(source, stage);
+    var table = new EvenRuns(source, stage, joined);
     List<List<FileSlice>> runs = table.runs(usual.size());
     return table.longest(runs) <= table.longest(usual) * LONGEST_SHARE_MAX ? runs : usual;
   }
@@ -69,7 +84,7 @@ public final class EvenRuns {
     long rows = file.rowGroups().stream().mapToLong(Long::longValue).sum();
     if (rows == 0) {
       double read = source.function().equals(TaskSql.READ_PARQUET) ? share : 1;
-      return List.of(new Unit(0, 0, read * (double) file.bytes(), open));
+      return List.of(new Unit(0, 0, read * (double) file.bytes(), open, false));
     }
     List<Unit> all = new ArrayList<>();
     long first = 0;
@@ -80,7 +95,8 @@ public final class EvenRuns {
             filter.reads(source.name(), file, group)
                 ? share * (double) file.bytes() * count / rows
                 : 0;
-        all.add(new Unit(first, count, read, open));
+        boolean unmatched = read > 0 && !joined.matches(source.name(), file, group);
+        all.add(new Unit(first, count, read, open, unmatched));
         first += count;
       }
     }
@@ -92,20 +108,24 @@ public final class EvenRuns {
   }
 
   private List<List<FileSlice>> runs(int tasks) {
-    double all =
-        source.files().stream().mapToDouble(file -> bytes(new FileSlice(file.path(), null))).sum();
+    // The first figure is for the units with partners, the second for the others.
+    double[] all = new double[2];
+    double[] before = new double[2];
+    for (SourceFile file : source.files()) {
+      units(file.path()).forEach(unit -> all[unit.kind()] += unit.weight());
+    }
     List<List<FileSlice>> runs = new ArrayList<>();
     for (int task = 0; task < tasks; task++) {
       runs.add(new ArrayList<>());
     }
-    double before = 0;
     for (SourceFile file : source.files()) {
       List<Unit> ofFile = units(file.path());
       int[] taskOf = new int[ofFile.size()];
       for (int i = 0; i < taskOf.length; i++) {
-        double bytes = ofFile.get(i).bytes + (i == 0 ? ofFile.get(i).open : 0);
-        taskOf[i] = Math.min(tasks - 1, (int) ((before + bytes / 2) * tasks / all));
-        before += bytes;
+        Unit unit = ofFile.get(i);
+        double middle = before[unit.kind()] + unit.weight() / 2;
+        taskOf[i] = Math.min(tasks - 1, (int) (middle * tasks / all[unit.kind()]));
+        before[unit.kind()] += unit.weight();
       }
       int from = 0;
       for (int to = 1; to <= taskOf.length; to++) {
@@ -139,6 +159,7 @@ public final class EvenRuns {
                 unit ->
                     range == null
                         || (unit.firstRow >= range.first() && unit.firstRow <= range.last()))
+            .filter(unit -> !unit.unmatched)
             .mapToDouble(Unit::bytes)
             .sum();
   }

@@ -3,6 +3,7 @@ package io.mangonel.planner.split;
 import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.cost.TableSource.KeyBounds;
 import io.mangonel.planner.cost.TableSource.SourceFile;
+import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.split.KeyUses.KeyColumn;
 import io.mangonel.planner.stage.StageInput.FileSlice;
 import java.util.ArrayList;
@@ -60,7 +61,7 @@ final class KeyedTable {
   /** Empty when the footers do not prove the bounds of every row group. */
   static Optional<KeyedTable> of(KeyColumn key, TableSource source, RowGroupFilter filter) {
     boolean provable =
-        TYPES.contains(key.type().sql())
+        hasBounds(key.type())
             && !ScanSplits.isIndivisible(source)
             && source.columns().stream()
                 .anyMatch(
@@ -79,6 +80,11 @@ final class KeyedTable {
     return provable && proven && parquet && !partition
         ? Optional.of(new KeyedTable(key, source, filter))
         : Optional.empty();
+  }
+
+  /** Returns whether footers give exact bounds for keys of this type. */
+  static boolean hasBounds(DataType type) {
+    return TYPES.contains(type.sql());
   }
 
   KeyColumn key() {

@@ -1,5 +1,7 @@
 package io.mangonel.planner.split;
 
+import io.mangonel.planner.cost.KeySpan;
+import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.cost.TableSource.KeyBounds;
 import io.mangonel.planner.cost.TableSource.SourceFile;
 import io.mangonel.planner.ir.DataType;
@@ -10,6 +12,8 @@ import io.mangonel.planner.ir.Expression.Comparison;
 import io.mangonel.planner.ir.Expression.ComparisonOperator;
 import io.mangonel.planner.ir.Expression.Conjunction;
 import io.mangonel.planner.ir.Expression.Constant;
+import io.mangonel.planner.ir.Expression.Operation;
+import io.mangonel.planner.ir.Expression.Operator;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.table.RowFilters;
 import io.mangonel.planner.table.TableValues;
@@ -21,6 +25,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,8 +38,8 @@ final class RowGroupFilter {
   private static final Pattern INTEGER = Pattern.compile("-?[0-9]{1,18}");
   private static final Pattern QUOTED_INTEGER = Pattern.compile("CAST\\('(-?[0-9]{1,18})' AS .*");
 
-  /** Values of a column that a filter may keep, both ends included. */
-  private record Allowed(String column, long smallest, long largest) {}
+  /** Values of a column that a filter may keep. */
+  private record Allowed(String column, List<KeySpan> spans) {}
 
   /** By table the filters of each of its scans. */
   private final Map<String, List<List<Allowed>>> scans = new TreeMap<>();
@@ -49,11 +54,29 @@ final class RowGroupFilter {
         .anyMatch(filters -> filters.stream().allMatch(allowed -> allows(allowed, file, rowGroup)));
   }
 
+  /** Returns the share of a table's bytes that lies in the row groups that are read. */
+  double share(TableSource table) {
+    if (scans.getOrDefault(table.name(), List.of()).contains(List.<Allowed>of())) {
+      return 1;
+    }
+    double all = 0;
+    double read = 0;
+    for (SourceFile file : table.files()) {
+      all += (double) file.bytes();
+      read +=
+          (double) file.bytes()
+              * IntStream.range(0, file.rowGroups().size())
+                  .map(group -> reads(table.name(), file, group) ? 1 : 0)
+                  .average()
+                  .orElse(1);
+    }
+    return all == 0 ? 1 : read / all;
+  }
+
   private static boolean allows(Allowed allowed, SourceFile file, int rowGroup) {
     List<KeyBounds> bounds = file.keys().get(allowed.column());
     return bounds == null
-        || (bounds.get(rowGroup).smallest() <= allowed.largest()
-            && bounds.get(rowGroup).largest() >= allowed.smallest());
+        || allowed.spans().stream().anyMatch(span -> span.meets(bounds.get(rowGroup)));
   }
 
   private void collect(Relation relation, List<Expression> above) {
@@ -78,6 +101,12 @@ final class RowGroupFilter {
       operands.forEach(operand -> add(operand, scan, filters));
     } else if (condition instanceof Between between) {
       add(column(between.operand(), scan), lower(between.lower()), upper(between.upper()), filters);
+    } else if (condition instanceof Operation(var operator, var operands, var _)) {
+      String column = operator == Operator.IN ? column(operands.getFirst(), scan) : null;
+      if (column != null && operands.size() <= ScanDemands.LIST_VALUES_MAX) {
+        var spans = operands.stream().skip(1).map(each -> new KeySpan(lower(each), upper(each)));
+        filters.add(new Allowed(column, spans.toList()));
+      }
     } else if (condition instanceof Comparison(var operator, var left, var right, var _)) {
       boolean turned = left instanceof Constant;
       String column = column(turned ? right : left, scan);
@@ -94,7 +123,7 @@ final class RowGroupFilter {
   private static void add(
       @Nullable String column, long smallest, long largest, List<Allowed> filters) {
     if (column != null) {
-      filters.add(new Allowed(column, smallest, largest));
+      filters.add(new Allowed(column, List.of(new KeySpan(smallest, largest))));
     }
   }
 

@@ -22,7 +22,6 @@ import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +33,7 @@ public final class ScanDemands {
   private static final Pattern INSTANT = Pattern.compile("DATE|TIMESTAMP[^\\[]*");
 
   /** The plan holds each value of an IN list, and each is compared with every row group. */
-  private static final int LIST_VALUES_MAX = 1_000;
+  static final int LIST_VALUES_MAX = 1_000;
 
   private final String table;
   private final SortedSet<String> columns = new TreeSet<>();
@@ -83,16 +82,9 @@ public final class ScanDemands {
     if (demand.firstRows() && demand.filters().equals(ScanDemand.UNFILTERED)) {
       return 0;
     }
-    var filter = new RowGroupFilter(statement);
-    double bytes = 0;
-    for (TableSource.SourceFile file : table.files()) {
-      bytes +=
-          (double) file.bytes()
-              * IntStream.range(0, file.rowGroups().size())
-                  .map(group -> filter.reads(table.name(), file, group) ? 1 : 0)
-                  .average()
-                  .orElse(1);
-    }
+    double bytes =
+        table.files().stream().mapToDouble(TableSource.SourceFile::bytes).sum()
+            * new RowGroupFilter(statement).share(table);
     return bytes * demand.columns().size() / table.columns().size();
   }
 

@@ -2,6 +2,7 @@ package io.mangonel.planner.distribute;
 
 import io.mangonel.input.FilePin;
 import io.mangonel.planner.cost.HotKey;
+import io.mangonel.planner.cost.KeySpan;
 import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.cost.TableSource.ColumnStatistics;
 import io.mangonel.planner.cost.TableSource.SourceFile;
@@ -123,7 +124,8 @@ final class Planning implements AutoCloseable {
     return new Tables(
         sources,
         this::selectivity,
-        (keys, shareMin) -> HotKey.in(SqlPrinter.print(keys), shareMin, this::number));
+        (keys, shareMin) -> HotKey.in(SqlPrinter.print(keys), shareMin, this::number),
+        keys -> KeySpan.in(keys, SqlPrinter::print, this::number));
   }
 
   private double number(String sql) {

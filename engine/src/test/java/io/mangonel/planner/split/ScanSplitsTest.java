@@ -121,7 +121,7 @@ class ScanSplitsTest {
       TableSource table = source("", files.toArray(SourceFile[]::new));
       var usual = ScanSplits.divided(table, 2 + random.nextInt(6));
       var scan = new Relation.Scan("t", List.of(), List.of(), List.of());
-      var runs = EvenRuns.orUsual(table, scan, usual);
+      var runs = EvenRuns.orUsual(table, scan, JoinedKeys.none(), usual);
       if (!runs.equals(usual)) {
         taken++;
         assertThat(runs).as("run %s", run).hasSameSizeAs(usual);
@@ -151,7 +151,7 @@ class ScanSplitsTest {
             new Expression.Constant("890", type),
             new DataType.Simple("BOOLEAN"));
     var scan = new Relation.Scan("t", List.of("c0"), List.of(type), List.of(late));
-    assertThat(EvenRuns.orUsual(table, scan, ScanSplits.inOrder(table, 16)))
+    assertThat(EvenRuns.orUsual(table, scan, JoinedKeys.none(), ScanSplits.inOrder(table, 16)))
         .allSatisfy(run -> assertThat(run).hasSizeLessThan(100))
         .filteredOn(run -> run.stream().anyMatch(slice -> slice.path().matches("f89.")))
         .hasSizeGreaterThan(3);

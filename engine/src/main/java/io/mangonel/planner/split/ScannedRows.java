@@ -1,0 +1,49 @@
+package io.mangonel.planner.split;
+
+import com.google.common.primitives.Longs;
+import io.mangonel.planner.cost.TableSource;
+import io.mangonel.planner.ir.Relation;
+import io.mangonel.planner.stage.TaskSql;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Estimates the rows that DuckDB reads of a statement's tables. It skips the row groups that a
+ * filter excludes, and stops when a LIMIT has its rows.
+ */
+public final class ScannedRows {
+  private final RowGroupFilter filter;
+  private final double firstRows;
+
+  public ScannedRows(Relation statement) {
+    this.filter = new RowGroupFilter(statement);
+    this.firstRows = firstRows(statement);
+  }
+
+  /** Returns the rows of the scan that reads most of this table. */
+  public double of(TableSource table) {
+    double rows = table.statistics().rows() * filter.share(table);
+    // A text file in an object store is fetched whole.
+    boolean stopsEarly =
+        table.function().equals(TaskSql.READ_PARQUET)
+            || table.files().stream().noneMatch(file -> file.pin().needsCopy());
+    return stopsEarly ? Math.min(rows, firstRows) : rows;
+  }
+
+  /** Returns infinity unless the statement asks for the first rows of an unfiltered table. */
+  private static double firstRows(Relation statement) {
+    return unprojected(statement) instanceof Relation.Limit(var input, var limit, var offset)
+            && unprojected(input) instanceof Relation.Scan scan
+            && scan.filters().isEmpty()
+        ? number(limit) + (offset == null ? 0 : number(offset))
+        : Double.POSITIVE_INFINITY;
+  }
+
+  private static Relation unprojected(Relation relation) {
+    return relation instanceof Relation.Project project ? unprojected(project.input()) : relation;
+  }
+
+  private static double number(@Nullable String sql) {
+    Long number = sql == null ? null : Longs.tryParse(sql);
+    return number == null ? Double.POSITIVE_INFINITY : number.doubleValue();
+  }
+}

@@ -1,0 +1,180 @@
+package io.mangonel.planner.distribute;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mangonel.planner.PlanRequest;
+import io.mangonel.planner.PlanResult;
+import io.mangonel.planner.Planner;
+import io.mangonel.planner.database.SessionSettings;
+import io.mangonel.planner.stage.QueryPlan;
+import io.mangonel.planner.stage.StageInput;
+import io.mangonel.planner.stage.StagePlan;
+import io.mangonel.planner.stage.TaskSql;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Plans over a large sorted table regard the row groups that its filters and joins leave. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class SortedTablesTest {
+  private static final int ROW_GROUPS = 200;
+  private static final int GROUP_ROWS = 20_480;
+
+  @TempDir static Path directory;
+  private Database duckDb;
+  private Planner planner;
+
+  /** An order has four sales. A row group has twenty days, which are there as numbers and dates. */
+  @BeforeAll
+  void write() throws SQLException {
+    duckDb = new Database();
+    duckDb.execute("SET file_search_path = '" + directory + "'");
+    int rows = ROW_GROUPS * GROUP_ROWS;
+    copy(
+        "sales",
+        "SELECT i // 4 AS id, i // 1024 AS day, DATE '1965-01-01' + day::INT AS date, i % 7 AS a,"
+            + " i % 11 AS b, i % 13 AS c, i % 17 AS d, i % 19 AS e, hash(i) AS f",
+        rows);
+    copy("orders", "SELECT i AS id, i % 100 AS customer", rows / 4);
+    copy(
+        "days",
+        "SELECT i AS day, DATE '1965-01-01' + i::INT AS date, year(date) AS year, i % 7 AS weekday",
+        rows / 1024);
+    planner = Planner.open(List.of(directory));
+  }
+
+  private void copy(String table, String select, int rows) throws SQLException {
+    duckDb.execute(
+        "COPY (%s FROM range(%s) r(i)) TO '%s/%s.parquet' (ROW_GROUP_SIZE %s)"
+            .formatted(select, rows, directory, table, GROUP_ROWS));
+  }
+
+  @AfterAll
+  void close() throws SQLException {
+    planner.close();
+    duckDb.close();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "FROM 'sales.parquet' WHERE id = 5",
+        "FROM 'sales.parquet' WHERE id IN (7, 500000, 1000000) ORDER BY ALL",
+        "FROM 'sales.parquet' WHERE date = DATE '1970-01-01' AND a = 1",
+        "FROM 'sales.parquet' JOIN 'orders.parquet' USING (id) WHERE id = 5 ORDER BY ALL",
+        "FROM 'sales.parquet' LIMIT 10",
+        "FROM 'sales.parquet' LIMIT 10 OFFSET 50000"
+      })
+  void aLookUpIsOneSmallTask(String sql) throws SQLException, IOException {
+    QueryPlan plan = plan(sql, "auto", 2);
+
+    assertThat(plan.stages()).map(StagePlan::tasks).containsExactly(1);
+    assertThat(plan.small()).isTrue();
+    assertThat(run(plan)).isNotEmpty().isEqualTo(duckDb.rows(sql));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "FROM 'sales.parquet' WHERE a = 1 AND b = 1 AND c = 1 AND d = 1",
+        "FROM 'sales.parquet' WHERE id > 5 ORDER BY a, b, id LIMIT 10",
+        "FROM 'sales.parquet' WHERE id NOT IN (5, 6) ORDER BY a, b, id LIMIT 10",
+        "FROM 'sales.parquet' WHERE a + b + c = 28 AND e = 0 LIMIT 10"
+      })
+  void whatReadsMostRowGroupsIsDivided(String sql) {
+    assertThat(plan(sql, "auto", 2).stages().getFirst().tasks()).isGreaterThan(1);
+  }
+
+  @Test
+  void theRowsThatAnOffsetSkipsAreReadToo() {
+    assertThat(plan("FROM 'sales.parquet' LIMIT 10 OFFSET 4000000", "auto", 2).small()).isFalse();
+  }
+
+  /** The planner counts on this. */
+  @Test
+  void duckDbSkipsTheRowGroupsBetweenTheValuesOfAList() throws SQLException {
+    String sql = "EXPLAIN ANALYZE FROM 'sales.parquet' WHERE id IN (7, 500000, 1000000)";
+
+    assertThat(duckDb.rows(sql).getFirst().getLast()).contains("Scanned: 3 / " + ROW_GROUPS);
+  }
+
+  /** The first key is among the rows of the sample, and the second is not. */
+  @ParameterizedTest
+  @ValueSource(ints = {5, 5_000})
+  void oneValueOfAKeyHasTheMeanNumberOfRows(int id) {
+    StagePlan scan = plan("FROM 'sales.parquet' WHERE id = " + id, "hash", 2).stages().getFirst();
+
+    assertThat(scan.estimatedRows()).isBetween(2.0, 8.0);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"day, 1966", "date, 1966", "date, 1975", "day, 1970"})
+  void twoTasksJoinEquallyManySalesOfOneYear(String key, int year)
+      throws SQLException, IOException {
+    String sql =
+        "SELECT count(*), max(a) FROM 'sales.parquet' JOIN 'days.parquet' USING (%s) WHERE year = %s"
+            .formatted(key, year);
+    List<List<String>> expected = duckDb.rows(sql);
+    StagePlan join = plan(sql, "broadcast", 2).stages().getFirst();
+
+    for (int task = 0; task < 2; task++) {
+      String joined = duckDb.column(TaskSql.select(join, task, Map.of())).getFirst();
+      assertThat(Double.parseDouble(joined) / Double.parseDouble(expected.getFirst().getFirst()))
+          .as("task %s", task)
+          .isBetween(0.4, 0.6);
+    }
+    for (int tasks = 2; tasks <= 7; tasks++) {
+      assertThat(run(plan(sql, "broadcast", tasks))).isEqualTo(expected);
+    }
+  }
+
+  @Test
+  void salesWithoutAPartnerAreSharedOutTooAndReadOnce() throws SQLException, IOException {
+    String sql =
+        "SELECT count(*), count(year), sum(id) FROM 'sales.parquet' LEFT JOIN (FROM 'days.parquet'"
+            + " WHERE year = 1966) USING (day)";
+    QueryPlan plan = plan(sql, "broadcast", 4);
+
+    for (int task = 0; task < 4; task++) {
+      List<String> counts =
+          duckDb.rows(TaskSql.select(plan.stages().getFirst(), task, Map.of())).getFirst();
+      assertThat(Double.parseDouble(counts.get(0)) / ROW_GROUPS / GROUP_ROWS).isBetween(0.2, 0.3);
+      assertThat(Double.parseDouble(counts.get(1)) / 365 / 1024).isBetween(0.15, 0.35);
+    }
+    assertThat(run(plan)).isEqualTo(duckDb.rows(sql));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"weekday = 1, true", "year = 1, true", "year > 1965, true", "year > 1972, false"})
+  void rangesOfTheKeyStayUnlessTheFilterMakesThemUneven(String filter, boolean ranges) {
+    String sql =
+        "SELECT day, sum(a) FROM 'sales.parquet' JOIN 'days.parquet' USING (day) WHERE %s GROUP BY 1"
+            .formatted(filter);
+
+    assertThat(plan(sql, "broadcast", 2).stages().getFirst().inputs())
+        .filteredOn(input -> input instanceof StageInput.Scan scan && scan.cut() != null)
+        .hasSize(ranges ? 1 : 0);
+  }
+
+  private QueryPlan plan(String sql, String joinMode, int slots) {
+    var settings = new TreeMap<>(Map.of(SessionSettings.JOIN_MODE, joinMode));
+    var request = new PlanRequest(sql, settings, List.of(), directory.toString(), slots, slots);
+    return ((PlanResult.Query) planner.plan(request)).plan();
+  }
+
+  private List<List<String>> run(QueryPlan plan) throws SQLException, IOException {
+    return new StageRunner(duckDb, Files.createTempDirectory(directory, "work"), false).run(plan);
+  }
+}
