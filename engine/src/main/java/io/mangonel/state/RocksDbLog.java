@@ -76,10 +76,15 @@ final class RocksDbLog {
     ByteBuffer bytes = ByteBuffer.wrap(block).order(ByteOrder.LITTLE_ENDIAN);
     int record = 0;
     while (record + HEADER_BYTES <= block.length) {
-      if (RECYCLED_TYPES.contains(Byte.toUnsignedInt(block[record + TYPE_AT]))) {
+      int type = Byte.toUnsignedInt(block[record + TYPE_AT]);
+      int length = Short.toUnsignedInt(bytes.getShort(record + LENGTH_AT));
+      if (RECYCLED_TYPES.contains(type)) {
         return record;
       }
-      record += HEADER_BYTES + Short.toUnsignedInt(bytes.getShort(record + LENGTH_AT));
+      if (type == 0 && length == 0) {
+        break; // RocksDB skips the rest of the block, where a torn commit may have left anything.
+      }
+      record += HEADER_BYTES + length;
     }
     return -1;
   }

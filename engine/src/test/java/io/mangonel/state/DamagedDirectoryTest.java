@@ -13,6 +13,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -208,6 +209,14 @@ class DamagedDirectoryTest {
     } finally {
       opened.close();
     }
+  }
+
+  @Test
+  void aTornCommitOfWhichOnlyALaterPageIsThereLosesNothing() throws IOException {
+    byte[] torn = new byte[8_192];
+    Arrays.fill(torn, 4_096, torn.length, (byte) 5);
+    Files.write(file(LOG), torn, StandardOpenOption.APPEND);
+    assertThat(keys()).isEqualTo(written);
   }
 
   private static void setType(Path log, int record, int type) throws IOException {
