@@ -33,12 +33,16 @@ public record AggregateSplit(
 
   private static final DataType DOUBLE = new DataType.Simple("DOUBLE");
   private static final DataType BIGINT = new DataType.Simple("BIGINT");
+  private static final DataType BOOLEAN = new DataType.Simple("BOOLEAN");
   private static final DataType HUGEINT = new DataType.Simple("HUGEINT");
 
   /** The opaque type of a state in DuckDB. Such a value never leaves its stage. */
   private static final DataType STATE = new DataType.Simple("AGGREGATE_STATE");
 
-  /** The aggregate of partial values of these is the aggregate of all values. */
+  /**
+   * The aggregate of partial values of these is the aggregate of all values. Each must ignore NULL,
+   * which a task without rows gives.
+   */
   private static final Set<String> SELF_COMBINING =
       Set.of(
           "min",
@@ -49,8 +53,7 @@ public record AggregateSplit(
           "bit_or",
           "bit_xor",
           "product",
-          "any_value",
-          "arbitrary");
+          "any_value");
 
   /** A value more or less of the same makes no difference to these. */
   private static final Set<String> DUPLICATE_FREE =
@@ -76,9 +79,18 @@ public record AggregateSplit(
       case "sum", "sum_no_overflow" ->
           isSummable(call.type()) ? Optional.of(sum(call, "sum")) : Optional.empty();
       case "avg", "mean" -> average(call);
+      case "arg_max", "argmax", "max_by" -> atExtreme(call, "max", true);
+      case "arg_min", "argmin", "min_by" -> atExtreme(call, "min", true);
+      case "arg_max_null" -> atExtreme(call, "max", false);
+      case "arg_min_null" -> atExtreme(call, "min", false);
       default ->
           AggregateStates.of(call.name(), call.argumentTypes()).map(state -> state(call, state));
     };
+  }
+
+  /** Returns how many values the call's sketch has for each group, or 0 if it has none. */
+  public static int sketchValues(AggregateCall call) {
+    return call.name().equals(AggregateStates.SKETCHED) ? AggregateStates.SKETCH_REGISTERS : 0;
   }
 
   private static boolean isSummable(DataType type) {
@@ -146,6 +158,59 @@ public record AggregateSplit(
                     List.of(),
                     true,
                     DOUBLE)));
+  }
+
+  /**
+   * Splits the value at the largest or smallest key. Each task also gives that key.
+   *
+   * @param skipsNull whether rows whose value is NULL do not count
+   */
+  private static Optional<AggregateSplit> atExtreme(
+      AggregateCall call, String extreme, boolean skipsNull) {
+    if (call.arguments().size() != 2) {
+      return Optional.empty();
+    }
+    Expression value = call.arguments().getFirst();
+    Expression key = call.arguments().getLast();
+    if (!(key.type() instanceof DataType.Simple || key.type() instanceof DataType.Decimal)) {
+      return Optional.empty();
+    }
+    Expression filter = call.filter();
+    if (skipsNull) {
+      var known =
+          new Expression.Operation(Expression.Operator.IS_NOT_NULL, List.of(value), BOOLEAN);
+      filter =
+          filter == null
+              ? known
+              : new Expression.Conjunction(true, List.of(filter, known), BOOLEAN);
+    }
+    List<DataType> carried = List.of(call.type(), key.type());
+    return Optional.of(
+        new AggregateSplit(
+            List.of(
+                call,
+                new AggregateCall(
+                    extreme,
+                    List.of(key),
+                    List.of(key.type()),
+                    false,
+                    filter,
+                    List.of(),
+                    false,
+                    key.type())),
+            carried,
+            at ->
+                List.of(
+                    new AggregateCall(
+                        call.name(),
+                        List.of(new Column(at, call.type()), new Column(at + 1, key.type())),
+                        carried,
+                        false,
+                        null,
+                        List.of(),
+                        false,
+                        call.type())),
+            at -> new Column(at, call.type())));
   }
 
   private static AggregateSplit state(AggregateCall call, DataType state) {

@@ -8,12 +8,22 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The STRUCT types of the states that DuckDB 2.0 exports for aggregates over DOUBLE. Only states
- * that Parquet keeps exactly are listed. A test compares the table with the pinned DuckDB.
+ * The STRUCT types of the states that DuckDB 2.0 exports for aggregates over DOUBLE, and for its
+ * sketch of distinct values. Only states that Parquet keeps exactly are listed. A test compares the
+ * table with the pinned DuckDB.
  */
 final class AggregateStates {
   private static final DataType DOUBLE = new DataType.Simple("DOUBLE");
   private static final DataType UBIGINT = new DataType.Simple("UBIGINT");
+
+  /** Sketches of parts combine to exactly the sketch of all rows. */
+  static final String SKETCHED = "approx_count_distinct";
+
+  static final int SKETCH_REGISTERS = 1_024;
+
+  private static final DataType UTINYINT = new DataType.Simple("UTINYINT");
+  private static final Struct SKETCH =
+      struct(part("precision", UTINYINT), part("registers", new DataType.ListOf(UTINYINT)));
 
   private static final Struct DEVIATION = struct(count(), real("mean"), real("dsquared"));
   private static final Struct COVARIANCE =
@@ -72,6 +82,13 @@ final class AggregateStates {
 
   /** The state's type; empty when states of this aggregate do not travel. */
   static Optional<Struct> of(String aggregate, List<DataType> arguments) {
+    if (aggregate.equals(SKETCHED)) {
+      return Optional.of(SKETCH)
+          .filter(
+              _ ->
+                  arguments.getFirst() instanceof DataType.Simple
+                      || arguments.getFirst() instanceof DataType.Decimal);
+    }
     return arguments.stream().allMatch(DOUBLE::equals)
         ? Optional.ofNullable(STATES.get(aggregate))
         : Optional.empty();

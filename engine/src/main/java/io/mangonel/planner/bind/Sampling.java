@@ -38,12 +38,16 @@ public final class Sampling {
    */
   public static Optional<Bound> improve(
       StatementBinder binder, Bound bound, Relation relation, StatementContext context) {
-    if (hasFewGroups(withoutLastOrder(relation), bound)) {
+    boolean distinct = hasDistinctAggregate(relation);
+    if (!distinct && hasFewGroups(withoutLastOrder(relation), bound)) {
       return Optional.empty();
     }
-    // These are the columns that are read even if nobody wants a value of the answer.
+    // Pruning leaves the columns that are read even if nobody wants a value of the answer.
     List<Relation.Scan> scans =
-        ColumnPruning.prune(new Relation.Project(withoutLastOrder(relation), List.of())).scans();
+        distinct
+            ? relation.scans()
+            : ColumnPruning.prune(new Relation.Project(withoutLastOrder(relation), List.of()))
+                .scans();
     Map<String, Set<String>> wanted = new TreeMap<>();
     for (Relation.Scan scan : scans) {
       Set<String> columns = wanted.computeIfAbsent(scan.table(), _ -> new TreeSet<>());
@@ -71,6 +75,13 @@ public final class Sampling {
             && again.columns().equals(bound.columns())
         ? Optional.of(again)
         : Optional.empty();
+  }
+
+  /** Tasks group by the arguments of such an aggregate. */
+  private static boolean hasDistinctAggregate(Relation relation) {
+    return (relation instanceof Relation.Aggregate aggregate
+            && aggregate.aggregates().stream().anyMatch(Expression.AggregateCall::distinct))
+        || relation.inputs().stream().anyMatch(Sampling::hasDistinctAggregate);
   }
 
   /** An aggregate of one table into few groups has the same plan whatever its filters keep. */

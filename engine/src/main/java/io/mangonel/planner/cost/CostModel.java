@@ -146,13 +146,18 @@ public record CostModel(int tasks) {
   }
 
   /**
-   * Returns whether a statement with cheap scans is worth dividing. Scans alone never are, because
-   * DuckDB may skip most row groups.
+   * Returns whether a statement with cheap scans is worth dividing. Scans alone are only if they
+   * read long texts, because DuckDB may skip most row groups.
    */
   public static boolean isWorthStages(
-      double scansNs, double operatorsNs, double elapsedNs, double oneStageBelowMs) {
+      double scansNs,
+      double operatorsNs,
+      double elapsedNs,
+      double oneStageBelowMs,
+      boolean longTexts) {
     double aloneNs = (scansNs + operatorsNs) * ONE_STAGE_BELOW_MS / oneStageBelowMs;
-    return operatorsNs > 2 * TASK_NS && elapsedNs < (TASK_NS + aloneNs) * DIVIDED_SHARE_MAX;
+    return (longTexts || operatorsNs > 2 * TASK_NS)
+        && elapsedNs < (TASK_NS + aloneNs) * DIVIDED_SHARE_MAX;
   }
 
   /** Returns whether the groups are so much fewer than their rows that it pays to form them. */

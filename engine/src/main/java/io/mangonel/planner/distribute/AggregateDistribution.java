@@ -2,6 +2,7 @@ package io.mangonel.planner.distribute;
 
 import io.mangonel.planner.aggregate.AggregateSplit;
 import io.mangonel.planner.cost.Cardinality;
+import io.mangonel.planner.cost.CostModel;
 import io.mangonel.planner.cost.Estimate;
 import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.DataType;
@@ -35,12 +36,14 @@ final class AggregateDistribution {
 
   private final Exchanges exchanges;
   private final Cardinality cardinality;
+  private final CostModel cost;
   private final int tasks;
 
-  AggregateDistribution(Exchanges exchanges, Cardinality cardinality, int tasks) {
+  AggregateDistribution(Exchanges exchanges, Cardinality cardinality, CostModel cost) {
     this.exchanges = exchanges;
     this.cardinality = cardinality;
-    this.tasks = tasks;
+    this.cost = cost;
+    this.tasks = cost.tasks();
   }
 
   /**
@@ -53,11 +56,7 @@ final class AggregateDistribution {
             .aggregate(aggregate.groups(), further, input.estimate())
             .withRows(cardinality.groups(aggregate, input.estimate(), 1));
     boolean plain = isPlain(aggregate);
-    boolean together =
-        plain
-            && !aggregate.groups().isEmpty()
-            && input.distribution().isTogether(groupColumns(aggregate));
-    if (!input.isPartitioned() || together) {
+    if (isInPlace(aggregate, input)) {
       return inPlace(aggregate, input, estimate);
     }
     Optional<List<AggregateSplit>> splits = splits(aggregate);
@@ -66,11 +65,38 @@ final class AggregateDistribution {
         aggregate.groups().isEmpty()
             || partialRows < PARTIAL_ROWS_MIN
             || partialRows < PARTIAL_SHARE_MAX * input.estimate().rows();
-    if (splits.isPresent() && (pays || !plain)) {
+    if (splits.isPresent() && (pays || !plain) && areStatesSmall(aggregate, input, partialRows)) {
       return new TwoPhases(aggregate, splits.get())
           .distribute(input, estimate, partialRows, advised);
     }
     return rawRows(aggregate, input, estimate, advised);
+  }
+
+  /** Returns whether each group has all its rows in one task. */
+  static boolean isInPlace(Aggregate aggregate, Located input) {
+    return !input.isPartitioned()
+        || (isPlain(aggregate)
+            && !aggregate.groups().isEmpty()
+            && input.distribution().isTogether(groupColumns(aggregate)));
+  }
+
+  /** Returns whether these groups are so many that all tasks get about as many rows. */
+  boolean dividesEvenly(List<Expression> groups, Located input) {
+    return cost.dividesEvenly(cardinality.aggregate(groups, 0, input.estimate()).rows());
+  }
+
+  /** Returns whether it pays to form the groups in each task ahead of a shuffle. */
+  boolean reduces(Aggregate aggregate, Located input) {
+    Estimate rows = input.estimate();
+    return CostModel.isReduced(rows, rows.withRows(cardinality.groups(aggregate, rows, tasks)));
+  }
+
+  /** The sketches of many small groups are larger than their rows. */
+  private static boolean areStatesSmall(Aggregate aggregate, Located input, double partialRows) {
+    return aggregate.groups().isEmpty()
+        || partialRows
+                * aggregate.aggregates().stream().mapToInt(AggregateSplit::sketchValues).sum()
+            <= input.estimate().rows();
   }
 
   /** All rows of a group go to one task. */
@@ -254,12 +280,17 @@ final class AggregateDistribution {
     List<AggregateSplit> splits = new ArrayList<>();
     for (AggregateCall call : aggregate.aggregates()) {
       Optional<AggregateSplit> split = AggregateSplit.of(call);
-      if (split.isEmpty()) {
+      if (split.isEmpty() || !canRepeat(call)) {
         return Optional.empty();
       }
       splits.add(split.get());
     }
     return Optional.of(splits);
+  }
+
+  /** The partial calls of an aggregate with two arguments evaluate them separately. */
+  static boolean canRepeat(AggregateCall call) {
+    return call.arguments().size() < 2 || Determinism.areStable(Columns.children(call));
   }
 
   /**

@@ -59,7 +59,7 @@ final class Distributor {
     this.later = later;
     this.cardinality = cardinality;
     this.joins = new JoinDistribution(exchanges, cardinality, cost, mode);
-    this.aggregates = new AggregateDistribution(exchanges, cardinality, cost.tasks());
+    this.aggregates = new AggregateDistribution(exchanges, cardinality, cost);
     this.early = new EarlyAggregation(exchanges, cardinality, cost);
     this.tasks = cost.tasks();
   }
@@ -91,7 +91,7 @@ final class Distributor {
               values,
               new Distribution.Single(),
               Cardinality.unknown(values.rows().size(), values.types().size()));
-      case Relation.Filter filter -> filter(filter, distribute(filter.input()));
+      case Relation.Filter filter -> filter(filter, inputOf(filter));
       case Relation.Project project -> project(project, distribute(project.input()));
       case Relation.Aggregate aggregate -> aggregate(aggregate);
       case Relation.Join join -> join(join, distribute(join.left()), distribute(join.right()));
@@ -123,7 +123,7 @@ final class Distributor {
     List<Integer> advised = later.advisedFor(aggregate);
     Relation.Aggregate direct = EarlyAggregation.withoutProjections(aggregate);
     if (!(direct.input() instanceof Relation.Join join)) {
-      return aggregates.aggregate(aggregate, distribute(aggregate.input()), advised);
+      return grouped(aggregate, distribute(aggregate.input()), advised);
     }
     Located left = distribute(join.left());
     Located right = distribute(join.right());
@@ -132,10 +132,36 @@ final class Distributor {
         .map(plan -> groupedEarly(plan, advised))
         .orElseGet(
             () ->
-                aggregates.aggregate(
+                grouped(
                     aggregate,
                     projected(aggregate.input(), noted(join(join, left, right))),
                     advised));
+  }
+
+  private Located grouped(Relation.Aggregate aggregate, Located input, List<Integer> advised) {
+    Optional<DistinctAggregates> rewritten =
+        AggregateDistribution.isInPlace(aggregate, input) || exchanges.areFew(input)
+            ? Optional.empty()
+            : DistinctAggregates.of(aggregate);
+    return rewritten
+        .flatMap(twice -> groupedTwice(twice, input, advised))
+        .orElseGet(() -> aggregates.aggregate(aggregate, input, advised));
+  }
+
+  /** Returns nothing if the rows had better go to their groups' tasks as they are. */
+  private Optional<Located> groupedTwice(
+      DistinctAggregates twice, Located input, List<Integer> advised) {
+    Located rows = noted(project(twice.rows(), input));
+    boolean byGroups = aggregates.dividesEvenly(twice.totals().groups(), rows);
+    if (byGroups && !aggregates.reduces(twice.values(), rows)) {
+      return Optional.empty();
+    }
+    // Values that are divided by their groups need no second shuffle.
+    List<Integer> keys =
+        byGroups && advised.isEmpty() ? twice.totals().groupingSets().getFirst() : advised;
+    Located values = noted(aggregates.aggregate(twice.values(), rows, keys));
+    Located totals = noted(aggregates.aggregate(twice.totals(), values, advised));
+    return Optional.of(project(twice.results(), totals));
   }
 
   private Located groupedEarly(EarlyAggregation.Rewritten plan, List<Integer> advised) {
@@ -188,6 +214,26 @@ final class Distributor {
   /** Adds an operator that leaves every row in its task. */
   private static Located above(Located input, Relation relation) {
     return new Located(relation, input.distribution(), input.estimate());
+  }
+
+  private Located inputOf(Relation.Filter filter) {
+    Optional<FirstRanks> ranks = FirstRanks.of(filter);
+    if (ranks.isEmpty()) {
+      return distribute(filter.input());
+    }
+    Relation.Window window = ranks.get().window();
+    Located rows = distribute(window.input());
+    if (movesMany(rows, window.calls().getFirst().partitionBy())) {
+      rows = noted(ranks.get().thinned(rows, cardinality, tasks));
+    }
+    return projected(filter.input(), noted(window(window, rows)));
+  }
+
+  /** Returns whether many rows would have to move to meet those with the same keys. */
+  private boolean movesMany(Located rows, List<Expression> keys) {
+    return rows.isPartitioned()
+        && !exchanges.areFew(rows)
+        && (keys.isEmpty() || !rows.distribution().isTogether(Set.copyOf(LaterKeys.indexes(keys))));
   }
 
   private Located filter(Relation.Filter filter, Located input) {
@@ -270,10 +316,23 @@ final class Distributor {
     }
     Located together =
         Determinism.areStable(distinct.on())
-            ? exchanges.hash(input, distinct.on())
+            ? exchanges.hash(firstInEachTask(distinct, input), distinct.on())
             : exchanges.gather(input);
     return above(
         together, new Relation.Distinct(together.relation(), distinct.on(), distinct.order()));
+  }
+
+  /** The first row of a key is also the first in its task. */
+  private Located firstInEachTask(Relation.Distinct distinct, Located input) {
+    Estimate rows = input.estimate();
+    Estimate kept = rows.withRows(cardinality.inEachTask(distinct.on(), 0, rows, tasks).rows());
+    if (!movesMany(input, distinct.on())
+        || !CostModel.isReduced(rows, kept)
+        || !distinct.order().stream().allMatch(key -> Determinism.isStable(key.expression()))) {
+      return input;
+    }
+    var first = new Relation.Distinct(input.relation(), distinct.on(), distinct.order());
+    return noted(new Located(first, input.distribution(), kept));
   }
 
   /** Each task removes its own duplicates. The rest meet in one task by the hash of the row. */

@@ -34,7 +34,7 @@ record PlanTime(double scansNs, double operatorsNs, double elapsedNs) {
   }
 
   /** Returns whether the plan is quicker than one stage, for a statement with cheap scans. */
-  boolean isWorthStages(double oneStageBelowMs) {
-    return CostModel.isWorthStages(scansNs, operatorsNs, elapsedNs, oneStageBelowMs);
+  boolean isWorthStages(double oneStageBelowMs, boolean longTexts) {
+    return CostModel.isWorthStages(scansNs, operatorsNs, elapsedNs, oneStageBelowMs, longTexts);
   }
 }

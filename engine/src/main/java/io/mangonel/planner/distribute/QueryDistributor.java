@@ -20,6 +20,7 @@ import io.mangonel.planner.stage.StagePlan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.ToDoubleBiFunction;
 
 /** A bound relation to stages: distributed bottom-up, cut at the exchanges, written as SQL. */
 public final class QueryDistributor {
@@ -32,6 +33,9 @@ public final class QueryDistributor {
    * operators.
    */
   private static final double ESTIMATED_FROM_SHARE = 0.1;
+
+  /** The length of texts is a rough estimate, so it counts only well above the threshold. */
+  private static final double LONG_TEXTS_FACTOR = 2;
 
   private QueryDistributor() {}
 
@@ -69,21 +73,22 @@ public final class QueryDistributor {
     return unlisted
         || request.relation().joins() > 1
         || request.joinMode() != JoinMode.AUTO
-        || scanMs(request) >= request.oneStageBelowMs() * ESTIMATED_FROM_SHARE
+        || isWorthEstimates(request)
         || tasksToFetch(request) > 1
         || AnswerCut.isPossible(request);
   }
 
-  /** Returns stages for a statement whose scans are cheap, if its joins and groups are not. */
+  /**
+   * Returns stages for a statement whose scans are cheap, if its joins, groups or texts are not.
+   */
   private static Optional<QueryPlan> forItsOperators(DistributeRequest request, int tasks) {
-    if (tasks == 1
-        || scanMs(request) < request.oneStageBelowMs() * ESTIMATED_FROM_SHARE
-        || !request.relation().joinsOrGroups()) {
+    if (tasks == 1 || !isWorthEstimates(request) || !request.relation().joinsOrGroups()) {
       return Optional.empty();
     }
     try {
       return Optional.of(cut(request, tasks))
-          .filter(cut -> cut.time().isWorthStages(request.oneStageBelowMs()))
+          .filter(
+              cut -> cut.time().isWorthStages(request.oneStageBelowMs(), joinsLongTexts(request)))
           .map(cut -> stages(request, cut, tasks));
     } catch (Undistributable onlyInOneStage) {
       return Optional.empty();
@@ -128,15 +133,48 @@ public final class QueryDistributor {
     return (int) Math.min(AnswerCut.PARTS_MAX, Math.ceil(tasks));
   }
 
+  /** A join can make much work of a few row groups, so its tables count whole. */
+  private static boolean isWorthEstimates(DistributeRequest request) {
+    double ms =
+        request.relation().joins() == 0
+            ? scanMs(request)
+            : sumMs(request, (source, scan) -> scanNs(source, scan, source.statistics().rows()));
+    return ms >= request.oneStageBelowMs() * ESTIMATED_FROM_SHARE;
+  }
+
+  /** Returns whether a join's scans are cheap by their number of values only. */
+  private static boolean joinsLongTexts(DistributeRequest request) {
+    if (request.relation().joins() == 0) {
+      return false;
+    }
+    var scanned = new ScannedRows(request.relation());
+    double ms =
+        sumMs(
+            request,
+            (source, scan) ->
+                CostModel.scan(source, scan)
+                    * scanned.of(source)
+                    / Math.max(1, source.statistics().rows()));
+    return ms >= request.oneStageBelowMs() * LONG_TEXTS_FACTOR;
+  }
+
   /** Estimated CPU time of all scans. */
   private static double scanMs(DistributeRequest request) {
     var scanned = new ScannedRows(request.relation());
+    return sumMs(request, (source, scan) -> scanNs(source, scan, scanned.of(source)));
+  }
+
+  private static double scanNs(TableSource source, Relation.Scan scan, double rows) {
+    return CostModel.scan(rows, scan.columns().size()) + CostModel.open(source.fileCount());
+  }
+
+  private static double sumMs(
+      DistributeRequest request, ToDoubleBiFunction<TableSource, Relation.Scan> scanNs) {
     double ns = 0;
     for (Relation.Scan scan : request.relation().scans()) {
       TableSource source = request.tables().sources().get(scan.table());
       if (source != null) {
-        ns += CostModel.scan(scanned.of(source), scan.columns().size());
-        ns += CostModel.open(source.fileCount());
+        ns += scanNs.applyAsDouble(source, scan);
       }
     }
     return ns / NS_PER_MS;

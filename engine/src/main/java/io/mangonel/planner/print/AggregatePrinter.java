@@ -22,8 +22,15 @@ final class AggregatePrinter {
         aggregate.groups().stream()
             .flatMap(group -> Columns.read(group).stream())
             .anyMatch(index -> input.outputs.get(index).kind() == Kind.CONSTANT);
+    boolean isPlain =
+        aggregate
+            .groupingSets()
+            .equals(List.of(IntStream.range(0, aggregate.groups().size()).boxed().toList()));
     boolean fits =
-        input.phase == Phase.ROWS && !constants && Inline.fits(input, expressions, Kind.COMPUTED);
+        input.phase == Phase.ROWS
+            && !constants
+            && (isPlain || areApart(aggregate.groups(), input, printer.over(input)))
+            && Inline.fits(input, expressions, Kind.COMPUTED);
     Block block = fits ? input : printer.nest(input);
     ExpressionPrinter expression = printer.over(block);
     List<String> groups =
@@ -40,10 +47,6 @@ final class AggregatePrinter {
       outputs.add(new Output("grouping(" + pick(groups, function) + ")", Kind.COMPUTED));
     }
     block.outputs = List.copyOf(outputs);
-    boolean isPlain =
-        aggregate
-            .groupingSets()
-            .equals(List.of(IntStream.range(0, groups.size()).boxed().toList()));
     if (!isPlain) {
       block.groupBy =
           "GROUPING SETS ("
@@ -59,6 +62,16 @@ final class AggregatePrinter {
     block.groupBy = Layout.list(groups.stream().map(Layout::open).toList());
     block.phase = Phase.GROUPED;
     return block;
+  }
+
+  /**
+   * Returns whether grouping sets can name the input's outputs in place. DuckDB takes groups of the
+   * same text for one, and a group {@code row(a, b)} for two.
+   */
+  private static boolean areApart(List<Expression> groups, Block input, ExpressionPrinter printer) {
+    return Columns.read(groups).stream()
+            .allMatch(index -> input.outputs.get(index).kind() == Kind.COLUMN)
+        && groups.stream().map(group -> group(group, printer)).distinct().count() == groups.size();
   }
 
   /** A bare number would mean a column's position. */

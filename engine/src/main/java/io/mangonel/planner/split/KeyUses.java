@@ -17,8 +17,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The columns of tables by which a statement joins, groups or partitions. Columns that are joined
- * with each other are of one domain.
+ * The columns of tables by which a statement joins, groups or partitions, or whose distinct values
+ * it aggregates. Columns that are joined with each other are of one domain.
  */
 final class KeyUses {
   /** A column of a table of the planning database. */
@@ -73,6 +73,9 @@ final class KeyUses {
       case Relation.Aggregate aggregate -> {
         List<@Nullable KeyColumn> input = origins(aggregate.input());
         use(aggregate.groups(), input);
+        aggregate.aggregates().stream()
+            .filter(Expression.AggregateCall::distinct)
+            .forEach(call -> use(call.arguments(), input));
         List<@Nullable KeyColumn> columns = new ArrayList<>();
         aggregate.groups().forEach(group -> columns.add(key(group, input)));
         yield extended(columns, aggregate.types().size());

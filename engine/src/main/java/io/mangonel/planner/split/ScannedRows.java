@@ -3,6 +3,7 @@ package io.mangonel.planner.split;
 import com.google.common.primitives.Longs;
 import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.ir.Relation;
+import io.mangonel.planner.stage.TableRead;
 import io.mangonel.planner.stage.TaskSql;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +12,9 @@ import org.jspecify.annotations.Nullable;
  * filter excludes, and stops when a LIMIT has its rows.
  */
 public final class ScannedRows {
+  /** A task that needs many first rows of objects ends up fetching all. */
+  private static final double FETCHED_ROWS_MAX = 100_000;
+
   private final RowGroupFilter filter;
   private final double firstRows;
 
@@ -21,12 +25,23 @@ public final class ScannedRows {
 
   /** Returns the rows of the scan that reads most of this table. */
   public double of(TableSource table) {
+    if (mayHaveDeletes(table.table())) {
+      return table.statistics().rows();
+    }
     double rows = table.statistics().rows() * filter.share(table);
     // A text file in an object store is fetched whole.
     boolean stopsEarly =
-        table.function().equals(TaskSql.READ_PARQUET)
-            || table.files().stream().noneMatch(file -> file.pin().needsCopy());
+        table.files().stream().noneMatch(file -> file.pin().needsCopy())
+            || (table.function().equals(TaskSql.READ_PARQUET) && firstRows <= FETCHED_ROWS_MAX);
     return stopsEarly ? Math.min(rows, firstRows) : rows;
+  }
+
+  /** A task finds the deleted rows of all its files before it reads any. */
+  private static boolean mayHaveDeletes(@Nullable TableRead table) {
+    return table != null
+        && (table.slices() != null
+            || table.rules().values().stream().anyMatch(TableRead.Rules::deletesRows)
+            || !table.positions().isEmpty());
   }
 
   /** Returns infinity unless the statement asks for the first rows of an unfiltered table. */

@@ -43,6 +43,18 @@ class AggregateStatesTest {
     }
   }
 
+  @Test
+  void aSketchHasTheRegistersThatEstimatesCountOn() throws SQLException {
+    DataType sketch = AggregateStates.of(AggregateStates.SKETCHED, List.of(DOUBLE)).orElseThrow();
+    String sql =
+        "SELECT len(s.registers) FROM (SELECT CAST((approx_count_distinct(1.5) EXPORT_STATE) AS %s) AS s)"
+            .formatted(sketch.sql());
+    try (Connection connection = DriverManager.getConnection("jdbc:duckdb:")) {
+      assertThat(text(connection, sql))
+          .isEqualTo(Integer.toString(AggregateStates.SKETCH_REGISTERS));
+    }
+  }
+
   private static void execute(Connection connection, String sql) throws SQLException {
     try (Statement statement = connection.createStatement()) {
       statement.execute(sql);

@@ -102,6 +102,16 @@ class SmallStatementsTest {
     }
   }
 
+  @Test
+  void onlyFewFirstRowsOfObjectsAreCheap() throws Exception {
+    try (Planning planning = SmallTables.in(directory)) {
+      assertThat(tasks(planning, "SELECT k FROM facts LIMIT 10", 1e9, 1L << 30, 2))
+          .containsExactly(1);
+      assertThat(tasks(planning, "SELECT k FROM facts LIMIT 200000", 1e9, 1L << 30, 2))
+          .containsExactly(2, 1);
+    }
+  }
+
   private static List<Integer> tasks(
       Planning planning, String sql, double rows, long objectBytes, int executors)
       throws SQLException {

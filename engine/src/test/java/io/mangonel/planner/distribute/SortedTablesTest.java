@@ -98,6 +98,15 @@ class SortedTablesTest {
   }
 
   @Test
+  void aLargeJoinOfFewRowGroupsIsNotSmall() {
+    String sql =
+        "SELECT sum(x.b * y.c) FROM 'sales.parquet' x JOIN 'sales.parquet' y USING (a) WHERE x.id < 20000"
+            + " AND y.id < 20000";
+
+    assertThat(plan(sql, "auto", 2).small()).isFalse();
+  }
+
+  @Test
   void theRowsThatAnOffsetSkipsAreReadToo() {
     assertThat(plan("FROM 'sales.parquet' LIMIT 10 OFFSET 4000000", "auto", 2).small()).isFalse();
   }
@@ -166,6 +175,24 @@ class SortedTablesTest {
     assertThat(plan(sql, "broadcast", 2).stages().getFirst().inputs())
         .filteredOn(input -> input instanceof StageInput.Scan scan && scan.cut() != null)
         .hasSize(ranges ? 1 : 0);
+  }
+
+  @Test
+  void eachTaskCountsItsOwnValuesOfASortedKey() throws SQLException, IOException {
+    String sql = "SELECT count(DISTINCT id), sum(a) FROM 'sales.parquet'";
+    QueryPlan plan = plan(sql, "hash", 3);
+
+    assertThat(plan.stages()).map(StagePlan::tasks).containsExactly(3, 1);
+    assertThat(duckDb.rows(TaskSql.select(plan.stages().getFirst(), 0, Map.of()))).hasSize(1);
+    assertThat(run(plan)).isEqualTo(duckDb.rows(sql));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"a, 2", "f, 3"})
+  void theSampleTellsWhetherOneTaskCanCountTheDistinctValues(String column, int stages) {
+    String sql = "SELECT count(DISTINCT " + column + "), sum(b) FROM 'sales.parquet'";
+
+    assertThat(plan(sql, "hash", 3).stages()).hasSize(stages);
   }
 
   private QueryPlan plan(String sql, String joinMode, int slots) {
