@@ -56,6 +56,7 @@ SELECT id FROM emp WHERE id + dept >= 12 AND id + dept < 30;
 SELECT id, id + dept BETWEEN boss AND 30, NOT (id * 2 BETWEEN 3 AND dept) FROM emp;
 SELECT e.id, n.k FROM emp e JOIN num n ON e.id + 0 BETWEEN n.k AND n.k + 1 OR e.dept = n.k;
 SELECT 1 AS x FROM (SELECT DISTINCT dept FROM emp);
+SELECT DISTINCT ON (y, dept) 3 AS y, dept, id FROM emp ORDER BY y, dept, id;
 SELECT 1 AS x FROM (SELECT DISTINCT ON (dept) name FROM emp ORDER BY dept, id);
 SELECT 1 AS x FROM (SELECT id, row_number() OVER (ORDER BY id) AS n FROM emp);
 SELECT 1 AS x FROM (SELECT id FROM emp ORDER BY name LIMIT 3 OFFSET 1);

@@ -294,11 +294,18 @@ public final class SqlPrinter {
     fits = fits && input.phase == Phase.ROWS && Inline.fits(input, expressions, Kind.CONSTANT);
     Block block = fits ? input : nest(input);
     ExpressionPrinter printer = over(block);
-    List<String> on = distinct.on().stream().map(printer::print).toList();
+    List<String> on = distinct.on().stream().map(key -> distinctKey(key, block, printer)).toList();
     block.distinct = "DISTINCT ON (" + String.join(", ", on) + ")";
     addOrder(block, distinct.order());
     block.phase = Phase.CLOSED;
     return block;
+  }
+
+  /** A bare number would mean a column's position, and DuckDB refuses other bare constants. */
+  private static String distinctKey(Expression key, Block block, ExpressionPrinter printer) {
+    return Inline.output(key, block, printer).kind() == Kind.CONSTANT
+        ? "CAST(" + printer.print(key) + " AS " + key.type().sql() + ")"
+        : printer.print(key);
   }
 
   /** Adds columns to the rows of the input. */

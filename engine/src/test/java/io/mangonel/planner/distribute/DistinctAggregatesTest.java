@@ -90,6 +90,8 @@ class DistinctAggregatesTest {
             + " FROM towns LEFT JOIN visits ON town = id GROUP BY 1",
         "SELECT count(DISTINCT a), count(DISTINCT b), count(*) FROM (SELECT town AS a, town AS b"
             + " FROM visits)",
+        "SELECT y, z, count(DISTINCT y), count(DISTINCT page) FROM (SELECT 2 AS y, 'a' AS z, * FROM visits)"
+            + " GROUP BY y, z",
         "SELECT country + 1, count(DISTINCT country + 1), count(DISTINCT page) FROM visits GROUP BY 1",
         "SELECT country, count(DISTINCT visitor) FROM visits GROUP BY ROLLUP (country)",
         "SELECT town, count(DISTINCT page) AS n, rank() OVER (PARTITION BY town ORDER BY n)"

@@ -62,6 +62,10 @@ class FirstRowsOfGroupsTest {
         "SELECT n, seq + 1 FROM (SELECT rank() OVER (PARTITION BY device % 2 ORDER BY level) AS n, *"
             + " FROM readings) WHERE n <= 20 AND note IS NULL",
         "SELECT DISTINCT ON (device) device, note FROM readings ORDER BY device, time DESC, seq",
+        "SELECT DISTINCT ON (y, device) 3 AS y, device, seq FROM readings ORDER BY y, device, seq",
+        "SELECT DISTINCT ON (y, z) * FROM (SELECT 2024 AS y, 'web' AS z, seq FROM readings) ORDER BY seq",
+        "SELECT seq FROM (SELECT 2 AS y, 'web' AS z, seq FROM readings)"
+            + " QUALIFY row_number() OVER (PARTITION BY y, z ORDER BY y, seq) < 3",
         "SELECT DISTINCT ON (device + 1) seq FROM readings ORDER BY -seq",
         "SELECT device, arg_max(note, seq), arg_min(note, time), max_by(seq, price) FROM readings GROUP BY 1",
         "SELECT device, arg_max_null(note, time), arg_min_null(note, time) FROM readings GROUP BY 1",
