@@ -33,6 +33,9 @@ public record CostModel(int tasks) {
 
   private static final double OPEN_NS = 200_000;
 
+  /** What a Parquet footer says of one column in one row group. */
+  private static final double FOOTER_CHUNK_NS = 2_500;
+
   /** Binding, starting and ending a task. The tasks of a stage take this time side by side. */
   private static final double TASK_NS = 12e6;
 
@@ -276,6 +279,13 @@ public record CostModel(int tasks) {
   /** Opening the files of a table beyond the first, and reading their footers. */
   public static double open(int files) {
     return Math.max(0, files - 1) * OPEN_NS;
+  }
+
+  /** Parsing the footers of a table, which a task does even for the row groups that it skips. */
+  public static double footers(TableSource source) {
+    return FOOTER_CHUNK_NS
+        * source.columns().size()
+        * source.files().stream().mapToDouble(file -> file.rowGroups().size()).sum();
   }
 
   private static double columns(Estimate estimate) {

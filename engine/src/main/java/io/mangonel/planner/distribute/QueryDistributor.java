@@ -165,7 +165,8 @@ public final class QueryDistributor {
   }
 
   private static double scanNs(TableSource source, Relation.Scan scan, double rows) {
-    return CostModel.scan(rows, scan.columns().size()) + CostModel.open(source.fileCount());
+    return Math.max(CostModel.scan(rows, scan.columns().size()), CostModel.footers(source))
+        + CostModel.open(source.fileCount());
   }
 
   private static double sumMs(

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Estimates the rows that DuckDB reads of a statement's tables. It skips the row groups that a
- * filter excludes, and stops when a LIMIT has its rows.
+ * filter excludes, stops when a LIMIT has its rows, and counts rows by the footers.
  */
 public final class ScannedRows {
   /** A task that needs many first rows of objects ends up fetching all. */
@@ -17,10 +17,12 @@ public final class ScannedRows {
 
   private final RowGroupFilter filter;
   private final double firstRows;
+  private final boolean onlyCounts;
 
   public ScannedRows(Relation statement) {
     this.filter = new RowGroupFilter(statement);
     this.firstRows = firstRows(statement);
+    this.onlyCounts = onlyCounts(statement);
   }
 
   /** Returns the rows of the scan that reads most of this table. */
@@ -28,11 +30,14 @@ public final class ScannedRows {
     if (mayHaveDeletes(table.table())) {
       return table.statistics().rows();
     }
+    boolean local = table.files().stream().noneMatch(file -> file.pin().needsCopy());
+    boolean parquet = table.function().equals(TaskSql.READ_PARQUET);
+    if (onlyCounts && local && parquet) {
+      return 0;
+    }
     double rows = table.statistics().rows() * filter.share(table);
     // A text file in an object store is fetched whole.
-    boolean stopsEarly =
-        table.files().stream().noneMatch(file -> file.pin().needsCopy())
-            || (table.function().equals(TaskSql.READ_PARQUET) && firstRows <= FETCHED_ROWS_MAX);
+    boolean stopsEarly = local || (parquet && firstRows <= FETCHED_ROWS_MAX);
     return stopsEarly ? Math.min(rows, firstRows) : rows;
   }
 
@@ -51,6 +56,15 @@ public final class ScannedRows {
             && scan.filters().isEmpty()
         ? number(limit) + (offset == null ? 0 : number(offset))
         : Double.POSITIVE_INFINITY;
+  }
+
+  private static boolean onlyCounts(Relation statement) {
+    return unprojected(statement) instanceof Relation.Aggregate aggregate
+        && aggregate.groups().isEmpty()
+        && aggregate.aggregates().stream()
+            .allMatch(call -> call.name().equals("count_star") && call.filter() == null)
+        && unprojected(aggregate.input()) instanceof Relation.Scan scan
+        && scan.filters().isEmpty();
   }
 
   private static Relation unprojected(Relation relation) {

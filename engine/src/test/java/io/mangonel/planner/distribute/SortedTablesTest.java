@@ -17,6 +17,8 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -74,6 +76,7 @@ class SortedTablesTest {
         "FROM 'sales.parquet' WHERE id IN (7, 500000, 1000000) ORDER BY ALL",
         "FROM 'sales.parquet' WHERE date = DATE '1970-01-01' AND a = 1",
         "FROM 'sales.parquet' JOIN 'orders.parquet' USING (id) WHERE id = 5 ORDER BY ALL",
+        "SELECT count(*) FROM 'sales.parquet'",
         "FROM 'sales.parquet' LIMIT 10",
         "FROM 'sales.parquet' LIMIT 10 OFFSET 50000"
       })
@@ -104,6 +107,29 @@ class SortedTablesTest {
             + " AND y.id < 20000";
 
     assertThat(plan(sql, "auto", 2).small()).isFalse();
+  }
+
+  @Test
+  void aLookUpInMegabytesOfFootersIsNotSmall() throws SQLException {
+    String columns =
+        IntStream.range(0, 400)
+            .mapToObj(i -> "NULL::INT AS c" + i)
+            .collect(Collectors.joining(","));
+    duckDb.execute(
+        "COPY (SELECT i, %s FROM range(2048 * 200) r(i)) TO '%s/wide.parquet' (ROW_GROUP_SIZE 2048)"
+            .formatted(columns, directory));
+
+    assertThat(plan("SELECT c1 FROM 'wide.parquet' WHERE i = 5", "auto", 2).small()).isFalse();
+  }
+
+  @Test
+  void aLookUpThatJoinsAllOfALongTextIsDivided() throws SQLException {
+    copy("notes", "SELECT i * 7919 % 1000000 AS id, repeat(md5(i::VARCHAR), 6) AS note", 1_000_000);
+    String sql =
+        "SELECT note FROM 'orders.parquet' o JOIN 'notes.parquet' n ON customer = n.id WHERE o.id = 5"
+            + " AND note LIKE '%a%'";
+
+    assertThat(plan(sql, "auto", 2).stages()).anyMatch(stage -> stage.tasks() == 2);
   }
 
   @Test
