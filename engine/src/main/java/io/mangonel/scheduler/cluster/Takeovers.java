@@ -7,6 +7,7 @@ import io.mangonel.core.task.JobId;
 import io.mangonel.scheduler.store.FencedStore;
 import io.mangonel.scheduler.store.StoredState;
 import io.mangonel.scheduler.store.Survey;
+import io.mangonel.state.StateException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -32,7 +33,7 @@ public final class Takeovers {
   /**
    * Lists the jobs whose owner has no key, and those whose headers name this scheduler.
    *
-   * @throws io.mangonel.state.StateException when the store does not answer
+   * @throws StateException when the store does not answer
    */
   public List<Event.Orphan> orphans() {
     Survey survey = stored.survey();
@@ -67,17 +68,24 @@ public final class Takeovers {
     return orphans;
   }
 
-  /** Whether the key of a scheduler had been deleted by suspicion when orphans were read last. */
+  /**
+   * Returns whether the key of a scheduler was deleted by suspicion, for the log and the metrics.
+   * It may read the store, because the news of the deleted key can overtake that of the note.
+   */
   public boolean suspected(Incarnation scheduler) {
-    return seen.suspected().contains(scheduler);
+    try {
+      return seen.suspected().contains(scheduler) || store.suspected(scheduler);
+    } catch (StateException away) {
+      return false;
+    }
   }
 
   /**
    * Returns the jobs that are ours now, as they are stored. One that ended, or cannot be read, is
    * not among them.
    *
-   * @throws io.mangonel.state.StateException if the store does not answer, in which case some jobs
-   *     may have been claimed
+   * @throws StateException if the store does not answer, in which case some jobs may have been
+   *     claimed
    */
   public List<StoredState.Claimable> claim(Effect.ClaimJobs claim, long nowMs) {
     List<StoredState.Claimable> claimed = new ArrayList<>();

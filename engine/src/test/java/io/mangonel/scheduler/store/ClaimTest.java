@@ -159,6 +159,8 @@ class ClaimTest {
     // That it was suspected is not in that look: the claim is of what is so.
     var claim = new Effect.ClaimJobs(A, BOTH);
     assertThat(takeovers.claim(claim, 9)).hasSize(2);
+    assertThat(takeovers.suspected(A)).isTrue();
+    assertThat(takeovers.suspected(B)).isFalse();
     assertThat(state.takeovers())
         .containsExactlyEntriesOf(Map.of(B, new TakeoverRecord(A, 9, 2, true)));
     assertThat(owner.claim(A, BOTH, 9)).isEmpty();
