@@ -2,9 +2,7 @@ SELECT l, l[1], l[-1], l[1:2], len(l), s.a, s.b, m['k'], m['none'], arr[1], ll[1
 SELECT list_contains(l, 3), list_position(l, 3), list_append(l, 9), list_prepend(0, l), list_concat(l, [7]), l || [8], list_has_any(l, [1]), list_has_all(l, [1, 2]) FROM nest;
 SELECT list_sort(l), list_sort(l, 'DESC'), list_reverse_sort(l), list_sort(l, 'ASC', 'NULLS FIRST'), list_reverse(l), list_distinct(l), list_unique(l) FROM nest;
 SELECT list_sum(l), list_avg(l), list_max(l), list_min(l), list_count(l), list_first(l), list_aggregate(l, 'sum'), list_aggregate(l, 'string_agg', '-') FROM nest;
--- whole: lambda in list_transform
 SELECT list_transform(l, lambda x: x + 1), list_filter(l, lambda x: x > 1), list_reduce([1, 2, 3], lambda a, b: a + b) FROM nest;
--- whole: lambda in list_transform
 SELECT list_transform(l, lambda x: x + k), [x * 2 FOR x IN l IF x > 1], list_transform(l, lambda x, i: x * i) FROM nest;
 SELECT [k, 2, NULL], {'x': k, 'y': s.b}, MAP {'a': k}, [l, [k]], row(k, 'z'), array_value(k, 2), {'n': {'m': k}} FROM nest;
 SELECT struct_extract(s, 'a'), struct_insert(s, c := k), struct_pack(p := k, q := l), s = {'a': 1, 'b': 'x'} FROM nest;
@@ -13,7 +11,6 @@ SELECT unnest(l), k FROM nest;
 SELECT unnest(l), unnest(ll), k FROM nest;
 SELECT unnest(s), k FROM nest;
 SELECT k, x FROM nest, unnest(l) AS t(x);
--- whole: expression BOUND_COLUMN_REF
 SELECT k, x FROM nest LEFT JOIN unnest(l) AS t(x) ON true;
 SELECT k, unnest(map_entries(m)) FROM nest;
 SELECT k, unnest([1, 2]) AS u FROM nest WHERE k < 3;
@@ -58,3 +55,29 @@ SELECT k FROM nest WHERE s.a >= 1 AND s.b IN ('x', 'z') AND k < 4;
 SELECT k FROM nest WHERE s.a IS NULL;
 SELECT k FROM nest WHERE s.b <> 'x' OR s.a = 1;
 SELECT k FROM (SELECT k, {'in': s} AS o FROM nest) WHERE o['in'].a = 2 AND o['in'].b LIKE 'y%';
+SELECT list_filter(l, lambda x, i: x > i + k), apply(arr, lambda x: x * k), list_transform(ll, lambda x: len(x)) FROM nest;
+SELECT list_transform(list_filter(l, lambda x: x IS NOT NULL), lambda x, i: {'i': i, 'x': x, 's': s.b}) FROM nest;
+SELECT list_transform(l, lambda x: k + 1) AS g, count(*) FROM nest GROUP BY g;
+SELECT e, list_transform(list_sort(list(k)), lambda x: x || e) FROM nest GROUP BY e;
+-- whole: lambda in list_reduce
+SELECT list_reduce(l, lambda a, b: a + b, 0) FROM nest;
+SELECT p0, list_transform(l, lambda x: x + p0) FROM (SELECT k AS p0, l FROM nest) WHERE len(list_filter(l, lambda x: x >= p0 - 1)) > 0;
+SELECT list_transform(l, lambda x: x + n) FROM (SELECT l, sum(k) OVER (ORDER BY k) AS n FROM nest);
+SELECT len(list_distinct(list_transform([1, 2, 3], lambda x: r))) FROM (SELECT random() AS r FROM nest);
+SELECT list_filter(l, lambda x: x), list_filter(l, lambda x: NULL), list_transform(l, lambda x: 'a') FROM nest;
+SELECT id, k FROM emp JOIN nest ON len(list_filter(l, lambda x: x = id)) > 0;
+-- whole: lambda in a lambda
+SELECT list_transform(ll, lambda x: list_transform(x, lambda y: y || k)) FROM nest;
+SELECT id, w FROM emp, unnest(string_split(name, 'n')) t(w);
+SELECT id, w FROM emp, unnest(string_split(name, 'n')) t(w) WHERE w <> '' AND id < 5 AND len(w) < id;
+SELECT dept, x FROM emp, unnest([dept, boss, id]) t(x);
+SELECT dept, x FROM emp JOIN unnest([dept, boss]) t(x) ON x > id;
+SELECT k, x, n FROM nest, unnest(l) WITH ORDINALITY t(x, n);
+SELECT k, x, n FROM nest LEFT JOIN unnest(l) WITH ORDINALITY t(x, n) ON true;
+SELECT k, x FROM nest LEFT JOIN unnest(arr) t(x) ON true;
+SELECT k, x FROM nest LEFT JOIN unnest(list_filter(l, lambda y: y > k)) t(x) ON true WHERE x IS NULL;
+SELECT k, x, y FROM nest, unnest(list_sort(l)) a(x), unnest([x, k]) b(y);
+SELECT k, name FROM nest, unnest(list_sort(l)) a(x), emp WHERE id = x;
+SELECT count(*) FROM nest, unnest(map_keys(m)) t(x);
+-- whole: table function unnest in this kind of join
+SELECT k, x FROM nest LEFT JOIN unnest(list_sort(l)) t(x) ON x > 1;

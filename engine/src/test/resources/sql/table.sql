@@ -2,9 +2,8 @@
 SELECT * FROM range(5);
 -- whole: table function generate_series
 SELECT * FROM generate_series(1, 10, 3) t(x) WHERE x > 2;
--- whole: table function range
 SELECT e.id, r.range FROM emp e, range(3) r WHERE e.id = r.range;
--- whole: expression BOUND_COLUMN_REF
+-- whole: table function range
 SELECT e.id, r.range FROM emp e, LATERAL range(e.id) r WHERE e.id < 3;
 -- whole: operator LOGICAL_CHUNK_GET
 SELECT * FROM (DESCRIBE emp);
@@ -23,3 +22,10 @@ SELECT count(*) <= 8 FROM emp USING SAMPLE 50%;
 SELECT count(*) FROM (SELECT * FROM emp USING SAMPLE bernoulli(100%) REPEATABLE (42));
 SELECT * FROM query('SELECT 42 AS x');
 SELECT * FROM emp WHERE id = getvariable('nothing');
+SELECT d, count(id) FROM generate_series(DATE '2019-01-01', DATE '2020-12-01', INTERVAL 1 MONTH) t(d) LEFT JOIN emp ON date_trunc('month', hired) = d GROUP BY d;
+SELECT k, t.d FROM tim, range(TIMESTAMPTZ '2020-03-28 00:00:00+00', TIMESTAMPTZ '2020-03-31 00:00:00+00', INTERVAL 1 DAY) t(d);
+SELECT count(*) FROM emp, range(10, 0, -3);
+SELECT x, id FROM unnest([1, 1, NULL, 99]) t(x) FULL JOIN emp ON id = x;
+SELECT id FROM emp UNION ALL SELECT * FROM range(3) UNION ALL SELECT * FROM range(5, 2);
+-- whole: table function range
+SELECT * FROM emp, range(100000000000) LIMIT 1;

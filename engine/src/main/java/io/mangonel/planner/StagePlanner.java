@@ -257,11 +257,7 @@ final class StagePlanner {
    * sample.
    */
   private double selectivity(Bound bound, Map<String, TableSource> tables, Relation relation) {
-    Relation below = relation;
-    while (below instanceof Relation.Filter filter) {
-      below = filter.input();
-    }
-    if (!(below instanceof Relation.Scan scan)) {
+    if (!(relation.unfiltered() instanceof Relation.Scan scan)) {
       return 1;
     }
     TableSource source = bound.tables().get(scan.table());

@@ -8,12 +8,14 @@ import io.mangonel.planner.ir.Expression.Cast;
 import io.mangonel.planner.ir.Expression.Column;
 import io.mangonel.planner.ir.Expression.Constant;
 import io.mangonel.planner.ir.Sql;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * An aggregate in two phases: partial values per task, combined later.
@@ -65,6 +67,7 @@ public record AggregateSplit(
   /** Returns nothing for an aggregate that needs all of its rows at once. */
   public static Optional<AggregateSplit> of(AggregateCall call) {
     if (!call.order().isEmpty()
+        || !canRepeat(call)
         || (call.distinct() && !DUPLICATE_FREE.contains(call.name()))
         || (call.arguments().size() > 1 && SELF_COMBINING.contains(call.name()))) {
       return Optional.empty();
@@ -79,18 +82,35 @@ public record AggregateSplit(
       case "sum", "sum_no_overflow" ->
           isSummable(call.type()) ? Optional.of(sum(call, "sum")) : Optional.empty();
       case "avg", "mean" -> average(call);
+      case "first", "arbitrary", "last" -> atEnd(call);
       case "arg_max", "argmax", "max_by" -> atExtreme(call, "max", true);
       case "arg_min", "argmin", "min_by" -> atExtreme(call, "min", true);
       case "arg_max_null" -> atExtreme(call, "max", false);
       case "arg_min_null" -> atExtreme(call, "min", false);
       default ->
-          AggregateStates.of(call.name(), call.argumentTypes()).map(state -> state(call, state));
+          AggregateStates.of(call.name(), call.argumentTypes())
+              .filter(_ -> hasConstantQuantiles(call))
+              .map(state -> state(call, state));
     };
   }
 
   /** Returns how many values the call's sketch has for each group, or 0 if it has none. */
   public static int sketchValues(AggregateCall call) {
-    return call.name().equals(AggregateStates.SKETCHED) ? AggregateStates.SKETCH_REGISTERS : 0;
+    return switch (call.name()) {
+      case AggregateStates.SKETCHED -> AggregateStates.SKETCH_REGISTERS;
+      case AggregateStates.DIGESTED -> AggregateStates.DIGEST_VALUES;
+      default -> 0;
+    };
+  }
+
+  /** The partial calls of an aggregate with two arguments evaluate them separately. */
+  private static boolean canRepeat(AggregateCall call) {
+    return call.arguments().size() < 2 || call.isStable();
+  }
+
+  private static boolean hasConstantQuantiles(AggregateCall call) {
+    return !call.name().equals(AggregateStates.DIGESTED)
+        || call.arguments().getLast() instanceof Constant;
   }
 
   private static boolean isSummable(DataType type) {
@@ -160,6 +180,36 @@ public record AggregateSplit(
                     DOUBLE)));
   }
 
+  /** Splits the first or last value, which may be NULL. So each task also tells if it had rows. */
+  private static Optional<AggregateSplit> atEnd(AggregateCall call) {
+    if (!call.isStable()) {
+      return Optional.empty();
+    }
+    var rows =
+        new AggregateCall(
+            "count_star", List.of(), List.of(), false, call.filter(), List.of(), false, BIGINT);
+    return Optional.of(
+        new AggregateSplit(
+            List.of(call, rows),
+            List.of(call.type(), BIGINT),
+            at ->
+                List.of(
+                    new AggregateCall(
+                        call.name(),
+                        List.of(new Column(at, call.type())),
+                        List.of(call.type()),
+                        false,
+                        new Expression.Comparison(
+                            Expression.ComparisonOperator.GREATER,
+                            new Column(at + 1, BIGINT),
+                            number(0),
+                            BOOLEAN),
+                        List.of(),
+                        false,
+                        call.type())),
+            at -> new Column(at, call.type())));
+  }
+
   /**
    * Splits the value at the largest or smallest key. Each task also gives that key.
    *
@@ -172,7 +222,7 @@ public record AggregateSplit(
     }
     Expression value = call.arguments().getFirst();
     Expression key = call.arguments().getLast();
-    if (!(key.type() instanceof DataType.Simple || key.type() instanceof DataType.Decimal)) {
+    if (!AggregateStates.isScalar(key.type())) {
       return Optional.empty();
     }
     Expression filter = call.filter();
@@ -218,10 +268,19 @@ public record AggregateSplit(
         call.argumentTypes().stream()
             .map(type -> Sql.literal(type.sql()))
             .collect(Collectors.joining(", ", "[", "]"));
-    List<Expression> signature =
-        List.of(
-            new Constant(Sql.literal(call.name()), new DataType.Simple("VARCHAR")),
-            new Constant(arguments, new DataType.ListOf(new DataType.Simple("VARCHAR"))));
+    List<Expression> signature = new ArrayList<>();
+    signature.add(new Constant(Sql.literal(call.name()), new DataType.Simple("VARCHAR")));
+    signature.add(new Constant(arguments, new DataType.ListOf(new DataType.Simple("VARCHAR"))));
+    if (call.name().equals(AggregateStates.DIGESTED)) {
+      Expression quantiles = call.arguments().getLast();
+      signature.add(
+          new Call(
+              "list_value",
+              List.of(new Constant("NULL", quantiles.type()), quantiles),
+              List.of(),
+              true,
+              new DataType.ListOf(quantiles.type())));
+    }
     return new AggregateSplit(
         List.of(aggregate(call, call.name(), STATE, true)),
         List.of(state),
@@ -231,7 +290,8 @@ public record AggregateSplit(
                     "combine_aggr",
                     new Call(
                         "to_aggregate_state",
-                        List.of(new Column(at, state), signature.get(0), signature.get(1)),
+                        Stream.concat(Stream.of(new Column(at, state)), signature.stream())
+                            .toList(),
                         List.of(),
                         true,
                         STATE),

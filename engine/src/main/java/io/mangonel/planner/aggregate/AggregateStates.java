@@ -9,8 +9,8 @@ import java.util.Optional;
 
 /**
  * The STRUCT types of the states that DuckDB 2.0 exports for aggregates over DOUBLE, and for its
- * sketch of distinct values. Only states that Parquet keeps exactly are listed. A test compares the
- * table with the pinned DuckDB.
+ * sketches of distinct values and quantiles. Only states that Parquet keeps exactly are listed. A
+ * test compares the table with the pinned DuckDB.
  */
 final class AggregateStates {
   private static final DataType DOUBLE = new DataType.Simple("DOUBLE");
@@ -24,6 +24,19 @@ final class AggregateStates {
   private static final DataType UTINYINT = new DataType.Simple("UTINYINT");
   private static final Struct SKETCH =
       struct(part("precision", UTINYINT), part("registers", new DataType.ListOf(UTINYINT)));
+
+  /** Digests of parts combine to one that is as accurate as that of all rows, but not the same. */
+  static final String DIGESTED = "approx_quantile";
+
+  /** A digest has up to 200 centroids of two numbers. */
+  static final int DIGEST_VALUES = 400;
+
+  private static final Struct DIGEST =
+      struct(
+          count(),
+          real("min"),
+          real("max"),
+          part("centroids", new DataType.ListOf(struct(real("mean"), real("weight")))));
 
   private static final Struct DEVIATION = struct(count(), real("mean"), real("dsquared"));
   private static final Struct COVARIANCE =
@@ -82,16 +95,17 @@ final class AggregateStates {
 
   /** The state's type; empty when states of this aggregate do not travel. */
   static Optional<Struct> of(String aggregate, List<DataType> arguments) {
-    if (aggregate.equals(SKETCHED)) {
-      return Optional.of(SKETCH)
-          .filter(
-              _ ->
-                  arguments.getFirst() instanceof DataType.Simple
-                      || arguments.getFirst() instanceof DataType.Decimal);
+    if (aggregate.equals(SKETCHED) || aggregate.equals(DIGESTED)) {
+      return Optional.of(aggregate.equals(SKETCHED) ? SKETCH : DIGEST)
+          .filter(_ -> isScalar(arguments.getFirst()));
     }
     return arguments.stream().allMatch(DOUBLE::equals)
         ? Optional.ofNullable(STATES.get(aggregate))
         : Optional.empty();
+  }
+
+  static boolean isScalar(DataType type) {
+    return type instanceof DataType.Simple || type instanceof DataType.Decimal;
   }
 
   private static Struct struct(Field... fields) {

@@ -2,7 +2,9 @@ package io.mangonel.planner.cost;
 
 import io.mangonel.planner.cost.TableSource.ColumnStatistics;
 import io.mangonel.planner.cost.TableSource.Origin;
+import io.mangonel.planner.ir.Barrier;
 import io.mangonel.planner.ir.Columns;
+import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.Column;
 import io.mangonel.planner.ir.Expression.ComparisonOperator;
@@ -32,6 +34,24 @@ public final class Cardinality {
   private static final double UNSEEN_SHARE_MAX = 2e-4;
 
   private static final double UNKNOWN_DISTINCT = 100;
+
+  /** These functions give about as many values as they get. */
+  private static final Set<String> ONE_TO_ONE =
+      Set.of(
+          "+",
+          "-",
+          "*",
+          "/",
+          "||",
+          "concat",
+          "lower",
+          "upper",
+          "trim",
+          "md5",
+          "hash",
+          "row",
+          "struct_pack",
+          Barrier.FUNCTION);
 
   private final Tables tables;
 
@@ -108,10 +128,7 @@ public final class Cardinality {
 
   /** The estimate of a filter whose input, if it is a filtered scan, is known by counting. */
   public Estimate filter(Relation.Filter filter, Estimate input) {
-    Relation below = filter.input();
-    while (below instanceof Relation.Filter lower) {
-      below = lower.input();
-    }
+    Relation below = filter.unfiltered();
     if (below instanceof Relation.Scan scan && tables.sources().get(scan.table()) != null) {
       double all = tables.sources().get(scan.table()).statistics().rows();
       return filtered(input, filter.conditions(), all * tables.selectivity().applyAsDouble(filter));
@@ -149,7 +166,37 @@ public final class Cardinality {
     for (int index : Columns.read(expression)) {
       distinct = Math.max(distinct, input.columns().get(index).distinct());
     }
-    return new ColumnStatistics(distinct, 8);
+    return keepsValuesApart(expression, input)
+        ? new ColumnStatistics(distinct, 8)
+        : ColumnStatistics.upTo(distinct);
+  }
+
+  /** Most other expressions are grouped by because they merge values, as a timestamp's day does. */
+  private static boolean keepsValuesApart(Expression expression, Estimate input) {
+    boolean apart =
+        switch (expression) {
+          case Column(int index, var _) -> !input.columns().get(index).atMost();
+          case Expression.Constant _ -> true;
+          case Expression.Cast cast -> !cuts(cast.operand().type(), cast.type());
+          case Expression.Operation operation ->
+              operation.operator() == Expression.Operator.COALESCE;
+          case Expression.Call call -> ONE_TO_ONE.contains(call.name());
+          default -> false;
+        };
+    return apart
+        && Columns.children(expression).stream().allMatch(each -> keepsValuesApart(each, input));
+  }
+
+  /** Returns whether a cast drops the time of day or the digits after the point. */
+  private static boolean cuts(DataType from, DataType to) {
+    boolean fraction =
+        from instanceof DataType.Decimal || List.of("FLOAT", "DOUBLE").contains(from.sql());
+    return to.sql().equals("DATE") || (fraction && to.sql().contains("INT"));
+  }
+
+  /** Returns the groups whose number of values is estimated, and not only bounded. */
+  public static List<Expression> counted(List<Expression> groups, Estimate input) {
+    return groups.stream().filter(group -> !column(group, input).atMost()).toList();
   }
 
   /** Groups first, then {@code further} columns of which nothing is known. */
@@ -173,6 +220,14 @@ public final class Cardinality {
     rows = Math.min(rows, Math.max(1, input.rows()));
     columns.addAll(Collections.nCopies(further, new ColumnStatistics(rows, 8)));
     return new Estimate(rows, columns);
+  }
+
+  /** Estimates a grouping with all its sets and columns. */
+  public Estimate aggregate(Relation.Aggregate aggregate, Estimate input) {
+    var number = new ColumnStatistics(aggregate.groupingSets().size(), 8);
+    return aggregate(aggregate.groups(), aggregate.aggregates().size(), input)
+        .append(Collections.nCopies(aggregate.groupingFunctions().size(), number))
+        .withRows(groups(aggregate, input, 1));
   }
 
   /** Returns the rows of all grouping sets together, if each of so many tasks forms its own. */

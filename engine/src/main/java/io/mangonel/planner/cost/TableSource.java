@@ -145,18 +145,25 @@ public record TableSource(
    * @param distinct an upper bound or estimate of the number of distinct values, at least 1
    * @param bytes average size of a value, uncompressed
    * @param origin the scan whose rows decide its values, or null
+   * @param atMost whether {@code distinct} only bounds the values, which may be far fewer
    */
-  public record ColumnStatistics(double distinct, double bytes, @Nullable Origin origin) {
+  public record ColumnStatistics(
+      double distinct, double bytes, @Nullable Origin origin, boolean atMost) {
     public ColumnStatistics(double distinct, double bytes) {
-      this(distinct, bytes, null);
+      this(distinct, bytes, null, false);
+    }
+
+    /** Returns the statistics of a column that has this many values, or far fewer. */
+    public static ColumnStatistics upTo(double distinct) {
+      return new ColumnStatistics(distinct, 8, null, true);
     }
 
     ColumnStatistics withDistinct(double values) {
-      return new ColumnStatistics(values, bytes, origin);
+      return new ColumnStatistics(values, bytes, origin, atMost);
     }
 
     ColumnStatistics from(@Nullable Origin other) {
-      return new ColumnStatistics(distinct, bytes, other);
+      return new ColumnStatistics(distinct, bytes, other, atMost);
     }
   }
 

@@ -50,22 +50,17 @@ final class AggregateDistribution {
    * @param advised the groups by which later operators want the rows divided; see {@link LaterKeys}
    */
   Located aggregate(Aggregate aggregate, Located input, List<Integer> advised) {
-    int further = aggregate.types().size() - aggregate.groups().size();
-    Estimate estimate =
-        cardinality
-            .aggregate(aggregate.groups(), further, input.estimate())
-            .withRows(cardinality.groups(aggregate, input.estimate(), 1));
+    Estimate estimate = cardinality.aggregate(aggregate, input.estimate());
     boolean plain = isPlain(aggregate);
     if (isInPlace(aggregate, input)) {
       return inPlace(aggregate, input, estimate);
     }
     Optional<List<AggregateSplit>> splits = splits(aggregate);
     double partialRows = cardinality.groups(aggregate, input.estimate(), tasks);
+    double fewestRows = plain ? fewestInTasks(aggregate.groups(), input) : partialRows;
     boolean pays =
-        aggregate.groups().isEmpty()
-            || partialRows < PARTIAL_ROWS_MIN
-            || partialRows < PARTIAL_SHARE_MAX * input.estimate().rows();
-    if (splits.isPresent() && (pays || !plain) && areStatesSmall(aggregate, input, partialRows)) {
+        fewestRows < PARTIAL_ROWS_MIN || fewestRows < PARTIAL_SHARE_MAX * input.estimate().rows();
+    if (splits.isPresent() && (pays || !plain) && areStatesSmall(aggregate, input, fewestRows)) {
       return new TwoPhases(aggregate, splits.get())
           .distribute(input, estimate, partialRows, advised);
     }
@@ -82,7 +77,17 @@ final class AggregateDistribution {
 
   /** Returns whether these groups are so many that all tasks get about as many rows. */
   boolean dividesEvenly(List<Expression> groups, Located input) {
-    return cost.dividesEvenly(cardinality.aggregate(groups, 0, input.estimate()).rows());
+    List<Expression> counted = Cardinality.counted(groups, input.estimate());
+    return cost.dividesEvenly(cardinality.aggregate(counted, 0, input.estimate()).rows());
+  }
+
+  /**
+   * Returns the groups of all tasks together, if keys with an unknown number of values have few. It
+   * costs less to group such rows in vain than to shuffle them in vain.
+   */
+  private double fewestInTasks(List<Expression> groups, Located input) {
+    Estimate rows = input.estimate();
+    return cardinality.inEachTask(Cardinality.counted(groups, rows), 0, rows, tasks).rows();
   }
 
   /** Returns whether it pays to form the groups in each task ahead of a shuffle. */
@@ -260,6 +265,12 @@ final class AggregateDistribution {
     return columns;
   }
 
+  /** Returns whether no two grouping sets have the same groups. */
+  static boolean hasDifferentSets(Aggregate aggregate) {
+    return aggregate.groupingSets().stream().map(Set::copyOf).distinct().count()
+        == aggregate.groupingSets().size();
+  }
+
   /** Whether it has one grouping set, of all its groups. */
   static boolean isPlain(Aggregate aggregate) {
     return aggregate.groupingFunctions().isEmpty()
@@ -272,25 +283,18 @@ final class AggregateDistribution {
    * at once, or if a repeated grouping set would be lost.
    */
   private static Optional<List<AggregateSplit>> splits(Aggregate aggregate) {
-    List<Set<Integer>> sets =
-        aggregate.groupingSets().stream().map(set -> (Set<Integer>) new TreeSet<>(set)).toList();
-    if (new HashSet<>(sets).size() < sets.size()) {
+    if (!hasDifferentSets(aggregate)) {
       return Optional.empty();
     }
     List<AggregateSplit> splits = new ArrayList<>();
     for (AggregateCall call : aggregate.aggregates()) {
       Optional<AggregateSplit> split = AggregateSplit.of(call);
-      if (split.isEmpty() || !canRepeat(call)) {
+      if (split.isEmpty()) {
         return Optional.empty();
       }
       splits.add(split.get());
     }
     return Optional.of(splits);
-  }
-
-  /** The partial calls of an aggregate with two arguments evaluate them separately. */
-  static boolean canRepeat(AggregateCall call) {
-    return call.arguments().size() < 2 || Determinism.areStable(Columns.children(call));
   }
 
   /**

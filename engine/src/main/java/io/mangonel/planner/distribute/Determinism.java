@@ -4,7 +4,6 @@ import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.AggregateCall;
-import io.mangonel.planner.ir.Expression.Call;
 import io.mangonel.planner.ir.Expression.SortKey;
 import io.mangonel.planner.ir.Expression.WindowCall;
 import io.mangonel.planner.ir.Relation;
@@ -85,7 +84,8 @@ final class Determinism {
   private static boolean isExact(Relation relation) {
     return switch (relation) {
       case Relation.Scan scan -> areStable(scan.filters());
-      case Relation.Input _, Relation.CommonReference _, Relation.Common _ -> true;
+      case Relation.Input _, Relation.Series _, Relation.CommonReference _, Relation.Common _ ->
+          true;
       case Relation.Values values -> values.rows().stream().allMatch(Determinism::areStable);
       case Relation.Filter filter -> areStable(filter.conditions());
       case Relation.Project project -> areStable(project.expressions());
@@ -164,13 +164,7 @@ final class Determinism {
   }
 
   static boolean isStable(@Nullable Expression expression) {
-    if (expression == null) {
-      return true;
-    }
-    if (expression instanceof Call call && !call.stable()) {
-      return false;
-    }
-    return Columns.children(expression).stream().allMatch(Determinism::isStable);
+    return expression == null || expression.isStable();
   }
 
   private static boolean isFloat(DataType type) {

@@ -19,21 +19,25 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A grouping with DISTINCT aggregates, as two without. The first also groups by the distinct
- * values, and the second counts or sums what is left of them. Tasks can divide each of the two,
- * however few the groups are.
+ * values, and the second aggregates what is left of them. Tasks can divide the first, however few
+ * the groups are.
  *
  * @param rows the groups, the distinct values, and the columns that the other aggregates read
  * @param values a row for each group and distinct value, with partial values of the other
  *     aggregates. Several distinct arguments have a grouping set each, and are NULL in the others
- * @param totals a row for each group
+ * @param totals a row for each group. The original's grouping sets are told apart by their number
  * @param results the columns of the original grouping
  */
 record DistinctAggregates(
     Relation.Project rows, Aggregate values, Aggregate totals, Relation.Project results) {
-  /** These ignore NULL, and need no order. */
-  private static final Set<String> FUNCTIONS = Set.of("count", "sum", "avg", "mean");
+  private static final Set<String> IGNORING_NULL =
+      Set.of("count", "sum", "avg", "mean", "string_agg", "listagg", "group_concat");
 
-  /** Each argument repeats the input's rows. */
+  private static final Set<String> KEEPING_NULL = Set.of("list", "array_agg");
+
+  /** Each grouping set of the values repeats the input's rows. */
+  private static final int SETS_MAX = 32;
+
   private static final int ARGUMENTS_MAX = 8;
 
   /** DuckDB's {@code grouping} takes no more columns. */
@@ -52,8 +56,9 @@ record DistinctAggregates(
             .toList();
     return arguments.isEmpty()
             || arguments.size() > ARGUMENTS_MAX
+            || aggregate.groupingSets().size() * (arguments.size() + 1) > SETS_MAX
             || aggregate.groups().size() + arguments.size() > KEYS_MAX
-            || !AggregateDistribution.isPlain(aggregate)
+            || !AggregateDistribution.hasDifferentSets(aggregate)
             || !Determinism.areStable(aggregate.groups())
             || !Determinism.areStable(arguments)
             || !aggregate.aggregates().stream().allMatch(call -> isOfValues(call) || hasParts(call))
@@ -61,20 +66,26 @@ record DistinctAggregates(
         : Optional.of(rewritten(aggregate, arguments));
   }
 
+  /** Returns whether the call depends only on the set of its first argument's values. */
   private static boolean isOfValues(AggregateCall call) {
     return call.distinct()
-        && FUNCTIONS.contains(call.name())
-        && call.arguments().size() == 1
-        && call.order().isEmpty()
+        && (IGNORING_NULL.contains(call.name())
+            || (KEEPING_NULL.contains(call.name()) && call.filter() == null))
+        && call.arguments().stream().skip(1).allMatch(Constant.class::isInstance)
+        && call.order().stream()
+            .allMatch(key -> key.expression().equals(call.arguments().getFirst()))
         && !call.exportState();
   }
 
-  /** Returns whether partial values can be combined twice. An exported state cannot. */
+  /**
+   * Returns whether partial values can be combined twice, in any order. An exported state cannot,
+   * nor can the first row of a group, whose combination has a filter.
+   */
   private static boolean hasParts(AggregateCall call) {
     return !call.exportState()
-        && AggregateDistribution.canRepeat(call)
         && AggregateSplit.of(call)
             .filter(split -> split.partials().stream().noneMatch(AggregateCall::exportState))
+            .filter(split -> split.combine().apply(0).stream().allMatch(c -> c.filter() == null))
             .isPresent();
   }
 
@@ -106,61 +117,109 @@ record DistinctAggregates(
             .flatMap(call -> split(call).partials().stream())
             .map(call -> Columns.remap(call, index -> keys + read.indexOf(index)))
             .toList();
-    Aggregate values = values(rows, groups, arguments.size(), partials);
-    // Every grouping set has partial values of all rows, so only those of the first set count.
-    Expression inFirstSet =
-        arguments.size() == 1
-            ? null
-            : new Expression.Comparison(
-                Expression.ComparisonOperator.EQUAL,
-                new Column(keys + partials.size(), BIGINT),
-                ZERO,
-                new DataType.Simple("BOOLEAN"));
+    var sets = new Sets(aggregate, arguments.size(), keys + partials.size());
+    Aggregate values = sets.values(rows, partials);
 
-    List<Expression> groupColumns = Columns.all(values.types().subList(0, groups));
+    List<Expression> totalKeys = new ArrayList<>(Columns.all(values.types().subList(0, groups)));
+    List<Expression> results = new ArrayList<>(totalKeys);
+    if (!sets.isPlain()) {
+      totalKeys.add(sets.original());
+    }
     List<AggregateCall> calls = new ArrayList<>();
-    List<Expression> results = new ArrayList<>(groupColumns);
     int partial = keys;
     for (AggregateCall call : aggregate.aggregates()) {
+      int at = totalKeys.size() + calls.size();
       if (isOfValues(call)) {
-        results.add(new Column(groups + calls.size(), call.type()));
-        Expression argument = argument(call);
-        var value = new Column(groups + arguments.indexOf(argument), argument.type());
-        calls.add(over(call, List.of(value), null));
+        results.add(new Column(at, call.type()));
+        int own = arguments.indexOf(argument(call));
+        var value = new Column(groups + own, arguments.get(own).type());
+        calls.add(
+            overValues(call, value, KEEPING_NULL.contains(call.name()) ? sets.of(own) : null));
       } else {
         AggregateSplit split = split(call);
-        results.add(alsoWithoutRows(call, split.finish().apply(groups + calls.size())));
-        split
-            .combine()
-            .apply(partial)
-            .forEach(each -> calls.add(over(each, each.arguments(), inFirstSet)));
+        results.add(alsoWithoutRows(call, split.finish().apply(at)));
+        split.combine().apply(partial).forEach(each -> calls.add(only(each, sets.ofPartials())));
         partial += split.partials().size();
       }
+    }
+    for (List<Integer> function : aggregate.groupingFunctions()) {
+      results.add(AggregateSplit.groupingFunction(new Column(groups, BIGINT), groups, function));
     }
     var totals =
         new Aggregate(
             values,
-            groupColumns,
-            List.of(AggregateSplit.allGroups(groups)),
+            totalKeys,
+            List.of(AggregateSplit.allGroups(totalKeys.size())),
             calls,
             List.of(),
-            types(groupColumns, calls));
+            types(totalKeys, calls));
     return new DistinctAggregates(rows, values, totals, new Relation.Project(totals, results));
   }
 
-  private static Aggregate values(
-      Relation rows, int groups, int arguments, List<AggregateCall> partials) {
-    List<Expression> keys = Columns.all(rows.types().subList(0, groups + arguments));
-    List<List<Integer>> sets =
-        IntStream.range(groups, keys.size())
-            .mapToObj(
-                own -> IntStream.concat(IntStream.range(0, groups), IntStream.of(own)).boxed())
-            .map(Stream::toList)
-            .toList();
-    List<List<Integer>> functions = arguments == 1 ? List.of() : List.of(List.of(groups));
-    List<DataType> types = new ArrayList<>(types(keys, partials));
-    functions.forEach(_ -> types.add(BIGINT));
-    return new Aggregate(rows, keys, sets, partials, functions, types);
+  /**
+   * The grouping sets of the values: each set of the original with each argument. If the original
+   * is not plain, its sets are there alone, too, because the empty one has a row even without
+   * input.
+   *
+   * @param firstNumber the column of the first number that tells the sets apart
+   */
+  private record Sets(Aggregate aggregate, int arguments, int firstNumber) {
+    boolean isPlain() {
+      return AggregateDistribution.isPlain(aggregate);
+    }
+
+    private boolean areSeveral() {
+      return arguments > 1 || !isPlain();
+    }
+
+    Aggregate values(Relation rows, List<AggregateCall> partials) {
+      int groups = aggregate.groups().size();
+      List<Integer> added = IntStream.range(groups, groups + arguments).boxed().toList();
+      List<List<Integer>> sets = new ArrayList<>();
+      for (List<Integer> set : aggregate.groupingSets()) {
+        added.forEach(
+            own -> sets.add(Stream.concat(set.stream().sorted(), Stream.of(own)).toList()));
+      }
+      List<List<Integer>> numbers = new ArrayList<>(areSeveral() ? List.of(added) : List.of());
+      if (!isPlain()) {
+        sets.addAll(aggregate.groupingSets());
+        numbers.add(AggregateSplit.allGroups(groups));
+      }
+      List<Expression> keys = Columns.all(rows.types().subList(0, groups + arguments));
+      List<DataType> types = new ArrayList<>(types(keys, partials));
+      numbers.forEach(_ -> types.add(BIGINT));
+      return new Aggregate(rows, keys, sets, partials, numbers, types);
+    }
+
+    /** Returns the number of the original's set, unless that is plain. */
+    Column original() {
+      return new Column(firstNumber + 1, BIGINT);
+    }
+
+    /** Returns the condition for the rows of one argument, or null if there are no others. */
+    @Nullable Expression of(int argument) {
+      return areSeveral()
+          ? hasNumber(withoutArguments() - (1 << (arguments - 1 - argument)))
+          : null;
+    }
+
+    /** Every set has partial values of all rows, so only those of one kind count. */
+    @Nullable Expression ofPartials() {
+      return isPlain() ? of(0) : hasNumber(withoutArguments());
+    }
+
+    /** A set's number has a bit for each argument that it lacks, the first one highest. */
+    private int withoutArguments() {
+      return (1 << arguments) - 1;
+    }
+
+    private Expression hasNumber(int number) {
+      return new Expression.Comparison(
+          Expression.ComparisonOperator.EQUAL,
+          new Column(firstNumber, BIGINT),
+          new Constant("CAST(" + number + " AS BIGINT)", BIGINT),
+          new DataType.Simple("BOOLEAN"));
+    }
   }
 
   /** An empty input has no values, so the sum of its partial counts is NULL. */
@@ -174,10 +233,31 @@ record DistinctAggregates(
     return AggregateSplit.of(call).orElseThrow();
   }
 
-  private static AggregateCall over(
-      AggregateCall call, List<Expression> arguments, @Nullable Expression filter) {
+  private static AggregateCall overValues(
+      AggregateCall call, Column value, @Nullable Expression filter) {
     return new AggregateCall(
-        call.name(), arguments, call.argumentTypes(), false, filter, List.of(), false, call.type());
+        call.name(),
+        Stream.concat(Stream.of(value), call.arguments().stream().skip(1)).toList(),
+        call.argumentTypes(),
+        false,
+        filter,
+        call.order().stream()
+            .map(key -> new Expression.SortKey(value, key.descending(), key.nullsFirst()))
+            .toList(),
+        false,
+        call.type());
+  }
+
+  private static AggregateCall only(AggregateCall call, @Nullable Expression filter) {
+    return new AggregateCall(
+        call.name(),
+        call.arguments(),
+        call.argumentTypes(),
+        false,
+        filter,
+        List.of(),
+        false,
+        call.type());
   }
 
   private static List<DataType> types(List<Expression> groups, List<AggregateCall> calls) {

@@ -19,6 +19,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,7 @@ final class Distributor {
   private final JoinDistribution joins;
   private final AggregateDistribution aggregates;
   private final EarlyAggregation early;
+  private final LimitDistribution limits;
   private final int tasks;
   private final Map<Integer, Common> commons = new HashMap<>();
 
@@ -61,6 +63,7 @@ final class Distributor {
     this.joins = new JoinDistribution(exchanges, cardinality, cost, mode);
     this.aggregates = new AggregateDistribution(exchanges, cardinality, cost);
     this.early = new EarlyAggregation(exchanges, cardinality, cost);
+    this.limits = new LimitDistribution(exchanges, cost.tasks());
     this.tasks = cost.tasks();
   }
 
@@ -91,24 +94,23 @@ final class Distributor {
               values,
               new Distribution.Single(),
               Cardinality.unknown(values.rows().size(), values.types().size()));
+      case Relation.Series series ->
+          new Located(
+              series,
+              new Distribution.Single(),
+              new Estimate(series.rows(), List.of(new ColumnStatistics(series.rows(), 8))));
       case Relation.Filter filter -> filter(filter, inputOf(filter));
       case Relation.Project project -> project(project, distribute(project.input()));
       case Relation.Aggregate aggregate -> aggregate(aggregate);
       case Relation.Join join -> join(join, distribute(join.left()), distribute(join.right()));
-      case Relation.Sort sort -> {
-        Located input = exchanges.gather(distribute(sort.input()));
-        yield above(input, new Relation.Sort(input.relation(), sort.keys()));
-      }
-      case Relation.TopN top -> topN(top, distribute(top.input()));
-      case Relation.Limit limit -> limit(limit, distribute(limit.input()));
+      case Relation.Sort sort -> limits.sort(sort, OptionalLong.empty(), distribute(sort.input()));
+      case Relation.TopN top -> limits.topN(top, distribute(top.input()));
+      case Relation.Limit limit -> limit(limit);
       case Relation.Distinct distinct -> distinct(distinct, distribute(distinct.input()));
       case Relation.Window window -> window(window, distribute(window.input()));
       case Relation.Unnest unnest -> unnest(unnest, distribute(unnest.input()));
       case Relation.SetOperation operation -> setOperation(operation);
-      case Relation.Sample sample -> {
-        Located input = exchanges.gather(distribute(sample.input()));
-        yield above(input, new Relation.Sample(input.relation(), sample.clause()));
-      }
+      case Relation.Sample sample -> limits.sample(sample.draw(), distribute(sample.input()));
       case Relation.Common common -> {
         commons.put(common.id(), new Common(common.definition()));
         yield distribute(common.input());
@@ -144,15 +146,20 @@ final class Distributor {
             ? Optional.empty()
             : DistinctAggregates.of(aggregate);
     return rewritten
-        .flatMap(twice -> groupedTwice(twice, input, advised))
+        .flatMap(twice -> groupedTwice(aggregate, twice, input, advised))
         .orElseGet(() -> aggregates.aggregate(aggregate, input, advised));
   }
 
   /** Returns nothing if the rows had better go to their groups' tasks as they are. */
   private Optional<Located> groupedTwice(
-      DistinctAggregates twice, Located input, List<Integer> advised) {
+      Relation.Aggregate aggregate,
+      DistinctAggregates twice,
+      Located input,
+      List<Integer> advised) {
     Located rows = noted(project(twice.rows(), input));
-    boolean byGroups = aggregates.dividesEvenly(twice.totals().groups(), rows);
+    boolean byGroups =
+        AggregateDistribution.isPlain(aggregate)
+            && aggregates.dividesEvenly(twice.totals().groups(), rows);
     if (byGroups && !aggregates.reduces(twice.values(), rows)) {
       return Optional.empty();
     }
@@ -211,11 +218,6 @@ final class Distributor {
         : new Distribution.Hash(ranges, List.of(keys));
   }
 
-  /** Adds an operator that leaves every row in its task. */
-  private static Located above(Located input, Relation relation) {
-    return new Located(relation, input.distribution(), input.estimate());
-  }
-
   private Located inputOf(Relation.Filter filter) {
     Optional<FirstRanks> ranks = FirstRanks.of(filter);
     if (ranks.isEmpty()) {
@@ -264,52 +266,17 @@ final class Distributor {
         cardinality.project(expressions, input.estimate()));
   }
 
-  /** Each task selects its own top rows, and one task selects the top of those. */
-  private Located topN(Relation.TopN top, Located input) {
-    double rows = Math.min(input.estimate().rows(), (double) top.limit());
-    boolean huge = top.limit() > Long.MAX_VALUE - top.offset();
-    if (!input.isPartitioned() || huge) {
-      Located all = exchanges.gather(input);
-      return above(all, new Relation.TopN(all.relation(), top.keys(), top.limit(), top.offset()));
+  private Located limit(Relation.Limit limit) {
+    if (!(limit.input().unprojected() instanceof Relation.Sort sort)) {
+      return limits.limit(limit, distribute(limit.input()));
     }
-    long needed = top.limit() + top.offset();
-    Located partial =
-        new Located(
-            new Relation.TopN(input.relation(), top.keys(), needed, 0),
-            new Distribution.Random(),
-            input.estimate().withRows(Math.min(input.estimate().rows(), (double) needed * tasks)));
-    Located gathered = exchanges.gather(partial);
-    return new Located(
-        new Relation.TopN(gathered.relation(), top.keys(), top.limit(), top.offset()),
-        gathered.distribution(),
-        input.estimate().withRows(rows));
-  }
-
-  private Located limit(Relation.Limit limit, Located input) {
-    Located rows = input;
-    String count = limit.limit();
-    String offset = limit.offset() == null ? "0" : limit.offset();
-    if (input.isPartitioned() && count != null && isWhole(count) && isWhole(offset)) {
-      long needed = Math.addExact(Long.parseLong(count), Long.parseLong(offset));
-      rows =
-          new Located(
-              new Relation.Limit(input.relation(), Long.toString(needed), null),
-              new Distribution.Random(),
-              input
-                  .estimate()
-                  .withRows(Math.min(input.estimate().rows(), (double) needed * tasks)));
-    }
-    Located gathered = exchanges.gather(rows);
-    return above(gathered, new Relation.Limit(gathered.relation(), limit.limit(), limit.offset()));
-  }
-
-  private static boolean isWhole(String number) {
-    return number.length() < 18 && !number.isEmpty() && number.chars().allMatch(Character::isDigit);
+    Located sorted = noted(limits.sort(sort, limit.needed(), distribute(sort.input())));
+    return limits.limit(limit, projected(limit.input(), sorted));
   }
 
   private Located distinct(Relation.Distinct distinct, Located input) {
     if (!input.isPartitioned()) {
-      return above(input, new Relation.Distinct(input.relation(), distinct.on(), distinct.order()));
+      return input.below(new Relation.Distinct(input.relation(), distinct.on(), distinct.order()));
     }
     if (distinct.on().isEmpty()) {
       return distinctRows(input, later.advisedFor(distinct));
@@ -318,8 +285,8 @@ final class Distributor {
         Determinism.areStable(distinct.on())
             ? exchanges.hash(firstInEachTask(distinct, input), distinct.on())
             : exchanges.gather(input);
-    return above(
-        together, new Relation.Distinct(together.relation(), distinct.on(), distinct.order()));
+    return together.below(
+        new Relation.Distinct(together.relation(), distinct.on(), distinct.order()));
   }
 
   /** The first row of a key is also the first in its task. */
@@ -337,7 +304,7 @@ final class Distributor {
 
   /** Each task removes its own duplicates. The rest meet in one task by the hash of the row. */
   private Located distinctRows(Located input, List<Integer> advised) {
-    Located once = above(input, withoutDuplicates(input.relation()));
+    Located once = input.below(withoutDuplicates(input.relation()));
     if (!input.isPartitioned() || input.distribution() instanceof Distribution.Hash) {
       return once;
     }
@@ -346,7 +313,7 @@ final class Distributor {
             ? exchanges.gather(once)
             : exchanges.hash(
                 once, exchanges.advisedKeys(once, advised).orElse(Columns.all(once.types())));
-    return above(together, withoutDuplicates(together.relation()));
+    return together.below(withoutDuplicates(together.relation()));
   }
 
   private static Relation withoutDuplicates(Relation relation) {
@@ -354,6 +321,41 @@ final class Distributor {
   }
 
   private Located window(Relation.Window window, Located input) {
+    return WindowTotals.of(window)
+        .filter(totals -> pays(totals, input))
+        .map(totals -> withTotals(totals, input))
+        .orElseGet(() -> partitioned(window, input));
+  }
+
+  /** Rows that are costly to make are written once anyway, which may as well be by partition. */
+  private boolean pays(WindowTotals window, Located input) {
+    List<Expression> common = List.copyOf(commonPartition(window.window().calls()));
+    return movesMany(input, common)
+        && (exchanges.areScannedCheaply(input) || !aggregates.dividesEvenly(common, input))
+        && window.totals().stream()
+            .map(totals -> cardinality.aggregate(totals.groups(), 0, input.estimate()))
+            .allMatch(
+                totals ->
+                    CostModel.isSmall(totals) && CostModel.isReduced(input.estimate(), totals));
+  }
+
+  private Located withTotals(WindowTotals window, Located input) {
+    Located rows = exchanges.areScannedCheaply(input) ? input : exchanges.share(input);
+    if (!rows.isPartitioned()) {
+      return partitioned(window.window(), rows);
+    }
+    Located joined = rows;
+    for (Relation.Aggregate grouping : window.totals()) {
+      Located totals = exchanges.broadcast(noted(grouped(grouping, rows, List.of())));
+      Located both = joins.inPlace(WindowTotals.join(joined.relation(), grouping), joined, totals);
+      Estimate estimate = both.estimate().withRows(rows.estimate().rows());
+      joined = noted(new Located(both.relation(), both.distribution(), estimate));
+    }
+    return project(new Relation.Project(joined.relation(), window.results()), joined);
+  }
+
+  /** Brings the rows of each partition to one task. */
+  private Located partitioned(Relation.Window window, Located input) {
     Located together = input;
     if (input.isPartitioned()) {
       Set<Expression> common = commonPartition(window.calls());
@@ -401,7 +403,7 @@ final class Distributor {
             .estimate()
             .append(
                 Collections.nCopies(
-                    unnest.calls().size(), new ColumnStatistics(input.estimate().rows(), 8))));
+                    unnest.calls().size(), ColumnStatistics.upTo(input.estimate().rows()))));
   }
 
   private Located setOperation(Relation.SetOperation operation) {
@@ -435,7 +437,7 @@ final class Distributor {
       Located once =
           operation.all() || !input.isPartitioned() || stays
               ? input
-              : above(input, withoutDuplicates(input.relation()));
+              : input.below(withoutDuplicates(input.relation()));
       together.add(exchanges.hash(once, keys));
     }
     return combined(operation, together, Distribution.by(new PartitionFunction.HashOfKeys(), keys));

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * drops a partial value as it would each of its rows, and the aggregate above combines them.
  */
 final class EarlyAggregation {
-  /** The join must keep this share of the rows. Else its filter saves more, in their scan. */
+  /** A join in the stage of the scan must keep this share of the rows, or its filter saves more. */
   private static final double KEPT_SHARE_MIN = 0.7;
 
   private static final Set<String> FUNCTIONS =
@@ -183,8 +183,8 @@ final class EarlyAggregation {
       Located right = isLeft ? other : rows;
       double joinedRows = cardinality.join(join, left.estimate(), right.estimate()).rows();
       return CostModel.isReduced(rows.estimate(), partial.estimate())
-          && joinedRows >= rows.estimate().rows() * KEPT_SHARE_MIN
-          && (groupsByText() || wouldBeShuffled());
+          && (wouldBeShuffled()
+              || (groupsByText() && joinedRows >= rows.estimate().rows() * KEPT_SHARE_MIN));
     }
 
     private boolean groupsByText() {

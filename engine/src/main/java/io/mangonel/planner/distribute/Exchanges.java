@@ -221,7 +221,12 @@ final class Exchanges {
 
   /** Returns the advised columns as keys, if they have enough values to divide the rows evenly. */
   Optional<List<Expression>> advisedKeys(Located rows, List<Integer> advised) {
-    double values = advised.stream().mapToDouble(rows.estimate()::distinct).max().orElse(0);
+    double values =
+        advised.stream()
+            .filter(column -> !rows.estimate().columns().get(column).atMost())
+            .mapToDouble(rows.estimate()::distinct)
+            .max()
+            .orElse(0);
     return cost.dividesEvenly(values)
         ? Optional.of(advised.stream().map(Columns.all(rows.types())::get).toList())
         : Optional.empty();
@@ -253,6 +258,13 @@ final class Exchanges {
     Located source = rows.distribution() instanceof Distribution.Broadcast ? single(rows) : rows;
     EdgeKind kind = source.isPartitioned() ? EdgeKind.SAME : EdgeKind.ALL;
     return read(cut(source, kind), source.distribution());
+  }
+
+  /** Returns whether two stages can each read these rows from their files, and get the same. */
+  boolean areScannedCheaply(Located rows) {
+    return rows.relation().source() instanceof Relation.Scan
+        && readsOnlyLocalParquet(rows.relation())
+        && Determinism.isDeterministic(rows.relation());
   }
 
   /** Returns whether a stage of their own would take longer than these rows do in one task. */
@@ -339,7 +351,7 @@ final class Exchanges {
     if (!Determinism.isDeterministic(rows.relation())) {
       return Double.POSITIVE_INFINITY;
     }
-    if (relation instanceof Relation.Values) {
+    if (relation instanceof Relation.Values || relation instanceof Relation.Series) {
       return 0;
     }
     return work.of(rows).movable() && (savesStages || relation instanceof Relation.Scan)

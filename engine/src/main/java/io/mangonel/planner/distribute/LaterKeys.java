@@ -94,6 +94,7 @@ final class LaterKeys {
           Relation.Scan _,
           Relation.Input _,
           Relation.Values _,
+          Relation.Series _,
           Relation.Sort _,
           Relation.TopN _,
           Relation.Limit _,

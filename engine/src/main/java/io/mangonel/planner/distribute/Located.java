@@ -17,6 +17,11 @@ record Located(Relation relation, Distribution distribution, Estimate estimate) 
     }
   }
 
+  /** Returns the rows of an operator over these that leaves every row in its task. */
+  Located below(Relation operator) {
+    return new Located(operator, distribution, estimate);
+  }
+
   boolean isPartitioned() {
     return distribution.isPartitioned();
   }

@@ -12,7 +12,6 @@ import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.split.Colocation;
 import io.mangonel.planner.split.ScanDemands;
 import io.mangonel.planner.split.ScanSplits;
-import io.mangonel.planner.split.ScannedRows;
 import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.stage.QueryPlan.ResultColumn;
 import io.mangonel.planner.stage.StageOutput;
@@ -20,43 +19,36 @@ import io.mangonel.planner.stage.StagePlan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.ToDoubleBiFunction;
 
 /** A bound relation to stages: distributed bottom-up, cut at the exchanges, written as SQL. */
 public final class QueryDistributor {
-  private static final double NS_PER_MS = 1e6;
   private static final double FETCHED_BYTES_PER_TASK = 2e9;
   private static final double SLICED_FILES_PER_TASK = 10_000;
-
-  /**
-   * Scans below this share of those that are always divided are not worth an estimate of the
-   * operators.
-   */
-  private static final double ESTIMATED_FROM_SHARE = 0.1;
-
-  /** The length of texts is a rough estimate, so it counts only well above the threshold. */
-  private static final double LONG_TEXTS_FACTOR = 2;
 
   private QueryDistributor() {}
 
   public static DistributeOutcome distribute(DistributeRequest request) {
     try {
+      ScanTimes scans = ScanTimes.of(request);
       int tasksToFetch = tasksToFetch(request);
       int tasksMax = tasksMax(request, tasksToFetch);
       boolean cheap =
           request.joinMode() == JoinMode.AUTO
-              && scanMs(request) < request.oneStageBelowMs()
+              && scans.ms() < request.oneStageBelowMs()
               && tasksToFetch <= 1;
       int tasks = cheap ? 1 : tasksMax;
       Optional<AnswerCut> cut = AnswerCut.of(request, tasks);
+      List<StagePlan> stages;
       if (cut.isPresent()) {
-        return new DistributeOutcome.Stages(inParts(request, cut.get(), tasks));
-      }
-      if (tasks > 1) {
-        return new DistributeOutcome.Stages(stages(request, cut(request, tasks), tasks));
+        stages = inParts(request, cut.get(), tasks);
+      } else if (tasks > 1) {
+        stages = stages(request, cut(request, tasks), tasks);
+      } else {
+        stages =
+            forItsOperators(request, scans, tasksMax).orElseGet(() -> oneStage(request, scans));
       }
       return new DistributeOutcome.Stages(
-          forItsOperators(request, tasksMax).orElseGet(() -> oneStage(request)));
+          QueryPlan.of(stages, columns(request), null, stages.size() == 1 && scans.areSmall()));
     } catch (Undistributable e) {
       return new DistributeOutcome.Unsupported(e.reason());
     }
@@ -73,7 +65,7 @@ public final class QueryDistributor {
     return unlisted
         || request.relation().joins() > 1
         || request.joinMode() != JoinMode.AUTO
-        || isWorthEstimates(request)
+        || ScanTimes.of(request).areWorthEstimates(request)
         || tasksToFetch(request) > 1
         || AnswerCut.isPossible(request);
   }
@@ -81,14 +73,17 @@ public final class QueryDistributor {
   /**
    * Returns stages for a statement whose scans are cheap, if its joins, groups or texts are not.
    */
-  private static Optional<QueryPlan> forItsOperators(DistributeRequest request, int tasks) {
-    if (tasks == 1 || !isWorthEstimates(request) || !request.relation().joinsOrGroups()) {
+  private static Optional<List<StagePlan>> forItsOperators(
+      DistributeRequest request, ScanTimes scans, int tasks) {
+    boolean longTexts = scans.readLongTexts(request.oneStageBelowMs());
+    if (tasks == 1
+        || !scans.areWorthEstimates(request)
+        || !(longTexts || request.relation().joinsOrGroups())) {
       return Optional.empty();
     }
     try {
       return Optional.of(cut(request, tasks))
-          .filter(
-              cut -> cut.time().isWorthStages(request.oneStageBelowMs(), joinsLongTexts(request)))
+          .filter(cut -> cut.time().isWorthStages(request.oneStageBelowMs(), longTexts))
           .map(cut -> stages(request, cut, tasks));
     } catch (Undistributable onlyInOneStage) {
       return Optional.empty();
@@ -133,88 +128,29 @@ public final class QueryDistributor {
     return (int) Math.min(AnswerCut.PARTS_MAX, Math.ceil(tasks));
   }
 
-  /** A join can make much work of a few row groups, so its tables count whole. */
-  private static boolean isWorthEstimates(DistributeRequest request) {
-    double ms =
-        request.relation().joins() == 0
-            ? scanMs(request)
-            : sumMs(request, (source, scan) -> scanNs(source, scan, source.statistics().rows()));
-    return ms >= request.oneStageBelowMs() * ESTIMATED_FROM_SHARE;
-  }
-
-  /** Returns whether a join's scans are cheap by their number of values only. */
-  private static boolean joinsLongTexts(DistributeRequest request) {
-    if (request.relation().joins() == 0) {
-      return false;
-    }
-    var scanned = new ScannedRows(request.relation());
-    double ms =
-        sumMs(
-            request,
-            (source, scan) ->
-                CostModel.scan(source, scan)
-                    * scanned.of(source)
-                    / Math.max(1, source.statistics().rows()));
-    return ms >= request.oneStageBelowMs() * LONG_TEXTS_FACTOR;
-  }
-
-  /** Estimated CPU time of all scans. */
-  private static double scanMs(DistributeRequest request) {
-    var scanned = new ScannedRows(request.relation());
-    return sumMs(request, (source, scan) -> scanNs(source, scan, scanned.of(source)));
-  }
-
-  private static double scanNs(TableSource source, Relation.Scan scan, double rows) {
-    return Math.max(CostModel.scan(rows, scan.columns().size()), CostModel.footers(source))
-        + CostModel.open(source.fileCount());
-  }
-
-  private static double sumMs(
-      DistributeRequest request, ToDoubleBiFunction<TableSource, Relation.Scan> scanNs) {
-    double ns = 0;
-    for (Relation.Scan scan : request.relation().scans()) {
-      TableSource source = request.tables().sources().get(scan.table());
-      if (source != null) {
-        ns += scanNs.applyAsDouble(source, scan);
-      }
-    }
-    return ns / NS_PER_MS;
-  }
-
   /**
-   * Returns the rows of the largest scan. A proper estimate for a plan of one stage would double
-   * the planning time of a look-up, for a figure that only EXPLAIN shows.
+   * Its rows are taken for those of the largest scan. A proper estimate would double the planning
+   * time of a look-up, for a figure that only EXPLAIN shows.
    */
-  private static double scannedRows(DistributeRequest request) {
-    var scanned = new ScannedRows(request.relation());
-    return request.relation().scans().stream()
-        .map(scan -> request.tables().sources().get(scan.table()))
-        .mapToDouble(source -> source == null ? 1 : scanned.of(source))
-        .max()
-        .orElse(1);
-  }
-
-  private static QueryPlan oneStage(DistributeRequest request) {
+  private static List<StagePlan> oneStage(DistributeRequest request, ScanTimes scans) {
+    var all =
+        new Located(
+            request.relation(),
+            new Distribution.Single(),
+            Cardinality.unknown(scans.largestRows(), request.relation().types().size()));
     StageWriter writer =
         new StageWriter(request.tables(), Colocation.none(), List.of(), request.prelude(), 1);
-    return plan(request, List.of(writer.root(0, forRoot(request, all(request)), request.root())));
+    return List.of(writer.root(0, forRoot(request, all), request.root()));
   }
 
   /** Each task has a part of the answer, and a client reads them one after the other. */
-  private static QueryPlan inParts(DistributeRequest request, AnswerCut cut, int tasks) {
+  private static List<StagePlan> inParts(DistributeRequest request, AnswerCut cut, int tasks) {
     StageWriter writer =
         new StageWriter(
             request.tables(), Colocation.none(), cut.stages(), request.prelude(), tasks);
     List<StagePlan> stages = new ArrayList<>(cut.stages().stream().map(writer::shuffle).toList());
     stages.add(writer.parts(stages.size(), forRoot(request, cut.answer()), cut.parts()));
-    return plan(request, stages);
-  }
-
-  private static Located all(DistributeRequest request) {
-    return new Located(
-        request.relation(),
-        new Distribution.Single(),
-        Cardinality.unknown(scannedRows(request), request.relation().types().size()));
+    return stages;
   }
 
   /**
@@ -270,7 +206,8 @@ public final class QueryDistributor {
         exchanges.drafts(), answer, colocation, PlanTime.of(cost, exchanges, answer));
   }
 
-  private static QueryPlan stages(DistributeRequest request, Distributed distributed, int tasks) {
+  private static List<StagePlan> stages(
+      DistributeRequest request, Distributed distributed, int tasks) {
     List<StageDraft> drafts = distributed.stages();
     Located answer = distributed.answer();
     StageWriter writer =
@@ -279,7 +216,7 @@ public final class QueryDistributor {
     List<StagePlan> stages = new ArrayList<>();
     drafts.forEach(draft -> stages.add(writer.shuffle(draft)));
     stages.add(writer.root(drafts.size(), forRoot(request, answer), request.root()));
-    return plan(request, stages);
+    return stages;
   }
 
   /** Files get the types that the statement has. */
@@ -304,7 +241,7 @@ public final class QueryDistributor {
     return changed ? new Relation.Project(relation, columns) : relation;
   }
 
-  private static QueryPlan plan(DistributeRequest request, List<StagePlan> stages) {
+  private static List<ResultColumn> columns(DistributeRequest request) {
     List<DataType> types = request.relation().types();
     List<ResultColumn> columns = new ArrayList<>();
     for (int i = 0; i < types.size(); i++) {
@@ -312,7 +249,6 @@ public final class QueryDistributor {
           new ResultColumn(
               request.columnNames().get(i), types.get(i).sql(), ClientType.of(types.get(i)).sql()));
     }
-    boolean small = stages.size() == 1 && scanMs(request) < CostModel.ONE_STAGE_BELOW_MS;
-    return QueryPlan.of(stages, columns, null, small);
+    return columns;
   }
 }

@@ -71,10 +71,7 @@ record SkewedJoin(Join join, boolean leftIsSkewed, List<HotKey> hot, int tasks) 
 
   /** Returns the values of a key in the filtered scan that it comes from, if there is one. */
   private static Optional<Relation.Project> inScan(Expression key, Relation relation) {
-    Relation unfiltered = relation;
-    while (unfiltered instanceof Relation.Filter filter) {
-      unfiltered = filter.input();
-    }
+    Relation unfiltered = relation.unfiltered();
     var read = Columns.read(key);
     return switch (unfiltered) {
       case Relation.Scan _ -> Optional.of(new Relation.Project(relation, List.of(key)));

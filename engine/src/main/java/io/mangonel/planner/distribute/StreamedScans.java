@@ -45,6 +45,7 @@ record StreamedScans(List<TableSource> tables, List<Passage> joins) {
           Relation.Window _,
           Relation.Sample _,
           Relation.Values _,
+          Relation.Series _,
           Relation.CommonReference _,
           Relation.Input _ ->
           Optional.empty();

@@ -10,7 +10,9 @@ import io.mangonel.planner.ir.Expression.Comparison;
 import io.mangonel.planner.ir.Expression.Conjunction;
 import io.mangonel.planner.ir.Expression.Constant;
 import io.mangonel.planner.ir.Expression.FrameBound;
+import io.mangonel.planner.ir.Expression.Lambda;
 import io.mangonel.planner.ir.Expression.Operation;
+import io.mangonel.planner.ir.Expression.Parameter;
 import io.mangonel.planner.ir.Expression.SortKey;
 import io.mangonel.planner.ir.Expression.UnnestCall;
 import io.mangonel.planner.ir.Expression.When;
@@ -60,6 +62,8 @@ public final class Columns {
       case Between between -> List.of(between.operand(), between.lower(), between.upper());
       case Operation operation -> operation.operands();
       case Call call -> call.arguments();
+      case Lambda lambda -> List.of(lambda.body());
+      case Parameter _ -> List.of();
       case UnnestCall unnest -> List.of(unnest.operand());
       case AggregateCall call -> {
         List<Expression> children = new ArrayList<>(call.arguments());
@@ -142,6 +146,8 @@ public final class Columns {
           new Operation(operator, replace(operands, by), type);
       case Call c ->
           new Call(c.name(), replace(c.arguments(), by), c.argumentNames(), c.stable(), c.type());
+      case Lambda(int parameters, var body) -> new Lambda(parameters, replace(body, by));
+      case Parameter parameter -> parameter;
       case UnnestCall(var operand, var type) -> new UnnestCall(replace(operand, by), type);
       case AggregateCall call -> aggregate(call, by);
       case WindowCall call -> window(call, by);

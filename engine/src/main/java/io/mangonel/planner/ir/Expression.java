@@ -11,6 +11,12 @@ import org.jspecify.annotations.Nullable;
 public sealed interface Expression {
   DataType type();
 
+  /** Returns whether two evaluations on the same row give the same value. */
+  default boolean isStable() {
+    return !(this instanceof Call call && !call.stable())
+        && Columns.children(this).stream().allMatch(Expression::isStable);
+  }
+
   /** Column {@code index} of the relation below, counted from 0. */
   record Column(int index, DataType type) implements Expression {}
 
@@ -104,6 +110,20 @@ public sealed interface Expression {
       argumentNames = List.copyOf(argumentNames);
     }
   }
+
+  /**
+   * A function of a list's elements, only as an argument of a {@link Call}. Its body is evaluated
+   * for each element, and may read the columns of the row.
+   */
+  record Lambda(int parameters, Expression body) implements Expression {
+    @Override
+    public DataType type() {
+      return body.type();
+    }
+  }
+
+  /** A parameter of the nearest {@link Lambda}, counted from 0. */
+  record Parameter(int index, DataType type) implements Expression {}
 
   /** {@code unnest(x)}, only in {@link Relation.Unnest}. */
   record UnnestCall(Expression operand, DataType type) implements Expression {}

@@ -1,10 +1,12 @@
 package io.mangonel.planner.ir;
 
+import com.google.common.primitives.Longs;
 import io.mangonel.planner.ir.Expression.AggregateCall;
 import io.mangonel.planner.ir.Expression.ComparisonOperator;
 import io.mangonel.planner.ir.Expression.SortKey;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +53,24 @@ public sealed interface Relation {
    * nobody reads.
    */
   record Values(List<List<Expression>> rows, List<DataType> types) implements Relation {
+    @Override
+    public List<Relation> inputs() {
+      return List.of();
+    }
+  }
+
+  /**
+   * The values of {@code range}, {@code generate_series} or {@code unnest} for constant arguments.
+   *
+   * @param rows an estimate of their number
+   */
+  record Series(String function, List<Expression> arguments, DataType type, double rows)
+      implements Relation {
+    @Override
+    public List<DataType> types() {
+      return List.of(type);
+    }
+
     @Override
     public List<Relation> inputs() {
       return List.of();
@@ -188,6 +208,15 @@ public sealed interface Relation {
    */
   record Limit(Relation input, @Nullable String limit, @Nullable String offset)
       implements Relation {
+    /** Returns how many rows of its input it needs, the skipped ones included, if that is known. */
+    public OptionalLong needed() {
+      Long kept = limit == null ? null : Longs.tryParse(limit);
+      Long skipped = Longs.tryParse(offset == null ? "0" : offset);
+      return kept == null || skipped == null || kept > Long.MAX_VALUE - skipped
+          ? OptionalLong.empty()
+          : OptionalLong.of(kept + skipped);
+    }
+
     @Override
     public List<DataType> types() {
       return input.types();
@@ -250,9 +279,23 @@ public sealed interface Relation {
   }
 
   /**
-   * @param clause the text after USING SAMPLE
+   * How a sample is drawn.
+   *
+   * @param method system, bernoulli or reservoir
+   * @param amount a number of rows, or a percentage
    */
-  record Sample(Relation input, String clause) implements Relation {
+  record Draw(String method, String amount, boolean percentage, OptionalLong seed) {
+    /** Returns the text after USING SAMPLE. */
+    public String sql() {
+      return method
+          + "("
+          + amount
+          + (percentage ? "%)" : " ROWS)")
+          + (seed.isPresent() ? " REPEATABLE (" + seed.getAsLong() + ")" : "");
+    }
+  }
+
+  record Sample(Relation input, Draw draw) implements Relation {
     @Override
     public List<DataType> types() {
       return input.types();
@@ -305,6 +348,16 @@ public sealed interface Relation {
   /** Returns the relation below all filters and projections. */
   default Relation source() {
     return this instanceof Filter || this instanceof Project ? inputs().getFirst().source() : this;
+  }
+
+  /** Returns the relation below all filters. */
+  default Relation unfiltered() {
+    return this instanceof Filter filter ? filter.input().unfiltered() : this;
+  }
+
+  /** Returns the relation below all projections. */
+  default Relation unprojected() {
+    return this instanceof Project project ? project.input().unprojected() : this;
   }
 
   /** Returns the number of joins in it. */

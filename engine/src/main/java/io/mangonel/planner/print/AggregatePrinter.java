@@ -2,7 +2,6 @@ package io.mangonel.planner.print;
 
 import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.Expression;
-import io.mangonel.planner.ir.Expression.Constant;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.print.Block.Kind;
 import io.mangonel.planner.print.Block.Output;
@@ -34,7 +33,7 @@ final class AggregatePrinter {
     Block block = fits ? input : printer.nest(input);
     ExpressionPrinter expression = printer.over(block);
     List<String> groups =
-        aggregate.groups().stream().map(group -> group(group, expression)).toList();
+        aggregate.groups().stream().map(group -> Inline.key(group, block, expression)).toList();
     List<Output> outputs = new ArrayList<>();
     for (int i = 0; i < groups.size(); i++) {
       Kind kind = Inline.output(aggregate.groups().get(i), block, expression).kind();
@@ -71,14 +70,8 @@ final class AggregatePrinter {
   private static boolean areApart(List<Expression> groups, Block input, ExpressionPrinter printer) {
     return Columns.read(groups).stream()
             .allMatch(index -> input.outputs.get(index).kind() == Kind.COLUMN)
-        && groups.stream().map(group -> group(group, printer)).distinct().count() == groups.size();
-  }
-
-  /** A bare number would mean a column's position. */
-  private static String group(Expression group, ExpressionPrinter printer) {
-    return group instanceof Constant constant
-        ? "CAST(" + constant.sql() + " AS " + constant.type().sql() + ")"
-        : printer.operand(group);
+        && groups.stream().map(group -> Inline.key(group, input, printer)).distinct().count()
+            == groups.size();
   }
 
   private static String pick(List<String> groups, List<Integer> indexes) {

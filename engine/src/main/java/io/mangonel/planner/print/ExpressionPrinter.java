@@ -12,7 +12,9 @@ import io.mangonel.planner.ir.Expression.Comparison;
 import io.mangonel.planner.ir.Expression.Conjunction;
 import io.mangonel.planner.ir.Expression.Constant;
 import io.mangonel.planner.ir.Expression.FrameBound;
+import io.mangonel.planner.ir.Expression.Lambda;
 import io.mangonel.planner.ir.Expression.Operation;
+import io.mangonel.planner.ir.Expression.Parameter;
 import io.mangonel.planner.ir.Expression.SortKey;
 import io.mangonel.planner.ir.Expression.UnnestCall;
 import io.mangonel.planner.ir.Expression.WindowCall;
@@ -27,6 +29,7 @@ import java.util.function.IntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -94,6 +97,8 @@ public final class ExpressionPrinter {
       case Between between -> printBetween(between);
       case Operation operation -> printOperation(operation);
       case Call call -> printCall(call);
+      case Lambda lambda -> printLambda(lambda);
+      case Parameter parameter -> parameter(parameter.index());
       case UnnestCall unnest -> "unnest(" + print(unnest.operand()) + ")";
       case AggregateCall call -> printAggregate(call);
       case WindowCall call -> printWindow(call);
@@ -108,6 +113,7 @@ public final class ExpressionPrinter {
           case Constant constant -> true;
           case Cast cast -> true;
           case Case when -> true;
+          case Parameter parameter -> true;
           case UnnestCall unnest -> true;
           case AggregateCall call -> call.filter() == null && !call.exportState();
           case Call call -> !isOperator(call);
@@ -119,6 +125,7 @@ public final class ExpressionPrinter {
           case Conjunction conjunction -> false;
           case Comparison comparison -> false;
           case Between between -> false;
+          case Lambda lambda -> false;
           case WindowCall call -> false;
         };
     return closed ? print(expression) : "(" + print(expression) + ")";
@@ -152,6 +159,17 @@ public final class ExpressionPrinter {
       casts.accept(sql, cast.origin());
     }
     return sql;
+  }
+
+  private String printLambda(Lambda lambda) {
+    return IntStream.range(0, lambda.parameters())
+        .mapToObj(ExpressionPrinter::parameter)
+        .collect(Collectors.joining(", ", "lambda ", ": " + operand(lambda.body())));
+  }
+
+  /** It hides no column, because those are printed with the alias of their table. */
+  private static String parameter(int index) {
+    return "p" + index;
   }
 
   private String printCase(Case when) {

@@ -21,7 +21,7 @@ final class Inline {
    */
   static boolean fits(Block block, List<? extends Expression> expressions, Kind most) {
     Map<Integer, Integer> uses = new HashMap<>();
-    expressions.forEach(expression -> count(expression, uses));
+    expressions.forEach(expression -> count(expression, 1, uses));
     return expressions.stream().noneMatch(expression -> bindsConstant(expression, false, block))
         && uses.entrySet().stream()
             .allMatch(
@@ -48,11 +48,13 @@ final class Inline {
         .anyMatch(child -> bindsConstant(child, function, block));
   }
 
-  private static void count(Expression expression, Map<Integer, Integer> uses) {
+  /** A column in a lambda is read once for each element, which counts as twice. */
+  private static void count(Expression expression, int times, Map<Integer, Integer> uses) {
     if (expression instanceof Column column) {
-      uses.merge(column.index(), 1, Integer::sum);
+      uses.merge(column.index(), times, Integer::sum);
     }
-    Columns.children(expression).forEach(child -> count(child, uses));
+    int inner = expression instanceof Expression.Lambda ? 2 : times;
+    Columns.children(expression).forEach(child -> count(child, inner, uses));
   }
 
   /** A column made of a block's columns. */
@@ -70,17 +72,23 @@ final class Inline {
     return new Output(printer.operand(expression), kind, aggregated);
   }
 
+  /**
+   * Prints a key of GROUP BY or DISTINCT ON. A bare number would mean a column's position, and
+   * DuckDB refuses other bare constants.
+   */
+  static String key(Expression key, Block block, ExpressionPrinter printer) {
+    Output output = output(key, block, printer);
+    return output.kind() == Kind.CONSTANT
+        ? "CAST(" + output.sql() + " AS " + key.type().sql() + ")"
+        : output.sql();
+  }
+
   /** A column made of nothing but constants and calls. */
   static Output output(Expression expression, ExpressionPrinter printer) {
     Kind kind =
         expression instanceof Constant
             ? Kind.CONSTANT
-            : isStable(expression) ? Kind.COMPUTED : Kind.VOLATILE;
+            : expression.isStable() ? Kind.COMPUTED : Kind.VOLATILE;
     return new Output(printer.operand(expression), kind);
-  }
-
-  static boolean isStable(Expression expression) {
-    return !(expression instanceof Call call && !call.stable())
-        && Columns.children(expression).stream().allMatch(Inline::isStable);
   }
 }

@@ -37,6 +37,7 @@ public final class RelationText {
       case Relation.Input input -> "Input " + input.name() + " width=" + input.types().size();
       case Relation.Values values ->
           "Values " + String.join(", ", values.rows().stream().map(RelationText::list).toList());
+      case Relation.Series series -> "Series " + series.function() + " " + list(series.arguments());
       case Relation.Filter(var input, var conditions) -> "Filter " + list(conditions);
       case Relation.Project(var input, var expressions) -> "Project " + list(expressions);
       case Relation.Aggregate aggregate -> aggregate(aggregate);
@@ -55,7 +56,7 @@ public final class RelationText {
       case Relation.Window(var input, var calls) -> "Window " + list(calls);
       case Relation.Unnest(var input, var calls) -> "Unnest " + list(calls);
       case Relation.SetOperation operation -> operation.kind() + (operation.all() ? " ALL" : "");
-      case Relation.Sample(var input, var clause) -> "Sample " + clause;
+      case Relation.Sample(var input, var draw) -> "Sample " + draw.sql();
       case Relation.Common(var id, var definition, var input) -> "Common " + id;
       case Relation.CommonReference(var id, var types) ->
           "CommonReference " + id + " width=" + types.size();

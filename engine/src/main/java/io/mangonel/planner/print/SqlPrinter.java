@@ -83,6 +83,7 @@ public final class SqlPrinter {
           Block.table(
               Sql.identifier(input.name()), nextAlias(), Block.columnNames(input.types().size()));
       case Relation.Values values -> values(values);
+      case Relation.Series series -> series(series);
       case Relation.Filter(var input, var conditions) -> filter(block(input), conditions);
       case Relation.Project(var input, var expressions) -> {
         Block below =
@@ -102,9 +103,9 @@ public final class SqlPrinter {
       case Relation.Window(var input, var calls) -> extend(block(input), calls, Phase.WINDOWED);
       case Relation.Unnest(var input, var calls) -> extend(block(input), calls, Phase.CLOSED);
       case Relation.SetOperation operation -> setOperation(operation);
-      case Relation.Sample(var input, var clause) -> {
+      case Relation.Sample(var input, var draw) -> {
         Block block = nest(block(input));
-        block.sample = clause;
+        block.sample = draw.sql();
         block.phase = Phase.CLOSED;
         yield block;
       }
@@ -175,6 +176,14 @@ public final class SqlPrinter {
     return block;
   }
 
+  private Block series(Relation.Series series) {
+    var call =
+        new Expression.Call(series.function(), series.arguments(), List.of(), true, series.type());
+    Block block = Block.table(over(List.of()).print(call), nextAlias(), Block.columnNames(1));
+    block.from += "(c0)";
+    return block;
+  }
+
   private Block filter(Block input, List<Expression> conditions) {
     boolean rows = input.phase == Phase.ROWS;
     boolean fits =
@@ -186,7 +195,7 @@ public final class SqlPrinter {
     List<String> clause = block.phase == Phase.GROUPED ? block.having : block.where;
     for (Expression condition : conditions) {
       String sql = conjunct(printer, condition);
-      if (!clause.contains(sql) || !Inline.isStable(condition)) {
+      if (!clause.contains(sql) || !condition.isStable()) {
         clause.add(sql);
       }
     }
@@ -294,18 +303,12 @@ public final class SqlPrinter {
     fits = fits && input.phase == Phase.ROWS && Inline.fits(input, expressions, Kind.CONSTANT);
     Block block = fits ? input : nest(input);
     ExpressionPrinter printer = over(block);
-    List<String> on = distinct.on().stream().map(key -> distinctKey(key, block, printer)).toList();
+    List<String> on =
+        distinct.on().stream().map(key -> Layout.open(Inline.key(key, block, printer))).toList();
     block.distinct = "DISTINCT ON (" + String.join(", ", on) + ")";
     addOrder(block, distinct.order());
     block.phase = Phase.CLOSED;
     return block;
-  }
-
-  /** A bare number would mean a column's position, and DuckDB refuses other bare constants. */
-  private static String distinctKey(Expression key, Block block, ExpressionPrinter printer) {
-    return Inline.output(key, block, printer).kind() == Kind.CONSTANT
-        ? "CAST(" + printer.print(key) + " AS " + key.type().sql() + ")"
-        : printer.print(key);
   }
 
   /** Adds columns to the rows of the input. */

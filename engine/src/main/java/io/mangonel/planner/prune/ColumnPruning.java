@@ -47,7 +47,7 @@ public final class ColumnPruning {
   private Pruned prune(Relation relation, NavigableSet<Integer> needed) {
     return switch (relation) {
       case Relation.Scan scan -> scan(scan, needed);
-      case Relation.Input input -> Pruned.whole(input);
+      case Relation.Input _, Relation.Series _ -> Pruned.whole(relation);
       case Relation.Values values -> values(values, needed);
       case Relation.Filter(var input, var conditions) -> {
         Pruned inner = prune(input, union(needed, Columns.read(conditions)));
@@ -72,9 +72,9 @@ public final class ColumnPruning {
         Pruned inner = exactly(input, needed);
         yield new Pruned(new Relation.Limit(inner.relation(), limit, offset), inner.kept());
       }
-      case Relation.Sample(var input, var clause) -> {
+      case Relation.Sample(var input, var draw) -> {
         Pruned inner = exactly(input, needed);
-        yield new Pruned(new Relation.Sample(inner.relation(), clause), inner.kept());
+        yield new Pruned(new Relation.Sample(inner.relation(), draw), inner.kept());
       }
       case Relation.Distinct distinct -> distinct(distinct, needed);
       case Relation.Window window -> window(window, needed);

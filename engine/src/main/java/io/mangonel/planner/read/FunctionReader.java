@@ -1,7 +1,6 @@
 package io.mangonel.planner.read;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.Between;
@@ -99,7 +98,7 @@ final class FunctionReader {
     data.end();
     // SQL writes an exclusive bound as a comparison of its own, which evaluates the operand again.
     boolean once = lowerInclusive && upperInclusive;
-    if (operands.size() != 3 || !(once || isStable(operands.getFirst()))) {
+    if (operands.size() != 3 || !(once || operands.getFirst().isStable())) {
       throw new UnsupportedPlan("between of " + operands.size());
     }
     return new Between(
@@ -111,16 +110,10 @@ final class FunctionReader {
         ExpressionReader.BOOLEAN);
   }
 
-  private static boolean isStable(Expression expression) {
-    return !(expression instanceof Call call && !call.stable())
-        && Columns.children(expression).stream().allMatch(FunctionReader::isStable);
-  }
-
   private Expression call(String name, JsonObject fields, List<JsonNode> children, DataType type) {
-    for (JsonNode child : children) {
-      if (ExpressionReader.expressionClass(child).equals("BOUND_LAMBDA")) {
-        throw new UnsupportedPlan("lambda in " + name);
-      }
+    if (children.stream().anyMatch(LambdaReader::isLambda)) {
+      fields.ignore("function_data", "positional_arguments").empty("named_arguments");
+      return new LambdaReader(expressions, stability).call(name, children, type);
     }
     if (BINDS_FROM_ARGUMENTS.contains(name)) {
       fields.ignore("function_data");

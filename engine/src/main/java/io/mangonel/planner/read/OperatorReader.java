@@ -11,6 +11,7 @@ import io.mangonel.planner.ir.Relation.SetKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the operators of a plan from the top down. */
@@ -27,17 +28,41 @@ final class OperatorReader {
   private final FunctionStability stability;
   private final JoinReader joins;
 
+  private final LateralUnnests laterals = new LateralUnnests();
+
+  /** The function of the first series that was read, or null. */
+  private @Nullable String series;
+
   OperatorReader(FunctionStability stability) {
     this.stability = stability;
     this.joins = new JoinReader(stability);
   }
 
-  Relation read(JsonNode json) {
+  /** Reads a whole plan. */
+  Relation plan(JsonNode json) {
+    Relation plan = read(json);
+    laterals.end();
+    // Without a table there is nothing to divide, and nothing tells how long the statement takes.
+    if (series != null && plan.scans().isEmpty()) {
+      throw new UnsupportedPlan("table function " + series);
+    }
+    return plan;
+  }
+
+  private Relation read(JsonNode json) {
     String type = json.path("type").asText();
+    if (type.equals("LOGICAL_GET")) {
+      json.path("children").forEach(Bindings::resolve);
+    }
     JsonObject fields = new JsonObject(type, json).ignore("type", "estimated_cardinality");
     List<Relation> inputs = new ArrayList<>();
     if (!type.equals("LOGICAL_EXTENSION_OPERATOR")) {
-      fields.elements("children").forEach(child -> inputs.add(read(child)));
+      for (JsonNode child : fields.elements("children")) {
+        inputs.add(read(child));
+        if (type.equals("LOGICAL_MATERIALIZED_CTE")) {
+          laterals.define((int) fields.number("table_index"), inputs.getFirst());
+        }
+      }
     }
     Relation relation = operator(type, fields, inputs);
     fields.end();
@@ -46,10 +71,7 @@ final class OperatorReader {
 
   private Relation operator(String type, JsonObject fields, List<Relation> inputs) {
     return switch (type) {
-      case "LOGICAL_GET" -> {
-        count(type, inputs, 0);
-        yield new ScanReader(stability).read(fields);
-      }
+      case "LOGICAL_GET" -> get(fields, inputs);
       case "LOGICAL_DUMMY_SCAN" -> {
         count(type, inputs, 0);
         fields.ignore("table_index");
@@ -71,7 +93,7 @@ final class OperatorReader {
         count(type, inputs, 2);
         fields.ignore("column_count", "ctename", "materialize");
         int id = (int) fields.number("table_index");
-        yield new Relation.Common(id, inputs.get(0), inputs.get(1));
+        yield laterals.inlined(new Relation.Common(id, inputs.get(0), inputs.get(1)));
       }
       case "LOGICAL_UNION" -> setOperation(SetKind.UNION, fields, inputs);
       case "LOGICAL_EXCEPT" -> setOperation(SetKind.EXCEPT, fields, inputs);
@@ -82,7 +104,7 @@ final class OperatorReader {
           "LOGICAL_COMPARISON_JOIN",
           "LOGICAL_ASOF_JOIN" -> {
         count(type, inputs, 2);
-        yield join(type, fields, inputs.get(0), inputs.get(1));
+        yield laterals.joined(join(type, fields, inputs.get(0), inputs.get(1)));
       }
       default -> {
         if (inputs.size() != 1) {
@@ -91,6 +113,19 @@ final class OperatorReader {
         yield unary(type, fields, inputs.getFirst());
       }
     };
+  }
+
+  private Relation get(JsonObject fields, List<Relation> inputs) {
+    if (inputs.size() == 1) {
+      return laterals.call(fields, inputs.getFirst());
+    }
+    count("LOGICAL_GET", inputs, 0);
+    String function = FunctionReader.name(fields);
+    if (!SeriesReader.FUNCTIONS.contains(function)) {
+      return new ScanReader(stability).read(fields);
+    }
+    series = series == null ? function : series;
+    return SeriesReader.read(function, fields);
   }
 
   private Relation join(String type, JsonObject fields, Relation left, Relation right) {
@@ -229,7 +264,7 @@ final class OperatorReader {
     return text;
   }
 
-  private static String sample(JsonObject options) {
+  private static Relation.Draw sample(JsonObject options) {
     JsonObject size = new JsonObject("sample size", options.get("sample_size"));
     String amount = size.get("value").asText();
     size.ignore("type", "is_null").end();
@@ -238,17 +273,12 @@ final class OperatorReader {
     if (!List.of("System", "Bernoulli", "Reservoir").contains(method)) {
       throw new UnsupportedPlan("sample " + method);
     }
-    String seed =
+    OptionalLong seed =
         options.has("seed") && options.bool("repeatable")
-            ? " REPEATABLE (" + options.number("seed") + ")"
-            : "";
+            ? OptionalLong.of(options.number("seed"))
+            : OptionalLong.empty();
     options.ignore("seed", "repeatable", "sample_rate").end();
-    return method.toLowerCase(Locale.ROOT)
-        + "("
-        + amount
-        + (percentage ? "%" : " ROWS")
-        + ")"
-        + seed;
+    return new Relation.Draw(method.toLowerCase(Locale.ROOT), amount, percentage, seed);
   }
 
   private static void count(String type, List<Relation> inputs, int expected) {

@@ -100,7 +100,7 @@ public final class PlanReader {
         return new ReadOutcome.Unsupported(fields.elements("plans").size() + " statements");
       }
       return new ReadOutcome.Plan(
-          new OperatorReader(stability).read(fields.elements("plans").getFirst()));
+          new OperatorReader(stability).plan(fields.elements("plans").getFirst()));
     } catch (UnsupportedPlan unsupported) {
       return new ReadOutcome.Unsupported(unsupported.reason());
     } catch (JsonProcessingException notJson) {

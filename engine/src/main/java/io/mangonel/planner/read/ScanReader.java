@@ -64,7 +64,7 @@ final class ScanReader {
     return Collections.unmodifiableList(names);
   }
 
-  private static void extra(JsonNode json) {
+  static void extra(JsonNode json) {
     new JsonObject("scan", json)
         .empty("file_filters", "sample_options", "file_filter_expressions")
         .ignore("total_files", "filtered_files")
@@ -81,7 +81,7 @@ final class ScanReader {
   }
 
   /** The column's position in the table, or -1 for the pseudo column. */
-  private static int columnIndex(JsonNode json) {
+  static int columnIndex(JsonNode json) {
     JsonObject column = new JsonObject("scan column", json);
     String index = column.get("index").asText();
     column.empty("child_indexes", "field").expect("index_type", "FULL_READ");

@@ -44,6 +44,8 @@ final class WindowReader {
     }
     List<SortKey> orderBy = expressions.sortKeys(fields.elements("orders"));
     JsonNode filter = fields.optional("filters");
+    var range = new RangeOffsets(orderBy);
+    WindowFrame frame = frame(fields, range);
     WindowCall call =
         new WindowCall(
             name(fields),
@@ -53,12 +55,13 @@ final class WindowReader {
             filter == null ? null : expressions.read(filter),
             expressions.sortKeys(fields.elements("arg_orders")),
             expressions.readAll(fields.elements("partitions")),
-            orderBy,
-            frame(fields),
+            range.orderBy(),
+            frame,
             TypeReader.read(fields.get("return_type")));
     fields
-        .empty("offset_expr", "default_expr", "sql_range_start", "sql_range_end")
-        .empty("sql_range_start_boundary", "sql_range_end_boundary", "sql_range_order_casts")
+        .empty("offset_expr", "default_expr")
+        .ignore("sql_range_start", "sql_range_end", "sql_range_order_casts")
+        .ignore("sql_range_start_boundary", "sql_range_end_boundary")
         .ignore("sql_range_order_type", "arguments", "has_serialize", "partitions_stats")
         .end();
     return call;
@@ -83,11 +86,11 @@ final class WindowReader {
     return name.equals("RANK_DENSE") ? "dense_rank" : name.toLowerCase(Locale.ROOT);
   }
 
-  private WindowFrame frame(JsonObject fields) {
+  private WindowFrame frame(JsonObject fields, RangeOffsets range) {
     String start = fields.text("start");
     String end = fields.text("end");
-    FrameBound from = bound(start, fields.optional("start_expr"));
-    FrameBound to = bound(end, fields.optional("end_expr"));
+    FrameBound from = bound(start, fields.optional("start_expr"), range);
+    FrameBound to = bound(end, fields.optional("end_expr"), range);
     String exclude =
         switch (fields.text("exclude_clause")) {
           case "NO_OTHER" -> "";
@@ -113,15 +116,16 @@ final class WindowReader {
     return groups ? "GROUPS" : range ? "RANGE" : "ROWS";
   }
 
-  private FrameBound bound(String kind, @Nullable JsonNode offset) {
+  private FrameBound bound(String kind, @Nullable JsonNode offset, RangeOffsets range) {
     String keyword =
         switch (kind) {
           case "UNBOUNDED_PRECEDING" -> "UNBOUNDED PRECEDING";
           case "UNBOUNDED_FOLLOWING" -> "UNBOUNDED FOLLOWING";
           case "CURRENT_ROW_ROWS", "CURRENT_ROW_RANGE", "CURRENT_ROW_GROUPS" -> "CURRENT ROW";
-          case "EXPR_PRECEDING_ROWS", "EXPR_PRECEDING_GROUPS" -> "PRECEDING";
-          case "EXPR_FOLLOWING_ROWS", "EXPR_FOLLOWING_GROUPS" -> "FOLLOWING";
-          // The plan has added the offset to the sort key, so the frame cannot be printed as SQL.
+          case "EXPR_PRECEDING_ROWS", "EXPR_PRECEDING_GROUPS", "EXPR_PRECEDING_RANGE" ->
+              "PRECEDING";
+          case "EXPR_FOLLOWING_ROWS", "EXPR_FOLLOWING_GROUPS", "EXPR_FOLLOWING_RANGE" ->
+              "FOLLOWING";
           default -> throw new UnsupportedPlan("window frame " + kind);
         };
     boolean needsOffset = keyword.equals("PRECEDING") || keyword.equals("FOLLOWING");
@@ -129,6 +133,10 @@ final class WindowReader {
       throw new UnsupportedPlan("window frame " + kind + " without its offset");
     }
     Expression read = offset == null ? null : expressions.read(offset);
-    return new FrameBound(keyword, read);
+    return new FrameBound(
+        keyword,
+        read != null && kind.endsWith("_RANGE")
+            ? range.offset(read, keyword.equals("PRECEDING"))
+            : read);
   }
 }

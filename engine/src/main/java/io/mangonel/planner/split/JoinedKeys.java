@@ -92,10 +92,7 @@ public final class JoinedKeys {
 
   /** Collects the scans that have filters, each with those right above it. */
   private static void collectFiltered(Relation relation, List<Relation> filtered) {
-    Relation below = relation;
-    while (below instanceof Relation.Filter filter) {
-      below = filter.input();
-    }
+    Relation below = relation.unfiltered();
     if (!(below instanceof Relation.Scan scan)) {
       below.inputs().forEach(input -> collectFiltered(input, filtered));
     } else if (relation instanceof Relation.Filter || !scan.filters().isEmpty()) {

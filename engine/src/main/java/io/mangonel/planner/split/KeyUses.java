@@ -50,7 +50,8 @@ final class KeyUses {
   private List<@Nullable KeyColumn> origins(Relation relation) {
     return switch (relation) {
       case Relation.Scan scan -> scan(scan);
-      case Relation.Input _, Relation.Values _ -> unknown(relation.types().size());
+      case Relation.Input _, Relation.Values _, Relation.Series _ ->
+          unknown(relation.types().size());
       case Relation.Filter filter -> origins(filter.input());
       case Relation.Sort sort -> origins(sort.input());
       case Relation.TopN top -> origins(top.input());

@@ -1,6 +1,5 @@
 package io.mangonel.planner.split;
 
-import com.google.common.primitives.Longs;
 import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.stage.TableRead;
@@ -51,28 +50,20 @@ public final class ScannedRows {
 
   /** Returns infinity unless the statement asks for the first rows of an unfiltered table. */
   private static double firstRows(Relation statement) {
-    return unprojected(statement) instanceof Relation.Limit(var input, var limit, var offset)
-            && unprojected(input) instanceof Relation.Scan scan
+    return statement.unprojected() instanceof Relation.Limit limit
+            && limit.needed().isPresent()
+            && limit.input().unprojected() instanceof Relation.Scan scan
             && scan.filters().isEmpty()
-        ? number(limit) + (offset == null ? 0 : number(offset))
+        ? (double) limit.needed().getAsLong()
         : Double.POSITIVE_INFINITY;
   }
 
   private static boolean onlyCounts(Relation statement) {
-    return unprojected(statement) instanceof Relation.Aggregate aggregate
+    return statement.unprojected() instanceof Relation.Aggregate aggregate
         && aggregate.groups().isEmpty()
         && aggregate.aggregates().stream()
             .allMatch(call -> call.name().equals("count_star") && call.filter() == null)
-        && unprojected(aggregate.input()) instanceof Relation.Scan scan
+        && aggregate.input().unprojected() instanceof Relation.Scan scan
         && scan.filters().isEmpty();
-  }
-
-  private static Relation unprojected(Relation relation) {
-    return relation instanceof Relation.Project project ? unprojected(project.input()) : relation;
-  }
-
-  private static double number(@Nullable String sql) {
-    Long number = sql == null ? null : Longs.tryParse(sql);
-    return number == null ? Double.POSITIVE_INFINITY : number.doubleValue();
   }
 }

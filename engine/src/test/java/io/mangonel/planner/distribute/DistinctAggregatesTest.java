@@ -5,21 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.stage.StagePlan;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tasks divide the counting of distinct values, and answers stay DuckDB's. */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DistinctAggregatesTest {
   private static final int FILES = 3;
   private static final int FILE_ROWS = 6_000;
@@ -40,18 +35,7 @@ class DistinctAggregatesTest {
           "towns",
           "SELECT i::INTEGER AS id, 'region ' || i % 5 AS region FROM range({f}, 800, 3) r(i)");
 
-  @TempDir static Path directory;
-  private MadeTables tables;
-
-  @BeforeAll
-  void write() throws SQLException, IOException {
-    tables = new MadeTables(directory, FILES, TABLES);
-  }
-
-  @AfterAll
-  void close() throws SQLException {
-    tables.close();
-  }
+  @RegisterExtension static final MadeTables MADE = new MadeTables(FILES, TABLES);
 
   @ParameterizedTest
   @ValueSource(
@@ -65,6 +49,10 @@ class DistinctAggregatesTest {
         "count(DISTINCT odd), count(DISTINCT stay), count(DISTINCT (page, country)), bit_xor(town)",
         "count(DISTINCT 1), count(DISTINCT 2), count(DISTINCT NULL::INTEGER), count(*)",
         "count(DISTINCT token), count(DISTINCT visitor) / count(*)",
+        "string_agg(DISTINCT page, '|' ORDER BY page DESC), count(*)",
+        "list(DISTINCT page ORDER BY page), list_sort(list(DISTINCT country)), count(DISTINCT odd)",
+        "list(DISTINCT page ORDER BY page) FILTER (town < 3), count(DISTINCT page)",
+        "string_agg(DISTINCT page ORDER BY page) FILTER (town < 3), list(DISTINCT page ORDER BY page)",
         "count(DISTINCT visitor), median(price)",
         "count(DISTINCT visitor), arbitrary(town) FILTER (token = hash(17000::BIGINT))",
         "arbitrary(town) FILTER (token = hash(17000::BIGINT)), any_value(town) FILTER (town = 5)",
@@ -75,10 +63,10 @@ class DistinctAggregatesTest {
       })
   void answersAreDuckDbs(String aggregates) throws SQLException, IOException {
     String select = "SELECT " + aggregates;
-    tables.answerAsDuckDb(select + " FROM visits", 3);
-    tables.answerAsDuckDb(select + " FROM visits WHERE token % 2 = 2", 2);
-    tables.answerAsDuckDb(select + ", country FROM visits GROUP BY country", 2);
-    tables.answerAsDuckDb(select + ", town FROM visits GROUP BY town", 2);
+    MADE.answerAsDuckDb(select + " FROM visits", 3);
+    MADE.answerAsDuckDb(select + " FROM visits WHERE token % 2 = 2", 2);
+    MADE.answerAsDuckDb(select + ", country FROM visits GROUP BY country", 2);
+    MADE.answerAsDuckDb(select + ", town FROM visits GROUP BY town", 2);
   }
 
   @ParameterizedTest
@@ -94,12 +82,20 @@ class DistinctAggregatesTest {
             + " GROUP BY y, z",
         "SELECT country + 1, count(DISTINCT country + 1), count(DISTINCT page) FROM visits GROUP BY 1",
         "SELECT country, count(DISTINCT visitor) FROM visits GROUP BY ROLLUP (country)",
+        "SELECT country, page, grouping(page, country), count(DISTINCT visitor), count(DISTINCT page),"
+            + " count(*), avg(town), list(DISTINCT country ORDER BY country) FROM visits"
+            + " GROUP BY CUBE (country, page)",
+        "SELECT country, count(DISTINCT visitor), count(*), sum(price), list(DISTINCT page) FROM visits"
+            + " WHERE token % 2 = 2 GROUP BY ROLLUP (country)",
+        "SELECT grouping(country), count(DISTINCT visitor), count(*) FROM visits GROUP BY country",
+        "SELECT country, count(DISTINCT visitor) FROM visits"
+            + " GROUP BY GROUPING SETS ((country), (country), ())",
         "SELECT town, count(DISTINCT page) AS n, rank() OVER (PARTITION BY town ORDER BY n)"
             + " FROM visits GROUP BY town, country HAVING count(DISTINCT price) > 3",
         "SELECT id, (SELECT count(DISTINCT visitor) FROM visits WHERE town = id) FROM towns"
       })
   void alsoInLargerStatements(String sql) throws SQLException, IOException {
-    tables.answerAsDuckDb(sql, 2, 3);
+    MADE.answerAsDuckDb(sql, 2, 3);
   }
 
   @ParameterizedTest
@@ -109,20 +105,22 @@ class DistinctAggregatesTest {
         "SELECT count(DISTINCT visitor), count(DISTINCT page) FROM visits",
         "SELECT country, count(DISTINCT page), sum(price) FROM visits GROUP BY country",
         "SELECT town, count(DISTINCT country) FROM visits GROUP BY town",
+        "SELECT country, count(DISTINCT page), count(*) FROM visits GROUP BY ROLLUP (country)",
+        "SELECT country, list(DISTINCT page), string_agg(DISTINCT page, '-') FROM visits GROUP BY 1",
         "SELECT approx_count_distinct(token) FROM visits",
         "SELECT country, approx_count_distinct(token) FROM visits GROUP BY country"
       })
   void everyTaskScansAndSendsFewRows(String sql) throws SQLException, IOException {
-    QueryPlan plan = MadeTables.plan(tables.request(sql, JoinMode.AUTO, FILES));
+    QueryPlan plan = MadeTables.plan(MADE.request(sql, JoinMode.AUTO, FILES));
 
     assertThat(plan.stages().getFirst().tasks()).isEqualTo(FILES);
-    assertThat(tables.column(plan, 0, "1")).hasSizeBetween(1, FILES * FILE_ROWS / 5);
+    assertThat(MADE.column(plan, 0, "1")).hasSizeBetween(1, FILES * FILE_ROWS / 5);
   }
 
   @Test
   void manyGroupsOfUniqueValuesAreShuffledOnce() throws SQLException {
     String sql = "SELECT town, count(DISTINCT token) FROM visits GROUP BY town";
-    QueryPlan plan = MadeTables.plan(tables.request(sql, JoinMode.AUTO, 2));
+    QueryPlan plan = MadeTables.plan(MADE.request(sql, JoinMode.AUTO, 2));
 
     assertThat(plan.stages()).map(StagePlan::tasks).containsExactly(2, 2, 1);
     assertThat(plan.stages().getFirst().sql()).doesNotContain("GROUP BY");
@@ -133,14 +131,14 @@ class DistinctAggregatesTest {
     String groups =
         IntStream.range(1, 63).mapToObj(i -> "country + " + i).collect(Collectors.joining(", "));
 
-    tables.answerAsDuckDb(
+    MADE.answerAsDuckDb(
         "SELECT count(DISTINCT page), count(DISTINCT odd) FROM visits GROUP BY " + groups, 2);
   }
 
   @Test
   void smallGroupsSendTheirRowsInsteadOfSketches() throws SQLException {
     String sql = "SELECT town, approx_count_distinct(token) FROM visits GROUP BY town";
-    QueryPlan plan = MadeTables.plan(tables.request(sql, JoinMode.AUTO, 2));
+    QueryPlan plan = MadeTables.plan(MADE.request(sql, JoinMode.AUTO, 2));
 
     assertThat(plan.stages().getFirst().sql()).doesNotContain("approx_count_distinct");
   }

@@ -4,19 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mangonel.planner.ir.Relation;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Sides of joins are grouped ahead of them where that is right, and answers stay DuckDB's. */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class EarlyGroupsTest {
   private static final int FILES = 3;
 
@@ -46,8 +41,7 @@ class EarlyGroupsTest {
 
   private static final String JOIN = " FROM sales JOIN shops ON shop = id ";
 
-  @TempDir static Path directory;
-  private MadeTables tables;
+  @RegisterExtension static final MadeTables MADE = new MadeTables(FILES, TABLES);
 
   static Stream<String> grouped() {
     return Stream.of(
@@ -92,32 +86,22 @@ class EarlyGroupsTest {
         "SELECT name, sum(price)" + JOIN + "WHERE name = 'shop 3' GROUP BY name");
   }
 
-  @BeforeAll
-  void write() throws SQLException, IOException {
-    tables = new MadeTables(directory, FILES, TABLES);
-  }
-
-  @AfterAll
-  void close() throws SQLException {
-    tables.close();
-  }
-
   @ParameterizedTest
   @MethodSource("grouped")
   void salesAreGroupedAheadOfTheJoin(String sql) throws SQLException, IOException {
     assertThat(groupsSalesAlone(sql)).isTrue();
-    tables.answerAsDuckDb(sql, 2, FILES);
+    MADE.answerAsDuckDb(sql, 2, FILES);
   }
 
   @ParameterizedTest
   @MethodSource("leftAlone")
   void salesAreJoinedFirst(String sql) throws SQLException, IOException {
     assertThat(groupsSalesAlone(sql)).isFalse();
-    tables.answerAsDuckDb(sql, 2, FILES);
+    MADE.answerAsDuckDb(sql, 2, FILES);
   }
 
   private boolean groupsSalesAlone(String sql) throws SQLException {
-    var cut = QueryDistributor.cut(tables.request(sql, JoinMode.HASH, 2), 2);
+    var cut = QueryDistributor.cut(MADE.request(sql, JoinMode.HASH, 2), 2);
     return cut.stages().stream().anyMatch(stage -> groupsSalesAlone(stage.rows().relation()));
   }
 

@@ -4,18 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mangonel.planner.stage.QueryPlan;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tasks send only their candidates for the first rows of a group, and answers stay DuckDB's. */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class FirstRowsOfGroupsTest {
   private static final int FILES = 3;
   private static final int FILE_ROWS = 4_000;
@@ -37,18 +32,7 @@ class FirstRowsOfGroupsTest {
           FROM range({f} * 4000, {f} * 4000 + 4000) r(i)\
           """);
 
-  @TempDir static Path directory;
-  private MadeTables tables;
-
-  @BeforeAll
-  void write() throws SQLException, IOException {
-    tables = new MadeTables(directory, FILES, TABLES);
-  }
-
-  @AfterAll
-  void close() throws SQLException {
-    tables.close();
-  }
+  @RegisterExtension static final MadeTables MADE = new MadeTables(FILES, TABLES);
 
   @ParameterizedTest
   @ValueSource(
@@ -78,11 +62,11 @@ class FirstRowsOfGroupsTest {
         "SELECT count(DISTINCT device), count(DISTINCT level % 3), arg_max(note, seq) FROM readings"
       })
   void fewRowsTravel(String sql) throws SQLException, IOException {
-    tables.answerAsDuckDb(sql, 2, FILES);
-    QueryPlan plan = MadeTables.plan(tables.request(sql, JoinMode.AUTO, FILES));
+    MADE.answerAsDuckDb(sql, 2, FILES);
+    QueryPlan plan = MadeTables.plan(MADE.request(sql, JoinMode.AUTO, FILES));
 
     assertThat(plan.stages().getFirst().tasks()).isEqualTo(FILES);
-    assertThat(tables.column(plan, 0, "1")).hasSizeBetween(1, FILES * FILE_ROWS / 20);
+    assertThat(MADE.column(plan, 0, "1")).hasSizeBetween(1, FILES * FILE_ROWS / 20);
   }
 
   @ParameterizedTest
@@ -100,9 +84,9 @@ class FirstRowsOfGroupsTest {
         "SELECT device, arg_max(device, random()) FROM readings GROUP BY 1"
       })
   void allRowsTravel(String sql) throws SQLException, IOException {
-    tables.answerAsDuckDb(sql, FILES);
-    QueryPlan plan = MadeTables.plan(tables.request(sql, JoinMode.AUTO, FILES));
+    MADE.answerAsDuckDb(sql, FILES);
+    QueryPlan plan = MadeTables.plan(MADE.request(sql, JoinMode.AUTO, FILES));
 
-    assertThat(tables.column(plan, 0, "1")).hasSize(FILES * FILE_ROWS);
+    assertThat(MADE.column(plan, 0, "1")).hasSize(FILES * FILE_ROWS);
   }
 }

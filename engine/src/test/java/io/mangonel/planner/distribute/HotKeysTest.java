@@ -3,20 +3,15 @@ package io.mangonel.planner.distribute;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The rows of a hot join key are spread over the tasks, and answers stay DuckDB's. */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class HotKeysTest {
   private static final int FILES = 4;
 
@@ -39,18 +34,7 @@ class HotKeysTest {
 
   private static final String SUMS = "SELECT count(*), count(rank), sum(visit * (rank + 1)) FROM ";
 
-  @TempDir static Path directory;
-  private MadeTables tables;
-
-  @BeforeAll
-  void write() throws SQLException, IOException {
-    tables = new MadeTables(directory, FILES, TABLES);
-  }
-
-  @AfterAll
-  void close() throws SQLException {
-    tables.close();
-  }
+  @RegisterExtension static final MadeTables MADE = new MadeTables(FILES, TABLES);
 
   static Stream<String> spread() {
     return Stream.of(
@@ -83,29 +67,29 @@ class HotKeysTest {
   @MethodSource("spread")
   void hotKeysAreSpread(String sql) throws SQLException, IOException {
     assertThat(spreads(sql)).isTrue();
-    tables.answerAsDuckDb(sql, 2, FILES);
+    MADE.answerAsDuckDb(sql, 2, FILES);
   }
 
   @ParameterizedTest
   @MethodSource("byKeyAlone")
   void otherJoinsGoByTheirKeys(String sql) throws SQLException, IOException {
     assertThat(spreads(sql)).isFalse();
-    tables.answerAsDuckDb(sql, 2, FILES);
+    MADE.answerAsDuckDb(sql, 2, FILES);
   }
 
   @Test
   void tasksGetAboutEqualShares() throws SQLException, IOException {
     var plan =
         MadeTables.plan(
-            tables.request(SUMS + "visits LEFT JOIN users ON who = id", JoinMode.HASH, FILES));
+            MADE.request(SUMS + "visits LEFT JOIN users ON who = id", JoinMode.HASH, FILES));
 
-    assertThat(tables.column(plan, 2, "c0"))
+    assertThat(MADE.column(plan, 2, "c0"))
         .hasSize(FILES)
         .allMatch(rows -> Long.parseLong(rows) < 6000);
   }
 
   private boolean spreads(String sql) throws SQLException {
-    return QueryDistributor.cut(tables.request(sql, JoinMode.HASH, FILES), FILES).stages().stream()
+    return QueryDistributor.cut(MADE.request(sql, JoinMode.HASH, FILES), FILES).stages().stream()
         .flatMap(stage -> stage.readings().stream())
         .anyMatch(reading -> reading.function() instanceof PartitionFunction.NamedTask);
   }

@@ -5,21 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mangonel.core.graph.EdgeKind;
 import io.mangonel.planner.stage.PlanText;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** One shuffle serves several operators where it can, and answers stay DuckDB's. */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LaterKeysTest {
   private static final int FILES = 3;
 
@@ -42,18 +37,7 @@ class LaterKeysTest {
           + DAILY
           + ") GROUP BY item) ";
 
-  @TempDir static Path directory;
-  private MadeTables tables;
-
-  @BeforeAll
-  void write() throws SQLException, IOException {
-    tables = new MadeTables(directory, FILES, TABLES);
-  }
-
-  @AfterAll
-  void close() throws SQLException {
-    tables.close();
-  }
+  @RegisterExtension static final MadeTables MADE = new MadeTables(FILES, TABLES);
 
   /** Statements, and how many of their stages shuffle by a hash. */
   static Stream<Arguments> statements() {
@@ -97,7 +81,7 @@ class LaterKeysTest {
             1),
         // Three values would leave tasks without rows, so the groups go by all their keys first.
         Arguments.of(
-            "SELECT sum(total) OVER (PARTITION BY kind) AS v FROM"
+            "SELECT sum(total) OVER (PARTITION BY kind ORDER BY item) AS v FROM"
                 + " (SELECT kind, item, day, sum(amount) AS total FROM sales GROUP BY ALL)",
             2),
         // The inputs of a union are divided by different columns of it.
@@ -114,19 +98,19 @@ class LaterKeysTest {
   @MethodSource("statements")
   void shufflesAreShared(String values, int shuffles) throws SQLException, IOException {
     String sql = "SELECT count(*), sum(v), sum(hash(v)) FROM (" + values + ")";
-    var cut = QueryDistributor.cut(tables.request(sql, JoinMode.HASH, 2), 2);
+    var cut = QueryDistributor.cut(MADE.request(sql, JoinMode.HASH, 2), 2);
 
     assertThat(cut.stages())
         .as(DistributedText.of(cut))
         .filteredOn(stage -> stage.kind() == EdgeKind.HASH)
         .hasSize(shuffles);
-    tables.answerAsDuckDb(sql, 2, FILES);
+    MADE.answerAsDuckDb(sql, 2, FILES);
   }
 
   @Test
   void tasksFilterTheirPartitionOutOfASmallOutput() throws SQLException, IOException {
     var plan =
-        tables.answerInFewStages(
+        MADE.answerInFewStages(
             BEST
                 + "SELECT count(*), sum(best), sum(other) FROM"
                 + " (SELECT c.best, d.best AS other FROM orders o"
@@ -140,7 +124,7 @@ class LaterKeysTest {
   @Test
   void aKeyIsNotComputedForRowsThatAFilterDrops() throws SQLException, IOException {
     var plan =
-        tables.answerInFewStages(
+        MADE.answerInFewStages(
             BEST
                 + "SELECT count(*), sum(best), (SELECT max(code) FROM c) FROM orders o"
                 + " FULL JOIN (FROM c WHERE regexp_matches(code, '^[0-9]+$')) c ON o.day = c.code::INTEGER");
@@ -150,7 +134,7 @@ class LaterKeysTest {
 
   @Test
   void zerosKeepTheirSignsInAShuffle() throws SQLException, IOException {
-    tables.answerAsDuckDb(
+    MADE.answerAsDuckDb(
         "SELECT count(*) FILTER (signbit(z)), count(*) FILTER (signbit(f)), max(r) FROM (SELECT z, f,"
             + " count(*) OVER (PARTITION BY item ORDER BY z, f) AS r FROM (SELECT item,"
             + " round((kind - 1) / 4::DOUBLE) AS z, z::FLOAT AS f FROM sales))",

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.read.ReadOutcome;
 import io.mangonel.planner.stage.QueryPlan;
+import io.mangonel.shuffle.ShuffleDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,19 +14,30 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.extension.AfterAllCallback;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
 
 /** Tables of several Parquet files, over which distributed answers are compared with DuckDB's. */
-final class MadeTables implements AutoCloseable {
-  private final Path directory;
-  private final Database executor;
-  private final Planning planning;
+final class MadeTables implements BeforeAllCallback, AfterAllCallback {
+  private final int files;
+  private final Map<String, String> tables;
+  private Path directory;
+  private Database executor;
+  private Planning planning;
 
   /**
    * @param tables the query for each table's rows, in which {@code {f}} is the number of the file
    */
-  MadeTables(Path directory, int files, Map<String, String> tables)
-      throws SQLException, IOException {
-    this.directory = directory;
+  @SuppressWarnings("NullAway.Init") // JUnit calls beforeAll.
+  MadeTables(int files, Map<String, String> tables) {
+    this.files = files;
+    this.tables = tables;
+  }
+
+  @Override
+  public void beforeAll(ExtensionContext context) throws SQLException, IOException {
+    directory = Files.createTempDirectory("tables");
     executor = new Database();
     Map<String, List<Path>> written = new TreeMap<>();
     for (var table : tables.entrySet()) {
@@ -79,6 +91,15 @@ final class MadeTables implements AutoCloseable {
     return plan;
   }
 
+  /** Returns the plan for as many tasks as a table has files. */
+  QueryPlan plan(String sql) throws SQLException {
+    return plan(request(sql, JoinMode.AUTO, files));
+  }
+
+  List<List<String>> answer(QueryPlan plan) throws SQLException, IOException {
+    return run(plan, false);
+  }
+
   static QueryPlan plan(DistributeRequest request) {
     return ((DistributeOutcome.Stages) QueryDistributor.distribute(request)).plan();
   }
@@ -98,8 +119,9 @@ final class MadeTables implements AutoCloseable {
   }
 
   @Override
-  public void close() throws SQLException {
+  public void afterAll(ExtensionContext context) throws SQLException, IOException {
     planning.close();
     executor.close();
+    ShuffleDirectory.delete(directory);
   }
 }

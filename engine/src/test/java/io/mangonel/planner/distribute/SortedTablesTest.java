@@ -123,13 +123,33 @@ class SortedTablesTest {
   }
 
   @Test
-  void aLookUpThatJoinsAllOfALongTextIsDivided() throws SQLException {
+  void aScanOfAllOfALongTextIsDivided() throws SQLException {
     copy("notes", "SELECT i * 7919 % 1000000 AS id, repeat(md5(i::VARCHAR), 6) AS note", 1_000_000);
     String sql =
         "SELECT note FROM 'orders.parquet' o JOIN 'notes.parquet' n ON customer = n.id WHERE o.id = 5"
             + " AND note LIKE '%a%'";
 
+    String search = "SELECT count(*) FROM 'notes.parquet' WHERE note LIKE '%abc%'";
+
     assertThat(plan(sql, "auto", 2).stages()).anyMatch(stage -> stage.tasks() == 2);
+    assertThat(plan(search, "auto", 2).stages()).anyMatch(stage -> stage.tasks() == 2);
+    assertThat(plan("FROM 'notes.parquet' LIMIT 10", "auto", 2).small()).isTrue();
+  }
+
+  /** The key has as many values as there are rows, and what is made of it has few. */
+  @ParameterizedTest
+  @ValueSource(strings = {"f % 10", "(f / 1e18)::INTEGER", "f > 5", "left(f::VARCHAR, 1)"})
+  void eachTaskGroupsByAnExpressionAheadOfTheShuffle(String key) {
+    String sql = "SELECT " + key + ", count(*) FROM 'sales.parquet' GROUP BY 1";
+
+    assertThat(plan(sql, "hash", 2).stages().getFirst().sql()).contains("GROUP BY");
+  }
+
+  @Test
+  void rowsAreShuffledAsTheyAreIfTheirKeysAreUnique() {
+    String sql = "SELECT md5(f::VARCHAR), count(*) FROM 'sales.parquet' GROUP BY 1";
+
+    assertThat(plan(sql, "hash", 2).stages().getFirst().sql()).doesNotContain("GROUP BY");
   }
 
   @Test

@@ -1,0 +1,125 @@
+package io.mangonel.planner.distribute;
+
+import com.google.common.primitives.Longs;
+import io.mangonel.planner.cost.CostModel;
+import io.mangonel.planner.cost.Estimate;
+import io.mangonel.planner.cost.TableSource.ColumnStatistics;
+import io.mangonel.planner.ir.Columns;
+import io.mangonel.planner.ir.DataType;
+import io.mangonel.planner.ir.Expression;
+import io.mangonel.planner.ir.Expression.SortKey;
+import io.mangonel.planner.ir.Relation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+
+/** Operators that keep some of their rows: each task keeps its candidates, and one task chooses. */
+final class LimitDistribution {
+  private static final DataType DOUBLE = new DataType.Simple("DOUBLE");
+
+  private final Exchanges exchanges;
+  private final int tasks;
+
+  LimitDistribution(Exchanges exchanges, int tasks) {
+    this.exchanges = exchanges;
+    this.tasks = tasks;
+  }
+
+  Located topN(Relation.TopN top, Located input) {
+    boolean huge = top.limit() > Long.MAX_VALUE - top.offset();
+    Located all =
+        exchanges.gather(
+            input.isPartitioned() && !huge
+                ? topOfEachTask(top.keys(), top.limit() + top.offset(), input)
+                : input);
+    return new Located(
+        new Relation.TopN(all.relation(), top.keys(), top.limit(), top.offset()),
+        all.distribution(),
+        atMost(input, (double) top.limit()));
+  }
+
+  private Located topOfEachTask(List<SortKey> keys, long needed, Located input) {
+    return new Located(
+        new Relation.TopN(input.relation(), keys, needed, 0),
+        new Distribution.Random(),
+        atMost(input, (double) needed * tasks));
+  }
+
+  /**
+   * Sorts the rows in one task. DuckDB plans a sort below a limit of more than 5,000 rows, because
+   * the planner's tables are only samples.
+   *
+   * @param needed how many of the first rows are read
+   */
+  Located sort(Relation.Sort sort, OptionalLong needed, Located input) {
+    Located rows = input;
+    if (needed.isPresent()
+        && input.isPartitioned()
+        && sort.keys().stream().allMatch(key -> key.expression().isStable())
+        && areFewer(needed.getAsLong(), input)) {
+      rows = topOfEachTask(sort.keys(), needed.getAsLong(), input);
+    }
+    Located all = exchanges.gather(rows);
+    return all.below(new Relation.Sort(all.relation(), sort.keys()));
+  }
+
+  Located limit(Relation.Limit limit, Located input) {
+    Located rows = input;
+    if (input.isPartitioned() && limit.needed().isPresent()) {
+      long needed = limit.needed().getAsLong();
+      rows =
+          new Located(
+              new Relation.Limit(input.relation(), Long.toString(needed), null),
+              new Distribution.Random(),
+              atMost(input, (double) needed * tasks));
+    }
+    Located all = exchanges.gather(rows);
+    return all.below(new Relation.Limit(all.relation(), limit.limit(), limit.offset()));
+  }
+
+  /** A seed promises the same rows each time, which only one task gives. */
+  Located sample(Relation.Draw draw, Located input) {
+    if (input.isPartitioned() && draw.seed().isEmpty()) {
+      boolean reservoir = draw.method().equals("reservoir");
+      if (draw.percentage() && !reservoir) {
+        double kept = input.estimate().rows() * Double.parseDouble(draw.amount()) / 100;
+        return new Located(
+            new Relation.Sample(input.relation(), draw), input.distribution(), atMost(input, kept));
+      }
+      Long count = draw.percentage() ? null : Longs.tryParse(draw.amount());
+      if (reservoir && count != null && areFewer(count, input)) {
+        return drawnByLot(count, input);
+      }
+    }
+    Located all = exchanges.gather(input);
+    return all.below(new Relation.Sample(all.relation(), draw));
+  }
+
+  /**
+   * Keeps the rows with the lowest random numbers. A sample of the tasks' samples would favour the
+   * rows of small tasks.
+   */
+  private Located drawnByLot(long count, Located input) {
+    List<Expression> columns = new ArrayList<>(Columns.all(input.types()));
+    columns.add(new Expression.Call("random", List.of(), List.of(), false, DOUBLE));
+    var lots =
+        new Located(
+            new Relation.Project(input.relation(), columns),
+            input.distribution(),
+            input.estimate().append(List.of(new ColumnStatistics(input.estimate().rows(), 8))));
+    var byLot = new SortKey(new Expression.Column(input.width(), DOUBLE), false, false);
+    Located drawn = topN(new Relation.TopN(lots.relation(), List.of(byLot), count, 0), lots);
+    return new Located(
+        new Relation.Project(drawn.relation(), Columns.all(input.types())),
+        drawn.distribution(),
+        atMost(input, (double) count));
+  }
+
+  private boolean areFewer(long inEachTask, Located input) {
+    return CostModel.isReduced(input.estimate(), atMost(input, (double) inEachTask * tasks));
+  }
+
+  private static Estimate atMost(Located input, double rows) {
+    return input.estimate().withRows(Math.min(input.estimate().rows(), rows));
+  }
+}

@@ -1,0 +1,132 @@
+package io.mangonel.planner.distribute;
+
+import io.mangonel.planner.aggregate.AggregateSplit;
+import io.mangonel.planner.ir.Columns;
+import io.mangonel.planner.ir.Expression;
+import io.mangonel.planner.ir.Expression.AggregateCall;
+import io.mangonel.planner.ir.Expression.Column;
+import io.mangonel.planner.ir.Expression.WindowCall;
+import io.mangonel.planner.ir.Relation;
+import io.mangonel.planner.ir.Relation.Aggregate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * A window whose functions aggregate whole partitions, such as {@code sum(x) OVER ()}, as a join of
+ * its rows with their totals. The rows stay in their tasks, however few the partitions are.
+ *
+ * @param totals a grouping of the window's input for each way in which it is partitioned
+ */
+record WindowTotals(Relation.Window window, List<Aggregate> totals) {
+  /** Each grouping is a stage that reads all rows. */
+  private static final int GROUPINGS_MAX = 4;
+
+  /** Their value depends on the order of the rows, which a window keeps. */
+  private static final Set<String> ORDERED = Set.of("first", "arbitrary", "last", "any_value");
+
+  /** Returns nothing unless all functions are totals that tasks can divide. */
+  static Optional<WindowTotals> of(Relation.Window window) {
+    if (!window.calls().stream().allMatch(WindowTotals::isTotal)) {
+      return Optional.empty();
+    }
+    List<Aggregate> totals =
+        window.calls().stream()
+            .map(WindowCall::partitionBy)
+            .distinct()
+            .map(keys -> grouping(window, keys))
+            .toList();
+    return totals.size() <= GROUPINGS_MAX && totals.stream().allMatch(WindowTotals::isDivisible)
+        ? Optional.of(new WindowTotals(window, totals))
+        : Optional.empty();
+  }
+
+  /** Without ORDER BY all rows are peers, so the default frame has all of them. */
+  private static boolean isTotal(WindowCall call) {
+    Expression.WindowFrame frame = call.frame();
+    boolean unbounded =
+        frame.start().keyword().equals("UNBOUNDED PRECEDING")
+            && frame.end().keyword().equals("UNBOUNDED FOLLOWING")
+            && frame.exclude().isEmpty();
+    return call.orderBy().isEmpty()
+        && (frame.unit().isEmpty() || unbounded)
+        && call.argumentOrder().isEmpty()
+        && !call.ignoreNulls()
+        && !ORDERED.contains(call.name())
+        && call.isStable();
+  }
+
+  /** Functions that are no aggregates, such as {@code rank}, have no split either. */
+  private static boolean isDivisible(Aggregate grouping) {
+    return DistinctAggregates.of(grouping).isPresent()
+        || grouping.aggregates().stream().allMatch(call -> AggregateSplit.of(call).isPresent());
+  }
+
+  private static Aggregate grouping(Relation.Window window, List<Expression> keys) {
+    List<AggregateCall> calls =
+        window.calls().stream()
+            .filter(call -> call.partitionBy().equals(keys))
+            .map(WindowTotals::aggregate)
+            .distinct()
+            .toList();
+    return new Aggregate(
+        window.input(),
+        keys,
+        List.of(AggregateSplit.allGroups(keys.size())),
+        calls,
+        List.of(),
+        Stream.concat(keys.stream(), calls.stream()).map(Expression::type).toList());
+  }
+
+  private static AggregateCall aggregate(WindowCall call) {
+    return new AggregateCall(
+        call.name().equals("count") && call.arguments().isEmpty() ? "count_star" : call.name(),
+        call.arguments(),
+        call.arguments().stream().map(Expression::type).toList(),
+        call.distinct(),
+        call.filter(),
+        List.of(),
+        false,
+        call.type());
+  }
+
+  /** Joins rows that begin with the window's input to the one row of their partition's totals. */
+  static Relation.Join join(Relation rows, Aggregate totals) {
+    List<Relation.JoinCondition> conditions =
+        IntStream.range(0, totals.groups().size())
+            .mapToObj(
+                key ->
+                    new Relation.JoinCondition(
+                        Expression.ComparisonOperator.NOT_DISTINCT,
+                        totals.groups().get(key),
+                        new Column(key, totals.types().get(key))))
+            .toList();
+    return new Relation.Join(
+        rows,
+        totals,
+        Relation.JoinType.INNER,
+        conditions,
+        0,
+        null,
+        Stream.concat(rows.types().stream(), totals.types().stream()).toList());
+  }
+
+  /** Returns the window's columns, over its input joined to all totals in their order. */
+  List<Expression> results() {
+    List<Expression> results = new ArrayList<>(Columns.all(window.input().types()));
+    for (WindowCall call : window.calls()) {
+      int first = window.input().types().size();
+      for (Aggregate grouping : totals) {
+        if (grouping.groups().equals(call.partitionBy())) {
+          int index = grouping.groups().size() + grouping.aggregates().indexOf(aggregate(call));
+          results.add(new Column(first + index, call.type()));
+        }
+        first += grouping.types().size();
+      }
+    }
+    return results;
+  }
+}
