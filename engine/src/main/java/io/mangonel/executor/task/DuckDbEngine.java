@@ -9,7 +9,9 @@ import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Properties;
@@ -20,13 +22,13 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 import org.duckdb.DuckDBConnection;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The executor's DuckDB: one instance, a connection per task. Confined to its directories, with its
- * configuration locked. An instance that failed fatally is replaced by a new one.
+ * The executor's DuckDB: one instance, and a connection for each running task. Confined to its
+ * directories, with its configuration locked. An instance that failed fatally is replaced by a new
+ * one.
  */
 public final class DuckDbEngine implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DuckDbEngine.class);
@@ -39,10 +41,10 @@ public final class DuckDbEngine implements AutoCloseable {
   private long memoryBytes;
 
   /**
-   * The next task's connection. Turning its profiler on takes as long as a small task, so that is
-   * done ahead.
+   * Connections that are as good as new. Turning a profiler on takes as long as a small task, so
+   * that is done ahead, and once for many tasks. They are no more than the tasks that ran at once.
    */
-  private @Nullable DuckDBConnection spare;
+  private final Deque<DuckDBConnection> spare = new ArrayDeque<>();
 
   private final ExecutorService preparing =
       Executors.newSingleThreadExecutor(
@@ -222,29 +224,61 @@ public final class DuckDbEngine implements AutoCloseable {
     return true;
   }
 
-  /**
-   * A task's connection and the instance it is on.
-   *
-   * @param instance for {@link #replace}
-   */
-  record Session(DuckDBConnection connection, Object instance, Set<String> given)
-      implements AutoCloseable {
+  /** A task's connection. */
+  final class Session implements AutoCloseable {
+    private final DuckDBConnection connection;
+    private final Instance on;
+    private boolean unchanged;
+
+    private Session(DuckDBConnection connection, Instance on) {
+      this.connection = connection;
+      this.on = on;
+    }
+
+    DuckDBConnection connection() {
+      return connection;
+    }
+
+    /** Returns what {@link #replace} takes. */
+    Object instance() {
+      return on.connection;
+    }
+
     /** Whether the statement sets what a connection has that did nothing yet. */
     boolean isGiven(String setting) {
-      return given.contains(setting);
+      return on.given.contains(setting);
+    }
+
+    /**
+     * Lets a later task, of any user, have the connection. Nothing of this task may be left on it.
+     */
+    void markUnchanged() {
+      unchanged = true;
     }
 
     @Override
     public void close() throws SQLException {
-      connection.close();
+      if (!giveBack(this)) {
+        connection.close();
+      }
     }
   }
 
   synchronized Session connect() throws SQLException {
-    DuckDBConnection connection = spare == null ? measuring() : spare;
-    spare = null;
-    preparing.execute(this::prepareSpare);
-    return new Session(connection, instance.connection, instance.given);
+    return new Session(spare.isEmpty() ? measuring() : spare.pop(), instance);
+  }
+
+  /** Returns whether the connection is kept. */
+  private synchronized boolean giveBack(Session session) {
+    if (preparing.isShutdown() || session.instance() != instance.connection) {
+      return false;
+    }
+    if (session.unchanged) {
+      spare.push(session.connection);
+    } else if (spare.isEmpty()) {
+      preparing.execute(this::prepareSpare);
+    }
+    return session.unchanged;
   }
 
   /** Opens a connection for questions about a task's inputs. */
@@ -265,8 +299,8 @@ public final class DuckDbEngine implements AutoCloseable {
 
   private synchronized void prepareSpare() {
     try {
-      if (spare == null && !preparing.isShutdown()) {
-        spare = measuring();
+      if (spare.isEmpty() && !preparing.isShutdown()) {
+        spare.push(measuring());
       }
     } catch (SQLException failed) {
       LOG.debug("the next task has to connect by itself", failed);
@@ -274,9 +308,10 @@ public final class DuckDbEngine implements AutoCloseable {
   }
 
   private void closeInstance() throws SQLException {
-    try (var _ = instance.connection;
-        var _ = spare) {
-      spare = null;
+    try (var _ = instance.connection) {
+      while (!spare.isEmpty()) {
+        spare.pop().close();
+      }
     }
   }
 

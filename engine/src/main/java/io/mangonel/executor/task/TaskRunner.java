@@ -322,7 +322,11 @@ public final class TaskRunner {
     try (var loan = engines.borrow(run.id.job(), TaskTerms.of(plan), run.stop)) {
       DuckDbEngine.Session session = loan.engine().connect();
       try (session) {
-        return new TaskOutcome.Succeeded(execute(session, run, plan, places, nullable));
+        TaskOutput output = execute(session, run, plan, places, nullable);
+        if (run.stop.reason().isEmpty() && leavesNothing(session, plan, places)) {
+          session.markUnchanged();
+        }
+        return new TaskOutcome.Succeeded(output);
       } catch (RefusedException refused) {
         return failed(new Failure.UserError(String.valueOf(refused.getMessage())));
       } catch (SQLException failed) {
@@ -339,6 +343,26 @@ public final class TaskRunner {
               .reason()
               .orElse(new Failure.Io("cannot connect to DuckDB: " + failed.getMessage())));
     }
+  }
+
+  /**
+   * Returns whether a task sets and creates nothing on its connection. Only a stage that is known
+   * to be deterministic is sure to call no function such as {@code setseed}.
+   */
+  private static boolean leavesNothing(
+      DuckDbEngine.Session session, StagePlan plan, FilePlaces places) {
+    return plan.deterministic()
+        && plan.catalog().isEmpty()
+        && settings(session, plan).isEmpty()
+        && places.masks().isEmpty()
+        && places.views(plan).isEmpty();
+  }
+
+  /** Returns the statements of the prelude that change the connection. */
+  private static List<String> settings(DuckDbEngine.Session session, StagePlan plan) {
+    return plan.prelude().stream()
+        .filter(prelude -> !session.isGiven(prelude) && !TaskTerms.areIn(prelude))
+        .toList();
   }
 
   private Failure ofIo(IOException failed, StagePlan plan) {
@@ -359,11 +383,8 @@ public final class TaskRunner {
       throws SQLException, IOException, RefusedException {
     TaskAttemptId id = run.id;
     TaskStop stop = run.stop;
-    for (String prelude : plan.prelude()) {
-      if (session.isGiven(prelude) || TaskTerms.areIn(prelude)) {
-        continue;
-      }
-      stop.execute(session.connection(), prelude);
+    for (String setting : settings(session, plan)) {
+      stop.execute(session.connection(), setting);
     }
     Map<Integer, List<LocalFile>> exchanged = new HashMap<>();
     for (LocalInput input : run.inputs) {
