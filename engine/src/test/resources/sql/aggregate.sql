@@ -66,3 +66,7 @@ SELECT 'x' AS l FROM (SELECT sum(id) AS s FROM emp ORDER BY s LIMIT 5);
 SELECT substr(name, 1, 1), dept % 20, count(DISTINCT salary) FILTER (WHERE active), list(id ORDER BY hired, id) FROM emp GROUP BY 1, 2;
 SELECT dept // 20, median(dept), count(DISTINCT id) FROM emp GROUP BY 1;
 SELECT id + dept, count(DISTINCT 1) FROM emp GROUP BY 1;
+SELECT dept, string_agg(DISTINCT boss ORDER BY boss DESC), string_agg(DISTINCT hired, ',' ORDER BY hired) FROM emp GROUP BY dept;
+SELECT string_agg(DISTINCT id % 3, '-' ORDER BY id % 3), list(DISTINCT id::VARCHAR ORDER BY id::VARCHAR) FROM emp;
+-- whole: distinct aggregate that is sorted by another value
+SELECT string_agg(DISTINCT name, NULL ORDER BY name) FROM emp;

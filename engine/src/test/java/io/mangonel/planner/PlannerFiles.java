@@ -36,6 +36,10 @@ public final class PlannerFiles {
         "COPY (SELECT i AS v, 2020 + i % 2 AS year, '0' || i % 3 AS month FROM range(12) t(i)) TO '"
             + directory
             + "/hive' (FORMAT parquet, PARTITION_BY (year, month))");
+    execute(
+        "COPY (SELECT i AS v, i % 3 AS p0, i % 2 AS P1 FROM range(12) t(i)) TO '"
+            + directory
+            + "/lambda' (FORMAT parquet, PARTITION_BY (p0, P1))");
   }
 
   private static void copy(List<String> queriesAndFiles) throws SQLException {

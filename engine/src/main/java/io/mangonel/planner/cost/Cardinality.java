@@ -2,9 +2,7 @@ package io.mangonel.planner.cost;
 
 import io.mangonel.planner.cost.TableSource.ColumnStatistics;
 import io.mangonel.planner.cost.TableSource.Origin;
-import io.mangonel.planner.ir.Barrier;
 import io.mangonel.planner.ir.Columns;
-import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.Column;
 import io.mangonel.planner.ir.Expression.ComparisonOperator;
@@ -34,24 +32,6 @@ public final class Cardinality {
   private static final double UNSEEN_SHARE_MAX = 2e-4;
 
   private static final double UNKNOWN_DISTINCT = 100;
-
-  /** These functions give about as many values as they get. */
-  private static final Set<String> ONE_TO_ONE =
-      Set.of(
-          "+",
-          "-",
-          "*",
-          "/",
-          "||",
-          "concat",
-          "lower",
-          "upper",
-          "trim",
-          "md5",
-          "hash",
-          "row",
-          "struct_pack",
-          Barrier.FUNCTION);
 
   private final Tables tables;
 
@@ -154,49 +134,12 @@ public final class Cardinality {
 
   public Estimate project(List<Expression> expressions, Estimate input) {
     return new Estimate(
-        input.rows(), expressions.stream().map(each -> column(each, input)).toList());
-  }
-
-  /** What is known of one expression over a relation. */
-  public static ColumnStatistics column(Expression expression, Estimate input) {
-    if (expression instanceof Column(int index, var _)) {
-      return input.columns().get(index);
-    }
-    double distinct = 1;
-    for (int index : Columns.read(expression)) {
-      distinct = Math.max(distinct, input.columns().get(index).distinct());
-    }
-    return keepsValuesApart(expression, input)
-        ? new ColumnStatistics(distinct, 8)
-        : ColumnStatistics.upTo(distinct);
-  }
-
-  /** Most other expressions are grouped by because they merge values, as a timestamp's day does. */
-  private static boolean keepsValuesApart(Expression expression, Estimate input) {
-    boolean apart =
-        switch (expression) {
-          case Column(int index, var _) -> !input.columns().get(index).atMost();
-          case Expression.Constant _ -> true;
-          case Expression.Cast cast -> !cuts(cast.operand().type(), cast.type());
-          case Expression.Operation operation ->
-              operation.operator() == Expression.Operator.COALESCE;
-          case Expression.Call call -> ONE_TO_ONE.contains(call.name());
-          default -> false;
-        };
-    return apart
-        && Columns.children(expression).stream().allMatch(each -> keepsValuesApart(each, input));
-  }
-
-  /** Returns whether a cast drops the time of day or the digits after the point. */
-  private static boolean cuts(DataType from, DataType to) {
-    boolean fraction =
-        from instanceof DataType.Decimal || List.of("FLOAT", "DOUBLE").contains(from.sql());
-    return to.sql().equals("DATE") || (fraction && to.sql().contains("INT"));
+        input.rows(), expressions.stream().map(each -> ComputedValues.of(each, input)).toList());
   }
 
   /** Returns the groups whose number of values is estimated, and not only bounded. */
   public static List<Expression> counted(List<Expression> groups, Estimate input) {
-    return groups.stream().filter(group -> !column(group, input).atMost()).toList();
+    return groups.stream().filter(group -> !ComputedValues.of(group, input).atMost()).toList();
   }
 
   /** Groups first, then {@code further} columns of which nothing is known. */
@@ -205,7 +148,7 @@ public final class Cardinality {
     List<ColumnStatistics> columns = new ArrayList<>();
     Map<Origin, Double> combinations = new LinkedHashMap<>();
     for (Expression group : groups) {
-      ColumnStatistics column = column(group, input);
+      ColumnStatistics column = ComputedValues.of(group, input);
       columns.add(column);
       double values = Math.max(1, Math.min(column.distinct(), input.rows()));
       if (column.origin() == null) {

@@ -60,7 +60,7 @@ final class AggregateDistribution {
     double fewestRows = plain ? fewestInTasks(aggregate.groups(), input) : partialRows;
     boolean pays =
         fewestRows < PARTIAL_ROWS_MIN || fewestRows < PARTIAL_SHARE_MAX * input.estimate().rows();
-    if (splits.isPresent() && (pays || !plain) && areStatesSmall(aggregate, input, fewestRows)) {
+    if (splits.isPresent() && (pays || !plain) && areStatesSmall(aggregate, input, partialRows)) {
       return new TwoPhases(aggregate, splits.get())
           .distribute(input, estimate, partialRows, advised);
     }

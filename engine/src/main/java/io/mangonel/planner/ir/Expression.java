@@ -151,6 +151,23 @@ public sealed interface Expression {
       argumentTypes = List.copyOf(argumentTypes);
       order = List.copyOf(order);
     }
+
+    /**
+     * Returns the arguments without the casts that DuckDB has added to those that are sort keys. It
+     * accepts a DISTINCT aggregate only if its sort keys are among its arguments.
+     */
+    public List<Expression> argumentsAsSorted() {
+      List<Expression> keys = order.stream().map(SortKey::expression).toList();
+      return arguments.stream()
+          .map(
+              argument ->
+                  argument instanceof Cast cast
+                          && !keys.contains(cast)
+                          && keys.contains(cast.operand())
+                      ? cast.operand()
+                      : argument)
+          .toList();
+    }
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.mangonel.planner.print;
 
+import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.AggregateCall;
@@ -22,6 +23,7 @@ import io.mangonel.planner.ir.Expression.WindowFrame;
 import io.mangonel.planner.ir.Sql;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -59,6 +61,8 @@ public final class ExpressionPrinter {
 
   private static final Pattern PLAIN_NAME = Pattern.compile("[a-z][a-z0-9_]*");
 
+  private static final String PARAMETERS = "p";
+
   private static final DataType BIGINT = new DataType.Simple("BIGINT");
 
   private static final Pattern BIGINT_CONSTANT =
@@ -66,6 +70,9 @@ public final class ExpressionPrinter {
 
   private final IntFunction<String> columns;
   private final BiConsumer<String, Expression.Origin> casts;
+
+  /** The name of a lambda's parameters, ahead of their number. */
+  private final String parameters;
 
   /**
    * @param columns the SQL of column {@code i}, which must be able to stand beside an operator
@@ -79,8 +86,14 @@ public final class ExpressionPrinter {
    */
   public ExpressionPrinter(
       IntFunction<String> columns, BiConsumer<String, Expression.Origin> casts) {
+    this(columns, casts, PARAMETERS);
+  }
+
+  private ExpressionPrinter(
+      IntFunction<String> columns, BiConsumer<String, Expression.Origin> casts, String parameters) {
     this.columns = columns;
     this.casts = casts;
+    this.parameters = parameters;
   }
 
   /** Prints an expression without outer parentheses. */
@@ -98,7 +111,7 @@ public final class ExpressionPrinter {
       case Operation operation -> printOperation(operation);
       case Call call -> printCall(call);
       case Lambda lambda -> printLambda(lambda);
-      case Parameter parameter -> parameter(parameter.index());
+      case Parameter parameter -> parameters + parameter.index();
       case UnnestCall unnest -> "unnest(" + print(unnest.operand()) + ")";
       case AggregateCall call -> printAggregate(call);
       case WindowCall call -> printWindow(call);
@@ -161,15 +174,21 @@ public final class ExpressionPrinter {
     return sql;
   }
 
+  /** Gives the parameters names that hide none of the columns in the body. */
   private String printLambda(Lambda lambda) {
+    String read =
+        Columns.read(lambda).stream()
+            .map(columns::apply)
+            .collect(Collectors.joining(" "))
+            .toLowerCase(Locale.ROOT);
+    String prefix = parameters;
+    while (read.contains(prefix + 0) || read.contains(prefix + 1)) {
+      prefix += PARAMETERS;
+    }
+    var inner = new ExpressionPrinter(columns, casts, prefix);
     return IntStream.range(0, lambda.parameters())
-        .mapToObj(ExpressionPrinter::parameter)
-        .collect(Collectors.joining(", ", "lambda ", ": " + operand(lambda.body())));
-  }
-
-  /** It hides no column, because those are printed with the alias of their table. */
-  private static String parameter(int index) {
-    return "p" + index;
+        .mapToObj(index -> inner.parameters + index)
+        .collect(Collectors.joining(", ", "lambda ", ": " + inner.operand(lambda.body())));
   }
 
   private String printCase(Case when) {
@@ -253,7 +272,8 @@ public final class ExpressionPrinter {
   }
 
   private String printAggregate(AggregateCall call) {
-    String sql = aggregateCall(call.name(), call.distinct(), call.arguments(), call.order(), "");
+    List<Expression> arguments = call.distinct() ? call.argumentsAsSorted() : call.arguments();
+    String sql = aggregateCall(call.name(), call.distinct(), arguments, call.order(), "");
     return sql + filter(call.filter()) + (call.exportState() ? " EXPORT_STATE" : "");
   }
 

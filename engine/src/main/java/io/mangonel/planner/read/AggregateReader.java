@@ -87,6 +87,11 @@ final class AggregateReader {
             false,
             TypeReader.read(fields.get("return_type")));
     fields.ignore("arguments").end();
+    if (distinct
+        && !call.order().stream()
+            .allMatch(key -> call.argumentsAsSorted().contains(key.expression()))) {
+      throw new UnsupportedPlan("distinct aggregate that is sorted by another value");
+    }
     return call;
   }
 

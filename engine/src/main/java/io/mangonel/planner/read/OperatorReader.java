@@ -116,16 +116,16 @@ final class OperatorReader {
   }
 
   private Relation get(JsonObject fields, List<Relation> inputs) {
+    String function = FunctionReader.name(fields);
+    if (SeriesReader.isSeries(function, fields)) {
+      series = series == null ? function : series;
+      return SeriesReader.read(function, fields);
+    }
     if (inputs.size() == 1) {
       return laterals.call(fields, inputs.getFirst());
     }
     count("LOGICAL_GET", inputs, 0);
-    String function = FunctionReader.name(fields);
-    if (!SeriesReader.FUNCTIONS.contains(function)) {
-      return new ScanReader(stability).read(fields);
-    }
-    series = series == null ? function : series;
-    return SeriesReader.read(function, fields);
+    return new ScanReader(stability).read(fields);
   }
 
   private Relation join(String type, JsonObject fields, Relation left, Relation right) {

@@ -96,6 +96,16 @@ class EverydayStatementsTest {
     MADE.answerAsDuckDb(sql, 2, FILES);
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "SELECT substr(id::VARCHAR, 1, 9), approx_count_distinct(title) FROM events GROUP BY 1",
+        "SELECT sum(id) OVER (PARTITION BY price || title || born) FROM events"
+      })
+  void manyGroupsOfAComputedKeyGetTheirRows(String sql) throws SQLException {
+    assertThat(MADE.plan(sql).stages().getFirst().sql()).doesNotContain("GROUP BY");
+  }
+
   @Test
   void aSampleIsDrawnFromAllTasks() throws SQLException, IOException {
     for (String draw : List.of("900 ROWS", "bernoulli(5%)")) {

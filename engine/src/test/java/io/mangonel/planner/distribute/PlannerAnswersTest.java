@@ -94,6 +94,11 @@ class PlannerAnswersTest {
             + " ORDER BY ALL",
         "SELECT * FROM '{dir}/hive/*/*/*.parquet' ORDER BY v",
         "SELECT month, year, sum(v) FROM '{dir}/hive/*/*/*.parquet' GROUP BY ALL ORDER BY ALL",
+        "SELECT v FROM '{dir}/lambda/*/*/*.parquet' WHERE len([x FOR x IN [1] IF x < p0]) > 0 ORDER BY v",
+        "SELECT v FROM '{dir}/lambda/*/*/*.parquet' WHERE list_filter([7], lambda x, i: i > P1) = [7]"
+            + " ORDER BY v",
+        "SELECT count(*) FROM generate_series(current_date - INTERVAL 3 DAY, current_date, INTERVAL 1 DAY),"
+            + " '{dir}/big.parquet'",
         "SELECT * FROM '{dir}/one.csv' ORDER BY id",
         "SELECT * FROM '{dir}/csv/*.csv' ORDER BY id",
         "SELECT sum(id), max(\"at\") FROM read_csv('{dir}/csv/*.csv', delim = '|')",

@@ -145,6 +145,19 @@ class SortedTablesTest {
     assertThat(plan(sql, "hash", 2).stages().getFirst().sql()).contains("GROUP BY");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "date_trunc('MONTH', make_timestamp((f // 10000)::BIGINT))",
+        "make_timestamp((f // 10000)::BIGINT)::DATE",
+        "CASE WHEN f > 5 THEN 'a' ELSE 'b' END"
+      })
+  void fewGroupsOfAnExpressionGoToOneTaskAtOnce(String key) {
+    String sql = "SELECT " + key + ", count(*) FROM 'sales.parquet' GROUP BY 1";
+
+    assertThat(plan(sql, "hash", 2).stages()).hasSize(2);
+  }
+
   @Test
   void rowsAreShuffledAsTheyAreIfTheirKeysAreUnique() {
     String sql = "SELECT md5(f::VARCHAR), count(*) FROM 'sales.parquet' GROUP BY 1";
