@@ -3,6 +3,7 @@ package io.mangonel.executor;
 import io.mangonel.core.agent.AgentLimits;
 import io.mangonel.executor.task.TaskLimits;
 import io.mangonel.shuffle.ShuffleLimits;
+import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
@@ -56,17 +57,22 @@ public record ExecutorLimits(
   /** Spilled data may take this share of what is free on its disk when the executor starts. */
   private static final double SPILL_SHARE = 0.8;
 
-  /** Limits for a work directory on a disk with this much room. */
+  /** Returns the limits for the disk of a work directory, which need not exist yet. */
   public static ExecutorLimits of(Path workDirectory) {
-    long freeBytes = Math.max(1L << 30, workDirectory.toFile().getUsableSpace());
+    Path existing = nearestExisting(workDirectory.toAbsolutePath());
+    long freeBytes = Math.max(1L << 30, existing.toFile().getUsableSpace());
     return new ExecutorLimits(
         AgentLimits.DEFAULTS,
         TaskLimits.DEFAULTS,
         Math.min(
-            (long) (freeBytes * SPILL_SHARE),
-            MemoryShares.ofThisProcess().spillBytes(workDirectory)),
+            (long) (freeBytes * SPILL_SHARE), MemoryShares.ofThisProcess().spillBytes(existing)),
         Math.min(ShuffleLimits.CACHE_BYTES_DEFAULT, freeBytes / 4),
         true);
+  }
+
+  private static Path nearestExisting(Path path) {
+    Path parent = path.getParent();
+    return parent == null || Files.exists(path) ? path : nearestExisting(parent);
   }
 
   /** Returns limits for tests of executors that share no disk. */
