@@ -95,9 +95,9 @@ class ErrorLinesTest {
         "SELECT a FROM t WHERE s::INTEGER > a",
         "COPY (SELECT s::INTEGER FROM t JOIN u ON a = b)\nTO '{dir}/out.csv'",
         // These run whole.
-        "FROM 't0.parquet', range(2) SELECT s::INTEGER",
-        "SELECT '1'::BIT,\n  s::INTEGER\nFROM t, range(2)",
-        "COPY (SELECT s::INTEGER FROM t, range(2))\nTO '{dir}/out.csv'",
+        "FROM 't0.parquet', range(2) WITH ORDINALITY SELECT s::INTEGER",
+        "SELECT '1'::BIT,\n  s::INTEGER\nFROM t, range(2) WITH ORDINALITY",
+        "COPY (SELECT s::INTEGER FROM t, range(2) WITH ORDINALITY)\nTO '{dir}/out.csv'",
       })
   void isTheErrorOfPlainDuckDb(String template) throws SQLException {
     String sql = template.replace("{dir}", directory.toString());
@@ -112,7 +112,7 @@ class ErrorLinesTest {
 
   @Test
   void linesInFrontOfTheStatementCount() {
-    for (String from : List.of("t JOIN u ON a = b", "t, range(2)")) {
+    for (String from : List.of("t JOIN u ON a = b", "t, range(2) WITH ORDINALITY")) {
       assertThat(errorOf("-- Größe\n\nSELECT s::INT\nFROM " + from, "hash"))
           .endsWith("LINE 3: SELECT s::INT\n                ^^^^^");
     }

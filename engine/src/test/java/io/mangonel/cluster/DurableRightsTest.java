@@ -47,8 +47,8 @@ final class DurableRightsTest {
           "ALTER ROLE readers SET running_jobs = 1",
           "ALTER ROLE readers SET queued_jobs = 2");
       JobId first = cluster.start(user, ENDLESS);
-      JobId kept = cluster.start(user, "SELECT n FROM 'kept.parquet', range(1)");
-      JobId lost = cluster.start(user, "SELECT n FROM 'lost.parquet', range(1)");
+      JobId kept = cluster.start(user, "SELECT n FROM 'kept.parquet', range(1) WITH ORDINALITY");
+      JobId lost = cluster.start(user, "SELECT n FROM 'lost.parquet', range(1) WITH ORDINALITY");
       assertThat(cluster.run(user, "FROM range(1)"))
           .contains("Retryable", "1 of your jobs run and 2 wait");
       assertThat(cluster.run("other+staff", "FROM range(1)")).isEqualTo("0");
@@ -75,7 +75,7 @@ final class DurableRightsTest {
           grant,
           "ALTER USER gil SET running_jobs = 1");
       JobId first = cluster.start("gil", ENDLESS);
-      JobId waiting = cluster.start("gil", "SELECT n FROM 'a.parquet', range(1)");
+      JobId waiting = cluster.start("gil", "SELECT n FROM 'a.parquet', range(1) WITH ORDINALITY");
       cluster.admin(
           "DROP USER gil",
           "CREATE USER gil",

@@ -219,6 +219,7 @@ class IcebergPlanningTest {
     }
     String first = "SELECT sum(a) FROM " + writer.scan("") + " WHERE a < ";
     assertThat(lake.explain(first + 10_000)).contains("10000 files in 500 manifest slices");
-    lake.assertRefused("FROM " + writer.scan("") + ", range(1)", "cannot be divided among tasks");
+    lake.assertRefused(
+        "FROM " + writer.scan("") + ", range(1) WITH ORDINALITY", "cannot be divided among tasks");
   }
 }

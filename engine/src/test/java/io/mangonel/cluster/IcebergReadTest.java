@@ -111,7 +111,7 @@ class IcebergReadTest {
       lake.assertSame(digest + " WHERE " + condition.formatted(names), scan, table.expected());
     }
     lake.assertSame("SELECT count(*) FROM $t", scan, table.expected());
-    lake.assertSame(digest + ", range(1)", scan, table.expected());
+    lake.assertSame(digest + ", range(1) WITH ORDINALITY", scan, table.expected());
     String join =
         """
         SELECT a.%2$s, count(*), max(b.%4$s) FROM $t a JOIN $t b USING (%1$s)
@@ -475,7 +475,7 @@ class IcebergReadTest {
             1,
             2));
     lake.assertSame(
-        "SELECT count(*), sum(id * k) FROM $t, range(1)",
+        "SELECT count(*), sum(id * k) FROM $t, range(1) WITH ORDINALITY",
         writer.scan(""),
         "FROM range(3) a(id), range(600) b(k) WHERE id <> k % 3");
 

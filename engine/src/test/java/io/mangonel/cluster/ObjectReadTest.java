@@ -182,8 +182,9 @@ class ObjectReadTest {
     assertThat(cluster.rows("FROM living", Map.of()).values()).hasToString("[[a, 1]]");
     bucket.put("living.csv", "k,v\nb,2\n");
 
-    assertThat(cluster.rows("FROM living POSITIONAL JOIN range(1)", Map.of()).values())
-        .hasToString("[[b, 2, 0]]");
+    assertThat(
+            cluster.rows("FROM living POSITIONAL JOIN range(1) WITH ORDINALITY", Map.of()).values())
+        .hasToString("[[b, 2, 0, 1]]");
     assertThat(cluster.rows("PIVOT living ON k USING max(v)", Map.of()).names())
         .containsExactly("b");
   }
@@ -232,7 +233,7 @@ class ObjectReadTest {
       SELECT max(text) FROM '{d}' WHERE f < 10                      | 11
       SELECT max(text) FROM '{d}' WHERE d > '2022-09-20'            | 3
       SELECT text FROM '{d}' LIMIT 3                                | 36
-      SELECT max(h) FROM '{d}' POSITIONAL JOIN range(1)             | 18
+      SELECT max(h) FROM '{d}' POSITIONAL JOIN range(1) WITH ORDINALITY | 18
       """)
   void fetchesWhatIsNeeded(String sql, int percentMax) throws Exception {
     String url = fresh();
@@ -251,7 +252,7 @@ class ObjectReadTest {
   @ValueSource(
       strings = {
         "SELECT id, h FROM '{d}' WHERE id % 999999 = 999998 LIMIT 1",
-        "SELECT max(COLUMNS(*)) FROM '{d}' POSITIONAL JOIN range(1)"
+        "SELECT max(COLUMNS(*)) FROM '{d}' POSITIONAL JOIN range(1) WITH ORDINALITY"
       })
   void aHoleIsFilledAndNeverRead(String sql) throws Exception {
     assertAnswer(sql, data + "/big.parquet", fresh(), "auto");

@@ -153,7 +153,7 @@ class RestApiTest {
     get("/api/jobs/{id}/result", "/api/jobs/" + failing + "/result?wait_ms=30000", 400);
     submit("SELECT nothing FROM 'a.csv'", 400);
     submit("EXPLAIN SELECT 1", 200);
-    String whole = job("SELECT list_transform([k, v], lambda x: x + 1) AS l FROM 'a.csv'");
+    String whole = job("SELECT list_reduce([k, v], lambda x, y: x + y) AS l FROM 'a.csv'");
     rows(whole, "");
     assertThat(detail(whole).path("fallback").isTextual()).isTrue();
 
