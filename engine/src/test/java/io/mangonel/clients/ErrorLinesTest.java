@@ -95,7 +95,7 @@ class ErrorLinesTest {
         "SELECT a FROM t WHERE s::INTEGER > a",
         "COPY (SELECT s::INTEGER FROM t JOIN u ON a = b)\nTO '{dir}/out.csv'",
         // These run whole.
-        "FROM 't0.parquet', range(2) WITH ORDINALITY SELECT s::INTEGER",
+        "FROM 't0.parquet', repeat(0, 2) SELECT s::INTEGER",
         "SELECT '1'::BIT,\n  s::INTEGER\nFROM t, range(2) WITH ORDINALITY",
         "COPY (SELECT s::INTEGER FROM t, range(2) WITH ORDINALITY)\nTO '{dir}/out.csv'",
       })
