@@ -161,6 +161,27 @@ class EarlyRowsTest {
     }
   }
 
+  @Test
+  void aDividedSortComesInItsOrderAlsoThroughFiles() throws IOException {
+    String sorted =
+        here("SELECT %d - i AS n, t FROM '{dir}/rows.parquet' ORDER BY n".formatted(ROWS - 1));
+    Path target = Files.createTempDirectory(directory, "sorted");
+    try (var client = connect()) {
+      try (var result = client.execute(sorted)) {
+        assertThat(rowsInOrder(result, 0, ROWS + 1)).isEqualTo(ROWS);
+      }
+      try (var copy =
+          client.execute("COPY (%s) TO '%s/' (FORMAT parquet)".formatted(sorted, target))) {
+        assertThat(copy.next()).isTrue();
+      }
+      try (var result = client.execute("FROM '%s/*.parquet'".formatted(target));
+          var files = Files.list(target)) {
+        assertThat(rowsInOrder(result, 0, ROWS + 1)).isEqualTo(ROWS);
+        assertThat(files.filter(Files::isRegularFile)).hasSizeGreaterThan(1);
+      }
+    }
+  }
+
   @ParameterizedTest
   @MethodSource({"scans", "joins"})
   void theFirstRowsDoNotWaitForTheLast(String from) {

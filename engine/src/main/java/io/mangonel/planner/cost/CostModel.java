@@ -57,6 +57,30 @@ public record CostModel(int tasks) {
   /** One byte of a text file, or of texts that Parquet stores without a dictionary. */
   private static final double TEXT_BYTE_NS = 3;
 
+  /** Sorting one value, and writing it to the answer or to a file. */
+  private static final double SORT_VALUE_NS = 40;
+
+  /** What that takes more for a text. */
+  private static final double SORT_TEXT_NS = 200;
+
+  /** Drawing a row's lot, or telling its range of a sort. */
+  private static final double SORT_PLACE_NS = 20;
+
+  /** The sample of a sort reads about this many columns. */
+  private static final double SAMPLED_COLUMNS = 3;
+
+  /** A sort of more values has gigabytes, which one executor should not have to spill. */
+  private static final double SORTED_ALONE_VALUES_MAX = 500e6;
+
+  /** Making a decoded table, beside its bytes. */
+  private static final double DECODE_NS = 100e6;
+
+  /** One byte of a Parquet file into a decoded table. */
+  private static final double DECODE_BYTE_NS = 25;
+
+  /** Decoding has the lowest priority, so its time counts this much beside that of a task. */
+  private static final double DECODE_WEIGHT = 0.1;
+
   private static final double DICTIONARY_VALUES_MAX = 10_000;
 
   /**
@@ -171,6 +195,39 @@ public record CostModel(int tasks) {
   /** Returns whether a hash of keys with so many values gives the tasks about equal shares. */
   public boolean dividesEvenly(double values) {
     return values >= tasks * EVEN_VALUES_PER_TASK;
+  }
+
+  /**
+   * Returns the time to compute, sort and deliver a statement's rows. That of one task counts for
+   * less, because a division that is in doubt takes more CPU.
+   *
+   * @param ns the time to compute the rows
+   * @param texts how many of their columns are texts
+   */
+  public double sort(SortWay way, double ns, Estimate rows, long texts, double oneStageBelowMs) {
+    double values = rows.rows() * columns(rows);
+    double sortNs = values * SORT_VALUE_NS + rows.rows() * (double) texts * SORT_TEXT_NS;
+    double placeNs = rows.rows() * SORT_PLACE_NS;
+    double shuffleNs = (values + rows.rows()) * (partitionedNs() + READ_NS);
+    double passes = 1 + Math.min(1, SAMPLED_COLUMNS / columns(rows));
+    return switch (way) {
+      case ALONE ->
+          values > SORTED_ALONE_VALUES_MAX
+              ? PROHIBITIVE_NS
+              : (Math.min(ns, elapsed(ns, rows, true) + read(rows))
+                      + sortNs * ONE_STAGE_BELOW_MS / oneStageBelowMs)
+                  * DIVIDED_SHARE_MAX;
+      case WRITTEN ->
+          elapsed(ns, rows, true)
+              + sort(SortWay.SHUFFLED, read(rows), rows, texts, oneStageBelowMs);
+      case SHUFFLED -> 3 * TASK_NS + (passes * ns + 2 * placeNs + shuffleNs + sortNs) / tasks;
+      case FILTERED -> 2 * TASK_NS + ns + placeNs + ((passes - 1) * ns + placeNs + sortNs) / tasks;
+    };
+  }
+
+  /** Returns whether Parquet files of this size should be decoded, after tasks of so much time. */
+  public static boolean isWorthDecoding(long bytes, double tasksNs) {
+    return tasksNs >= (DECODE_NS + bytes * DECODE_BYTE_NS) * DECODE_WEIGHT;
   }
 
   /** Reading the output of a stage. */

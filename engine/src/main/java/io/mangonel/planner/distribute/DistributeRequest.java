@@ -64,9 +64,10 @@ public record DistributeRequest(
         && rows >= partsFromRows;
   }
 
-  /** Whether each task may keep the rows it has: they go to files of a directory. */
-  boolean apart() {
-    return root instanceof StageOutput.Write write && write.target().directory();
+  /** Whether each task may keep the rows it has, as files of a directory or as a part. */
+  boolean mayStayApart(double rows, int tasks) {
+    return (root instanceof StageOutput.Write write && write.target().directory())
+        || (wantsParts(rows) && tasks <= AnswerCut.PARTS_MAX);
   }
 
   public DistributeRequest {

@@ -18,6 +18,9 @@ sealed interface Distribution {
   /** Each row is in one task, no matter which. */
   record Random() implements Distribution {}
 
+  /** Each task has a range of the answer's order, and the tasks follow each other in it. */
+  record Ordered() implements Distribution {}
+
   /**
    * Each row is in the task that a function of its keys names: rows of equal keys are together,
    * also across relations that are distributed by the same function.
@@ -48,7 +51,7 @@ sealed interface Distribution {
   default boolean isPartitioned() {
     return switch (this) {
       case Single _, Broadcast _ -> false;
-      case Random _, Hash _ -> true;
+      case Random _, Ordered _, Hash _ -> true;
     };
   }
 
@@ -89,7 +92,7 @@ sealed interface Distribution {
   default boolean isTogether(Set<Integer> columns) {
     return switch (this) {
       case Single _, Broadcast _ -> true;
-      case Random _ -> false;
+      case Random _, Ordered _ -> false;
       case Hash(var _, var keys) ->
           keys.stream().allMatch(key -> key.stream().anyMatch(columns::contains));
     };

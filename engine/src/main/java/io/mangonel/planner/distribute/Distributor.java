@@ -77,6 +77,20 @@ final class Distributor {
     }
   }
 
+  /** Distributes a whole statement, whose last sort may leave its rows in several tasks. */
+  Located statement(Relation relation, SortDistribution sorts) {
+    Located rows =
+        switch (relation.unprojected()) {
+          case Relation.Sort sort -> sorts.sort(sort, distribute(sort.input()));
+          case Relation.Common common -> {
+            commons.put(common.id(), new Common(common.definition()));
+            yield statement(common.input(), sorts);
+          }
+          case Relation other -> distribute(other);
+        };
+    return projected(relation, noted(rows));
+  }
+
   Located distribute(Relation relation) {
     return noted(locate(relation));
   }

@@ -82,6 +82,7 @@ final class Exchanges {
     return switch (rows.distribution()) {
       case Distribution.Single _ -> rows;
       case Distribution.Broadcast _ -> single(rows);
+      case Distribution.Ordered _ -> throw new IllegalStateException("rows would lose their order");
       case Distribution.Random _, Distribution.Hash _ ->
           isQuickerAlone(rows)
               ? undivided(rows, new Distribution.Single())
@@ -238,7 +239,7 @@ final class Exchanges {
 
   /**
    * Computes rows for several readers. Cheap rows are computed by each task that reads them, and
-   * few rows go to all tasks. Otherwise task p of each reader reads the output of task p.
+   * few rows go to all tasks. Others are {@link #written}.
    */
   Located share(Located rows) {
     if (isQuickerAlone(rows) && Determinism.isDeterministic(rows.relation())) {
@@ -255,6 +256,11 @@ final class Exchanges {
     if (areFew(rows)) {
       return read(cut(rows, EdgeKind.ALL), new Distribution.Broadcast());
     }
+    return written(rows);
+  }
+
+  /** Has a stage write the rows. Task p of each reader reads the output of task p. */
+  Located written(Located rows) {
     Located source = rows.distribution() instanceof Distribution.Broadcast ? single(rows) : rows;
     EdgeKind kind = source.isPartitioned() ? EdgeKind.SAME : EdgeKind.ALL;
     return read(cut(source, kind), source.distribution());
@@ -265,6 +271,11 @@ final class Exchanges {
     return rows.relation().source() instanceof Relation.Scan
         && readsOnlyLocalParquet(rows.relation())
         && Determinism.isDeterministic(rows.relation());
+  }
+
+  /** Lets each task read all rows, which must be {@link #areScannedCheaply scanned cheaply}. */
+  Located inEachTask(Located rows) {
+    return undivided(rows, new Distribution.Broadcast());
   }
 
   /** Returns whether a stage of their own would take longer than these rows do in one task. */

@@ -71,19 +71,22 @@ public final class QueryDistributor {
   }
 
   /**
-   * Returns stages for a statement whose scans are cheap, if its joins, groups or texts are not.
+   * Returns stages for a statement whose scans are cheap, if its joins, groups, texts or sort are
+   * not.
    */
   private static Optional<List<StagePlan>> forItsOperators(
       DistributeRequest request, ScanTimes scans, int tasks) {
     boolean longTexts = scans.readLongTexts(request.oneStageBelowMs());
-    if (tasks == 1
-        || !scans.areWorthEstimates(request)
-        || !(longTexts || request.relation().joinsOrGroups())) {
+    boolean works = longTexts || request.relation().joinsOrGroups();
+    if (tasks == 1 || !scans.areWorthEstimates(request) || !(works || request.relation().sorts())) {
       return Optional.empty();
     }
     try {
       return Optional.of(cut(request, tasks))
-          .filter(cut -> cut.time().isWorthStages(request.oneStageBelowMs(), longTexts))
+          .filter(
+              cut ->
+                  cut.answer().distribution() instanceof Distribution.Ordered
+                      || (works && cut.time().isWorthStages(request.oneStageBelowMs(), longTexts)))
           .map(cut -> stages(request, cut, tasks));
     } catch (Undistributable onlyInOneStage) {
       return Optional.empty();
@@ -197,11 +200,12 @@ public final class QueryDistributor {
             colocation,
             later,
             List.of());
-    Located rows = distributor.distribute(request.relation());
-    boolean apart =
-        request.apart()
-            || (request.wantsParts(rows.estimate().rows()) && tasks <= AnswerCut.PARTS_MAX);
-    Located answer = apart && rows.isPartitioned() ? rows : exchanges.gather(rows);
+    Located rows =
+        distributor.statement(request.relation(), new SortDistribution(request, exchanges, cost));
+    Located answer =
+        rows.isPartitioned() && request.mayStayApart(rows.estimate().rows(), tasks)
+            ? rows
+            : exchanges.gather(rows);
     return new Distributed(
         exchanges.drafts(), answer, colocation, PlanTime.of(cost, exchanges, answer));
   }

@@ -206,7 +206,12 @@ public sealed interface Expression {
    */
   record FrameBound(String keyword, @Nullable Expression offset) {}
 
-  record SortKey(Expression expression, boolean descending, boolean nullsFirst) {}
+  record SortKey(Expression expression, boolean descending, boolean nullsFirst) {
+    /** Returns the text after the key, such as {@code ASC NULLS LAST}. */
+    public String direction() {
+      return (descending ? "DESC" : "ASC") + (nullsFirst ? " NULLS FIRST" : " NULLS LAST");
+    }
+  }
 
   enum ComparisonOperator {
     EQUAL("="),

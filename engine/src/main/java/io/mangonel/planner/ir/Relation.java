@@ -365,6 +365,11 @@ public sealed interface Relation {
     return (this instanceof Join ? 1 : 0) + inputs().stream().mapToInt(Relation::joins).sum();
   }
 
+  /** Returns whether it has a sort. */
+  default boolean sorts() {
+    return this instanceof Sort || inputs().stream().anyMatch(Relation::sorts);
+  }
+
   /** Returns whether it has a join, or an aggregate with groups. */
   default boolean joinsOrGroups() {
     return this instanceof Join

@@ -153,12 +153,7 @@ public final class ExpressionPrinter {
   }
 
   private String sortKey(SortKey key) {
-    return operand(key.expression()) + " " + direction(key);
-  }
-
-  static String direction(SortKey key) {
-    return (key.descending() ? "DESC" : "ASC")
-        + (key.nullsFirst() ? " NULLS FIRST" : " NULLS LAST");
+    return operand(key.expression()) + " " + key.direction();
   }
 
   private String printCast(Cast cast) {

@@ -265,7 +265,7 @@ public final class SqlPrinter {
     for (SortKey key : keys) {
       Output output = Inline.output(key.expression(), block, printer);
       if (output.kind() != Kind.CONSTANT) {
-        block.orderBy.add(new Order(output, ExpressionPrinter.direction(key)));
+        block.orderBy.add(new Order(output, key.direction()));
       }
     }
   }

@@ -44,6 +44,7 @@ final class DistributedText {
       case Distribution.Single _ -> "in one task";
       case Distribution.Broadcast _ -> "all rows in every task";
       case Distribution.Random _ -> "in parts";
+      case Distribution.Ordered _ -> "in ranges of the order";
       case Distribution.Hash(var function, var keys) ->
           "in "
               + named(function)

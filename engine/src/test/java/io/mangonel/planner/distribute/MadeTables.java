@@ -91,6 +91,16 @@ final class MadeTables implements BeforeAllCallback, AfterAllCallback {
     return plan;
   }
 
+  /** Returns a plan whose answer is in parts, however small it is. */
+  QueryPlan planInParts(String sql, JoinMode mode, int tasks) throws SQLException {
+    Relation relation = request(sql, mode, tasks).relation();
+    return plan(Planning.request(relation, planning.tables(), tasks, mode, true));
+  }
+
+  List<List<String>> plain(String sql) throws SQLException {
+    return planning.plain(sql);
+  }
+
   /** Returns the plan for as many tasks as a table has files. */
   QueryPlan plan(String sql) throws SQLException {
     return plan(request(sql, JoinMode.AUTO, files));
@@ -104,8 +114,7 @@ final class MadeTables implements BeforeAllCallback, AfterAllCallback {
     return ((DistributeOutcome.Stages) QueryDistributor.distribute(request)).plan();
   }
 
-  private List<List<String>> run(QueryPlan plan, boolean partitionBy)
-      throws SQLException, IOException {
+  List<List<String>> run(QueryPlan plan, boolean partitionBy) throws SQLException, IOException {
     return new StageRunner(executor, Files.createTempDirectory(directory, "work"), partitionBy)
         .run(plan);
   }
