@@ -139,7 +139,8 @@ final class Stages {
   }
 
   /**
-   * The first task of {@link #launchable} that an executor may run.
+   * Returns the first preferred task of {@link #launchable} that an executor may run, or else the
+   * first of all.
    *
    * @param able executors that could run it now
    */
@@ -148,19 +149,23 @@ final class Stages {
       ExecutorId executor,
       Supplier<Set<ExecutorId>> able,
       IntPredicate preferred) {
+    Optional<Place> first = Optional.empty();
     for (Stage stage : launchable(publishing)) {
       int partition = stage.firstPending(executor, able);
       if (partition >= 0) {
         // A client waits for the parts of an answer in their order, so only the next may overtake.
         int ahead = stage.spec.id() == stages.size() - 1 ? 1 : PREFERRED_AHEAD_MAX;
-        return Optional.of(
-            new Place(
-                stage,
-                stage.preferredPending(
-                    partition, ahead, executor, nearInputs(stage, executor).orElse(preferred))));
+        // The only task of a stage waits for no particular executor.
+        IntPredicate wanted =
+            stage.spec.tasks() == 1 ? _ -> true : nearInputs(stage, executor).orElse(preferred);
+        int chosen = stage.preferredPending(partition, ahead, executor, wanted);
+        if (wanted.test(chosen)) {
+          return Optional.of(new Place(stage, chosen));
+        }
+        first = first.or(() -> Optional.of(new Place(stage, chosen)));
       }
     }
-    return Optional.empty();
+    return first;
   }
 
   /** If each task reads the output of one earlier task, returns those whose input is here. */

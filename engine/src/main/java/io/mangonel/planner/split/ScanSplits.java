@@ -16,6 +16,8 @@ import java.util.Locale;
  * of a Parquet file that is too big for one task.
  */
 public final class ScanSplits {
+  private static final double UNEVEN_MAX = 1.02;
+
   private ScanSplits() {}
 
   /** Part of a file, as big as {@code bytes}; {@code order} is its place among all parts. */
@@ -28,12 +30,22 @@ public final class ScanSplits {
     return Collections.nCopies(tasks, all);
   }
 
-  /** Each row in one task. */
+  /**
+   * Each row in one task. The order of the files is kept if that is about as even, because
+   * executors cache what they read, and other stages divide the table in its order.
+   */
   public static List<List<FileSlice>> divided(TableSource source, int tasks) {
     if (source.slices() != null) {
       return inOrder(source, tasks); // Each task then reads few manifests.
     }
     List<Part> parts = parts(source, tasks);
+    List<List<Part>> inOrder = inOrder(parts, tasks);
+    List<List<Part>> even = even(parts, tasks);
+    return slices(largestBytes(inOrder) <= largestBytes(even) * UNEVEN_MAX ? inOrder : even);
+  }
+
+  private static List<List<Part>> even(List<Part> inOrder, int tasks) {
+    List<Part> parts = new ArrayList<>(inOrder);
     List<List<Part>> assigned = new ArrayList<>();
     double[] bytes = new double[tasks];
     for (int task = 0; task < tasks; task++) {
@@ -50,6 +62,17 @@ public final class ScanSplits {
       assigned.get(least).add(part);
       bytes[least] += part.bytes();
     }
+    return assigned;
+  }
+
+  private static double largestBytes(List<List<Part>> assigned) {
+    return assigned.stream()
+        .mapToDouble(each -> each.stream().mapToDouble(Part::bytes).sum())
+        .max()
+        .orElse(0);
+  }
+
+  private static List<List<FileSlice>> slices(List<List<Part>> assigned) {
     return assigned.stream()
         .map(
             each ->
@@ -65,9 +88,12 @@ public final class ScanSplits {
    * order of their tasks, they are in the order of the files. Less balanced than {@link #divided}.
    */
   public static List<List<FileSlice>> inOrder(TableSource source, int tasks) {
-    List<Part> parts = parts(source, tasks);
+    return slices(inOrder(parts(source, tasks), tasks));
+  }
+
+  private static List<List<Part>> inOrder(List<Part> parts, int tasks) {
     double all = parts.stream().mapToDouble(Part::bytes).sum();
-    List<List<FileSlice>> assigned = new ArrayList<>();
+    List<List<Part>> assigned = new ArrayList<>();
     for (int task = 0; task < tasks; task++) {
       assigned.add(new ArrayList<>());
     }
@@ -75,7 +101,7 @@ public final class ScanSplits {
     for (Part part : parts) {
       double middle = bytes + part.bytes() / 2;
       int task = all == 0 ? 0 : Math.min(tasks - 1, (int) (middle * tasks / all));
-      assigned.get(task).add(part.slice());
+      assigned.get(task).add(part);
       bytes += part.bytes();
     }
     return assigned;

@@ -6,8 +6,6 @@ import io.mangonel.core.graph.StageEdge;
 import io.mangonel.core.graph.StageKind;
 import io.mangonel.core.graph.StageSpec;
 import io.mangonel.core.record.JobPlan;
-import io.mangonel.input.FilePin;
-import io.mangonel.planner.source.ManyFiles;
 import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.stage.StageOutput;
@@ -92,9 +90,7 @@ public record PlannedQuery(QueryPlan plan, Bytes body, List<Bytes> stageBytes, i
         body,
         readsOnly(plan),
         plan.small(),
-        plan.pins().anyMatch(FilePin::needsCopy)
-            || plan.stages().stream()
-                .anyMatch(stage -> stage.readsSlices() || ManyFiles.areReadBy(stage)));
+        plan.pins().findAny().isPresent());
   }
 
   /** Whether running it changes nothing but its own result. */

@@ -27,10 +27,17 @@ class ScanSplitsTest {
   @Test
   void balancesWholeFilesByBytes() {
     TableSource source =
-        source("", file("a", 100), file("b", 10), file("c", 60), file("d", 50), file("e", 5));
+        source("", file("a", 100), file("c", 60), file("b", 10), file("d", 50), file("e", 5));
     assertThat(ScanSplits.divided(source, 2))
         .containsExactly(
             List.of(whole("a"), whole("b"), whole("e")), List.of(whole("c"), whole("d")));
+  }
+
+  @Test
+  void keepsTheOrderOfFilesThatAreAboutEqual() {
+    TableSource source = source("", file("a", 102), file("b", 101), file("c", 100), file("d", 99));
+    assertThat(ScanSplits.divided(source, 2))
+        .containsExactly(List.of(whole("a"), whole("b")), List.of(whole("c"), whole("d")));
   }
 
   @Test
