@@ -5,6 +5,7 @@ import io.mangonel.cli.options.DirectoryOptions;
 import io.mangonel.cli.options.EngineOptions;
 import io.mangonel.cli.settings.Settings;
 import io.mangonel.cli.settings.SettingsReport;
+import io.mangonel.executor.ExecutorLimits;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -135,6 +136,11 @@ final class ConfigCommand {
         case "--slots" -> Optional.of(String.valueOf(engine.slots()));
         case "--threads" -> Optional.of(String.valueOf(engine.threads(executors)));
         case "--memory" -> Optional.of(String.valueOf(engine.memoryBytes(executors)));
+        case "--decoded-cache" ->
+            Optional.of(
+                String.valueOf(
+                    ExecutorLimits.of(DirectoryOptions.standard())
+                        .decodedBytes(engine.memoryBytes(executors))));
         case "--dir" -> Optional.of(DirectoryOptions.standard().toString());
         case "--log-dir" -> Optional.of(DirectoryOptions.standard().resolve("logs").toString());
         case "--work-dir" ->

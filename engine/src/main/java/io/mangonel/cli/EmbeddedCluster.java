@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,7 +37,13 @@ final class EmbeddedCluster implements AutoCloseable {
   }
 
   /** What the executors of one process get each. */
-  record Executors(int count, int slots, int threads, long memoryBytes, Path workDirectory) {
+  record Executors(
+      int count,
+      int slots,
+      int threads,
+      long memoryBytes,
+      OptionalLong decodedBytes,
+      Path workDirectory) {
     /** Starts all, or none, for a scheduler that runs already in this process. */
     List<ExecutorServer> start(int schedulerPort, List<Path> dataDirectories, StoreSettings stores)
         throws IOException {
@@ -62,7 +69,8 @@ final class EmbeddedCluster implements AutoCloseable {
                       false,
                       dataDirectories,
                       stores,
-                      tls)));
+                      tls,
+                      decodedBytes)));
         }
         for (ExecutorServer executor : started) {
           if (!executor.awaitRegistered(REGISTRATION_MAX_MS)) {
@@ -105,7 +113,8 @@ final class EmbeddedCluster implements AutoCloseable {
     EmbeddedCluster cluster =
         start(
             scheduler,
-            new Executors(1, cores, cores, new EngineOptions().memoryBytes(1), work),
+            new Executors(
+                1, cores, cores, new EngineOptions().memoryBytes(1), OptionalLong.of(0), work),
             dataDirectories,
             stores);
     cluster.temporary = true;

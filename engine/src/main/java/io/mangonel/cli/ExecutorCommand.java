@@ -116,7 +116,8 @@ final class ExecutorCommand implements Callable<Integer> {
             mode == Mode.pull,
             data.checked(),
             exchange.addTo(data.stores()),
-            listen.checkedTls(data.checked()));
+            listen.checkedTls(data.checked()),
+            engine.decodedBytes());
     listen.requirePrivate("--work-dir", config.workDirectory(), config.dataDirectories());
     ServerLogging.toFile(logs, directory, "executor");
     LOG.info(

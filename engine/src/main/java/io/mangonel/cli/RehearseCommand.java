@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -122,7 +123,7 @@ final class RehearseCommand implements Callable<Integer> {
 
   private EmbeddedCluster.Executors executors(String work) {
     return new EmbeddedCluster.Executors(
-        EXECUTORS, 1, 1, MEMORY_BYTES, directory.root().resolve(work));
+        EXECUTORS, 1, 1, MEMORY_BYTES, OptionalLong.empty(), directory.root().resolve(work));
   }
 
   /**

@@ -96,6 +96,7 @@ final class StandaloneCommand implements Callable<Integer> {
             engine.slots(),
             engine.threads(executors),
             engine.memoryBytes(executors),
+            engine.decodedBytes(),
             directory.root().resolve("work"));
     listen.requirePrivate("--dir", each.workDirectory(), dataDirectories);
     SchedulerConfig config =

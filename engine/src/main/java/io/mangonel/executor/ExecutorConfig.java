@@ -4,6 +4,7 @@ import io.mangonel.objectstore.StoreSettings;
 import io.mangonel.tls.NodeTls;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param pull whether it polls for work instead of being pushed tasks
  * @param dataDirectories the absolute paths below which tasks may read files
  * @param tls null for plain text
+ * @param decodedBytes the disk space for decoded tables, or empty for the default
  */
 public record ExecutorConfig(
     String bind,
@@ -32,7 +34,8 @@ public record ExecutorConfig(
     boolean pull,
     List<Path> dataDirectories,
     StoreSettings stores,
-    @Nullable NodeTls tls) {
+    @Nullable NodeTls tls,
+    OptionalLong decodedBytes) {
   public ExecutorConfig {
     schedulers = List.copyOf(schedulers);
     dataDirectories = List.copyOf(dataDirectories);
@@ -61,7 +64,8 @@ public record ExecutorConfig(
         pull,
         dataDirectories,
         stores,
-        null);
+        null,
+        OptionalLong.empty());
   }
 
   /** Allows no object store. */
@@ -101,6 +105,7 @@ public record ExecutorConfig(
         pull,
         dataDirectories,
         settings,
-        tls);
+        tls,
+        decodedBytes);
   }
 }

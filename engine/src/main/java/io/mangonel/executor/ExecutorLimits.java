@@ -75,6 +75,14 @@ public record ExecutorLimits(
     return parent == null || Files.exists(path) ? path : nearestExisting(parent);
   }
 
+  /**
+   * Returns the default size of the decoded tables. It depends on the memory, because DuckDB does
+   * not count what it holds for each block of a table.
+   */
+  public long decodedBytes(long memoryBytes) {
+    return Math.min(spillBytesMax / 8, 2 * memoryBytes);
+  }
+
   /** Returns limits for tests of executors that share no disk. */
   public ExecutorLimits withoutReadInPlace() {
     return with(agent, false);

@@ -3,9 +3,12 @@ package io.mangonel.executor;
 import io.mangonel.core.task.Failure;
 import io.mangonel.core.task.TaskOutcome;
 import io.mangonel.core.task.TaskOutput;
+import io.mangonel.executor.task.DecodedCache;
 import io.mangonel.wire.server.VirtualMachineMetrics;
 import io.prometheus.metrics.core.metrics.Counter;
+import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.Gauge;
+import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -50,7 +53,22 @@ final class ExecutorMetrics {
           .classicUpperBounds(TASK_BUCKETS)
           .register(registry);
 
-  ExecutorMetrics(int slotCount) {
+  ExecutorMetrics(int slotCount, DecodedCache decoded) {
+    GaugeWithCallback.builder()
+        .name("mangonel_decoded_bytes")
+        .help("Bytes of decoded tables on the disk.")
+        .callback(value -> value.call((double) decoded.usage().bytes()))
+        .register(registry);
+    GaugeWithCallback.builder()
+        .name("mangonel_decoded_pending")
+        .help("Tables that are being decoded, or wait for it.")
+        .callback(value -> value.call(decoded.usage().pending()))
+        .register(registry);
+    CounterWithCallback.builder()
+        .name("mangonel_decoded_reads")
+        .help("Scans that read a decoded table instead of Parquet files.")
+        .callback(value -> value.call((double) decoded.usage().reads()))
+        .register(registry);
     VirtualMachineMetrics.register(registry);
     slots.set(slotCount);
     ended.initLabelValues("SUCCEEDED");

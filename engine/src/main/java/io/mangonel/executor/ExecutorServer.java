@@ -9,6 +9,7 @@ import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.Incarnation;
 import io.mangonel.core.task.TaskLaunch;
 import io.mangonel.core.task.TaskOutcome;
+import io.mangonel.executor.task.DecodedCache;
 import io.mangonel.executor.task.DuckDbEngine;
 import io.mangonel.executor.task.TaskRunner;
 import io.mangonel.executor.work.WorkDirectory;
@@ -56,6 +57,7 @@ public final class ExecutorServer implements AutoCloseable {
   private final WorkDirectory work;
   private final ExecutorLimits limits;
   private final DuckDbEngine engine;
+  private final DecodedCache decoded;
   private final BufferAllocator allocator = new RootAllocator();
   private final Channels channels;
   private final AgentCore core;
@@ -88,7 +90,6 @@ public final class ExecutorServer implements AutoCloseable {
     this.engine = engine;
     this.stores = new ObjectStores(config.stores());
     this.uploads = new UploadCleaner(work.shuffle().discarded(), stores);
-    this.metrics = new ExecutorMetrics(config.slots());
     Incarnation incarnation =
         new Incarnation(work.executor() + "-" + UUID.randomUUID().toString().substring(0, 8));
     LongSupplier clockMs = monotonicClock();
@@ -102,6 +103,13 @@ public final class ExecutorServer implements AutoCloseable {
     AgentEndpoint endpoint =
         new AgentEndpoint(loop, incarnation, work, checksums, directory, clockMs);
     server = listen(config, endpoint);
+    decoded =
+        new DecodedCache(
+            engine,
+            work.decoded(),
+            config.decodedBytes().orElse(limits.decodedBytes(config.memoryBytes())),
+            clockMs);
+    metrics = new ExecutorMetrics(config.slots(), decoded);
     ExecutorInfo info = info(config, incarnation);
     core = new AgentCore(info, limits.agent(), recovered);
     links =
@@ -127,6 +135,7 @@ public final class ExecutorServer implements AutoCloseable {
             reader,
             allocator,
             new DataDirectories(dataDirectories(config.dataDirectories()), stores),
+            decoded,
             limits.task());
     tasks =
         idle == null
@@ -217,6 +226,7 @@ public final class ExecutorServer implements AutoCloseable {
     allowed.add(work.shuffle().root());
     allowed.add(work.inputs());
     allowed.add(work.copies());
+    allowed.add(work.decoded());
     allowed.add(work.spill());
     allowed.addAll(dataDirectories(config.dataDirectories()));
     return new DuckDbEngine.Config(
@@ -368,6 +378,7 @@ public final class ExecutorServer implements AutoCloseable {
     uploads.close();
     exchange.close();
     stores.close();
+    decoded.close();
     closeQuietly("DuckDB", engine);
     closeQuietly("memory of results", allocator);
     closeQuietly("the work directory", work);

@@ -32,6 +32,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -81,7 +82,8 @@ final class GuardedCluster implements AutoCloseable {
                 false,
                 List.of(data),
                 stores,
-                tls),
+                tls,
+                OptionalLong.empty()),
             ExecutorLimits.of(directory));
     assertThat(executor.awaitRegistered(TestCluster.ANSWER_WAIT_MS)).isTrue();
   }
@@ -113,6 +115,10 @@ final class GuardedCluster implements AutoCloseable {
             data.toString(),
             new TreeMap<>(settings))
         .withIdentity(identity(user));
+  }
+
+  Decoding decoding() {
+    return new Decoding(List.of(executor));
   }
 
   /** Runs statements that must succeed. */

@@ -203,6 +203,10 @@ final class TestCluster implements AutoCloseable {
     executors.remove(index).close();
   }
 
+  Decoding decoding() {
+    return new Decoding(executors);
+  }
+
   int port() {
     return scheduler.port();
   }

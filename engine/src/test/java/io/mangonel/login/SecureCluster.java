@@ -57,6 +57,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Properties;
 import java.util.UUID;
 import javax.net.ssl.KeyManager;
@@ -130,7 +131,8 @@ public final class SecureCluster implements AutoCloseable {
                   false,
                   List.of(data),
                   StoreSettings.NONE,
-                  newNode())));
+                  newNode(),
+                  OptionalLong.empty())));
       assertThat(executors.getLast().awaitRegistered(WAIT.toMillis())).isTrue();
     }
   }

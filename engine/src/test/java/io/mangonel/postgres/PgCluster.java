@@ -33,6 +33,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.StringJoiner;
 import java.util.concurrent.CopyOnWriteArrayList;
 
@@ -87,7 +88,8 @@ final class PgCluster implements AutoCloseable {
                 false,
                 List.of(data),
                 StoreSettings.NONE,
-                tls));
+                tls,
+                OptionalLong.empty()));
     assertThat(executor.awaitRegistered(60_000)).isTrue();
     try (Connection connection = connect("analyst", "")) {
       run(connection, Files.readString(RESOURCES.resolve("shop.sql")));

@@ -1,6 +1,8 @@
 package io.mangonel.cli.options;
 
+import com.google.common.math.LongMath;
 import io.mangonel.executor.MemoryShares;
+import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +35,21 @@ public final class EngineOptions {
               + " Default: a share of the machine's memory.")
   private @Nullable String memory;
 
+  @Option(
+      names = "--decoded-cache",
+      paramLabel = "SIZE",
+      description =
+          "Disk space of each executor for decoded copies of Parquet files that are read often; 0 for"
+              + " none. Default: twice the memory limit, and at most a tenth of the free disk.")
+  private @Nullable String decodedCache;
+
+  /** Returns the size of the decoded tables, or empty if the executor chooses it. */
+  public OptionalLong decodedBytes() {
+    return decodedCache == null
+        ? OptionalLong.empty()
+        : OptionalLong.of(bytes("--decoded-cache", decodedCache));
+  }
+
   /** At least 1. */
   public int slots() {
     return slots == null ? Math.max(1, cores() / 2) : atLeastOne("--slots", slots);
@@ -53,16 +70,22 @@ public final class EngineOptions {
 
   /** The bytes of a size as people write it; refuses one that is too small. */
   static long memoryBytes(String memory) {
-    Matcher matcher = MEMORY.matcher(memory.strip());
-    if (!matcher.matches()) {
-      throw CommandFailure.usage(
-          "--memory must be a size like 512MB or 2GB, it is '" + memory + "'");
-    }
-    long bytes = Long.parseLong(matcher.group(1)) * unitBytes(matcher.group(2));
+    long bytes = bytes("--memory", memory);
     if (bytes < MEMORY_BYTES_MIN) {
       throw CommandFailure.usage("--memory must be at least 64MB, it is '" + memory + "'");
     }
     return bytes;
+  }
+
+  /** Returns the bytes of an option's size, as people write it. */
+  public static long bytes(String option, String size) {
+    Matcher matcher = MEMORY.matcher(size.strip());
+    if (!matcher.matches()) {
+      throw CommandFailure.usage(
+          option + " must be a size like 512MB or 2GB, it is '" + size + "'");
+    }
+    return LongMath.saturatedMultiply(
+        Long.parseLong(matcher.group(1)), unitBytes(matcher.group(2)));
   }
 
   private static long unitBytes(@Nullable String unit) {

@@ -31,6 +31,7 @@ public final class OptionRanges {
       case "--executors" -> executors(Math.toIntExact(number(name, value)));
       case "--running-jobs" -> atLeast(1, name, number(name, value));
       case "--retry-ms", "--queued-jobs" -> atLeast(0, name, number(name, value));
+      case "--decoded-cache" -> EngineOptions.bytes("--decoded-cache", value);
       case "--memory" -> EngineOptions.memoryBytes(value);
       case "--retention", "--timeout" -> Duration.parseMs(name, value);
       case "--statement-timeout" -> JobOptions.timeoutMs(value);

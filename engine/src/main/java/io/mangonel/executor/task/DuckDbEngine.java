@@ -198,6 +198,11 @@ public final class DuckDbEngine implements AutoCloseable {
     return config;
   }
 
+  /** Returns a value that changes when the instance is replaced. */
+  synchronized Object instance() {
+    return instance.connection;
+  }
+
   synchronized long memoryBytes() {
     return memoryBytes;
   }

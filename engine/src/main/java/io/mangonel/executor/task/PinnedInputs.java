@@ -38,6 +38,7 @@ final class PinnedInputs implements AutoCloseable {
   private final Map<FilePin, String> paths = new ConcurrentHashMap<>();
   private final CopyCache cache;
   private final Copies copies;
+  private final DecodedReads decoded;
   private final StagePlan plan;
   private final ObjectDemands objects;
   private final @Nullable TableInputs tables;
@@ -48,7 +49,8 @@ final class PinnedInputs implements AutoCloseable {
   private int rounds;
   private boolean placed;
 
-  PinnedInputs(StagePlan plan, int task, CopyCache cache, TableCache known) {
+  PinnedInputs(StagePlan plan, int task, CopyCache cache, TableCache known, DecodedReads decoded) {
+    this.decoded = decoded;
     this.plan = plan;
     this.cache = cache;
     this.objects = new ObjectDemands(plan, task);
@@ -172,7 +174,8 @@ final class PinnedInputs implements AutoCloseable {
     ParallelCalls.each(whole, file -> paths.put(file, copies.of(file, Copies.Extent.WHOLE)));
     placed = true;
     var places =
-        paths.isEmpty() ? FilePlaces.IN_PLACE : new FilePlaces(paths, cache.prefixPattern());
+        (paths.isEmpty() ? FilePlaces.IN_PLACE : new FilePlaces(paths, cache.prefixPattern()))
+            .withParquet(decoded::source);
     return tables == null ? places : tables.place(places, objects, copies, engine, stop);
   }
 
@@ -194,12 +197,20 @@ final class PinnedInputs implements AutoCloseable {
         objects.widen();
         return true;
       }
-      if (FailureClassifier.isFullDisk(failure) && !madeRoom && cache.clear()) {
+      if (FailureClassifier.isFullDisk(failure) && !madeRoom && makeRoom()) {
         madeRoom = true;
+        return true;
+      }
+      if (decoded.turnToFiles(failure)) {
         return true;
       }
     }
     return grewInPlace();
+  }
+
+  private boolean makeRoom() {
+    boolean hadTables = decoded.makeRoom();
+    return cache.clear() || hadTables;
   }
 
   /** Returns whether DuckDB may have read lines that were appended after the plan was made. */

@@ -8,7 +8,6 @@ import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.core.task.TaskOutput;
 import io.mangonel.input.FilePin;
 import io.mangonel.planner.database.LruCache;
-import io.mangonel.planner.database.PlannerLimits;
 import io.mangonel.planner.source.ManyFiles;
 import io.mangonel.planner.stage.EngineSettings;
 import io.mangonel.planner.stage.LeadingFiles;
@@ -21,11 +20,9 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -84,19 +81,10 @@ final class RepeatedScans {
     return file instanceof FilePin.Fixed || file instanceof FilePin.Growing;
   }
 
-  /**
-   * The time of the inode's change counts, which no program can set. A file that has just changed
-   * could change again within the same tick of that clock.
-   */
   private static boolean addVersion(String path, Hasher digest) {
-    try {
-      var attributes = Files.readAttributes(Path.of(path), "unix:ctime,ino");
-      long changedMs = ((FileTime) Objects.requireNonNull(attributes.get("ctime"))).toMillis();
-      digest.putLong(changedMs).putLong((Long) Objects.requireNonNull(attributes.get("ino")));
-      return System.currentTimeMillis() - changedMs > PlannerLimits.LISTING_SETTLED_MS;
-    } catch (IOException gone) {
-      return false;
-    }
+    Optional<FileVersion> version = FileVersion.settled(path);
+    version.ifPresent(known -> digest.putLong(known.changedMs()).putLong(known.inode()));
+    return version.isPresent();
   }
 
   void remember(HashCode key, TaskOutput output) throws IOException {

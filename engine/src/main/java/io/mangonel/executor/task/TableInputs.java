@@ -119,7 +119,7 @@ final class TableInputs {
       var files =
           new TableFiles(
               () -> stop.statement(connection), SnapshotShadows.fetcher(copies), copies, cache);
-      var sql = new TableSql(files);
+      var sql = new TableSql(files, others.parquet());
       for (Input input : inputs) {
         try {
           files.open(input.files());
@@ -129,7 +129,8 @@ final class TableInputs {
           throw explained(input.table, failed);
         }
       }
-      return new FilePlaces(others.copies(), others.prefixPattern(), selects, sql.masks());
+      return new FilePlaces(
+          others.copies(), others.prefixPattern(), selects, sql.masks(), others.parquet());
     } finally {
       stop.runs(null);
     }

@@ -61,6 +61,7 @@ public final class TaskRunner {
   private final OutputUpload upload;
   private final DataDirectories directories;
   private final CopyCache copies;
+  private final DecodedCache decoded;
   private final RepeatedScans repeated;
   private final TableCache tables = new TableCache();
   private final TimeLimit timeLimit;
@@ -86,7 +87,14 @@ public final class TaskRunner {
       BufferAllocator allocator,
       List<Path> dataDirectories,
       TaskLimits limits) {
-    this(engine, work, reader, allocator, new DataDirectories(dataDirectories), limits);
+    this(
+        engine,
+        work,
+        reader,
+        allocator,
+        new DataDirectories(dataDirectories),
+        new DecodedCache(engine, work.decoded(), 0, () -> 0),
+        limits);
   }
 
   /**
@@ -98,7 +106,9 @@ public final class TaskRunner {
       ShuffleReader reader,
       BufferAllocator allocator,
       DataDirectories directories,
+      DecodedCache decoded,
       TaskLimits limits) {
+    this.decoded = decoded;
     this.directories = directories;
     this.engine = engine;
     this.engines = new LimitedEngines(engine);
@@ -139,8 +149,13 @@ public final class TaskRunner {
         deleteQuietly(links);
       }
     }
-    if (outcome instanceof TaskOutcome.Failed) {
+    if (outcome instanceof TaskOutcome.Failed(Failure failure)) {
       removeQuietly(launch.id(), task.plan());
+      if (FailureClassifier.isFullDisk(failure)) {
+        // This makes room for the next attempt.
+        var _ = copies.clear();
+        var _ = decoded.clear();
+      }
     }
     return outcome;
   }
@@ -273,7 +288,8 @@ public final class TaskRunner {
    */
   private TaskOutcome runPinned(Run run, StagePlan plan, boolean nullable) throws IOException {
     TaskAttemptId id = run.id;
-    try (var pinned = new PinnedInputs(plan, id.partition(), copies, tables)) {
+    try (var reads = new DecodedReads(decoded, plan, id.job());
+        var pinned = new PinnedInputs(plan, id.partition(), copies, tables, reads)) {
       var key = RepeatedScans.key(plan, id.partition());
       Optional<Failure> failure = pinned.changed();
       Optional<TaskOutput> known =
@@ -286,8 +302,11 @@ public final class TaskRunner {
         // A changed input file invalidates a success, and is the likely cause of an error.
         failure = run.stop.reason().or(pinned::changed);
         if (failure.isEmpty() && !pinned.mustRepeat(outcome)) {
-          if (key.isPresent() && outcome instanceof TaskOutcome.Succeeded(var output)) {
-            repeated.remember(key.get(), output);
+          if (outcome instanceof TaskOutcome.Succeeded(var output)) {
+            reads.succeeded();
+            if (key.isPresent()) {
+              repeated.remember(key.get(), output);
+            }
           }
           return outcome;
         }
@@ -445,14 +464,7 @@ public final class TaskRunner {
     Path directory = uploader.createDirectory();
     if (write.takesPipe()) {
       uploader.stream(
-          OutputWriter.target(write, directory),
-          failed -> {
-            Failure failure = ofUpload(failed, plan);
-            if (FailureClassifier.isFullDisk(failure)) {
-              var _ = copies.clear(); // This makes room for the next attempt.
-            }
-            run.stop.stop(failure);
-          });
+          OutputWriter.target(write, directory), failed -> run.stop.stop(ofUpload(failed, plan)));
     }
     return directory;
   }

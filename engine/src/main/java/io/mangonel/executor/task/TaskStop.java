@@ -1,9 +1,11 @@
 package io.mangonel.executor.task;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.mangonel.core.task.Failure;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -130,6 +132,11 @@ public final class TaskStop {
     } catch (SQLException closed) {
       LOG.debug("the statement ended while it was cancelled: {}", closed.getMessage());
     }
+  }
+
+  /** Returns whether the task has ended within this time. */
+  boolean awaitEnd(Duration max) {
+    return Uninterruptibles.awaitUninterruptibly(ended, max);
   }
 
   /** Records that the task has ended, which ends the repeated cancels. */

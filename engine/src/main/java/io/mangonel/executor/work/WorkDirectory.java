@@ -51,7 +51,7 @@ public final class WorkDirectory implements AutoCloseable {
     }
     FileChannel lock = lock(root);
     try {
-      for (String leftover : new String[] {"inputs", "copies", "fetched", "spill"}) {
+      for (String leftover : new String[] {"inputs", "copies", "decoded", "fetched", "spill"}) {
         ShuffleDirectory.delete(root.resolve(leftover));
       }
       Files.createDirectories(root.resolve("inputs"));
@@ -139,6 +139,11 @@ public final class WorkDirectory implements AutoCloseable {
   /** The copies of inputs that DuckDB cannot read in place. */
   public Path copies() {
     return root.resolve("copies");
+  }
+
+  /** The tables that were decoded of Parquet files. */
+  public Path decoded() {
+    return root.resolve("decoded");
   }
 
   public Path fetched() {

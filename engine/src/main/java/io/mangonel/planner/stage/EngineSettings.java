@@ -65,10 +65,17 @@ public final class EngineSettings {
    */
   public static final int PARTITIONS_IN_ONE_FILE_MAX = 5;
 
+  private static final String SET = "SET SESSION ";
+
   private EngineSettings() {}
+
+  /** Returns whether {@link #setStatement} has made this statement. */
+  public static boolean isSetStatement(String statement) {
+    return statement.startsWith(SET);
+  }
 
   /** For one connection alone: without the scope DuckDB sets some of them for all connections. */
   public static String setStatement(String name, String value) {
-    return "SET SESSION " + Sql.identifier(name) + " = " + Sql.literal(value);
+    return SET + Sql.identifier(name) + " = " + Sql.literal(value);
   }
 }

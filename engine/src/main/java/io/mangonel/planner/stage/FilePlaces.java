@@ -4,10 +4,10 @@ import io.mangonel.input.FilePin;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.text.Token;
 import io.mangonel.planner.text.Tokens;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -20,16 +20,22 @@ import org.jspecify.annotations.Nullable;
  * @param prefixPattern matches what such a path has in front of the input's own
  * @param tables the queries for the scans and views of Iceberg and Delta tables, by their names
  * @param masks the bits that those queries expect in variables
+ * @param parquet gives what is read for a call of {@code read_parquet}
  */
 public record FilePlaces(
     Map<FilePin, String> copies,
     String prefixPattern,
     Map<String, String> tables,
-    Map<String, Supplier<byte[]>> masks) {
+    Map<String, Supplier<byte[]>> masks,
+    Function<ParquetCall, ParquetCall.Source> parquet) {
   public static final FilePlaces IN_PLACE = new FilePlaces(Map.of(), "");
 
   public FilePlaces(Map<FilePin, String> copies, String prefixPattern) {
-    this(copies, prefixPattern, Map.of(), Map.of());
+    this(copies, prefixPattern, Map.of(), Map.of(), ParquetCall::itself);
+  }
+
+  public FilePlaces withParquet(Function<ParquetCall, ParquetCall.Source> sources) {
+    return new FilePlaces(copies, prefixPattern, tables, masks, sources);
   }
 
   String table(String name) {
@@ -101,14 +107,8 @@ public record FilePlaces(
     return path.replaceAll("[*?\\[]", "[$0]");
   }
 
-  /** Returns the paths of a scan's copies by the paths of their inputs. */
-  Map<String, String> byPath(StageInput.Scan scan) {
-    Map<String, String> paths = new HashMap<>();
-    if (!copies.isEmpty()) {
-      scan.files().stream()
-          .filter(copies::containsKey)
-          .forEach(pin -> paths.put(pin.path(), copies.get(pin)));
-    }
-    return paths;
+  /** Returns the path at which DuckDB reads an input. */
+  String path(FilePin file) {
+    return copies.getOrDefault(file, file.path());
   }
 }

@@ -14,9 +14,13 @@ import io.mangonel.planner.stage.StageOutput.Partitioning;
 import io.mangonel.planner.stage.StageOutput.Shuffle;
 import io.mangonel.planner.stage.StageOutput.Write;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -78,12 +82,11 @@ public final class TaskSql {
         continue;
       }
       String name = Sql.identifier(one.name());
-      String file =
-          one instanceof Scan scan && places.copies().isEmpty() ? wholeFile(scan, task) : "";
-      if (!file.isEmpty() && isReadOnce(sql, name)) {
-        sql = sql.replace(name, file);
+      InputRows rows = rows(one, task, exchanged, places);
+      if (!rows.table().isEmpty() && isReadOnce(sql, name)) {
+        sql = sql.replace(name, rows.table());
       } else {
-        named.add(name + " AS NOT MATERIALIZED (\n  " + rows(one, task, exchanged, places) + ")");
+        named.add(name + " AS NOT MATERIALIZED (\n  " + rows.select() + ")");
       }
     }
     if (named.isEmpty()) {
@@ -95,19 +98,16 @@ public final class TaskSql {
   }
 
   /**
-   * The call that reads a table which is one Parquet file for one task; else empty. It may stand
-   * where the table's name does: DuckDB takes longer to parse and bind a WITH clause than to look
-   * up a row.
+   * The rows of an input.
+   *
+   * @param table a table or call that has them as they are, or empty. It may stand where the
+   *     input's name does: DuckDB takes longer to parse and bind a WITH clause than to look up a
+   *     row
    */
-  private static String wholeFile(Scan scan, int task) {
-    List<FileSlice> slices = scan.splits().get(task);
-    return scan.table() == null
-            && hasFileTypes(scan)
-            && slices.size() == 1
-            && slices.getFirst().range() == null
-            && !slices.getFirst().cut()
-        ? call(scan, List.of(slices.getFirst().path()))
-        : "";
+  private record InputRows(String select, String table) {
+    InputRows(String select) {
+      this(select, "");
+    }
   }
 
   /**
@@ -213,36 +213,47 @@ public final class TaskSql {
         .collect(Collectors.joining(", "));
   }
 
-  private static String rows(
+  private static InputRows rows(
       Named input, int task, Map<Integer, List<LocalFile>> exchanged, FilePlaces places) {
     return switch (input) {
-      case Scan scan -> scan.table() == null ? scan(scan, task, places) : places.table(scan.name());
+      case Scan scan ->
+          scan.table() == null
+              ? scan(scan, task, places)
+              : new InputRows(places.table(scan.name()));
       case Exchange exchange ->
           exchange(exchange, task, exchanged.getOrDefault(exchange.stage(), List.of()));
     };
   }
 
-  private static String scan(Scan scan, int task, FilePlaces places) {
+  private static InputRows scan(Scan scan, int task, FilePlaces places) {
     List<FileSlice> slices = scan.splits().get(task);
     if (slices.isEmpty()) {
-      return empty(scan.columns());
+      return new InputRows(empty(scan.columns()));
     }
+    Map<String, FilePin> pins = new HashMap<>();
+    scan.files().forEach(pin -> pins.put(pin.path(), pin));
     // Slices stay in their order: it is that of the rows.
-    List<String> parts = new ArrayList<>();
-    List<String> together = new ArrayList<>();
+    List<InputRows> parts = new ArrayList<>();
+    List<FilePin> together = new ArrayList<>();
     String condition = "";
-    Map<String, String> copies = places.byPath(scan);
     for (FileSlice slice : slices) {
       String next = condition(scan, slice, task);
       if (!together.isEmpty() && !next.equals(condition)) {
         parts.add(read(scan, together, condition, places));
         together.clear();
       }
-      together.add(copies.getOrDefault(slice.path(), slice.path()));
+      together.add(Objects.requireNonNull(pins.get(slice.path()), "pin of a slice"));
       condition = next;
     }
     parts.add(read(scan, together, condition, places));
-    return String.join("\n  UNION ALL ", parts);
+    return union(parts);
+  }
+
+  private static InputRows union(List<InputRows> parts) {
+    return parts.size() == 1
+        ? parts.getFirst()
+        : new InputRows(
+            parts.stream().map(InputRows::select).collect(Collectors.joining("\n  UNION ALL ")));
   }
 
   /** Returns the clause that selects a slice's rows of its file. */
@@ -263,7 +274,9 @@ public final class TaskSql {
     return limit + " OFFSET " + range.first();
   }
 
-  private static String read(Scan scan, List<String> files, String where, FilePlaces places) {
+  private static InputRows read(Scan scan, List<FilePin> files, String where, FilePlaces places) {
+    ParquetCall.Source source = source(scan, files, places);
+    boolean typed = hasFileTypes(scan) || source.typed().containsAll(scan.columns());
     String nameColumn =
         places.copies().isEmpty() ? null : FilePlaces.nameColumn(scan.options(), scan.columns());
     String columns =
@@ -274,14 +287,39 @@ public final class TaskSql {
                   if (column.name().equals(nameColumn)) {
                     return places.originalName(column.name()) + " AS " + name;
                   }
-                  return hasFileTypes(scan)
-                      ? name
-                      : "CAST(" + name + " AS " + column.type() + ") AS " + name;
+                  return typed ? name : "CAST(" + name + " AS " + column.type() + ") AS " + name;
                 })
             .collect(Collectors.joining(", "));
-    String select = "SELECT " + columns + " FROM " + ledCall(scan, files, places) + where;
+    String select = "SELECT " + columns + " FROM " + source.sql() + where;
+    if (where.isEmpty()) {
+      return new InputRows(select, typed && nameColumn == null ? source.sql() : "");
+    }
     // Without parentheses a LIMIT would apply to all of a UNION.
-    return where.isEmpty() || scan.function().equals(READ_PARQUET) ? select : "(" + select + ")";
+    return new InputRows(scan.function().equals(READ_PARQUET) ? select : "(" + select + ")");
+  }
+
+  private static ParquetCall.Source source(Scan scan, List<FilePin> files, FilePlaces places) {
+    String call = ledCall(scan, files.stream().map(places::path).toList(), places);
+    if (!mayBeDecoded(scan)) {
+      return new ParquetCall.Source(call, Set.of());
+    }
+    Set<String> columns = new HashSet<>();
+    scan.columns().forEach(column -> columns.add(column.name()));
+    if (scan.cut() != null) {
+      columns.add(scan.cut().column());
+    }
+    return places.parquet().apply(new ParquetCall(call, files, columns));
+  }
+
+  /**
+   * An option that calls a function may have another value in the next statement, and encrypted
+   * rows must not be kept in the clear.
+   */
+  private static boolean mayBeDecoded(Scan scan) {
+    String options = scan.options().toLowerCase(Locale.ROOT);
+    return scan.function().equals(READ_PARQUET)
+        && !options.contains("(")
+        && !options.contains("encryption");
   }
 
   private static String ledCall(Scan scan, List<String> files, FilePlaces places) {
@@ -290,7 +328,7 @@ public final class TaskSql {
       return call(scan, files);
     }
     List<String> all = new ArrayList<>();
-    leading.forEach(file -> all.add(places.copies().getOrDefault(file, file.path())));
+    leading.forEach(file -> all.add(places.path(file)));
     // DuckDB reads a call's first file with the dialect that it bound, and sniffs each later one.
     boolean hasFirst = files.getFirst().equals(all.getFirst());
     all.addAll(files.subList(hasFirst ? 1 : 0, files.size()));
@@ -306,7 +344,7 @@ public final class TaskSql {
     return scan.function() + "(" + list(files) + scan.options() + ")";
   }
 
-  private static String exchange(Exchange exchange, int task, List<LocalFile> files) {
+  private static InputRows exchange(Exchange exchange, int task, List<LocalFile> files) {
     List<String> exact =
         files.stream().filter(file -> !file.allPartitions()).map(LocalFile::path).toList();
     List<String> mixed =
@@ -315,33 +353,29 @@ public final class TaskSql {
       exact = files.stream().map(LocalFile::path).toList();
       mixed = List.of();
     }
-    List<String> parts = new ArrayList<>();
+    List<InputRows> parts = new ArrayList<>();
     if (!exact.isEmpty()) {
       parts.add(readCarriers(exchange, exact));
     }
     if (!mixed.isEmpty()) {
       String partition = Objects.requireNonNull(exchange.partition(), "partition of a HASH input");
+      InputRows all = readCarriers(exchange, mixed);
+      String from = all.table().isEmpty() ? "(" + all.select() + ")" : all.table();
       parts.add(
-          "SELECT * FROM ("
-              + readCarriers(exchange, mixed)
-              + ") AS carried WHERE "
-              + partition
-              + " = "
-              + task);
+          new InputRows("SELECT * FROM " + from + " AS carried WHERE " + partition + " = " + task));
     }
-    return parts.isEmpty() ? empty(exchange) : String.join("\n  UNION ALL ", parts);
+    return parts.isEmpty() ? new InputRows(empty(exchange)) : union(parts);
   }
 
-  private static String readCarriers(Exchange exchange, List<String> files) {
-    return "SELECT "
-        + IntStream.range(0, exchange.read().size())
+  private static InputRows readCarriers(Exchange exchange, List<String> files) {
+    String call = READ_PARQUET + "(" + list(files) + ", hive_partitioning = false)";
+    List<String> columns =
+        IntStream.range(0, exchange.read().size())
             .mapToObj(i -> named(exchange.read().get(i), "c" + i))
-            .collect(Collectors.joining(", "))
-        + " FROM "
-        + READ_PARQUET
-        + "("
-        + list(files)
-        + ", hive_partitioning = false)";
+            .toList();
+    return columns.equals(exchange.carrier().stream().map(Column::name).toList())
+        ? new InputRows("SELECT * FROM " + call, call)
+        : new InputRows("SELECT " + String.join(", ", columns) + " FROM " + call);
   }
 
   private static String empty(Exchange exchange) {

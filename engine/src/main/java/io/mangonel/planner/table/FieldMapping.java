@@ -47,6 +47,15 @@ record FieldMapping(
     return member(field, layout, index -> "c" + index, 0);
   }
 
+  /** Returns the files' columns that the expressions for these fields read. */
+  Set<String> aliases(List<TableField> fields) {
+    return fields.stream()
+        .map(field -> find(field, layout))
+        .filter(index -> index >= 0)
+        .map(index -> "c" + index)
+        .collect(Collectors.toSet());
+  }
+
   /** Returns the position of a field among stored ones, or -1. */
   int find(TableField field, List<StoredField> stored) {
     int named = -1;

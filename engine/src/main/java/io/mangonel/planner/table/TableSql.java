@@ -2,6 +2,7 @@ package io.mangonel.planner.table;
 
 import io.mangonel.input.FilePin;
 import io.mangonel.planner.ir.Sql;
+import io.mangonel.planner.stage.ParquetCall;
 import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.stage.TableField;
 import io.mangonel.planner.stage.TableRead;
@@ -13,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -32,10 +34,19 @@ public final class TableSql {
       Object kind, StageInput.@Nullable RowRange rows, String condition, long mask) {}
 
   private final TableFiles files;
+  private final Function<ParquetCall, ParquetCall.Source> sources;
   private final DeleteMasks masks = new DeleteMasks();
 
   public TableSql(TableFiles files) {
+    this(files, ParquetCall::itself);
+  }
+
+  /**
+   * @param sources gives what is read for a call of {@code read_parquet}
+   */
+  public TableSql(TableFiles files, Function<ParquetCall, ParquetCall.Source> sources) {
     this.files = files;
+    this.sources = sources;
   }
 
   /** Returns the bits that the queries need, by the names of their variables. */
@@ -94,7 +105,8 @@ public final class TableSql {
       Map<FilePin, Deleted> deleted) {
     FieldMapping mapping = files.mapping(table, alike);
     mapping.requireIdentified(table.fields(), mapping.layout());
-    String rows = files.from(alike);
+    String rows =
+        sources.apply(new ParquetCall(files.from(alike), alike, mapping.aliases(fields))).sql();
     if (branch.rows != null) {
       rows +=
           " WHERE file_row_number BETWEEN " + branch.rows.first() + " AND " + branch.rows.last();

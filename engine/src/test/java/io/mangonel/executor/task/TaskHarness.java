@@ -9,6 +9,7 @@ import io.mangonel.core.task.TaskOutcome;
 import io.mangonel.core.task.TaskOutput;
 import io.mangonel.executor.work.WorkDirectory;
 import io.mangonel.objectstore.StoreSettings;
+import io.mangonel.planner.source.DataDirectories;
 import io.mangonel.planner.stage.StagePlan;
 import io.mangonel.shuffle.Checksums;
 import io.mangonel.shuffle.ExchangeStore;
@@ -23,6 +24,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.RootAllocator;
 
@@ -31,6 +33,7 @@ final class TaskHarness implements AutoCloseable {
   final Path data;
   final WorkDirectory work;
   final DuckDbEngine engine;
+  final DecodedCache decoded;
   final TaskRunner runner;
   private final BufferAllocator allocator = new RootAllocator();
   private final Channels channels = new Channels();
@@ -50,6 +53,18 @@ final class TaskHarness implements AutoCloseable {
 
   TaskHarness(Path directory, int threads, long memoryBytes, long spillBytesMax, TaskLimits limits)
       throws IOException, SQLException {
+    this(directory, threads, memoryBytes, spillBytesMax, limits, 0, () -> 0);
+  }
+
+  TaskHarness(
+      Path directory,
+      int threads,
+      long memoryBytes,
+      long spillBytesMax,
+      TaskLimits limits,
+      long decodedBytes,
+      LongSupplier clockMs)
+      throws IOException, SQLException {
     data = Files.createDirectories(directory.resolve("data")).toRealPath();
     work = WorkDirectory.open(directory.resolve("work"));
     engine =
@@ -59,7 +74,13 @@ final class TaskHarness implements AutoCloseable {
                 memoryBytes,
                 work.spill(),
                 spillBytesMax,
-                List.of(data, work.shuffle().root(), work.inputs(), work.copies(), work.spill())));
+                List.of(
+                    data,
+                    work.shuffle().root(),
+                    work.inputs(),
+                    work.copies(),
+                    work.decoded(),
+                    work.spill())));
     ExecutorClient client = new ExecutorClient(channels);
     FetchCache cache = new FetchCache(work.fetched(), 1L << 20, client);
     ShuffleReader reader =
@@ -72,7 +93,10 @@ final class TaskHarness implements AutoCloseable {
             () -> 0,
             new Checksums(),
             true);
-    runner = new TaskRunner(engine, work, reader, allocator, List.of(data), limits);
+    decoded = new DecodedCache(engine, work.decoded(), decodedBytes, clockMs);
+    runner =
+        new TaskRunner(
+            engine, work, reader, allocator, new DataDirectories(List.of(data)), decoded, limits);
   }
 
   TaskOutcome run(StagePlan plan, TaskAttemptId id, TaskStop stop, InputLocation... inputs) {
@@ -102,6 +126,7 @@ final class TaskHarness implements AutoCloseable {
   @Override
   public void close() throws IOException, SQLException {
     channels.close();
+    decoded.close();
     engine.close();
     allocator.close();
     work.close();

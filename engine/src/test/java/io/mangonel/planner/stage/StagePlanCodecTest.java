@@ -152,8 +152,8 @@ class StagePlanCodecTest {
                     0,
                     List.of(
                         new TaskSql.LocalFile("/p", false), new TaskSql.LocalFile("/all", true)))))
-        .contains("SELECT c0 FROM read_parquet(['/p'], hive_partitioning = false)")
-        .contains("FROM read_parquet(['/all'], hive_partitioning = false)) AS carried")
+        .contains("SELECT * FROM read_parquet(['/p'], hive_partitioning = false)")
+        .contains("FROM read_parquet(['/all'], hive_partitioning = false) AS carried")
         .contains("WHERE hash(c0) % 2 = 1");
   }
 
@@ -211,7 +211,7 @@ class StagePlanCodecTest {
             "",
             List.of(new Column("b", "INTEGER")),
             Collections.nCopies(4, slices),
-            List.of(),
+            List.of(new FilePin.Fixed("/x", 5, 7), new FilePin.Fixed("/y", 5, 7)),
             cut);
     var stage =
         new StagePlan(0, 4, List.of(), "FROM t", List.of(scan), new StageOutput.Result(), true, 1);

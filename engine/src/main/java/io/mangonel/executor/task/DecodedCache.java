@@ -1,0 +1,236 @@
+package io.mangonel.executor.task;
+
+import io.mangonel.core.task.Failure;
+import io.mangonel.core.task.JobId;
+import io.mangonel.executor.task.DecodingDemand.Order;
+import io.mangonel.planner.stage.StageInput.Column;
+import io.mangonel.shuffle.ShuffleDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps Parquet files that tasks read again and again in DuckDB's own format, which scans two to
+ * three times as fast. Thread-safe.
+ *
+ * <p>No task waits for a table. One thread of the lowest priority writes them, in a DuckDB of its
+ * own. The tasks' DuckDB only reads them, so it can drop their blocks whenever it needs the memory.
+ */
+public final class DecodedCache implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(DecodedCache.class);
+
+  private static final int ORDERS_MAX = 64;
+  private static final long SIZE_CHECK_MS = 100;
+  private static final long SWEEP_MS = 60_000;
+  private static final Duration STOP = Duration.ofSeconds(10);
+
+  /** The decoder's memory is this share of the tasks', within the bounds below. */
+  private static final double MEMORY_SHARE = 0.125;
+
+  private static final long MEMORY_BYTES_MIN = 32L << 20;
+  private static final long MEMORY_BYTES_MAX = 512L << 20;
+
+  /**
+   * @param reads the scans that a table has served
+   * @param pending the tables that are being written, or wait for it
+   */
+  public record Usage(long bytes, long reads, int pending) {}
+
+  private final DuckDbEngine engine;
+  private final Path directory;
+  private final long bytesMax;
+  private final LongSupplier clockMs;
+  private final DecodedTables tables;
+  private final DecodingDemand demand = new DecodingDemand();
+  private final Set<TaskStop> pending = ConcurrentHashMap.newKeySet();
+  private final TaskPauses pauses = new TaskPauses();
+  private final AtomicLong reads = new AtomicLong();
+  private final ExecutorService decoder =
+      Executors.newSingleThreadExecutor(BackgroundThreads.lowest("decoder"));
+  private final ScheduledExecutorService timer =
+      Executors.newSingleThreadScheduledExecutor(
+          Thread.ofPlatform().name("decoded-limits").daemon().factory());
+
+  /**
+   * @param directory one that the engine may use
+   * @param bytesMax of all tables on the disk; with 0 nothing is decoded
+   */
+  public DecodedCache(DuckDbEngine engine, Path directory, long bytesMax, LongSupplier clockMs) {
+    this.engine = engine;
+    this.directory = directory;
+    this.bytesMax = bytesMax;
+    this.clockMs = clockMs;
+    this.tables = new DecodedTables(bytesMax, clockMs);
+    if (isOn()) {
+      var _ = every(SWEEP_MS, this::sweep);
+    }
+  }
+
+  public Usage usage() {
+    int waiting = pending.size();
+    return new Usage(tables.bytes(), reads.get(), waiting);
+  }
+
+  TaskPauses pauses() {
+    return pauses;
+  }
+
+  boolean isOn() {
+    return bytesMax > 0;
+  }
+
+  /** Returns a table with these columns, which the caller must release. */
+  Optional<DecodedTable> hold(DecodedKey key, Set<String> columns) {
+    return tables.hold(key, columns);
+  }
+
+  void served(int scans) {
+    reads.addAndGet(scans);
+  }
+
+  /** Counts a task that had no table for some files. */
+  void missed(DecodedKey key, Set<String> columns, JobId job, long taskNs) {
+    // A table may have been finished while the task ran.
+    if (!tables.has(key, columns)) {
+      demand.count(key, columns, job, taskNs, this::enqueue);
+    }
+  }
+
+  /** Removes a table that may be damaged. */
+  void distrust(DecodedKey key, DecodedTable table) {
+    tables.remove(key, table);
+    demand.restart(key, false);
+  }
+
+  void sweep() {
+    var _ = tables.removeUnused(DecodedTables.UNUSED_MS_MAX);
+  }
+
+  /** Frees the disk of all tables that no task is reading, and returns whether there were any. */
+  boolean clear() {
+    List<TaskStop> orders = List.copyOf(pending);
+    orders.forEach(stop -> stop.stop(new Failure.Killed("the cache is cleared")));
+    if (!orders.stream().allMatch(stop -> stop.awaitEnd(STOP))) {
+      LOG.warn("the decoder did not stop within {} ms", STOP.toMillis());
+    }
+    return tables.removeUnused(0) || !orders.isEmpty();
+  }
+
+  private boolean enqueue(Order order) {
+    if (pending.size() >= ORDERS_MAX) {
+      return false;
+    }
+    var stop = new TaskStop();
+    long orderedNs = System.nanoTime();
+    pending.add(stop);
+    try {
+      decoder.execute(
+          () -> {
+            pauses.await(orderedNs, stop);
+            carryOut(order, stop);
+          });
+      return true;
+    } catch (RejectedExecutionException closed) {
+      stop.end();
+      pending.remove(stop);
+      return false;
+    }
+  }
+
+  private void carryOut(Order order, TaskStop stop) {
+    boolean made = false;
+    try {
+      made =
+          stop.reason().isEmpty()
+              && order.key().isCurrent()
+              && tables.makeRoom(order.key().bytes())
+              && make(order, stop);
+    } catch (IOException | SQLException failed) {
+      // The message may quote the data.
+      LOG.debug("{} is not decoded", order.key().files().getFirst().path(), failed);
+    } catch (RuntimeException bug) {
+      LOG.error("decoding failed by a bug", bug);
+    } finally {
+      stop.end();
+      demand.restart(order.key(), made);
+      pending.remove(stop);
+    }
+  }
+
+  private boolean make(Order order, TaskStop stop) throws IOException, SQLException {
+    long startMs = clockMs.getAsLong();
+    Path file = directory.resolve(UUID.randomUUID().toString());
+    Path scratch = Files.createDirectories(Path.of(file + ".new"));
+    Path written = scratch.resolve("table");
+    Future<?> checks = every(SIZE_CHECK_MS, () -> requireRoom(written, stop));
+    try {
+      Set<Column> columns;
+      try (DuckDbEngine own = DuckDbEngine.open(decoderConfig(scratch));
+          Connection connection = own.connectUnmeasured()) {
+        columns = new TableDecoder(connection, order, stop).write(written);
+      }
+      requireRoom(written, stop);
+      if (columns.isEmpty() || stop.reason().isPresent() || !order.key().isCurrent()) {
+        return false;
+      }
+      Files.move(written, file);
+      var table = new DecodedTable(engine, file, columns, clockMs.getAsLong());
+      tables.add(order.key(), table);
+      LOG.info(
+          "decoded {} columns of {} files into {} KiB in {} ms",
+          columns.size(),
+          order.key().files().size(),
+          table.bytes() >> 10,
+          clockMs.getAsLong() - startMs);
+      return true;
+    } finally {
+      checks.cancel(false);
+      ShuffleDirectory.delete(scratch);
+    }
+  }
+
+  private void requireRoom(Path written, TaskStop stop) {
+    if (!tables.makeRoom(written.toFile().length())) {
+      stop.stop(new Failure.ResourceExhausted("the table does not fit the cache"));
+    }
+  }
+
+  private DuckDbEngine.Config decoderConfig(Path scratch) {
+    DuckDbEngine.Config ofTasks = engine.config();
+    long memoryBytes =
+        Math.clamp(
+            (long) (ofTasks.memoryBytes() * MEMORY_SHARE), MEMORY_BYTES_MIN, MEMORY_BYTES_MAX);
+    return new DuckDbEngine.Config(
+        1, memoryBytes, scratch.resolve("spill"), memoryBytes, ofTasks.allowedDirectories());
+  }
+
+  private Future<?> every(long periodMs, Runnable work) {
+    return timer.scheduleWithFixedDelay(work, periodMs, periodMs, TimeUnit.MILLISECONDS);
+  }
+
+  /** Deletes the tables. The engine must still be open. */
+  @Override
+  public void close() {
+    decoder.shutdown();
+    var _ = clear();
+    timer.shutdown();
+  }
+}

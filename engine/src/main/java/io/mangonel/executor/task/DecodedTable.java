@@ -1,0 +1,106 @@
+package io.mangonel.executor.task;
+
+import io.mangonel.planner.ir.Sql;
+import io.mangonel.planner.stage.ParquetCall;
+import io.mangonel.planner.stage.StageInput.Column;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One file of a {@link TableDecoder}, which is deleted when its last holder releases it.
+ *
+ * <p>Statements of all users run in the DuckDB to which it is attached. It is therefore hidden from
+ * the catalogue, and has its file's random name.
+ */
+final class DecodedTable {
+  private static final Logger LOG = LoggerFactory.getLogger(DecodedTable.class);
+
+  private final DuckDbEngine engine;
+  private final Path file;
+  private final long bytes;
+  private final String database;
+  private final Set<String> names;
+  private final ParquetCall.Source source;
+  private final AtomicInteger holders = new AtomicInteger(1);
+  private volatile long usedMs;
+
+  /** The engine's instance that has it, which is replaced after a fatal error. */
+  private @Nullable Object attachedTo;
+
+  /** Its maker is its first holder. */
+  DecodedTable(DuckDbEngine engine, Path file, Set<Column> columns, long nowMs) throws IOException {
+    this.engine = engine;
+    this.file = file;
+    this.bytes = Files.size(file);
+    this.database = Sql.identifier(String.valueOf(file.getFileName()));
+    this.names = columns.stream().map(Column::name).collect(Collectors.toUnmodifiableSet());
+    this.source = new ParquetCall.Source(database + "." + TableDecoder.TABLE, columns);
+    this.usedMs = nowMs;
+  }
+
+  long bytes() {
+    return bytes;
+  }
+
+  long usedMs() {
+    return usedMs;
+  }
+
+  boolean has(Set<String> columns) {
+    return names.containsAll(columns);
+  }
+
+  void hold(long nowMs) {
+    holders.incrementAndGet();
+    usedMs = nowMs;
+  }
+
+  synchronized ParquetCall.Source attach() throws SQLException {
+    Object instance = engine.instance();
+    if (!instance.equals(attachedTo)) {
+      execute(
+          "ATTACH %s AS %s (READ_ONLY, HIDDEN true)"
+              .formatted(Sql.literal(file.toString()), database));
+      attachedTo = instance;
+    }
+    return source;
+  }
+
+  synchronized boolean isAttached() {
+    return engine.instance().equals(attachedTo);
+  }
+
+  void release() {
+    if (holders.decrementAndGet() == 0) {
+      delete();
+    }
+  }
+
+  private synchronized void delete() {
+    try {
+      Files.deleteIfExists(file);
+      if (attachedTo != null) {
+        execute("DETACH DATABASE IF EXISTS " + database);
+      }
+    } catch (IOException | SQLException failed) {
+      LOG.warn("cannot delete a decoded table: {}", failed.getMessage());
+    }
+  }
+
+  private void execute(String sql) throws SQLException {
+    try (Connection connection = engine.connectUnmeasured();
+        Statement statement = connection.createStatement()) {
+      statement.execute(sql);
+    }
+  }
+}

@@ -1,0 +1,106 @@
+package io.mangonel.executor.task;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongSupplier;
+
+/** The decoded tables that an executor keeps, within a number of bytes. Thread-safe. */
+final class DecodedTables {
+  /** Each is an open file. */
+  private static final int TABLES_MAX = 512;
+
+  /** A table that was read this recently makes no room, so a full cache does not keep decoding. */
+  static final long RECENT_MS = 600_000;
+
+  /** The rows of deleted files stay on the disk no longer than this. */
+  static final long UNUSED_MS_MAX = 3_600_000;
+
+  /** The least recently read is the first. */
+  private final LinkedHashMap<DecodedKey, DecodedTable> tables = new LinkedHashMap<>();
+
+  private final long bytesMax;
+  private final LongSupplier clockMs;
+
+  DecodedTables(long bytesMax, LongSupplier clockMs) {
+    this.bytesMax = bytesMax;
+    this.clockMs = clockMs;
+  }
+
+  /** Returns a table with these columns, which the caller must release. */
+  synchronized Optional<DecodedTable> hold(DecodedKey key, Set<String> columns) {
+    DecodedTable table = tables.get(key);
+    if (table == null || !table.has(columns)) {
+      return Optional.empty();
+    }
+    table.hold(clockMs.getAsLong());
+    tables.putLast(key, table);
+    return Optional.of(table);
+  }
+
+  synchronized boolean has(DecodedKey key, Set<String> columns) {
+    DecodedTable table = tables.get(key);
+    return table != null && table.has(columns);
+  }
+
+  void add(DecodedKey key, DecodedTable table) {
+    DecodedTable replaced;
+    synchronized (this) {
+      replaced = tables.putLast(key, table);
+    }
+    if (replaced != null) {
+      replaced.release();
+    }
+  }
+
+  /** Returns whether one more table of this size fits. It removes tables only if that is enough. */
+  boolean makeRoom(long wantedBytes) {
+    List<DecodedTable> removed = new ArrayList<>();
+    synchronized (this) {
+      long freeBytes = bytesMax - bytes();
+      var oldest = tables.values().iterator();
+      while (freeBytes < wantedBytes || tables.size() - removed.size() >= TABLES_MAX) {
+        DecodedTable table = oldest.hasNext() ? oldest.next() : null;
+        if (table == null || unusedMs(table) < RECENT_MS) {
+          return false;
+        }
+        removed.add(table);
+        freeBytes += table.bytes();
+      }
+      tables.values().removeAll(removed);
+    }
+    removed.forEach(DecodedTable::release);
+    return true;
+  }
+
+  void remove(DecodedKey key, DecodedTable table) {
+    boolean removed;
+    synchronized (this) {
+      removed = tables.remove(key, table);
+    }
+    if (removed) {
+      table.release();
+    }
+  }
+
+  /** Removes the tables that no task has read for so long, and returns whether there were any. */
+  boolean removeUnused(long forMs) {
+    List<DecodedTable> removed;
+    synchronized (this) {
+      removed = tables.values().stream().filter(table -> unusedMs(table) >= forMs).toList();
+      tables.values().removeAll(removed);
+    }
+    removed.forEach(DecodedTable::release);
+    return !removed.isEmpty();
+  }
+
+  synchronized long bytes() {
+    return tables.values().stream().mapToLong(DecodedTable::bytes).sum();
+  }
+
+  private long unusedMs(DecodedTable table) {
+    return clockMs.getAsLong() - table.usedMs();
+  }
+}
