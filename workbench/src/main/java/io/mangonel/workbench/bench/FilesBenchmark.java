@@ -261,7 +261,8 @@ final class FilesBenchmark {
     int executors = options.executors();
     return ContestCluster.start(
         new ContestCluster.Setup(
-            name, resources.directory(), data, executors, 1, options.memoryMb() / executors),
+                name, resources.directory(), data, executors, 1, options.memoryMb() / executors)
+            .withDecoding(false),
         resources);
   }
 }

@@ -93,7 +93,8 @@ final class LakeBenchmark {
     var cluster =
         ContestCluster.start(
             new ContestCluster.Setup(
-                "lake", work, data.directory(), executors, 1, options.memoryMb() / executors),
+                    "lake", work, data.directory(), executors, 1, options.memoryMb() / executors)
+                .withDecoding(false),
             minio.clientHost(),
             List.of(
                 "--data-dirs=" + bucket,

@@ -99,7 +99,8 @@ final class SharedLatencyBenchmark {
             1,
             sizes.memoryMb / sizes.executors,
             sizes.schedulers,
-            "etcd:" + etcd.endpoint());
+            "etcd:" + etcd.endpoint(),
+            true);
     return ContestCluster.start(setup, resources);
   }
 

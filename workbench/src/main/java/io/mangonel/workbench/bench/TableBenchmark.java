@@ -44,7 +44,8 @@ final class TableBenchmark {
     var cluster =
         ContestCluster.start(
             new ContestCluster.Setup(
-                "tables", work, tables, executors, 1, options.memoryMb() / executors),
+                    "tables", work, tables, executors, 1, options.memoryMb() / executors)
+                .withDecoding(false),
             resources);
     for (Measure measure : order) {
       clients.put(measure, resources.add(cluster.connect(measure.name(), Map.of())));

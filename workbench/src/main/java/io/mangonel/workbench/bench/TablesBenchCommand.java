@@ -90,12 +90,13 @@ final class TablesBenchCommand implements Callable<Integer> {
     int executors = cluster.executors();
     var setup =
         new ContestCluster.Setup(
-            "tables",
-            resources.directory(),
-            directory,
-            executors,
-            1,
-            cluster.memoryMb() / executors);
+                "tables",
+                resources.directory(),
+                directory,
+                executors,
+                1,
+                cluster.memoryMb() / executors)
+            .withDecoding(false);
     var client = resources.add(ContestCluster.start(setup, resources).connect("tables", Map.of()));
     Outcome.Answered answered =
         Outcome.expectAnswer(

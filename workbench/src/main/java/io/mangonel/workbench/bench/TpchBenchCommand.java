@@ -30,6 +30,9 @@ import picocli.CommandLine.Option;
       "Plain DuckDB is in this process; schedulers and executors are processes of their own, asked"
           + " through Flight SQL. Each gets the same threads and memory in sum. Before, one query"
           + " over all tables is run by each. The answers are compared.",
+      "",
+      "Executors decode the files that they read again, and plain DuckDB does not. The next run waits"
+          + " for that, and the line 'all' has its processor time.",
       ""
     })
 final class TpchBenchCommand implements Callable<Integer> {
@@ -83,6 +86,9 @@ final class TpchBenchCommand implements Callable<Integer> {
   @Option(names = "--tpcds", description = "Run TPC-DS in place of TPC-H.")
   private boolean tpcds;
 
+  @Option(names = "--no-decoding", description = "Executors read the Parquet files in every run.")
+  private boolean noDecoding;
+
   /** Made by picocli. */
   TpchBenchCommand() {}
 
@@ -118,7 +124,8 @@ final class TpchBenchCommand implements Callable<Integer> {
             cluster.memoryMb(),
             times,
             joinMode.name(),
-            stores.exchange() != null);
+            stores.exchange() != null,
+            !noDecoding);
     TpchReport report;
     try (Resources resources = Resources.in(cluster.root())) {
       List<String> flags =

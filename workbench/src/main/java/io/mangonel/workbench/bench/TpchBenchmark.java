@@ -74,7 +74,8 @@ final class TpchBenchmark {
     ContestCluster cluster =
         ContestCluster.start(
             new ContestCluster.Setup(
-                name, resources.directory(), suite.data(), executors, threads, memoryMb),
+                    name, resources.directory(), suite.data(), executors, threads, memoryMb)
+                .withDecoding(setup.decodes()),
             Host.LOCAL,
             serverFlags,
             resources);
@@ -114,13 +115,19 @@ final class TpchBenchmark {
     List<Outcome> bySeveral = new ArrayList<>();
     List<Double> schedulerMs = new ArrayList<>();
     String sql = suite.statements().get(query - 1);
+    long oneBeforeMs = one.cpuMs();
+    long severalBeforeMs = several.cpuMs();
     for (int run = 0; run < setup.runs(); run++) {
       byPlain.add(Outcome.of(plain, sql, limitMs));
       byOne.add(Outcome.of(one, sql, limitMs));
+      one.awaitDecoded(limitMs);
       long beforeMs = several.schedulerCpuMs();
       bySeveral.add(Outcome.of(several, sql, limitMs));
       schedulerMs.add((double) (several.schedulerCpuMs() - beforeMs));
+      several.awaitDecoded(limitMs);
     }
+    long oneCpuMs = one.cpuMs() - oneBeforeMs;
+    long severalCpuMs = several.cpuMs() - severalBeforeMs;
     @Nullable ContestAnswer expected = firstAnswer(byPlain).orElse(null);
     return new TpchReport.Line(
         query,
@@ -128,8 +135,8 @@ final class TpchBenchmark {
         expected == null ? "" : expected.checksum(),
         several.stagesOfNewestJob(),
         TpchReport.Cell.of(byPlain, expected),
-        TpchReport.Cell.of(byOne, expected),
-        TpchReport.Cell.of(bySeveral, expected),
+        TpchReport.Cell.of(byOne, expected).withAllCpuMs(oneCpuMs),
+        TpchReport.Cell.of(bySeveral, expected).withAllCpuMs(severalCpuMs),
         Figures.median(schedulerMs));
   }
 

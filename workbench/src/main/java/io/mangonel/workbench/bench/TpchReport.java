@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The figures of one run. */
@@ -44,12 +45,13 @@ record TpchReport(Setup setup, List<Line> lines) {
       long memoryMb,
       int runs,
       String joinMode,
-      boolean exchange) {
+      boolean exchange,
+      boolean decodes) {
     /** What the columns are. */
     String describe() {
       return String.format(
           Locale.ROOT,
-          "%s scale factor %s, %s, join mode %s, %d MB each%s%n"
+          "%s scale factor %s, %s, join mode %s, %d MB each%s%s%n"
               + "plain    one DuckDB with %d threads, in this process%n"
               + "one      a scheduler and one executor with %d threads%n"
               + "several  a scheduler and %d executors with 1 thread each%n"
@@ -60,6 +62,7 @@ record TpchReport(Setup setup, List<Line> lines) {
           joinMode.toLowerCase(Locale.ROOT),
           memoryMb,
           exchange ? ", outputs in the exchange" : "",
+          decodes ? ", with decoded tables" : "",
           executors,
           executors,
           executors);
@@ -75,9 +78,10 @@ record TpchReport(Setup setup, List<Line> lines) {
    *
    * @param ms median; null without an answer to each run
    * @param cpuMs median of the processor time
+   * @param allCpuMs the processor time of all runs, and of what servers did between them
    * @param problem null when every answer is right
    */
-  record Cell(@Nullable Double ms, double cpuMs, @Nullable String problem) {
+  record Cell(@Nullable Double ms, double cpuMs, double allCpuMs, @Nullable String problem) {
     /**
      * @param expected null when plain DuckDB gave no answer
      */
@@ -92,18 +96,26 @@ record TpchReport(Setup setup, List<Line> lines) {
             Optional<String> difference =
                 expected == null ? Optional.empty() : answer.differenceTo(expected);
             if (difference.isPresent()) {
-              return new Cell(null, 0, "wrong: " + difference.get());
+              return new Cell(null, 0, 0, "wrong: " + difference.get());
             }
           }
           case Outcome.TimedOut(long limitMs) -> {
-            return new Cell(null, 0, "no answer within " + limitMs + " ms");
+            return new Cell(null, 0, 0, "no answer within " + limitMs + " ms");
           }
           case Outcome.Failed(String message) -> {
-            return new Cell(null, 0, "failed: " + message);
+            return new Cell(null, 0, 0, "failed: " + message);
           }
         }
       }
-      return new Cell(Figures.median(times), Figures.median(cpuTimes), null);
+      return new Cell(
+          Figures.median(times),
+          Figures.median(cpuTimes),
+          cpuTimes.stream().mapToDouble(Double::doubleValue).sum(),
+          null);
+    }
+
+    Cell withAllCpuMs(long allMs) {
+      return new Cell(ms, cpuMs, (double) allMs, problem);
     }
 
     Optional<Double> time() {
@@ -204,28 +216,37 @@ record TpchReport(Setup setup, List<Line> lines) {
             ratio(Optional.of(mean(complete, Line::several))),
             "",
             "geometric mean of the ratios");
-    return totals + "\n" + means + "\n" + processorTimes(complete);
+    return String.join(
+        "\n",
+        totals,
+        means,
+        processorTimes("cpu", complete, Cell::cpuMs, "processor time of all processes"),
+        processorTimes(
+            "all",
+            complete,
+            Cell::allCpuMs,
+            "the same for all runs and between them, with decoding"));
   }
 
-  private static String processorTimes(List<Line> complete) {
+  private static String processorTimes(
+      String label, List<Line> complete, ToDoubleFunction<Cell> cpuMs, String meaning) {
+    double plain = complete.stream().map(Line::plain).mapToDouble(cpuMs).sum();
+    double one = complete.stream().map(Line::one).mapToDouble(cpuMs).sum();
+    double several = complete.stream().map(Line::several).mapToDouble(cpuMs).sum();
     return row(
-        "cpu",
+        label,
         "",
-        time(Optional.of(totalCpu(complete, Line::plain))),
-        time(Optional.of(totalCpu(complete, Line::one))),
-        time(Optional.of(totalCpu(complete, Line::several))),
-        ratio(Optional.of(totalCpu(complete, Line::one) / totalCpu(complete, Line::plain))),
-        ratio(Optional.of(totalCpu(complete, Line::several) / totalCpu(complete, Line::plain))),
+        time(Optional.of(plain)),
+        time(Optional.of(one)),
+        time(Optional.of(several)),
+        ratio(Optional.of(one / plain)),
+        ratio(Optional.of(several / plain)),
         "",
-        "processor time of all processes");
+        meaning);
   }
 
   private static double total(List<Line> lines, Function<Line, Cell> cell) {
     return lines.stream().mapToDouble(line -> cell.apply(line).time().orElse(0.0)).sum();
-  }
-
-  private static double totalCpu(List<Line> lines, Function<Line, Cell> cell) {
-    return lines.stream().mapToDouble(line -> cell.apply(line).cpuMs()).sum();
   }
 
   private static double mean(List<Line> lines, Function<Line, Cell> cell) {
@@ -243,6 +264,7 @@ record TpchReport(Setup setup, List<Line> lines) {
             .put("memory_mb", setup.memoryMb())
             .put("runs", setup.runs())
             .put("exchange", setup.exchange())
+            .put("decodes", setup.decodes())
             .put("join_mode", setup.joinMode().toLowerCase(Locale.ROOT));
     ArrayNode queries = node.putArray("queries");
     for (Line line : lines) {
@@ -278,6 +300,7 @@ record TpchReport(Setup setup, List<Line> lines) {
     return JSON.createObjectNode()
         .put("ms", cell.ms())
         .put("cpu_ms", cell.cpuMs())
+        .put("all_cpu_ms", cell.allCpuMs())
         .put("problem", cell.problem());
   }
 

@@ -42,6 +42,11 @@ public final class ClusterClient implements Contestant {
     return new ContestAnswer(rows);
   }
 
+  /** Returns when no executor decodes a table. */
+  public void awaitDecoded(long limitMs) {
+    cluster.awaitDecoded(limitMs);
+  }
+
   @Override
   public void cancel() {
     FlightInfo info = running;

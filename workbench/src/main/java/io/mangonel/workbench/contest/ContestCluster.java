@@ -7,6 +7,7 @@ import io.mangonel.cli.demo.ChildProcess;
 import io.mangonel.cli.demo.Host;
 import io.mangonel.cli.options.ClientOptions.HostAndPort;
 import io.mangonel.flightsql.AdminActions;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ import java.util.stream.Collectors;
 /** Schedulers and their executors, each a process of its own. */
 public final class ContestCluster implements AutoCloseable {
   private static final String FLIGHT = "flight=";
+  private static final String HTTP = "http=";
 
   private final List<ChildProcess> children = new ArrayList<>();
   private final Setup setup;
@@ -33,6 +35,7 @@ public final class ContestCluster implements AutoCloseable {
    * @param threads of each executor's DuckDB
    * @param memoryMb limit of each executor's DuckDB
    * @param state as the command's option has it
+   * @param decodes whether executors decode the files that they read often
    */
   public record Setup(
       String name,
@@ -42,7 +45,8 @@ public final class ContestCluster implements AutoCloseable {
       int threads,
       long memoryMb,
       int schedulers,
-      String state) {
+      String state,
+      boolean decodes) {
     /** One scheduler, on RocksDB. */
     public Setup(String name, Path work, Path data, int executors, int threads, long memoryMb) {
       this(
@@ -53,7 +57,12 @@ public final class ContestCluster implements AutoCloseable {
           threads,
           memoryMb,
           1,
-          "rocksdb:" + work.resolve(name).resolve("state"));
+          "rocksdb:" + work.resolve(name).resolve("state"),
+          true);
+    }
+
+    public Setup withDecoding(boolean on) {
+      return new Setup(name, work, data, executors, threads, memoryMb, schedulers, state, on);
     }
 
     private Path directory() {
@@ -102,6 +111,8 @@ public final class ContestCluster implements AutoCloseable {
       arguments.addAll(List.of("--threads", String.valueOf(setup.threads())));
       arguments.addAll(List.of("--memory", setup.memoryMb() + "MB"));
       arguments.addAll(List.of("--work-dir", setup.directory().resolve(name).toString()));
+      arguments.addAll(
+          setup.decodes() ? List.of("--http-port", "0") : List.of("--decoded-cache", "0"));
       executors.add(start(name, arguments));
     }
     executors.forEach(ChildProcess::awaitReady);
@@ -129,12 +140,29 @@ public final class ContestCluster implements AutoCloseable {
   }
 
   private static HostAndPort addressOf(ChildProcess scheduler) {
-    for (String part : scheduler.awaitReady().split(" ", -1)) {
-      if (part.startsWith(FLIGHT)) {
-        return HostAndPort.parse(part.substring(FLIGHT.length()));
+    return HostAndPort.parse(announced(scheduler, FLIGHT));
+  }
+
+  private static String announced(ChildProcess server, String label) {
+    for (String part : server.awaitReady().split(" ", -1)) {
+      if (part.startsWith(label)) {
+        return part.substring(label.length());
       }
     }
-    throw new IllegalStateException("the scheduler's ready line has no address");
+    throw new IllegalStateException("the ready line of " + server.name() + " has no " + label);
+  }
+
+  /** Returns when no executor decodes a table. */
+  void awaitDecoded(long limitMs) {
+    if (setup.decodes()) {
+      for (ChildProcess executor : executors()) {
+        DecoderWatch.awaitIdle(URI.create(announced(executor, HTTP) + "/metrics"), limitMs);
+      }
+    }
+  }
+
+  private synchronized List<ChildProcess> executors() {
+    return List.copyOf(children.subList(setup.schedulers(), children.size()));
   }
 
   /** A client with a session of its own. */

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /** The arithmetic and the text of the reports; nothing is timed here. */
 class TpchReportTest {
   private static final TpchReport.Setup SETUP =
-      new TpchReport.Setup("TPC-H", 0.1, 2, 12_000, 1, "AUTO", false);
+      new TpchReport.Setup("TPC-H", 0.1, 2, 12_000, 1, "AUTO", false, true);
   private static final ContestAnswer ANSWER =
       new ContestAnswer(List.of(List.of("a", new BigDecimal("1.50")), List.of("b", 2.0)));
 
@@ -71,9 +71,9 @@ class TpchReportTest {
         new TpchReport(
             SETUP,
             List.of(
-                line(1, cell(100), cell(200), cell(50)),
+                line(1, cell(100), cell(200), cell(50).withAllCpuMs(400)),
                 line(2, cell(100), cell(50), cell(200)),
-                line(3, cell(100), new TpchReport.Cell(null, 0, "failed:\n no"), cell(100))));
+                line(3, cell(100), new TpchReport.Cell(null, 0, 0, "failed:\n no"), cell(100))));
     assertThat(
             TpchReport.HEADER + "\n" + report.lines().getFirst().text() + "\n" + report.summary())
         .isEqualTo(
@@ -85,7 +85,9 @@ class TpchReportTest {
             sum                200        250        250   1.25   1.25          2 of 3 queries the same
             geo                                            1.00   1.00          geometric mean of the ratios
             cpu                400        500        500   1.25   1.25 \
-                     processor time of all processes\
+                     processor time of all processes
+            all                400        500        800   1.25   2.00 \
+                     the same for all runs and between them, with decoding\
             """);
     assertThat(report.isAllRight()).isFalse();
     assertThat(report.lines().get(2).problems()).containsExactly("one: failed: no");
@@ -117,7 +119,7 @@ class TpchReportTest {
   }
 
   private static TpchReport.Cell cell(double ms) {
-    return new TpchReport.Cell(ms, 2 * ms, null);
+    return new TpchReport.Cell(ms, 2 * ms, 2 * ms, null);
   }
 
   private static TpchReport.Line line(
