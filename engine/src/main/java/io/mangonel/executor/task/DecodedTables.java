@@ -12,6 +12,9 @@ final class DecodedTables {
   /** Each is an open file. */
   private static final int TABLES_MAX = 512;
 
+  /** The keys hold the names of their files in the heap. */
+  private static final int FILES_MAX = 100_000;
+
   /** A table that was read this recently makes no room, so a full cache does not keep decoding. */
   static final long RECENT_MS = 600_000;
 
@@ -60,14 +63,18 @@ final class DecodedTables {
     List<DecodedTable> removed = new ArrayList<>();
     synchronized (this) {
       long freeBytes = bytesMax - bytes();
-      var oldest = tables.values().iterator();
-      while (freeBytes < wantedBytes || tables.size() - removed.size() >= TABLES_MAX) {
-        DecodedTable table = oldest.hasNext() ? oldest.next() : null;
-        if (table == null || unusedMs(table) < RECENT_MS) {
+      int files = tables.keySet().stream().mapToInt(key -> key.files().size()).sum();
+      var oldest = tables.entrySet().iterator();
+      while (freeBytes < wantedBytes
+          || files >= FILES_MAX
+          || tables.size() - removed.size() >= TABLES_MAX) {
+        var next = oldest.hasNext() ? oldest.next() : null;
+        if (next == null || unusedMs(next.getValue()) < RECENT_MS) {
           return false;
         }
-        removed.add(table);
-        freeBytes += table.bytes();
+        removed.add(next.getValue());
+        freeBytes += next.getValue().bytes();
+        files -= next.getKey().files().size();
       }
       tables.values().removeAll(removed);
     }
