@@ -7,7 +7,8 @@ package io.mangonel.core.task;
  *     includes an operator's waits for a disk or a core
  * @param peakMemoryBytes the most buffer memory that the executor's DuckDB held meanwhile, for all
  *     its tasks
- * @param readBytes the bytes read from files, including shuffle files
+ * @param readBytes the bytes read from files, including shuffle files and an estimate for decoded
+ *     tables
  */
 public record TaskUsage(long cpuMicros, long peakMemoryBytes, long readBytes) {
   /** The usage of both: times and reads add up, peaks do not. */

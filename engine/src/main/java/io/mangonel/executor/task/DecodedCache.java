@@ -3,7 +3,6 @@ package io.mangonel.executor.task;
 import io.mangonel.core.task.Failure;
 import io.mangonel.core.task.JobId;
 import io.mangonel.executor.task.DecodingDemand.Order;
-import io.mangonel.planner.stage.StageInput.Column;
 import io.mangonel.shuffle.ShuffleDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -182,21 +181,21 @@ public final class DecodedCache implements AutoCloseable {
     Path written = scratch.resolve("table");
     Future<?> checks = every(SIZE_CHECK_MS, () -> requireRoom(written, stop));
     try {
-      Set<Column> columns;
+      Optional<TableDecoder.Content> content;
       try (DuckDbEngine own = DuckDbEngine.open(decoderConfig(scratch));
           Connection connection = own.connectUnmeasured()) {
-        columns = new TableDecoder(connection, order, stop).write(written);
+        content = new TableDecoder(connection, order, stop).write(written);
       }
       requireRoom(written, stop);
-      if (columns.isEmpty() || stop.reason().isPresent() || !order.key().isCurrent()) {
+      if (content.isEmpty() || stop.reason().isPresent() || !order.key().isCurrent()) {
         return false;
       }
       Files.move(written, file);
-      var table = new DecodedTable(engine, file, columns, clockMs.getAsLong());
+      var table = new DecodedTable(engine, file, content.get(), clockMs.getAsLong());
       tables.add(order.key(), table);
       LOG.info(
           "decoded {} columns of {} files into {} KiB in {} ms",
-          columns.size(),
+          content.get().columns().size(),
           order.key().files().size(),
           table.bytes() >> 10,
           clockMs.getAsLong() - startMs);

@@ -28,7 +28,7 @@ final class DecodedReads implements AutoCloseable {
   /** Each task looks at the version of each file, and the cache holds their names. */
   private static final int FILES_MAX = 1_000;
 
-  private record Read(DecodedKey key, DecodedTable table) {}
+  private record Read(DecodedKey key, DecodedTable table, int columns) {}
 
   private final DecodedCache cache;
   private final JobId job;
@@ -74,7 +74,7 @@ final class DecodedReads implements AutoCloseable {
     }
     try {
       ParquetCall.Source source = table.attach();
-      held.add(new Read(key, table));
+      held.add(new Read(key, table, columns.size()));
       return Optional.of(source);
     } catch (SQLException failed) {
       LOG.warn("cannot open a decoded table: {}", failed.getMessage());
@@ -82,6 +82,20 @@ final class DecodedReads implements AutoCloseable {
       table.release();
       return Optional.empty();
     }
+  }
+
+  /**
+   * Estimates the bytes of Parquet that this round's tables stand for. DuckDB counts no reads from
+   * its memory, so a user's share of the reading would otherwise depend on who came first.
+   */
+  long parquetBytes(long scannedRows) {
+    double bytes = 0;
+    double rows = 0;
+    for (Read read : held) {
+      bytes += (double) read.table.content().columnBytes() * read.columns;
+      rows += (double) read.table.content().rows();
+    }
+    return (long) Math.ceil(bytes * Math.min(1, (double) scannedRows / Math.max(1, rows)));
   }
 
   /** Returns whether a round that failed is to be repeated over the files. */

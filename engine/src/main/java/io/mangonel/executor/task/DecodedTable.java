@@ -29,6 +29,7 @@ final class DecodedTable {
   private final Path file;
   private final long bytes;
   private final String database;
+  private final TableDecoder.Content content;
   private final Set<String> names;
   private final ParquetCall.Source source;
   private final AtomicInteger holders = new AtomicInteger(1);
@@ -38,18 +39,25 @@ final class DecodedTable {
   private @Nullable Object attachedTo;
 
   /** Its maker is its first holder. */
-  DecodedTable(DuckDbEngine engine, Path file, Set<Column> columns, long nowMs) throws IOException {
+  DecodedTable(DuckDbEngine engine, Path file, TableDecoder.Content content, long nowMs)
+      throws IOException {
     this.engine = engine;
     this.file = file;
     this.bytes = Files.size(file);
     this.database = Sql.identifier(String.valueOf(file.getFileName()));
-    this.names = columns.stream().map(Column::name).collect(Collectors.toUnmodifiableSet());
-    this.source = new ParquetCall.Source(database + "." + TableDecoder.TABLE, columns);
+    this.content = content;
+    this.names =
+        content.columns().stream().map(Column::name).collect(Collectors.toUnmodifiableSet());
+    this.source = new ParquetCall.Source(database + "." + TableDecoder.TABLE, content.columns());
     this.usedMs = nowMs;
   }
 
   long bytes() {
     return bytes;
+  }
+
+  TableDecoder.Content content() {
+    return content;
   }
 
   long usedMs() {

@@ -22,6 +22,7 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.LongUnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.VectorLoader;
@@ -42,11 +43,26 @@ final class OutputWriter {
   private final ShuffleDirectory shuffle;
   private final BufferAllocator allocator;
   private final TaskLimits limits;
+  private final LongUnaryOperator decodedBytes;
 
   OutputWriter(ShuffleDirectory shuffle, BufferAllocator allocator, TaskLimits limits) {
+    this(shuffle, allocator, limits, _ -> 0);
+  }
+
+  private OutputWriter(
+      ShuffleDirectory shuffle,
+      BufferAllocator allocator,
+      TaskLimits limits,
+      LongUnaryOperator decodedBytes) {
     this.shuffle = shuffle;
     this.allocator = allocator;
     this.limits = limits;
+    this.decodedBytes = decodedBytes;
+  }
+
+  /** Returns a writer whose outputs include these reads in their usage. */
+  OutputWriter counting(DecodedReads reads) {
+    return new OutputWriter(shuffle, allocator, limits, reads::parquetBytes);
   }
 
   /** Rows for other stages. */
@@ -81,7 +97,7 @@ final class OutputWriter {
                   new OutputFile(
                       0, shuffle.relative(file), count, output.bytes(), output.checksum()))
               : List.of();
-      Profile profile = Profile.of(connection);
+      Profile profile = Profile.of(connection, decodedBytes);
       return profile.output(files, output.inline(), count, output.bytes());
     } finally {
       stop.runs(null);
@@ -139,7 +155,7 @@ final class OutputWriter {
           written.add(Path.of(path.toString()));
         }
       }
-      profile = Profile.of(connection);
+      profile = Profile.of(connection, decodedBytes);
     } finally {
       stop.runs(null);
     }
@@ -188,7 +204,7 @@ final class OutputWriter {
       if (answer.next()) {
         count = answer.getLong(1);
       }
-      profile = Profile.of(connection);
+      profile = Profile.of(connection, decodedBytes);
     } finally {
       stop.runs(null);
     }
@@ -220,7 +236,7 @@ final class OutputWriter {
           written.add(path.toString());
         }
       }
-      profile = Profile.of(connection);
+      profile = Profile.of(connection, decodedBytes);
     } finally {
       stop.runs(null);
     }

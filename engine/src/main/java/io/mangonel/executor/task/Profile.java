@@ -8,6 +8,7 @@ import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongUnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.duckdb.DuckDBConnection;
@@ -19,8 +20,13 @@ record Profile(long spilledBytes, @Nullable TaskUsage usage) {
   private static final Pattern FIGURE = Pattern.compile("\"(\\w+)\": *([0-9][0-9.eE+-]*)");
   private static final double MICROS_PER_SECOND = 1e6;
 
-  /** The profile of the connection's last statement. */
-  static Profile of(DuckDBConnection connection) throws SQLException {
+  /**
+   * Returns the profile of the connection's last statement.
+   *
+   * @param decodedBytes gives the bytes that count for decoded tables, by the scanned rows
+   */
+  static Profile of(DuckDBConnection connection, LongUnaryOperator decodedBytes)
+      throws SQLException {
     Map<String, Double> figures = new HashMap<>();
     Matcher found = FIGURE.matcher(connection.getProfilingInformation(ProfilerPrintFormat.JSON));
     while (found.find()) {
@@ -29,12 +35,15 @@ record Profile(long spilledBytes, @Nullable TaskUsage usage) {
     Double seconds = figures.get("cpu_time");
     Double memory = figures.get("peak_buffer_memory");
     Double read = figures.get("total_bytes_read");
+    long scannedRows = figures.getOrDefault("total_rows_scanned", 0.0).longValue();
     return new Profile(
         figures.getOrDefault("peak_temp_dir_size", 0.0).longValue(),
         seconds == null || memory == null || read == null
             ? null
             : new TaskUsage(
-                Math.round(seconds * MICROS_PER_SECOND), memory.longValue(), read.longValue()));
+                Math.round(seconds * MICROS_PER_SECOND),
+                memory.longValue(),
+                read.longValue() + decodedBytes.applyAsLong(scannedRows)));
   }
 
   TaskOutput output(List<OutputFile> files, Bytes inline, long rows, long bytes) {

@@ -12,6 +12,7 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -40,6 +41,12 @@ final class TableDecoder {
 
   private static final int SAMPLED_ROWS = 20_000;
 
+  /**
+   * @param columns those that tasks may read
+   * @param columnBytes the mean size of a column in the Parquet files
+   */
+  record Content(Set<Column> columns, long rows, long columnBytes) {}
+
   private final Connection connection;
   private final DecodingDemand.Order order;
   private final String call;
@@ -52,14 +59,15 @@ final class TableDecoder {
     this.stop = stop;
   }
 
-  /** Returns the columns that tasks may read of the file, or none if a needed one is lacking. */
-  Set<Column> write(Path file) throws SQLException {
+  /** Returns empty if a needed column cannot be decoded. */
+  Optional<Content> write(Path file) throws SQLException {
     for (String setting : order.key().settings()) {
       stop.execute(connection, setting);
     }
-    List<Column> columns = candidates();
+    List<Column> all = describe("*");
+    List<Column> columns = candidates(all);
     if (!hasNeeded(columns)) {
-      return Set.of();
+      return Optional.empty();
     }
     stop.execute(
         connection,
@@ -76,16 +84,26 @@ final class TableDecoder {
     }
     stop.execute(connection, "CHECKPOINT target");
     columns = exact(columns);
-    return hasNeeded(columns) ? Set.copyOf(columns) : Set.of();
+    return hasNeeded(columns)
+        ? Optional.of(new Content(Set.copyOf(columns), rows(), order.key().bytes() / all.size()))
+        : Optional.empty();
+  }
+
+  private long rows() throws SQLException {
+    try (Statement statement = stop.statement(connection);
+        ResultSet count = statement.executeQuery("SELECT count(*) FROM " + TARGET)) {
+      count.next();
+      return count.getLong(1);
+    }
   }
 
   private boolean hasNeeded(List<Column> columns) {
-    return columns.stream().filter(column -> order.needed().contains(column.name())).count()
-        == order.needed().size();
+    return !columns.isEmpty()
+        && columns.stream().filter(column -> order.needed().contains(column.name())).count()
+            == order.needed().size();
   }
 
-  private List<Column> candidates() throws SQLException {
-    List<Column> all = describe("*");
+  private List<Column> candidates(List<Column> all) {
     if (all.stream()
         .anyMatch(
             column -> ParquetCall.POSITIONS.stream().anyMatch(column.name()::equalsIgnoreCase))) {

@@ -57,7 +57,7 @@ public final class TaskRunner {
   private final LimitedEngines engines;
   private final WorkDirectory work;
   private final ShuffleReader reader;
-  private final OutputWriter writer;
+  private final OutputWriter outputs;
   private final OutputUpload upload;
   private final DataDirectories directories;
   private final CopyCache copies;
@@ -117,7 +117,7 @@ public final class TaskRunner {
     this.copies =
         new CopyCache(work.copies(), TaskLimits.copiesBytesMax(work.root()), directories.stores());
     this.reader = reader;
-    this.writer = new OutputWriter(work.shuffle(), allocator, limits);
+    this.outputs = new OutputWriter(work.shuffle(), allocator, limits);
     this.upload = new OutputUpload(reader.exchange(), work.shuffle());
     this.timeLimit = new TimeLimit(limits.timeoutMs());
     this.publishMs = limits.publishMs();
@@ -208,7 +208,7 @@ public final class TaskRunner {
             1);
     try {
       return runOnEngine(
-          new Run(launch.id(), List.of(), stop, null), count, FilePlaces.IN_PLACE, false);
+          new Run(launch.id(), List.of(), stop, null), count, FilePlaces.IN_PLACE, outputs, false);
     } catch (IOException failed) {
       return failed(new Failure.Io(String.valueOf(failed.getMessage())));
     }
@@ -298,7 +298,7 @@ public final class TaskRunner {
         return new TaskOutcome.Succeeded(known.get());
       }
       while (failure.isEmpty()) {
-        TaskOutcome outcome = runPlaced(run, pinned, nullable);
+        TaskOutcome outcome = runPlaced(run, pinned, outputs.counting(reads), nullable);
         // A changed input file invalidates a success, and is the likely cause of an error.
         failure = run.stop.reason().or(pinned::changed);
         if (failure.isEmpty() && !pinned.mustRepeat(outcome)) {
@@ -318,7 +318,8 @@ public final class TaskRunner {
     }
   }
 
-  private TaskOutcome runPlaced(Run run, PinnedInputs pinned, boolean nullable) throws IOException {
+  private TaskOutcome runPlaced(Run run, PinnedInputs pinned, OutputWriter writer, boolean nullable)
+      throws IOException {
     TaskStop stop = run.stop;
     FilePlaces places;
     stop.waits();
@@ -333,15 +334,16 @@ public final class TaskRunner {
     } finally {
       stop.waited();
     }
-    return runOnEngine(run, pinned.stage(), places, nullable);
+    return runOnEngine(run, pinned.stage(), places, writer, nullable);
   }
 
-  private TaskOutcome runOnEngine(Run run, StagePlan plan, FilePlaces places, boolean nullable)
+  private TaskOutcome runOnEngine(
+      Run run, StagePlan plan, FilePlaces places, OutputWriter writer, boolean nullable)
       throws IOException {
     try (var loan = engines.borrow(run.id.job(), TaskTerms.of(plan), run.stop)) {
       DuckDbEngine.Session session = loan.engine().connect();
       try (session) {
-        TaskOutput output = execute(session, run, plan, places, nullable);
+        TaskOutput output = execute(session, run, plan, places, writer, nullable);
         if (run.stop.reason().isEmpty() && leavesNothing(session, plan, places)) {
           session.markUnchanged();
         }
@@ -398,7 +400,12 @@ public final class TaskRunner {
   }
 
   private TaskOutput execute(
-      DuckDbEngine.Session session, Run run, StagePlan plan, FilePlaces places, boolean nullable)
+      DuckDbEngine.Session session,
+      Run run,
+      StagePlan plan,
+      FilePlaces places,
+      OutputWriter writer,
+      boolean nullable)
       throws SQLException, IOException, RefusedException {
     TaskAttemptId id = run.id;
     TaskStop stop = run.stop;

@@ -30,7 +30,7 @@ public final class EngineSettings {
       List.of("enable_profiling", "profiling_coverage", "tracked_metrics");
 
   private static final String USAGE =
-      "'query.cpu_time', 'system.peak_buffer_memory', 'io.total_bytes_read'";
+      "'query.cpu_time', 'query.total_rows_scanned', 'system.peak_buffer_memory', 'io.total_bytes_read'";
 
   /** Statements that have DuckDB measure the time, memory and reads of every task. */
   public static final String MEASURING_USAGE =

@@ -17,6 +17,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -117,6 +118,22 @@ class DecodedCacheTest {
       assertThat(onlyTable(executor)).hasSize(executor.decoded.usage().bytes());
     }
     assertThat(directory.resolve("work/decoded")).isEmptyDirectory();
+  }
+
+  @Test
+  void aScanOfATableCountsAsAReadOfItsFiles() throws Exception {
+    try (var executor = executor(directory, ROOMY_BYTES)) {
+      decode(executor, "a");
+      assertThat(isReadDecoded(executor, "a")).isTrue();
+      long fileBytes = Files.size(data.resolve("a"));
+
+      assertThat(readBytes(executor, SUM)).isBetween(fileBytes - 2, fileBytes);
+      assertThat(readBytes(executor, "FROM input LIMIT 1")).isBetween(1L, fileBytes / 10);
+    }
+  }
+
+  private long readBytes(TaskHarness executor, String sql) throws IOException {
+    return Objects.requireNonNull(executor.succeed(over("a", sql), nextJob()).usage()).readBytes();
   }
 
   @Test
