@@ -50,7 +50,7 @@ class TpchReportTest {
   @Test
   void theMedianOfRightAnswersCounts() {
     var cell = TpchReport.Cell.of(List.of(answered(10), answered(30), answered(20)), ANSWER);
-    assertThat(cell).isEqualTo(new TpchReport.Cell(20.0, 40.0, null));
+    assertThat(cell).isEqualTo(new TpchReport.Cell(20.0, 40.0, 120.0, null));
   }
 
   @Test
