@@ -12,7 +12,7 @@ import java.util.Set;
  * places stay the same. Whatever is unusual keeps its own text: it is asked about once more.
  *
  * <p>Plans are not shared in this way, because DuckDB folds the numbers and derives types from
- * them.
+ * them. See {@link LookUp} for those that are.
  */
 public final class SharedText {
   /** What DuckDB's lexer may understand in another way than {@link Tokens}. */
@@ -54,7 +54,12 @@ public final class SharedText {
    * in the filter of its outermost SELECT.
    */
   public static String ofColumns(String sql) {
-    return isDoubtful(sql) ? sql : withoutNumbers(sql, filter(Tokens.of(sql)));
+    return withoutNumbers(sql, outermostFilter(sql));
+  }
+
+  /** Returns the tokens of the outermost WHERE clause, or none if there is any doubt. */
+  static List<Token> outermostFilter(String sql) {
+    return isDoubtful(sql) ? List.of() : filter(Tokens.of(sql));
   }
 
   private static boolean isDoubtful(String sql) {

@@ -25,6 +25,7 @@ import io.mangonel.planner.source.ListingGuard;
 import io.mangonel.planner.source.NestedWrites;
 import io.mangonel.planner.source.SerializedStatements;
 import io.mangonel.planner.stage.StageInput.Column;
+import io.mangonel.planner.text.LookUp;
 import io.mangonel.planner.text.SharedText;
 import io.mangonel.planner.text.TextEdits;
 import io.mangonel.planner.text.TextEdits.Range;
@@ -477,20 +478,13 @@ public final class StatementBinder implements AutoCloseable {
       StatementContext context)
       throws SQLException {
     String planning = prepared.planning().edited();
-    String indented = " ".repeat(prepared.indentation()) + planning;
+    KnownPlans.Source duckDb =
+        sql -> connection.serializePlan(" ".repeat(prepared.indentation()) + sql);
     if (!prepared.repeatable() || planning.length() > PlannerLimits.CACHED_SQL_CHARACTERS_MAX) {
-      return connection.serializePlan(indented);
+      return duckDb.plan(planning);
     }
-    var key = new DescribeKey(planning, scope, SessionSettings.ofDuckDb(context.settings()));
-    var known = here.plans.get(key);
-    if (known.isPresent()) {
-      return known.get();
-    }
-    String json = connection.serializePlan(indented);
-    if (!Json.isError(json) && json.length() <= PlannerLimits.CACHED_PLAN_CHARACTERS_MAX) {
-      here.plans.put(key, json);
-    }
-    return json;
+    return here.plans.of(
+        new DescribeKey(planning, scope, SessionSettings.ofDuckDb(context.settings())), duckDb);
   }
 
   private static boolean namesTable(Column column, Prepared prepared) {
@@ -641,8 +635,8 @@ public final class StatementBinder implements AutoCloseable {
   }
 
   /**
-   * Returns the columns of a statement that has a plan, whatever its numbers are. It must read only
-   * shadow tables, whose names change with their files.
+   * Returns the columns of a statement that has a plan, whatever its filter's numbers and keys are.
+   * It must read only shadow tables, whose names change with their files.
    */
   private static List<Column> cachedColumns(
       Workspace here,
@@ -651,9 +645,10 @@ public final class StatementBinder implements AutoCloseable {
       String scope,
       StatementContext context)
       throws SQLException {
+    String shape = LookUp.of(sql).map(LookUp::shape).orElse(sql);
     var key =
         new DescribeKey(
-            SharedText.ofColumns(sql), scope, SessionSettings.ofDuckDb(context.settings()));
+            SharedText.ofColumns(shape), scope, SessionSettings.ofDuckDb(context.settings()));
     var known = here.columns.get(key);
     if (known.isPresent()) {
       return known.get();

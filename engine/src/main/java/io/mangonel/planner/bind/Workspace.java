@@ -30,11 +30,7 @@ final class Workspace implements AutoCloseable {
   final StatementParser parser = new StatementParser();
   final LruCache<DescribeKey, List<Column>> columns =
       new LruCache<>(PlannerLimits.CACHE_ENTRIES_MAX);
-  final LruCache<DescribeKey, String> plans =
-      new LruCache<>(
-          PlannerLimits.CACHED_PLANS_MAX,
-          PlannerLimits.CACHED_PLANS_CHARACTERS_MAX,
-          String::length);
+  final KnownPlans plans = new KnownPlans();
   final LruCache<String, Double> counts = new LruCache<>(PlannerLimits.CACHE_ENTRIES_MAX);
 
   final RetiredObjects retired = new RetiredObjects();

@@ -1,0 +1,91 @@
+package io.mangonel.planner.bind;
+
+import io.mangonel.planner.bind.Workspace.DescribeKey;
+import io.mangonel.planner.database.Json;
+import io.mangonel.planner.database.LruCache;
+import io.mangonel.planner.database.PlannerLimits;
+import io.mangonel.planner.text.LookUp;
+import java.sql.SQLException;
+import java.util.Optional;
+
+/**
+ * DuckDB's plans of recent statements, as JSON. Look-ups that differ only in their keys share one.
+ * Thread-safe.
+ */
+final class KnownPlans {
+  /** A look-up in a table of a thousand columns has a shorter plan. */
+  private static final int TEMPLATE_CHARACTERS_MAX = 512 << 10;
+
+  /** Asks DuckDB for a plan. */
+  @FunctionalInterface
+  interface Source {
+    String plan(String sql) throws SQLException;
+  }
+
+  /** A template costs one more plan, so only the second statement of a shape tries to make it. */
+  private sealed interface Shape {
+    record SeenOnce() implements Shape {}
+
+    record Unshared() implements Shape {}
+
+    record Shared(PlanTemplate template, int characters) implements Shape {}
+  }
+
+  private final LruCache<DescribeKey, String> plans =
+      new LruCache<>(
+          PlannerLimits.CACHED_PLANS_MAX,
+          PlannerLimits.CACHED_PLANS_CHARACTERS_MAX,
+          String::length);
+
+  private final LruCache<DescribeKey, Shape> shapes =
+      new LruCache<>(
+          PlannerLimits.CACHED_PLANS_MAX,
+          PlannerLimits.CACHED_PLANS_CHARACTERS_MAX / 4,
+          shape -> shape instanceof Shape.Shared shared ? shared.characters : 0);
+
+  /** Returns the plan of a statement without parameters, which depends on nothing but the key. */
+  String of(DescribeKey statement, Source source) throws SQLException {
+    Optional<String> known = plans.get(statement);
+    if (known.isPresent()) {
+      return known.get();
+    }
+    Optional<LookUp> lookUp = LookUp.of(statement.sql());
+    return lookUp.isPresent() ? of(statement, lookUp.get(), source) : asked(statement, source);
+  }
+
+  private String of(DescribeKey statement, LookUp lookUp, Source source) throws SQLException {
+    var key = new DescribeKey(lookUp.shape(), statement.scope(), statement.settings());
+    return switch (shapes.get(key).orElse(null)) {
+      case null -> {
+        shapes.put(key, new Shape.SeenOnce());
+        yield asked(statement, source);
+      }
+      case Shape.SeenOnce() -> {
+        String json = asked(statement, source);
+        if (!Json.isError(json) && json.length() <= TEMPLATE_CHARACTERS_MAX) {
+          shapes.put(key, shape(lookUp, json, source));
+        }
+        yield json;
+      }
+      case Shape.Unshared() -> asked(statement, source);
+      case Shape.Shared shared -> {
+        Optional<String> filled = shared.template.filled(lookUp.keys());
+        yield filled.isPresent() ? filled.get() : asked(statement, source);
+      }
+    };
+  }
+
+  private static Shape shape(LookUp lookUp, String json, Source source) throws SQLException {
+    return PlanTemplate.of(source.plan(lookUp.shape()), json, lookUp.keys())
+        .<Shape>map(template -> new Shape.Shared(template, json.length()))
+        .orElseGet(Shape.Unshared::new);
+  }
+
+  private String asked(DescribeKey statement, Source source) throws SQLException {
+    String json = source.plan(statement.sql());
+    if (!Json.isError(json) && json.length() <= PlannerLimits.CACHED_PLAN_CHARACTERS_MAX) {
+      plans.put(statement, json);
+    }
+    return json;
+  }
+}
