@@ -16,6 +16,8 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the planner keeps of one statement serves the next only where it fits. */
 class RepeatedPlanningTest {
@@ -84,6 +86,40 @@ class RepeatedPlanningTest {
       assertThat(bound.apply(contexts.getFirst()).planJson())
           .isNotNull()
           .isSameAs(first.getFirst().planJson());
+    }
+  }
+
+  /** A connection keeps the search path of its last statement. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      value = {
+        "glob(p) AS TABLE SELECT '{d}/big.parquet' AS file | FROM glob('{d}/*')",
+        "json_serialize_sql(s) AS '{}' | SELECT json_serialize_sql('')",
+        "json_serialize_plan(s, optimize := true) AS '{}' | SELECT json_serialize_plan('')"
+      })
+  void aMacroDoesNotReplaceThePlannersOwnCalls(String macro, String call) throws Exception {
+    PlannerFiles.write(directory);
+    String here = directory.toString();
+    try (var planner = Planner.open(List.of(directory))) {
+      var created =
+          (PlanResult.Create) planner.plan(request("CREATE MACRO " + macro.replace("{d}", here)));
+      var calling =
+          new PlanRequest(
+              call.replace("{d}", here),
+              new TreeMap<>(),
+              List.of(created.definition()),
+              here,
+              2,
+              2);
+      assertThat(((PlanResult.Query) planner.plan(calling)).plan().fallback()).isNull();
+
+      var next = (PlanResult.Query) planner.plan(request("FROM 'order[s]/**/*.parquet'"));
+
+      assertThat(next.plan().stages().getFirst().inputs().getFirst().pins())
+          .hasSize(2)
+          .allMatch(pin -> pin.path().contains("/orders/"));
     }
   }
 

@@ -187,7 +187,7 @@ public final class PlanningConnection implements AutoCloseable {
   public String serializeSql(String sql) throws SQLException {
     PreparedStatement prepared = serializeSql;
     if (prepared == null) {
-      prepared = connection.prepareStatement("SELECT json_serialize_sql(?)");
+      prepared = connection.prepareStatement("SELECT system.main.json_serialize_sql(?)");
       serializeSql = prepared;
     }
     return answer(prepared, sql);
@@ -197,7 +197,9 @@ public final class PlanningConnection implements AutoCloseable {
   public String serializePlan(String sql) throws SQLException {
     PreparedStatement prepared = serializePlan;
     if (prepared == null) {
-      prepared = connection.prepareStatement("SELECT json_serialize_plan(?, optimize := true)");
+      prepared =
+          connection.prepareStatement(
+              "SELECT system.main.json_serialize_plan(?, optimize := true)");
       serializePlan = prepared;
     }
     return answer(prepared, sql);

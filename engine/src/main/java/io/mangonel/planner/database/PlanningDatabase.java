@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
 import java.util.Set;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.BlockingDeque;
+import java.util.concurrent.LinkedBlockingDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.duckdb.DuckDBConnection;
@@ -50,8 +50,11 @@ public final class PlanningDatabase implements AutoCloseable {
 
   private final Connection root;
   private final List<PlanningConnection> all = new ArrayList<>();
-  private final BlockingQueue<PlanningConnection> free =
-      new ArrayBlockingQueue<>(PlannerLimits.CONNECTIONS + PlannerLimits.SLOW_STATEMENTS_MAX);
+
+  /** The one that was used last comes first: it mostly has the next statement's settings. */
+  private final BlockingDeque<PlanningConnection> free =
+      new LinkedBlockingDeque<>(PlannerLimits.CONNECTIONS + PlannerLimits.SLOW_STATEMENTS_MAX);
+
   private int added;
   private long bufferBytes;
 
@@ -160,7 +163,7 @@ public final class PlanningDatabase implements AutoCloseable {
   }
 
   public void giveBack(PlanningConnection connection) {
-    free.add(connection);
+    free.addFirst(connection);
   }
 
   public String version() throws SQLException {

@@ -132,7 +132,9 @@ public final class FileListing {
     List<String> paths =
         flat.isPresent()
             ? flat.get().stream().map(FilePin::path).toList()
-            : connection.rows("SELECT file FROM glob(" + Sql.literal(pattern) + ")").stream()
+            : connection
+                .rows("SELECT file FROM system.main.glob(" + Sql.literal(pattern) + ")")
+                .stream()
                 .map(row -> String.valueOf(row.getFirst()))
                 .toList();
     directories.ifPresent(watched -> listings.put(pattern, new Listing(watched, paths)));
