@@ -12,9 +12,11 @@ import java.util.List;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.NativeLibraryLoader;
+import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
+import org.rocksdb.Slice;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
@@ -131,22 +133,32 @@ final class RocksDbTable implements Table {
     byte[] first = RowCodec.address(keyspace, prefix);
     byte[] previous = RowCodec.address(keyspace, after);
     List<T> page = new ArrayList<>();
-    try (RocksIterator rows = db.newIterator()) {
+    // Without a bound, RocksDB steps over all deleted keys behind the prefix to find a living one.
+    try (var end = new Slice(behind(first));
+        var bounded = new ReadOptions().setIterateUpperBound(end);
+        RocksIterator rows = db.newIterator(bounded)) {
       rows.seek(Arrays.compareUnsigned(first, previous) > 0 ? first : previous);
-      for (; rows.isValid() && startsWith(rows.key(), first); rows.next()) {
+      for (; rows.isValid(); rows.next()) {
+        byte[] key = rows.key();
+        if (after.isEmpty() || !Arrays.equals(key, previous)) {
+          page.add(map.apply(RowCodec.key(key), rows));
+        }
         if (page.size() == limit) {
           break;
         }
-        if (!after.isEmpty() && Arrays.equals(rows.key(), previous)) {
-          continue;
-        }
-        page.add(map.apply(RowCodec.key(rows.key()), rows));
       }
       rows.status();
     } catch (RocksDBException e) {
       throw failure("read", e);
     }
     return page;
+  }
+
+  /** Returns a key above all that have this prefix, and below all later ones: UTF-8 has no 0xFF. */
+  private static byte[] behind(byte[] prefix) {
+    byte[] end = Arrays.copyOf(prefix, prefix.length + 1);
+    end[prefix.length] = (byte) 0xFF;
+    return end;
   }
 
   private static boolean startsWith(byte[] key, byte[] prefix) {
