@@ -166,6 +166,11 @@ class DeltaReadTest {
         SELECT b, NULL AS a, if(f = 0, TIMESTAMPTZ '2020-01-01 00:00:00Z', NULL) AS t, {x: NULL, y: b} AS s
         FROM range(9000) r(b), range(2) q(f) WHERE b NOT IN if(f = 0, [1, 8999], [0, 2])\
         """;
+    String sums = "SELECT t, sum(b), count(a) FROM $t GROUP BY t";
+    lake.cluster
+        .decoding()
+        .repeatUntilDecoded(
+            () -> lake.assertSame(sums, "delta_scan('" + log.root + "')", expected));
     lake.bucket.put(mapping, log.root);
     for (String path : List.of(log.root.toString(), lake.bucket.url(mapping))) {
       lake.assertSame("FROM $t WHERE b < 4 OR b > 8997", "delta_scan('" + path + "')", expected);

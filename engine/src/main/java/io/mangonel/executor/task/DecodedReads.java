@@ -142,7 +142,8 @@ final class DecodedReads implements AutoCloseable {
     cache.pauses().taskEnded();
   }
 
-  private void release() {
+  /** Lets go of the tables of a round, so that the next one counts only its own. */
+  void release() {
     held.forEach(read -> read.table.release());
     held.clear();
   }

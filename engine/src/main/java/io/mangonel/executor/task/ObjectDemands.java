@@ -12,7 +12,6 @@ import io.mangonel.planner.stage.TaskSql;
 import io.mangonel.planner.text.Token;
 import io.mangonel.planner.text.Tokens;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -123,8 +122,7 @@ final class ObjectDemands {
     if (wanted == null || !scan.function().equals(TaskSql.READ_PARQUET)) {
       return;
     }
-    Map<String, FilePin> pins = new HashMap<>();
-    scan.files().forEach(pin -> pins.put(pin.path(), pin));
+    Map<String, FilePin> pins = scan.pinsByPath();
     Set<String> columns = new HashSet<>(wanted.columns());
     StageInput.KeyCut cut = scan.cut();
     if (cut != null) {

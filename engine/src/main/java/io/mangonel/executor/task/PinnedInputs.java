@@ -152,6 +152,7 @@ final class PinnedInputs implements AutoCloseable {
    */
   FilePlaces place(DuckDbEngine engine, TaskStop stop) throws IOException, SQLException {
     rounds++;
+    decoded.release();
     placed = false;
     sparse.forEach(paths::remove);
     sparse = Set.of();

@@ -77,8 +77,7 @@ final class TableInputs {
   }
 
   private void add(StageInput.Scan scan, TableRead table, int task) {
-    Map<String, FilePin> pins = new HashMap<>();
-    scan.files().forEach(pin -> pins.put(pin.path(), pin));
+    Map<String, FilePin> pins = scan.pinsByPath();
     Set<String> columns =
         new HashSet<>(scan.columns().stream().map(StageInput.Column::name).toList());
     StageInput.KeyCut cut = scan.cut();

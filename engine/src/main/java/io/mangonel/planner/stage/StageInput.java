@@ -3,7 +3,9 @@ package io.mangonel.planner.stage;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.mangonel.core.graph.EdgeKind;
 import io.mangonel.input.FilePin;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -103,6 +105,12 @@ public sealed interface StageInput {
     /** Returns what the files stand for if they are slices of manifests, else null. */
     public @Nullable TableSlices slices() {
       return table == null ? null : table.slices();
+    }
+
+    public Map<String, FilePin> pinsByPath() {
+      Map<String, FilePin> pins = new HashMap<>();
+      files.forEach(pin -> pins.put(pin.path(), pin));
+      return pins;
     }
 
     public int fileCount() {

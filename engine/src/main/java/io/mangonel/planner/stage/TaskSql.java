@@ -14,7 +14,6 @@ import io.mangonel.planner.stage.StageOutput.Partitioning;
 import io.mangonel.planner.stage.StageOutput.Shuffle;
 import io.mangonel.planner.stage.StageOutput.Write;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -230,8 +229,7 @@ public final class TaskSql {
     if (slices.isEmpty()) {
       return new InputRows(empty(scan.columns()));
     }
-    Map<String, FilePin> pins = new HashMap<>();
-    scan.files().forEach(pin -> pins.put(pin.path(), pin));
+    Map<String, FilePin> pins = scan.pinsByPath();
     // Slices stay in their order: it is that of the rows.
     List<InputRows> parts = new ArrayList<>();
     List<FilePin> together = new ArrayList<>();

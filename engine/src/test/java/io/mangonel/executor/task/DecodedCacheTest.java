@@ -6,7 +6,12 @@ import static org.awaitility.Awaitility.await;
 import io.mangonel.cluster.Rows;
 import io.mangonel.core.task.Failure;
 import io.mangonel.core.task.TaskAttemptId;
+import io.mangonel.input.CopyCache;
+import io.mangonel.objectstore.ObjectStores;
+import io.mangonel.objectstore.StoreSettings;
 import io.mangonel.planner.stage.StagePlan;
+import io.mangonel.planner.stage.TaskSql;
+import io.mangonel.planner.table.TableCache;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -17,6 +22,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeAll;
@@ -129,6 +135,26 @@ class DecodedCacheTest {
 
       assertThat(readBytes(executor, SUM)).isBetween(fileBytes - 2, fileBytes);
       assertThat(readBytes(executor, "FROM input LIMIT 1")).isBetween(1L, fileBytes / 10);
+    }
+  }
+
+  @Test
+  void aRepeatedRoundCountsItsTableOnce() throws Exception {
+    try (var executor = executor(directory, ROOMY_BYTES)) {
+      decode(executor, "a");
+      StagePlan plan = over("a", SUM);
+      var copies =
+          new CopyCache(executor.work.copies(), ROOMY_BYTES, new ObjectStores(StoreSettings.NONE));
+      try (var reads = new DecodedReads(executor.decoded, plan, nextJob().job());
+          var inputs = new PinnedInputs(plan, 0, copies, new TableCache(), reads)) {
+        for (int round = 0; round < 2; round++) {
+          assertThat(
+                  TaskSql.select(plan, 0, Map.of(), inputs.place(executor.engine, new TaskStop())))
+              .contains(TableDecoder.TABLE);
+        }
+        reads.succeeded();
+      }
+      assertThat(executor.decoded.usage().reads()).isOne();
     }
   }
 

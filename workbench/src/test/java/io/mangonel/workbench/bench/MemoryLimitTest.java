@@ -12,6 +12,7 @@ import io.mangonel.workbench.contest.Resources;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,11 +23,12 @@ import org.junit.jupiter.api.io.TempDir;
 class MemoryLimitTest {
   private static final long LIMIT_BYTES = 2_000_000_000L;
   private static final long ROWS = 2_400_000;
+  private static final long LIMIT_MS = 240_000;
 
   @TempDir Path directory;
 
   @Test
-  void aSortOfMoreThanTheLimitSpillsAndTheExecutorLives() throws IOException {
+  void aSortOfMoreThanTheLimitSpillsBesideTheDecoderAndTheExecutorLives() throws IOException {
     Optional<Path> own =
         Files.readAllLines(Path.of("/proc/self/cgroup")).stream()
             .filter(line -> line.contains(":memory:"))
@@ -56,9 +58,11 @@ class MemoryLimitTest {
 
   private void sortIn(List<String> limit) throws IOException {
     try (Resources resources = Resources.in(directory)) {
+      Path work = directory.resolve("work");
+      Path data = Files.createDirectory(directory.resolve("data"));
       var cluster =
           ContestCluster.start(
-              new ContestCluster.Setup("limited", directory, directory, 0, 1, 0), resources);
+              new ContestCluster.Setup("limited", directory, data, 0, 1, 0), resources);
       // The options of this JVM, such as its heap, are left out.
       List<String> command =
           List.of(
@@ -71,6 +75,8 @@ class MemoryLimitTest {
               "executor",
               "--exit-with-parent",
               "--schedulers=" + cluster.address(),
+              "--work-dir=" + work,
+              "--data-dirs=" + data,
               "--dir=" + directory);
       ChildProcess executor =
           resources.add(
@@ -81,18 +87,45 @@ class MemoryLimitTest {
                   command));
       executor.awaitReady();
       ClusterClient client = resources.add(cluster.connect("memory", Map.of()));
-      String sql =
-          "SELECT sum(length(text))::BIGINT FROM (SELECT repeat(md5(i::VARCHAR), 32) AS text FROM range("
-              + ROWS
-              + ") t(i) ORDER BY hash(i) OFFSET 1)";
-      Outcome outcome = Outcome.of(client, sql, 240_000);
+      Path file = data.resolve("texts.parquet");
+      client.answer(
+          "COPY (SELECT i, repeat(md5(i::VARCHAR), 2) AS text FROM range(%s) t(i)) TO '%s'"
+              .formatted(ROWS, file));
+      await()
+          .atMost(Duration.ofMillis(LIMIT_MS))
+          .until(
+              () -> {
+                client.answer("SELECT max(i), max(md5(text)) FROM '" + file + "'");
+                return Files.exists(work.resolve("decoded")) && holdsFiles(work.resolve("decoded"));
+              });
+
+      // The first sort begins while the table is written, and the second reads it.
+      assertSorts(client, file);
+      await()
+          .atMost(Duration.ofMillis(LIMIT_MS))
+          .untilAsserted(
+              () -> assertThat(executor.errors()).content().contains("decoded 2 columns"));
+      assertSorts(client, file);
       assertThat(executor.isAlive()).isTrue();
-      assertThat(outcome)
-          .isInstanceOfSatisfying(
-              Outcome.Answered.class,
-              answered ->
-                  assertThat(answered.answer().rows().getFirst().getFirst())
-                      .hasToString(Long.toString((ROWS - 1) * 1_024)));
+    }
+  }
+
+  private static void assertSorts(ClusterClient client, Path file) {
+    String sql =
+        "SELECT sum(length(text))::BIGINT FROM (SELECT repeat(text, 16) AS text FROM '"
+            + file
+            + "' ORDER BY hash(i) OFFSET 1)";
+    assertThat(Outcome.of(client, sql, LIMIT_MS))
+        .isInstanceOfSatisfying(
+            Outcome.Answered.class,
+            answered ->
+                assertThat(answered.answer().rows().getFirst().getFirst())
+                    .hasToString(Long.toString((ROWS - 1) * 1_024)));
+  }
+
+  private static boolean holdsFiles(Path folder) throws IOException {
+    try (var files = Files.list(folder)) {
+      return files.findAny().isPresent();
     }
   }
 }
