@@ -39,6 +39,13 @@ public record CostModel(int tasks) {
   /** Binding, starting and ending a task. The tasks of a stage take this time side by side. */
   private static final double TASK_NS = 12e6;
 
+  /**
+   * What a stage adds to a statement with joins, beside {@link #TASK_NS}: its tasks optimize and
+   * build the same, differ in length, and get no filters from the joins of other stages. It is
+   * fitted to the queries of TPC-DS in one stage and in several.
+   */
+  private static final double JOIN_STAGE_NS = 30e6;
+
   /** One row that is looked up in a hash table. */
   private static final double PROBE_NS = 15;
 
@@ -83,10 +90,11 @@ public record CostModel(int tasks) {
 
   private static final double DICTIONARY_VALUES_MAX = 10_000;
 
-  /**
-   * Scans of this much CPU time are always divided; cheaper ones only for their joins and groups.
-   */
+  /** Scans of this much CPU time are divided; cheaper ones only for their joins and groups. */
   public static final double ONE_STAGE_BELOW_MS = 150;
+
+  /** Scans of this many times as much are divided whatever is estimated of their joins. */
+  public static final double ALWAYS_DIVIDED_FACTOR = 4;
 
   /** A division that is in doubt must promise to leave no more than this share of the time. */
   private static final double DIVIDED_SHARE_MAX = 0.85;
@@ -182,9 +190,18 @@ public record CostModel(int tasks) {
       double elapsedNs,
       double oneStageBelowMs,
       boolean longTexts) {
-    double aloneNs = (scansNs + operatorsNs) * ONE_STAGE_BELOW_MS / oneStageBelowMs;
     return (longTexts || operatorsNs > 2 * TASK_NS)
-        && elapsedNs < (TASK_NS + aloneNs) * DIVIDED_SHARE_MAX;
+        && elapsedNs < alone(scansNs + operatorsNs, oneStageBelowMs) * DIVIDED_SHARE_MAX;
+  }
+
+  /** Returns the time that one task takes for some work, with the threads of its executor. */
+  public static double alone(double ns, double oneStageBelowMs) {
+    return TASK_NS + ns * ONE_STAGE_BELOW_MS / oneStageBelowMs;
+  }
+
+  /** Returns whether a statement with joins saves enough time to have so many stages. */
+  public static boolean paysForJoinStages(double savedNs, int stages) {
+    return savedNs > stages * JOIN_STAGE_NS;
   }
 
   /** Returns whether the groups are so much fewer than their rows that it pays to form them. */

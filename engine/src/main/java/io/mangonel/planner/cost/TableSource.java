@@ -4,6 +4,7 @@ import io.mangonel.input.FilePin;
 import io.mangonel.planner.stage.StageInput.Column;
 import io.mangonel.planner.stage.TableRead;
 import io.mangonel.planner.stage.TableSlices;
+import io.mangonel.planner.stage.TaskSql;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -64,6 +65,13 @@ public record TableSource(
   public int fileCount() {
     TableSlices slices = slices();
     return slices == null ? files.size() : slices.fileCount();
+  }
+
+  /** Returns whether its files are listed, and DuckDB reads them in place as Parquet. */
+  public boolean isLocalParquet() {
+    return function.equals(TaskSql.READ_PARQUET)
+        && slices() == null
+        && pins().stream().noneMatch(FilePin::needsCopy);
   }
 
   public List<FilePin> pins() {

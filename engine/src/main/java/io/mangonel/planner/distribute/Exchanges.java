@@ -1,7 +1,6 @@
 package io.mangonel.planner.distribute;
 
 import io.mangonel.core.graph.EdgeKind;
-import io.mangonel.input.FilePin;
 import io.mangonel.planner.cost.CostModel;
 import io.mangonel.planner.cost.Estimate;
 import io.mangonel.planner.cost.TableSource;
@@ -14,7 +13,6 @@ import io.mangonel.planner.ir.Expression.Column;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.ir.Relation.JoinType;
 import io.mangonel.planner.split.ReplicatedScans;
-import io.mangonel.planner.stage.TaskSql;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -142,10 +140,7 @@ final class Exchanges {
       case Relation.Input _ -> false;
       case Relation.Scan scan -> {
         TableSource source = tables.sources().get(ReplicatedScans.table(scan.table()));
-        yield source != null
-            && source.function().equals(TaskSql.READ_PARQUET)
-            && source.slices() == null
-            && source.pins().stream().noneMatch(FilePin::needsCopy);
+        yield source != null && source.isLocalParquet();
       }
       default -> relation.inputs().stream().allMatch(this::readsOnlyLocalParquet);
     };

@@ -33,6 +33,11 @@ record PlanTime(double scansNs, double operatorsNs, double elapsedNs) {
     return new PlanTime(scansNs, operatorsNs, elapsedNs);
   }
 
+  /** Returns how much quicker the plan is than one stage. */
+  double savedNs(double oneStageBelowMs) {
+    return CostModel.alone(scansNs + operatorsNs, oneStageBelowMs) - elapsedNs;
+  }
+
   /** Returns whether the plan is quicker than one stage, for a statement with cheap scans. */
   boolean isWorthStages(double oneStageBelowMs, boolean longTexts) {
     return CostModel.isWorthStages(scansNs, operatorsNs, elapsedNs, oneStageBelowMs, longTexts);

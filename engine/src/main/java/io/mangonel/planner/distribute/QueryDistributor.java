@@ -42,7 +42,11 @@ public final class QueryDistributor {
       if (cut.isPresent()) {
         stages = inParts(request, cut.get(), tasks);
       } else if (tasks > 1) {
-        stages = stages(request, cut(request, tasks), tasks);
+        Distributed divided = cut(request, tasks);
+        stages =
+            joinsQuickerAlone(request, scans, divided)
+                ? oneStage(request, scans)
+                : stages(request, divided, tasks);
       } else {
         stages =
             forItsOperators(request, scans, tasksMax).orElseGet(() -> oneStage(request, scans));
@@ -87,10 +91,30 @@ public final class QueryDistributor {
               cut ->
                   cut.answer().distribution() instanceof Distribution.Ordered
                       || (works && cut.time().isWorthStages(request.oneStageBelowMs(), longTexts)))
+          .filter(cut -> !joinsQuickerAlone(request, scans, cut))
           .map(cut -> stages(request, cut, tasks));
     } catch (Undistributable onlyInOneStage) {
       return Optional.empty();
     }
+  }
+
+  /**
+   * Returns whether the joins of a short statement take less time in one stage. The estimates know
+   * neither the time to fetch or parse files nor that to deliver many rows, so those stay divided.
+   */
+  private static boolean joinsQuickerAlone(
+      DistributeRequest request, ScanTimes scans, Distributed cut) {
+    if (request.joinMode() != JoinMode.AUTO
+        || request.relation().joins() == 0
+        || scans.withTextsMs() >= request.oneStageBelowMs() * CostModel.ALWAYS_DIVIDED_FACTOR
+        || cut.answer().isPartitioned()
+        || !request.tables().sources().values().stream().allMatch(TableSource::isLocalParquet)) {
+      return false;
+    }
+    double readShare =
+        ScanTimes.of(request, cut.colocation().joined()::share).ms() / Math.max(1, scans.ms());
+    return !CostModel.paysForJoinStages(
+        cut.time().savedNs(request.oneStageBelowMs()) * readShare, cut.stages().size() + 1);
   }
 
   /**

@@ -4,6 +4,7 @@ import io.mangonel.planner.cost.CostModel;
 import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.split.ScannedRows;
+import java.util.function.ToDoubleFunction;
 
 /**
  * The estimated CPU time of a statement's scans, which decides whether it is worth dividing.
@@ -26,6 +27,13 @@ record ScanTimes(double ms, double unskippedMs, double withTextsMs, double large
   private static final double LONG_TEXTS_FACTOR = 2;
 
   static ScanTimes of(DistributeRequest request) {
+    return of(request, _ -> 1);
+  }
+
+  /**
+   * @param joined the share of a table that its joins do not let DuckDB skip
+   */
+  static ScanTimes of(DistributeRequest request, ToDoubleFunction<TableSource> joined) {
     var scanned = new ScannedRows(request.relation());
     double ns = 0;
     double unskippedNs = 0;
@@ -34,8 +42,8 @@ record ScanTimes(double ms, double unskippedMs, double withTextsMs, double large
     for (Relation.Scan scan : request.relation().scans()) {
       TableSource source = request.tables().sources().get(scan.table());
       if (source != null) {
-        double rows = scanned.of(source);
         double all = source.statistics().rows();
+        double rows = Math.min(scanned.of(source), all * joined.applyAsDouble(source));
         ns += ns(source, scan, rows);
         unskippedNs += ns(source, scan, all);
         withTextsNs += CostModel.scan(source, scan) * rows / Math.max(1, all);

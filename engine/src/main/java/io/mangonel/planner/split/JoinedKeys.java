@@ -59,6 +59,11 @@ public final class JoinedKeys {
             });
   }
 
+  /** Returns the share of a table that lies in the row groups with partners. */
+  public double share(TableSource table) {
+    return RowGroupFilter.share(table, (file, group) -> matches(table.name(), file, group));
+  }
+
   KeySpan span(KeyColumn key) {
     return spans.getOrDefault(key.table(), Map.of()).getOrDefault(key.column(), KeySpan.ALL);
   }

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -59,6 +60,11 @@ final class RowGroupFilter {
     if (scans.getOrDefault(table.name(), List.of()).contains(List.<Allowed>of())) {
       return 1;
     }
+    return share(table, (file, group) -> reads(table.name(), file, group));
+  }
+
+  /** Returns the share of a table's bytes that lies in some of its row groups. */
+  static double share(TableSource table, BiPredicate<SourceFile, Integer> counts) {
     double all = 0;
     double read = 0;
     for (SourceFile file : table.files()) {
@@ -66,7 +72,7 @@ final class RowGroupFilter {
       read +=
           (double) file.bytes()
               * IntStream.range(0, file.rowGroups().size())
-                  .map(group -> reads(table.name(), file, group) ? 1 : 0)
+                  .map(group -> counts.test(file, group) ? 1 : 0)
                   .average()
                   .orElse(1);
     }

@@ -13,6 +13,7 @@ import io.mangonel.planner.stage.StagePlan;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,9 +36,41 @@ class SmallStatementsTest {
   @Test
   void cheapScansAreDividedOnlyUnderALargeJoin() throws Exception {
     try (Planning planning = SmallTables.in(directory)) {
-      assertThat(tasks(planning, "SELECT sum(k) FROM facts", 5e6, 0, 2)).containsExactly(1);
-      assertThat(tasks(planning, "SELECT count(*) FROM facts JOIN dims ON g = id", 5e6, 0, 2))
+      assertThat(tasks(planning, "SELECT sum(k) FROM facts", 1e7, 0, 2)).containsExactly(1);
+      assertThat(tasks(planning, "SELECT count(*) FROM facts JOIN dims ON g = id", 1e7, 0, 2))
           .containsExactly(2, 1);
+    }
+  }
+
+  @Test
+  void shortJoinsOfLocalFilesDoNotPayForManyStages() throws Exception {
+    try (Planning planning = SmallTables.in(directory)) {
+      String sql =
+          "SELECT count(*) FROM (FROM facts WHERE k = 1 AND h = 2) a FULL JOIN (FROM facts WHERE k"
+              + " = 3 AND h = 4) b USING (v)";
+      assertThat(tasks(planning, sql, 3e6, 0, 2, 1e-5)).containsExactly(1);
+      assertThat(tasks(planning, sql, 3e6, 1L << 20, 2, 1e-5)).hasSizeGreaterThan(1);
+      assertThat(tasks(planning, sql, 8e6, 0, 2, 1e-5)).hasSizeGreaterThan(1);
+    }
+  }
+
+  @Test
+  void aJoinThatSkipsMostRowGroupsIsOneStage() throws Exception {
+    Path facts = directory.resolve("facts.parquet");
+    Path days = directory.resolve("days.parquet");
+    try (var writer = new Database()) {
+      writer.execute(
+          "COPY (SELECT i // 100 AS day, i AS v FROM range(100000) r(i)) TO '%s' (ROW_GROUP_SIZE 2048)"
+              .formatted(facts));
+      writer.execute(
+          "COPY (SELECT i AS day, i // 20 AS month, i %% 7 AS weekday FROM range(1000) r(i)) TO '%s'"
+              .formatted(days));
+    }
+    try (var planning = new Planning(Map.of("facts", List.of(facts), "days", List.of(days)))) {
+      String sql = "SELECT sum(v) FROM facts JOIN days USING (day) WHERE ";
+      assertThat(tasks(planning, sql + "month = 25", 2e7, 0, 2, 0.02)).containsExactly(1);
+      assertThat(tasks(planning, sql + "weekday = 1", 2e7, 0, 2, 0.02)).containsExactly(2, 1);
+      assertThat(tasks(planning, sql + "month = 25", 1e8, 0, 2, 0.02)).containsExactly(2, 1);
     }
   }
 
@@ -150,7 +183,7 @@ class SmallStatementsTest {
         new DistributeRequest(
             ColumnPruning.prune(((ReadOutcome.Plan) planning.read(sql)).relation()),
             List.of("n"),
-            new Tables(sources, _ -> kept),
+            new Tables(sources, _ -> kept, (_, _) -> List.of(), planning.tables().keySpan()),
             List.of(),
             executors,
             JoinMode.AUTO,
