@@ -14,6 +14,7 @@ import io.mangonel.cli.process.EndSignals;
 import io.mangonel.cli.process.Lifetime;
 import io.mangonel.executor.ExecutorConfig;
 import io.mangonel.executor.ExecutorServer;
+import io.mangonel.planner.stage.StagePlanCodec;
 import io.mangonel.web.ProbeServer;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -191,6 +192,7 @@ final class ExecutorCommand implements Callable<Integer> {
               + ":"
               + server.port()
               + http);
+      StagePlanCodec.prepareReading();
     } catch (IOException e) {
       System.err.println("error: " + e.getMessage());
       System.exit(CommandFailure.FAILED);

@@ -3,7 +3,6 @@ package io.mangonel.cli.logs;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.encoder.JsonEncoder;
-import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.OutputStreamAppender;
@@ -16,10 +15,8 @@ import io.mangonel.cli.logs.LogOptions.LogFormat;
 import io.mangonel.cli.options.BuildVersion;
 import io.mangonel.cli.options.CommandFailure;
 import io.mangonel.cli.options.DirectoryOptions;
-import io.mangonel.cli.terminal.Printable;
 import io.mangonel.files.FileProblem;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -30,10 +27,6 @@ import org.slf4j.LoggerFactory;
 
 /** Where log lines go. There is no configuration file. */
 public final class ServerLogging {
-  private static final String PATTERN =
-      "%d{yyyy-MM-dd'T'HH:mm:ss.SSS} %-5level [%thread] %logger{0}: %msg"
-          + "%replace( [%X]){' \\[\\]', ''}%n";
-
   /** It writes a stack for each client that leaves in the middle of an answer. */
   private static final java.util.logging.Logger STREAM_ERRORS =
       java.util.logging.Logger.getLogger("io.grpc.netty.NettyServerHandler");
@@ -81,8 +74,9 @@ public final class ServerLogging {
     RollingFileAppender<ILoggingEvent> appender = new RollingFileAppender<>();
     appender.setFile(file.toString());
     bound(context, appender, file);
-    start(context, console, options.format());
-    start(context, appender, options.format());
+    Encoder<ILoggingEvent> encoder = encoder(context, options.format());
+    start(context, console, encoder);
+    start(context, appender, encoder);
     RepetitionLimit repetitions =
         new RepetitionLimit(() -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
     repetitions.setContext(context);
@@ -121,30 +115,23 @@ public final class ServerLogging {
   }
 
   private static void start(
-      LoggerContext context, OutputStreamAppender<ILoggingEvent> appender, LogFormat format) {
-    Encoder<ILoggingEvent> encoder =
-        switch (format) {
-          case text -> text();
-          case json -> json();
-        };
-    encoder.setContext(context);
-    encoder.start();
+      LoggerContext context,
+      OutputStreamAppender<ILoggingEvent> appender,
+      Encoder<ILoggingEvent> encoder) {
     appender.setContext(context);
     appender.setEncoder(encoder);
     appender.start();
     root(context).addAppender(appender);
   }
 
-  private static Encoder<ILoggingEvent> text() {
-    PatternLayoutEncoder encoder =
-        new PatternLayoutEncoder() {
-          @Override
-          public byte[] encode(ILoggingEvent event) {
-            // Logs are read on terminals, and they name users' files.
-            return Printable.lines(getLayout().doLayout(event)).getBytes(StandardCharsets.UTF_8);
-          }
+  private static Encoder<ILoggingEvent> encoder(LoggerContext context, LogFormat format) {
+    Encoder<ILoggingEvent> encoder =
+        switch (format) {
+          case text -> new TextEncoder();
+          case json -> json();
         };
-    encoder.setPattern(PATTERN);
+    encoder.setContext(context);
+    encoder.start();
     return encoder;
   }
 

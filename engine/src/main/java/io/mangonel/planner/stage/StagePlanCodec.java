@@ -75,6 +75,20 @@ public final class StagePlanCodec {
 
   private StagePlanCodec() {}
 
+  /** Has Jackson inspect the classes of a stage, which would delay the first task by 0.1 s. */
+  public static void prepareReading() {
+    for (Class<?> type :
+        List.of(
+            StagePlan.class,
+            StageInput.Scan.class,
+            StageInput.Exchange.class,
+            FilePin.Fixed.class,
+            StageOutput.Shuffle.class,
+            SourceMap.class)) {
+      var _ = MAPPER.readerFor(type);
+    }
+  }
+
   private static byte[] head(int format) {
     return ("{\"" + FORMAT_FIELD + "\":" + format + ",").getBytes(StandardCharsets.UTF_8);
   }
