@@ -169,25 +169,43 @@ class FaultsTest {
 
   @Test
   void anExecutorThatStandsStillIsReplacedAndDoesNoHarmWhenItComesBack() throws Exception {
+    long givenUpBefore = executorsGivenUp();
     CompletableFuture<Rows> answer = running();
     TaskRuns.Run caught = stopWithATask(0, answer);
     Instant stopped = Instant.now();
-    // Nothing else can run that task: the job waits until the executor is given up.
+    await().atMost(MAX).until(() -> executorsGivenUp() > givenUpBefore);
     await().atMost(MAX).until(() -> ranElsewhere(caught) || answer.isDone());
     assertThat(ranElsewhere(caught)).isTrue();
     pass(Math.max(1, EXECUTOR_PAUSE_MS - Duration.between(stopped, Instant.now()).toMillis()));
     cluster.executor(0).resume();
     assertAnswered(answer);
     assertThat(transitions())
-        .as("the executor was lost, and the store knows why")
-        .anySatisfy(
-            transition ->
-                assertThat(transition)
-                    .isInstanceOfSatisfying(
-                        GraphTransition.ExecutorGone.class,
-                        gone -> assertThat(gone.reason()).contains("stopped sending heartbeats")));
+        .as("the task was given up, and the store knows why")
+        .anyMatch(transition -> givesUpForSilence(transition, caught));
     assertAnswered(running());
     cluster.awaitExecutor(0);
+  }
+
+  private long executorsGivenUp() {
+    return cluster.schedulerLogs().stream()
+        .flatMap(log -> TaskRuns.lines(log).stream())
+        .filter(line -> line.contains("given up: it has been silent"))
+        .count();
+  }
+
+  /**
+   * A task may begin before its launch is confirmed. If the executor stops in between, the launch
+   * is given up ahead of the executor (rule T9), which may then have nothing else of the job.
+   */
+  private static boolean givesUpForSilence(GraphTransition transition, TaskRuns.Run caught) {
+    return switch (transition) {
+      case GraphTransition.ExecutorGone gone ->
+          gone.reason().contains("stopped sending heartbeats");
+      case GraphTransition.TaskFailed(var attempt, var failure) ->
+          attempt.toString().equals(caught.attempt())
+              && failure.message().contains("did not confirm the start");
+      default -> false;
+    };
   }
 
   /**
