@@ -14,7 +14,6 @@ import io.mangonel.cli.process.EndSignals;
 import io.mangonel.cli.process.Lifetime;
 import io.mangonel.executor.ExecutorConfig;
 import io.mangonel.executor.ExecutorServer;
-import io.mangonel.planner.stage.StagePlanCodec;
 import io.mangonel.web.ProbeServer;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -192,7 +191,6 @@ final class ExecutorCommand implements Callable<Integer> {
               + ":"
               + server.port()
               + http);
-      StagePlanCodec.prepareReading();
     } catch (IOException e) {
       System.err.println("error: " + e.getMessage());
       System.exit(CommandFailure.FAILED);

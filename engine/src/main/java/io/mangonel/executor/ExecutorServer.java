@@ -17,6 +17,7 @@ import io.mangonel.executor.write.UploadCleaner;
 import io.mangonel.objectstore.ObjectStores;
 import io.mangonel.planner.database.NativeLibrary;
 import io.mangonel.planner.source.DataDirectories;
+import io.mangonel.planner.stage.StagePlanCodec;
 import io.mangonel.shuffle.Checksums;
 import io.mangonel.shuffle.DiscardQueue;
 import io.mangonel.shuffle.ExchangeStore;
@@ -210,7 +211,7 @@ public final class ExecutorServer implements AutoCloseable {
     return executor;
   }
 
-  /** Arrow's library is loaded now and not with the first result, and then none needs its file. */
+  /** Does what would delay the first task. After that, no library needs its file. */
   private static void loadLibraries() {
     try {
       JniLoader.get().ensureLoaded();
@@ -218,6 +219,7 @@ public final class ExecutorServer implements AutoCloseable {
       LOG.error("results cannot be sent: Arrow's library does not load: {}", foreign.toString());
     }
     NativeLibrary.deleteUnpacked();
+    StagePlanCodec.prepareReading();
   }
 
   private static DuckDbEngine.Config engineConfig(
