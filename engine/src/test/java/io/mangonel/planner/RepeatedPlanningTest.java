@@ -89,7 +89,7 @@ class RepeatedPlanningTest {
     }
   }
 
-  /** A connection keeps the search path of its last statement. */
+  /** The next statement is planned on the connection that has just seen the macro. */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

@@ -47,7 +47,6 @@ public record PartitionPruning(
             table.name(),
             binder.with(
                 (here, connection) -> {
-                  connection.searchIn(Scopes.NOTHING);
                   connection.apply(new TreeMap<>());
                   return here.tables.narrowed(connection, table, kept);
                 }));
@@ -75,11 +74,7 @@ public record PartitionPruning(
         for (StageInput input : stage.inputs()) {
           if (input instanceof StageInput.Scan scan
               && ManyFiles.are(scan.function(), scan.files())
-              && !binder.with(
-                  (_, connection) -> {
-                    connection.searchIn(Scopes.NOTHING);
-                    return ManyFiles.beginAlike(connection, scan);
-                  })) {
+              && !binder.with((_, connection) -> ManyFiles.beginAlike(connection, scan))) {
             return false;
           }
         }
@@ -135,7 +130,6 @@ public record PartitionPruning(
     try {
       return binder.with(
           (_, connection) -> {
-            connection.searchIn(Scopes.NOTHING);
             connection.apply(settings);
             return HivePartitions.matching(connection, table, conditions.apply(table), withFirst);
           });

@@ -67,9 +67,6 @@ final class Scopes {
     }
   }
 
-  /** Where names are looked up when there is nothing to see. */
-  static final String NOTHING = "memory.main";
-
   private final PlanningDatabase database;
   private final LruCache<List<Scope.Step>, String> databases =
       new LruCache<>(PlannerLimits.SCOPES_MAX);
@@ -86,7 +83,7 @@ final class Scopes {
    */
   String enter(Scope scope, List<String> retired) throws RejectedException, SQLException {
     if (scope.steps.isEmpty()) {
-      return NOTHING;
+      return PlanningDatabase.NO_DEFINITIONS;
     }
     Optional<String> known = databases.get(scope.steps);
     if (known.isPresent()) {
@@ -127,7 +124,7 @@ final class Scopes {
 
   private void build(String name, Scope scope) throws RejectedException, SQLException {
     PlanningConnection connection = database.viewBuilder();
-    connection.searchIn(NOTHING);
+    connection.searchIn(PlanningDatabase.NO_DEFINITIONS);
     connection.execute("ATTACH ':memory:' AS " + name);
     try {
       for (Scope.Step step : scope.steps) {
@@ -135,12 +132,12 @@ final class Scopes {
         connection.searchIn(path(name, path) + "," + PlanningDatabase.FILES);
         create(connection, step);
       }
-    } catch (RejectedException | SQLException e) {
-      connection.searchIn(NOTHING);
+    } catch (RejectedException e) {
+      connection.searchIn(PlanningDatabase.NO_DEFINITIONS);
       connection.execute("DETACH " + name);
       throw e;
     }
-    connection.searchIn(NOTHING);
+    connection.searchIn(PlanningDatabase.NO_DEFINITIONS);
   }
 
   private static void create(PlanningConnection connection, Scope.Step step)

@@ -207,12 +207,8 @@ public final class StatementBinder implements AutoCloseable {
   public List<String> ask(String sql) {
     try {
       return with(
-          (here, connection) -> {
-            connection.searchIn(Scopes.NOTHING);
-            return connection.rows(sql).stream()
-                .map(row -> String.valueOf(row.getFirst()))
-                .toList();
-          });
+          (_, connection) ->
+              connection.rows(sql).stream().map(row -> String.valueOf(row.getFirst())).toList());
     } catch (RejectedException e) {
       throw new IllegalStateException("DuckDB does not answer: " + sql, e);
     }
@@ -223,7 +219,6 @@ public final class StatementBinder implements AutoCloseable {
     try {
       return with(
           (here, connection) -> {
-            connection.searchIn(Scopes.NOTHING);
             connection.rows(sql);
             return Optional.<String>empty();
           });
@@ -237,7 +232,6 @@ public final class StatementBinder implements AutoCloseable {
     try {
       return with(
           (here, connection) -> {
-            connection.searchIn(Scopes.NOTHING);
             connection.apply(new TreeMap<>());
             connection.execute("SET SESSION " + name + " = " + expression);
             String value =
@@ -263,7 +257,6 @@ public final class StatementBinder implements AutoCloseable {
             try (PlanningConnection connection = here.database.connect()) {
               connection.apply(settings);
               connection.limitTime(settings);
-              connection.searchIn(Scopes.NOTHING);
               String listed = expression;
               if (!settings.containsKey(SessionSettings.UNTRUSTED)) {
                 listed = withObjectsListed(here, connection, expression);

@@ -62,6 +62,8 @@ final class Workspace implements AutoCloseable {
    * Drops what is retired and unused. Threads take turns, because two drops of one table conflict.
    */
   void sweep(PlanningConnection connection) throws SQLException {
+    // DuckDB does not detach the first database of the search path.
+    connection.searchIn(PlanningDatabase.NO_DEFINITIONS);
     for (String drop : retired.takeUnused()) {
       synchronized (this) {
         connection.execute(drop);

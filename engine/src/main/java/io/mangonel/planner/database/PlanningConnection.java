@@ -31,6 +31,10 @@ public final class PlanningConnection implements AutoCloseable {
   private final SortedMap<String, String> applied = new TreeMap<>();
 
   private boolean partlyApplied;
+
+  /** DuckDB gets the wanted path only with the next statement, as most plans are cached. */
+  private String wantedPath = "";
+
   private String searchPath = "";
   private int querySeconds = PlannerLimits.STATEMENT_TIMEOUT_SECONDS;
   private @Nullable PreparedStatement serializeSql;
@@ -75,14 +79,20 @@ public final class PlanningConnection implements AutoCloseable {
             : PlannerLimits.STATEMENT_TIMEOUT_SECONDS;
   }
 
-  /** The schemas in which names are looked up. */
-  public void searchIn(String schemas) throws SQLException {
-    if (!searchPath.equals(schemas)) {
+  /** Sets the schemas in which the following statements look up names. */
+  public void searchIn(String schemas) {
+    wantedPath = schemas;
+  }
+
+  /** Returns the connection with the wanted search path. */
+  private Connection searching() throws SQLException {
+    if (!searchPath.equals(wantedPath)) {
       try (Statement statement = connection.createStatement()) {
-        statement.execute("SET search_path = '" + schemas + "'");
+        statement.execute("SET search_path = '" + wantedPath + "'");
       }
-      searchPath = schemas;
+      searchPath = wantedPath;
     }
+    return connection;
   }
 
   public void execute(String sql) throws SQLException {
@@ -90,7 +100,7 @@ public final class PlanningConnection implements AutoCloseable {
   }
 
   public void execute(String sql, int timeoutSeconds) throws SQLException {
-    try (Statement statement = connection.createStatement()) {
+    try (Statement statement = searching().createStatement()) {
       statement.setQueryTimeout(timeoutSeconds);
       statement.execute(sql);
     }
@@ -98,7 +108,7 @@ public final class PlanningConnection implements AutoCloseable {
 
   /** Names and types of a query's columns. */
   public List<Column> columns(String sql) throws SQLException {
-    try (Statement statement = connection.createStatement()) {
+    try (Statement statement = searching().createStatement()) {
       statement.setQueryTimeout(querySeconds);
       try (ResultSet result = statement.executeQuery(sql)) {
         ResultSetMetaData meta = result.getMetaData();
@@ -118,7 +128,7 @@ public final class PlanningConnection implements AutoCloseable {
    * @return one for each, null where DuckDB takes any
    */
   public List<@Nullable String> parameterTypes(String sql) throws SQLException {
-    try (PreparedStatement prepared = connection.prepareStatement(sql)) {
+    try (PreparedStatement prepared = searching().prepareStatement(sql)) {
       ParameterMetaData parameters = prepared.getParameterMetaData();
       var types = new ArrayList<@Nullable String>();
       for (int i = 1; i <= parameters.getParameterCount(); i++) {
@@ -131,7 +141,7 @@ public final class PlanningConnection implements AutoCloseable {
 
   /** Returns a statement with the time limit of planning. The caller closes it. */
   public Statement statement() throws SQLException {
-    Statement statement = connection.createStatement();
+    Statement statement = searching().createStatement();
     statement.setQueryTimeout(querySeconds);
     return statement;
   }
@@ -140,8 +150,9 @@ public final class PlanningConnection implements AutoCloseable {
   public void setBits(Map<String, Supplier<byte[]>> variables) throws SQLException {
     for (var variable : variables.entrySet()) {
       try (PreparedStatement set =
-          connection.prepareStatement(
-              "SET VARIABLE " + variable.getKey() + " = CAST(CAST(? AS BLOB) AS BIT)")) {
+          searching()
+              .prepareStatement(
+                  "SET VARIABLE " + variable.getKey() + " = CAST(CAST(? AS BLOB) AS BIT)")) {
         set.setBytes(1, variable.getValue().get());
         set.execute();
       }
@@ -150,7 +161,7 @@ public final class PlanningConnection implements AutoCloseable {
 
   /** All rows, every value as text, null for NULL. */
   public List<List<@Nullable String>> rows(String sql) throws SQLException {
-    try (Statement statement = connection.createStatement()) {
+    try (Statement statement = searching().createStatement()) {
       statement.setQueryTimeout(querySeconds);
       return rows(statement, sql);
     }
@@ -161,7 +172,7 @@ public final class PlanningConnection implements AutoCloseable {
    * that would wake DuckDB's timer, which takes a good part of the time of a small statement.
    */
   public List<Column> describe(String sql) throws SQLException {
-    try (Statement statement = connection.createStatement()) {
+    try (Statement statement = searching().createStatement()) {
       return rows(statement, "DESCRIBE " + sql).stream()
           .map(row -> new Column(String.valueOf(row.get(0)), String.valueOf(row.get(1))))
           .toList();
@@ -184,6 +195,7 @@ public final class PlanningConnection implements AutoCloseable {
     }
   }
 
+  /** Returns the parsed statement as JSON, which does not depend on the search path. */
   public String serializeSql(String sql) throws SQLException {
     PreparedStatement prepared = serializeSql;
     if (prepared == null) {
@@ -195,11 +207,11 @@ public final class PlanningConnection implements AutoCloseable {
 
   /** The bound and optimised plan as JSON, or the error as JSON. */
   public String serializePlan(String sql) throws SQLException {
+    Connection searching = searching();
     PreparedStatement prepared = serializePlan;
     if (prepared == null) {
       prepared =
-          connection.prepareStatement(
-              "SELECT system.main.json_serialize_plan(?, optimize := true)");
+          searching.prepareStatement("SELECT system.main.json_serialize_plan(?, optimize := true)");
       serializePlan = prepared;
     }
     return answer(prepared, sql);

@@ -25,6 +25,9 @@ public final class PlanningDatabase implements AutoCloseable {
   /** An allowed path at which no file can be. It stands for a target that DuckDB cannot reach. */
   public static final String NO_FILE = "/dev/null/target";
 
+  /** The search path without views and macros, which a connection has when it is taken. */
+  public static final String NO_DEFINITIONS = "memory.main";
+
   /** Schema of the tables that stand for files, with its database. */
   public static final String FILES = "memory.files";
 
@@ -162,7 +165,9 @@ public final class PlanningDatabase implements AutoCloseable {
     return connection;
   }
 
+  /** The next borrower sees none of the macros that this one saw. */
   public void giveBack(PlanningConnection connection) {
+    connection.searchIn(NO_DEFINITIONS);
     free.addFirst(connection);
   }
 
