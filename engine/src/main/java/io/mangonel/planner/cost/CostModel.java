@@ -46,8 +46,17 @@ public record CostModel(int tasks) {
    */
   private static final double JOIN_STAGE_NS = 30e6;
 
+  /**
+   * What each join adds to that: every task opens its small side, and fills a hash table of its
+   * own. It is fitted to TPC-DS and TPC-H, over Parquet and over decoded tables.
+   */
+  private static final double DIVIDED_JOIN_NS = 10e6;
+
   /** One row that is looked up in a hash table. */
   private static final double PROBE_NS = 15;
+
+  /** Taking one text from a join's hash table, hashing it and comparing it with that of a group. */
+  private static final double TEXT_KEY_NS = 22;
 
   /** One row of a hot key in its join and in the operators that follow in the stage. */
   private static final double HOT_ROW_NS = 40;
@@ -200,13 +209,27 @@ public record CostModel(int tasks) {
   }
 
   /** Returns whether a statement with joins saves enough time to have so many stages. */
-  public static boolean paysForJoinStages(double savedNs, int stages) {
-    return savedNs > stages * JOIN_STAGE_NS;
+  public static boolean paysForJoinStages(double savedNs, int stages, int joins) {
+    return savedNs > stages * JOIN_STAGE_NS + joins * DIVIDED_JOIN_NS;
   }
 
   /** Returns whether the groups are so much fewer than their rows that it pays to form them. */
   public static boolean isReduced(Estimate rows, Estimate groups) {
     return groups.rows() <= rows.rows() * REDUCED_SHARE_MAX;
+  }
+
+  /**
+   * Returns whether one task saves time if it reduces a side of a join to these groups. The saving
+   * must be worth the planning.
+   *
+   * @param joinedRows what the join gives for the rows themselves
+   * @param texts how many texts the joined rows are grouped by
+   */
+  public static boolean paysToGroupEarly(
+      Estimate rows, Estimate groups, double joinedRows, long texts) {
+    double sparedRows = joinedRows * (1 - groups.rows() / Math.max(1, rows.rows()));
+    return sparedRows * (2 * PROBE_NS + (double) texts * TEXT_KEY_NS)
+        > rows.rows() * PROBE_NS + groups.rows() * BUILD_NS + TASK_NS;
   }
 
   /** Returns whether a hash of keys with so many values gives the tasks about equal shares. */

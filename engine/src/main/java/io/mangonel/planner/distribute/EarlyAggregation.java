@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.IntUnaryOperator;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -32,6 +33,8 @@ final class EarlyAggregation {
 
   private static final Set<String> FUNCTIONS =
       Set.of("count", "count_star", "sum", "avg", "min", "max");
+
+  private static final Set<String> COUNTS = Set.of("count", "count_star");
 
   private static final DataType BIGINT = new DataType.Simple("BIGINT");
 
@@ -73,19 +76,38 @@ final class EarlyAggregation {
 
   /** Returns nothing if neither side may be grouped early, or if that would not pay. */
   Optional<Rewritten> of(Aggregate aggregate, Join join, Located left, Located right) {
-    if (!isSimple(aggregate) || !isSimple(join)) {
+    return of(aggregate, join, left, right, side -> side.rows.isPartitioned() && side.pays());
+  }
+
+  /** Works like {@link #of}, for a statement that one task runs. */
+  Optional<Rewritten> inOneTask(Aggregate aggregate, Join join, Located left, Located right) {
+    return of(aggregate, join, left, right, side -> side.pays() && side.savesTime());
+  }
+
+  private Optional<Rewritten> of(
+      Aggregate aggregate, Join join, Located left, Located right, Predicate<Side> pays) {
+    if (!isSimple(aggregate, join)) {
       return Optional.empty();
     }
     return Stream.of(true, false)
         .map(ofLeft -> new Side(aggregate, join, left, right, ofLeft))
-        .filter(side -> side.isAllowed() && side.pays())
+        .filter(side -> side.isAllowed() && pays.test(side))
         .findFirst()
         .map(Side::rewritten);
   }
 
+  /** Returns false if no side may be grouped early, whatever its columns are. */
+  static boolean isSimple(Aggregate aggregate, Join join) {
+    return isSimple(aggregate) && isSimple(join);
+  }
+
+  /** Returns how many of the groups are texts. */
+  static long texts(Aggregate aggregate) {
+    return aggregate.groups().stream().filter(key -> key.type().sql().equals("VARCHAR")).count();
+  }
+
   private static boolean isSimple(Aggregate aggregate) {
     return !aggregate.groups().isEmpty()
-        && AggregateDistribution.isPlain(aggregate)
         && Determinism.areStable(aggregate.groups())
         && aggregate.aggregates().stream().allMatch(EarlyAggregation::isSimple);
   }
@@ -163,8 +185,7 @@ final class EarlyAggregation {
 
     /** A padded row has no partial value, so it must count for nothing in every aggregate. */
     boolean isAllowed() {
-      return rows.isPartitioned()
-          && !keys.isEmpty()
+      return !keys.isEmpty()
           && projectsSafely(rows.relation())
           && keys.stream().map(rows.types()::get).allMatch(Arithmetic::isExact)
           && Columns.read(aggregate.aggregates()).stream().allMatch(this::has)
@@ -178,17 +199,20 @@ final class EarlyAggregation {
 
     /** It pays if many rows become few before they are shuffled, or grouped by texts. */
     boolean pays() {
-      Located partial = partial();
-      Located left = isLeft ? rows : other;
-      Located right = isLeft ? other : rows;
-      double joinedRows = cardinality.join(join, left.estimate(), right.estimate()).rows();
-      return CostModel.isReduced(rows.estimate(), partial.estimate())
+      return CostModel.isReduced(rows.estimate(), partial().estimate())
           && (wouldBeShuffled()
-              || (groupsByText() && joinedRows >= rows.estimate().rows() * KEPT_SHARE_MIN));
+              || (texts(aggregate) > 0 && joinedRows() >= rows.estimate().rows() * KEPT_SHARE_MIN));
     }
 
-    private boolean groupsByText() {
-      return aggregate.groups().stream().anyMatch(group -> group.type().sql().equals("VARCHAR"));
+    boolean savesTime() {
+      return CostModel.paysToGroupEarly(
+          rows.estimate(), partial().estimate(), joinedRows(), texts(aggregate));
+    }
+
+    private double joinedRows() {
+      Located left = isLeft ? rows : other;
+      Located right = isLeft ? other : rows;
+      return cardinality.join(join, left.estimate(), right.estimate()).rows();
     }
 
     private boolean wouldBeShuffled() {
@@ -240,13 +264,30 @@ final class EarlyAggregation {
       int from = offset + keys.size();
       for (AggregateSplit split : splits()) {
         Expression result = split.finish().apply(groups.size() + calls.size());
-        boolean counts =
-            aggregate.aggregates().get(results.size() - groups.size()).name().equals("count");
-        results.add(counts && isPadded() ? orZero(result) : result);
+        String function = aggregate.aggregates().get(results.size() - groups.size()).name();
+        results.add(COUNTS.contains(function) && mayLackPartials() ? orZero(result) : result);
         calls.addAll(split.combine().apply(from));
         from += split.partials().size();
       }
-      return new Rewritten(left, right, joined, grouped(joined, groups, calls), results);
+      List<DataType> types = new ArrayList<>(types(groups, calls));
+      for (DataType type : aggregate.types().subList(results.size(), aggregate.types().size())) {
+        results.add(new Column(types.size(), type));
+        types.add(type);
+      }
+      var combined =
+          new Aggregate(
+              joined,
+              groups,
+              aggregate.groupingSets(),
+              calls,
+              aggregate.groupingFunctions(),
+              types);
+      return new Rewritten(left, right, joined, combined, results);
+    }
+
+    /** The total of a ROLLUP or CUBE has its row even if the join gives none. */
+    private boolean mayLackPartials() {
+      return isPadded() || aggregate.groupingSets().stream().anyMatch(List::isEmpty);
     }
 
     private JoinCondition overKeys(JoinCondition condition) {
@@ -270,6 +311,10 @@ final class EarlyAggregation {
         List.of(AggregateSplit.allGroups(groups.size())),
         calls,
         List.of(),
-        Stream.concat(groups.stream(), calls.stream()).map(Expression::type).toList());
+        types(groups, calls));
+  }
+
+  private static List<DataType> types(List<Expression> groups, List<AggregateCall> calls) {
+    return Stream.concat(groups.stream(), calls.stream()).map(Expression::type).toList();
   }
 }

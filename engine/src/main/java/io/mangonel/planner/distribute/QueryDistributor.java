@@ -66,10 +66,12 @@ public final class QueryDistributor {
     // The files of a snapshot are listed later, so its size is not certain.
     boolean unlisted =
         request.tables().sources().values().stream().anyMatch(table -> table.files().isEmpty());
+    ScanTimes scans = ScanTimes.of(request);
     return unlisted
         || request.relation().joins() > 1
         || request.joinMode() != JoinMode.AUTO
-        || ScanTimes.of(request).areWorthEstimates(request)
+        || scans.areWorthEstimates(request)
+        || OneStageGroups.arePossible(request, scans)
         || tasksToFetch(request) > 1
         || AnswerCut.isPossible(request);
   }
@@ -114,7 +116,9 @@ public final class QueryDistributor {
     double readShare =
         ScanTimes.of(request, cut.colocation().joined()::share).ms() / Math.max(1, scans.ms());
     return !CostModel.paysForJoinStages(
-        cut.time().savedNs(request.oneStageBelowMs()) * readShare, cut.stages().size() + 1);
+        cut.time().savedNs(request.oneStageBelowMs()) * readShare,
+        cut.stages().size() + 1,
+        request.relation().joins());
   }
 
   /**
@@ -162,7 +166,7 @@ public final class QueryDistributor {
   private static List<StagePlan> oneStage(DistributeRequest request, ScanTimes scans) {
     var all =
         new Located(
-            request.relation(),
+            OneStageGroups.of(request, scans),
             new Distribution.Single(),
             Cardinality.unknown(scans.largestRows(), request.relation().types().size()));
     StageWriter writer =

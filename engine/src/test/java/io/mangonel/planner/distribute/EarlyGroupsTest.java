@@ -3,6 +3,7 @@ package io.mangonel.planner.distribute;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mangonel.planner.ir.Relation;
+import io.mangonel.planner.stage.QueryPlan;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.Map;
@@ -39,9 +40,18 @@ class EarlyGroupsTest {
           WHERE k NOT BETWEEN 40 AND 43\
           """);
 
+  /** As many rows as make early groups pay in one task. */
+  private static final Map<String, String> LARGE_TABLES =
+      Map.of(
+          "sales",
+          String.valueOf(TABLES.get("sales")).replace("4000", "200000"),
+          "shops",
+          String.valueOf(TABLES.get("shops")));
+
   private static final String JOIN = " FROM sales JOIN shops ON shop = id ";
 
   @RegisterExtension static final MadeTables MADE = new MadeTables(FILES, TABLES);
+  @RegisterExtension static final MadeTables LARGE = new MadeTables(FILES, LARGE_TABLES);
 
   static Stream<String> grouped() {
     return Stream.of(
@@ -53,6 +63,15 @@ class EarlyGroupsTest {
             + "GROUP BY year, name",
         "SELECT name || year, size + shop, count(code)" + JOIN + "GROUP BY ALL",
         "SELECT name, year" + JOIN + "GROUP BY name, year",
+        "SELECT name, count(*)" + JOIN + "GROUP BY ROLLUP (name)",
+        "SELECT name, year, grouping(year), grouping(name, year), avg(amount), sum(year), count(year)"
+            + JOIN
+            + "GROUP BY CUBE (name, year)",
+        "SELECT name, size, count(price) FROM shops LEFT JOIN sales ON shop = id"
+            + " GROUP BY GROUPING SETS ((name), (size), (name))",
+        // The join gives no row, and the total counts none.
+        "SELECT name, count(*), count(price), sum(price), avg(amount)"
+            + " FROM sales JOIN shops ON shop = id + 1000 GROUP BY ROLLUP (name)",
         "SELECT name, sum(price) FROM sales JOIN shops ON shop = wide GROUP BY name",
         "SELECT name, count(*), sum(price) FROM sales LEFT JOIN shops ON shop = id GROUP BY name",
         "SELECT id, year, count(price), sum(price), avg(amount), min(rebate)"
@@ -80,7 +99,6 @@ class EarlyGroupsTest {
         "SELECT name, sum(price), sum(size)" + JOIN + "GROUP BY name",
         "SELECT name, count(DISTINCT price)" + JOIN + "GROUP BY name",
         "SELECT name, sum(price) FILTER (size > 1)" + JOIN + "GROUP BY name",
-        "SELECT name, count(*)" + JOIN + "GROUP BY ROLLUP (name)",
         "SELECT name, sum(price)" + JOIN + "AND amount > size GROUP BY name",
         // The join's filter saves more.
         "SELECT name, sum(price)" + JOIN + "WHERE name = 'shop 3' GROUP BY name");
@@ -98,6 +116,50 @@ class EarlyGroupsTest {
   void salesAreJoinedFirst(String sql) throws SQLException, IOException {
     assertThat(groupsSalesAlone(sql)).isFalse();
     MADE.answerAsDuckDb(sql, 2, FILES);
+  }
+
+  static Stream<String> groupedInOneStage() {
+    return Stream.of(
+        "SELECT name, sum(price), count(*), avg(amount), max(weight)" + JOIN + "GROUP BY name",
+        "SELECT name, year, grouping(year), count(*)" + JOIN + "GROUP BY ROLLUP (name, year)",
+        "SELECT name, count(price) FROM shops LEFT JOIN sales ON shop = id GROUP BY name",
+        "WITH totals AS MATERIALIZED (SELECT name, year, sum(price) AS total"
+            + JOIN
+            + "GROUP BY ALL) FROM totals a JOIN totals b ON a.name = b.name AND a.year < b.year");
+  }
+
+  @ParameterizedTest
+  @MethodSource("groupedInOneStage")
+  void oneStageGroupsEarlyWhatIsLarge(String sql) throws SQLException, IOException {
+    assertThat(groupsSalesAloneInOneStage(MADE, sql)).isFalse();
+    assertThat(groupsSalesAloneInOneStage(LARGE, sql)).isTrue();
+    QueryPlan plan = MadeTables.plan(LARGE.request(sql, JoinMode.AUTO, 1));
+    assertThat(plan.stages()).hasSize(1);
+    assertThat(plan.stages().getFirst().sql()).containsPattern("(?s)GROUP BY.*GROUP BY");
+    assertThat(LARGE.answer(plan)).containsExactlyInAnyOrderElementsOf(LARGE.plain(sql));
+  }
+
+  static Stream<String> leftAloneInOneStage() {
+    return Stream.concat(
+        leftAlone(),
+        Stream.of(
+            // One task has no shuffle to save.
+            "SELECT size, sum(price)" + JOIN + "GROUP BY size",
+            // The rows of a common table have no estimate here.
+            "WITH s AS MATERIALIZED (FROM shops) SELECT name, sum(price) FROM sales JOIN s"
+                + " ON shop = id GROUP BY name UNION ALL SELECT name, size FROM s"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("leftAloneInOneStage")
+  void oneStageJoinsFirst(String sql) throws SQLException {
+    assertThat(groupsSalesAloneInOneStage(LARGE, sql)).isFalse();
+  }
+
+  private static boolean groupsSalesAloneInOneStage(MadeTables tables, String sql)
+      throws SQLException {
+    DistributeRequest request = tables.request(sql, JoinMode.AUTO, 1);
+    return groupsSalesAlone(OneStageGroups.of(request, ScanTimes.of(request)));
   }
 
   private boolean groupsSalesAlone(String sql) throws SQLException {

@@ -55,6 +55,20 @@ class SmallStatementsTest {
   }
 
   @Test
+  void eachJoinOfAShortStatementCountsAgainstItsStages() throws Exception {
+    try (Planning planning = SmallTables.in(directory)) {
+      String one = "SELECT count(*) FROM facts JOIN dims d ON g = d.id AND d.name = 'a'";
+      var many = new StringBuilder(one);
+      for (int i = 0; i < 8; i++) {
+        many.append(" LEFT JOIN dims d%d ON k = d%d.id".formatted(i, i));
+      }
+      assertThat(tasks(planning, one + " WHERE k > 0", 1.2e7, 0, 2, 0.02)).containsExactly(2, 1);
+      assertThat(tasks(planning, many + " WHERE k > 0", 1.2e7, 0, 2, 0.02)).containsExactly(1);
+      assertThat(tasks(planning, many + " WHERE k > 0", 1e8, 0, 2, 0.02)).containsExactly(2, 1);
+    }
+  }
+
+  @Test
   void aJoinThatSkipsMostRowGroupsIsOneStage() throws Exception {
     Path facts = directory.resolve("facts.parquet");
     Path days = directory.resolve("days.parquet");
