@@ -57,10 +57,15 @@ final class EarlyAggregation {
   record Rewritten(
       Located left, Located right, Join join, Aggregate combined, List<Expression> results) {}
 
-  /** Returns the same aggregate without the projections of columns that lie directly below it. */
+  /**
+   * Returns the same aggregate without the projections of columns that lie directly below it.
+   * Grouping sets keep one that repeats a column, because they may tell its copies apart.
+   */
   static Aggregate withoutProjections(Aggregate aggregate) {
     if (aggregate.input() instanceof Relation.Project(Relation below, List<Expression> columns)
-        && columns.stream().allMatch(Column.class::isInstance)) {
+        && columns.stream().allMatch(Column.class::isInstance)
+        && (AggregateDistribution.isPlain(aggregate)
+            || Columns.read(columns).size() == columns.size())) {
       IntUnaryOperator source = column -> ((Column) columns.get(column)).index();
       return withoutProjections(
           new Aggregate(

@@ -6,8 +6,13 @@ import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.stage.QueryPlan;
 import java.io.IOException;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -50,6 +55,25 @@ class EarlyGroupsTest {
 
   private static final String JOIN = " FROM sales JOIN shops ON shop = id ";
 
+  private static final long SEED = 5;
+  private static final int SEEDED_STATEMENTS = 60;
+
+  private static final List<String> KEYS =
+      List.of("year", "shop", "size", "copy", "upper(name)", "year + size");
+
+  private static final List<String> AGGREGATES =
+      List.of("count(*)", "count(price)", "sum(price)", "avg(amount)", "min(year)", "max(weight)");
+
+  private static final List<String> JOINS =
+      List.of(
+          "sales JOIN shops ON shop = id",
+          "sales JOIN shops ON shop = id + 1000",
+          "sales LEFT JOIN shops ON shop = id",
+          "shops LEFT JOIN sales ON shop = id");
+
+  private static final List<String> SETS =
+      List.of("ROLLUP ({all})", "CUBE ({all})", "GROUPING SETS (({all}), ({one}), (), ())");
+
   @RegisterExtension static final MadeTables MADE = new MadeTables(FILES, TABLES);
   @RegisterExtension static final MadeTables LARGE = new MadeTables(FILES, LARGE_TABLES);
 
@@ -69,6 +93,10 @@ class EarlyGroupsTest {
             + "GROUP BY CUBE (name, year)",
         "SELECT name, size, count(price) FROM shops LEFT JOIN sales ON shop = id"
             + " GROUP BY GROUPING SETS ((name), (size), (name))",
+        "SELECT a, b, name, count(*) FROM (SELECT shop, year AS a, year AS b FROM sales)"
+            + " JOIN shops ON shop = id GROUP BY ROLLUP (name, a, b)",
+        "SELECT a, b, count(*) FROM sales JOIN (SELECT id, name AS a, name AS b FROM shops)"
+            + " ON shop = id GROUP BY ROLLUP (a, b)",
         // The join gives no row, and the total counts none.
         "SELECT name, count(*), count(price), sum(price), avg(amount)"
             + " FROM sales JOIN shops ON shop = id + 1000 GROUP BY ROLLUP (name)",
@@ -100,6 +128,13 @@ class EarlyGroupsTest {
         "SELECT name, count(DISTINCT price)" + JOIN + "GROUP BY name",
         "SELECT name, sum(price) FILTER (size > 1)" + JOIN + "GROUP BY name",
         "SELECT name, sum(price)" + JOIN + "AND amount > size GROUP BY name",
+        // One column is two keys, of which a subtotal has only one.
+        "SELECT a, b, grouping(a, b), sum(price) FROM (SELECT name AS a, name AS b, price"
+            + JOIN
+            + ") GROUP BY ROLLUP (a, b)",
+        "SELECT name, a::BIGINT, b::BIGINT, sum(price) FROM (SELECT name, size AS a, size AS b, price"
+            + JOIN
+            + ") GROUP BY CUBE (1, 2, 3)",
         // The join's filter saves more.
         "SELECT name, sum(price)" + JOIN + "WHERE name = 'shop 3' GROUP BY name");
   }
@@ -154,6 +189,49 @@ class EarlyGroupsTest {
   @MethodSource("leftAloneInOneStage")
   void oneStageJoinsFirst(String sql) throws SQLException {
     assertThat(groupsSalesAloneInOneStage(LARGE, sql)).isFalse();
+  }
+
+  @Test
+  void seededGroupingsAnswerAsDuckDb() throws SQLException, IOException {
+    var random = new Random(SEED);
+    int divided = 0;
+    int inOneStage = 0;
+    for (int i = 0; i < SEEDED_STATEMENTS; i++) {
+      String sql = grouping(random);
+      List<List<String>> expected = LARGE.plain(sql);
+      assertThat(LARGE.answer(MadeTables.plan(LARGE.request(sql, JoinMode.AUTO, 1))))
+          .as(sql)
+          .containsExactlyInAnyOrderElementsOf(expected);
+      assertThat(LARGE.answer(MadeTables.plan(LARGE.request(sql, JoinMode.HASH, 2))))
+          .as(sql)
+          .containsExactlyInAnyOrderElementsOf(expected);
+      divided += groupsSalesAlone(sql) ? 1 : 0;
+      inOneStage += groupsSalesAloneInOneStage(LARGE, sql) ? 1 : 0;
+    }
+    assertThat(List.of(divided, inOneStage)).allMatch(count -> count >= SEEDED_STATEMENTS / 4);
+  }
+
+  private static String grouping(Random random) {
+    List<String> keys = new ArrayList<>(some(random, KEYS, random.nextInt(3)));
+    keys.add(random.nextInt(keys.size() + 1), "name");
+    String all = String.join(", ", keys);
+    return "SELECT %s, grouping(%s), %s FROM (SELECT *, %s FROM %s) GROUP BY %s"
+        .formatted(
+            all,
+            keys.getLast(),
+            String.join(", ", some(random, AGGREGATES, 3)),
+            some(random, List.of("name AS copy", "year AS copy", "id AS copy"), 1).getFirst(),
+            some(random, JOINS, 1).getFirst(),
+            some(random, SETS, 1)
+                .getFirst()
+                .replace("{all}", all)
+                .replace("{one}", keys.getFirst()));
+  }
+
+  private static List<String> some(Random random, List<String> choices, int count) {
+    List<String> shuffled = new ArrayList<>(choices);
+    Collections.shuffle(shuffled, random);
+    return shuffled.subList(0, count);
   }
 
   private static boolean groupsSalesAloneInOneStage(MadeTables tables, String sql)
