@@ -109,14 +109,14 @@ public final class DecodedCache implements AutoCloseable {
   void missed(DecodedKey key, Set<String> columns, JobId job, long taskNs) {
     // A table may have been finished while the task ran.
     if (!tables.has(key, columns)) {
-      demand.count(key, columns, job, taskNs, this::enqueue);
+      demand.count(key, columns, job, taskNs, tables.has(key, Set.of()), this::enqueue);
     }
   }
 
   /** Removes a table that may be damaged. */
   void distrust(DecodedKey key, DecodedTable table) {
     tables.remove(key, table);
-    demand.restart(key, false);
+    demand.failed(key);
   }
 
   void sweep() {
@@ -169,7 +169,11 @@ public final class DecodedCache implements AutoCloseable {
       LOG.error("decoding failed by a bug", bug);
     } finally {
       stop.end();
-      demand.restart(order.key(), made);
+      if (made) {
+        demand.made(order);
+      } else {
+        demand.failed(order.key());
+      }
       pending.remove(stop);
     }
   }

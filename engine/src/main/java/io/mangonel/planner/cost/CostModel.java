@@ -265,9 +265,14 @@ public record CostModel(int tasks) {
     };
   }
 
-  /** Returns whether Parquet files of this size should be decoded, after tasks of so much time. */
-  public static boolean isWorthDecoding(long bytes, double tasksNs) {
-    return tasksNs >= (DECODE_NS + bytes * DECODE_BYTE_NS) * DECODE_WEIGHT;
+  /**
+   * Returns whether Parquet files of this size should be decoded, after tasks of so much time.
+   *
+   * @param doubted the share of the bytes whose decoding counts in full, from 0 to 1
+   */
+  public static boolean isWorthDecoding(long bytes, double doubted, double tasksNs) {
+    double weight = doubted + (1 - doubted) * DECODE_WEIGHT;
+    return tasksNs >= (DECODE_NS + bytes * DECODE_BYTE_NS) * weight;
   }
 
   /** Reading the output of a stage. */
