@@ -76,8 +76,11 @@ final class LatencyBenchmark {
       series.add(measure(kind, plains.subList(0, 1), count, false));
       series.add(measure(kind, clients.subList(0, 1), count, false));
     }
-    series.add(measure(SmallQuery.MIXED, plains, count, false));
-    series.add(measure(SmallQuery.MIXED, clients, count, false));
+    for (List<Contestant> together : List.of(plains, clients)) {
+      // Queries that come one at a time all go to one executor, and leave the others cold.
+      measure(SmallQuery.MIXED, together, warmUp, false);
+      series.add(measure(SmallQuery.MIXED, together, count, false));
+    }
     series.add(measureBusy(plains, count));
     series.add(measureBusy(clients, count));
     return new LatencyReport(executors, series);

@@ -42,7 +42,8 @@ final class LatencyCommand implements Callable<Integer> {
       defaultValue = "12000",
       description =
           "Queries that each runs before, and whose answers are compared: compilers take both cores"
-              + " until a JVM has answered about ten thousand. Default: ${DEFAULT-VALUE}.")
+              + " until a JVM has answered about ten thousand. As many precede the series of 8 clients."
+              + " Default: ${DEFAULT-VALUE}.")
   private int warmUp;
 
   @Option(
