@@ -14,6 +14,7 @@ import io.mangonel.login.SchedulerGate;
 import io.mangonel.scheduler.query.StatementRequest;
 import io.mangonel.wire.ClientHeaders;
 import io.mangonel.wire.Connection;
+import io.mangonel.wire.Refusal;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
@@ -88,11 +89,10 @@ record Caller(
       try {
         caller = read(headers, call);
       } catch (IllegalArgumentException e) {
-        call.close(Status.INVALID_ARGUMENT.withDescription(e.getMessage()), new Metadata());
-        return new ServerCall.Listener<>() {};
+        return Refusal.of(
+            call, Status.INVALID_ARGUMENT.withDescription(e.getMessage()), new Metadata());
       } catch (StatusException e) {
-        call.close(e.getStatus(), new Metadata());
-        return new ServerCall.Listener<>() {};
+        return Refusal.of(call, e.getStatus(), new Metadata());
       }
       String offered = caller.offeredSession;
       ServerCall<Q, A> answered = offered == null ? call : offering(call, offered);

@@ -8,6 +8,7 @@ import io.grpc.Status;
 import io.mangonel.scheduler.query.Answer;
 import io.mangonel.scheduler.query.QueryService;
 import io.mangonel.wire.ClientHeaders;
+import io.mangonel.wire.Refusal;
 import java.nio.file.Path;
 
 /**
@@ -40,7 +41,7 @@ final class KnownSessions implements ServerInterceptor {
         case Answer.Ok<Boolean>(Boolean known) -> {
           if (!known) {
             trailers.put(LOST, "yes");
-            return refused(
+            return Refusal.of(
                 call,
                 Status.FAILED_PRECONDITION.withDescription(
                     "the scheduler does not know this session any more: set its settings again"),
@@ -48,26 +49,20 @@ final class KnownSessions implements ServerInterceptor {
           }
         }
         case Answer.Retryable<Boolean>(String message) -> {
-          return refused(call, Status.UNAVAILABLE.withDescription(message), trailers);
+          return Refusal.of(call, Status.UNAVAILABLE.withDescription(message), trailers);
         }
         case Answer.Leaving<Boolean>(String message) -> {
-          return refused(call, Status.UNAVAILABLE.withDescription(message), new Metadata());
+          return Refusal.of(call, Status.UNAVAILABLE.withDescription(message), new Metadata());
         }
         case Answer.UserFault<Boolean>(String message) -> {
-          return refused(call, Status.INVALID_ARGUMENT.withDescription(message), trailers);
+          return Refusal.of(call, Status.INVALID_ARGUMENT.withDescription(message), trailers);
         }
         case Answer.NotFound<Boolean>(String message) -> {
-          return refused(call, Status.NOT_FOUND.withDescription(message), trailers);
+          return Refusal.of(call, Status.NOT_FOUND.withDescription(message), trailers);
         }
       }
     }
     return next.startCall(call, headers);
-  }
-
-  private static <Q, A> ServerCall.Listener<Q> refused(
-      ServerCall<Q, A> call, Status status, Metadata trailers) {
-    call.close(status, trailers);
-    return new ServerCall.Listener<>() {};
   }
 
   private static Metadata.Key<String> header(String name) {

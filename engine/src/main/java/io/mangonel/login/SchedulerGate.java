@@ -14,6 +14,7 @@ import io.grpc.Status;
 import io.mangonel.identity.Identity;
 import io.mangonel.tls.NodeGate;
 import io.mangonel.wire.PortGuard;
+import io.mangonel.wire.Refusal;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -105,8 +106,7 @@ public final class SchedulerGate implements ServerInterceptor {
 
   private static <Q> ServerCall.Listener<Q> refuse(
       ServerCall<Q, ?> call, Status status, String message) {
-    call.close(status.withDescription(message), new Metadata());
-    return new ServerCall.Listener<>() {};
+    return Refusal.of(call, status.withDescription(message), new Metadata());
   }
 
   /** Sends a token with the answer's headers, or with its trailers if it has no message. */
