@@ -417,11 +417,13 @@ final class TaskRunnerTest {
     String before = work.executor().value();
     Files.createDirectories(work.spill().resolve("duckdb_temp"));
     Files.writeString(work.inputs().resolve("left"), "by a killed process");
+    Files.createDirectories(work.decoded().resolve("half.new"));
     work.close();
     work = WorkDirectory.open(directory.resolve("work"));
     assertThat(work.executor().value()).isEqualTo(before);
     assertThat(work.spill()).isEmptyDirectory();
     assertThat(work.inputs()).isEmptyDirectory();
+    assertThat(work.decoded()).doesNotExist();
   }
 
   private Path writeData(String name) throws SQLException {
