@@ -32,6 +32,8 @@ class DecodedAnswersTest {
                 ['infinity'::DATE, '0001-01-01', NULL][1 + i % 3] AS day,
                 TIME '23:00' + to_seconds(i) AS hour,
                 make_timestamp_ns(i * 1000003) AS nanos, to_timestamp(i) AS instant,
+                make_timestamp_ns(i * 1000003)::TIMESTAMPTZ_NS AS nano_instant,
+                ('23:00:00.' || (100000001 + i))::TIME_NS AS nano_hour,
                 if(i < 3000, 0, -(0::DOUBLE)) AS zeros, -(0::FLOAT) AS "minus zero", i / 3 AS rowid,
                 ['', 'a' || chr(0), '😀', NULL][1 + i % 4] AS "a ""name", NULL::VARCHAR AS nothing,
                 repeat(i::VARCHAR, if(i = 77, 200000, 3)) AS text

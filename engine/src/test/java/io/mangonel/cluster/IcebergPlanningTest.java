@@ -71,6 +71,24 @@ class IcebergPlanningTest {
   }
 
   @Test
+  void oneNanosecondDecidesWhetherAFileIsPruned() throws Exception {
+    var writer = create("nanos", 3, "id int", "t timestamptz_ns");
+    writer.table().updateSpec().addField(Expressions.day("t")).commit();
+    String row = "SELECT %s AS id, '%sZ'::TIMESTAMPTZ_NS AS t";
+    writer.append(row.formatted(1, "1969-12-31 23:59:59.999999999"), -1);
+    writer.append(row.formatted(2, "1970-01-01 00:00:00.000000001"), 0);
+    DataFile last = writer.append(row.formatted(3, "1970-01-01 00:00:00.000000002"), 0);
+    String query = "SELECT id FROM " + writer.scan("") + " WHERE t ";
+
+    assertThat(lake.rows(query + "> '1970-01-01 09:00:00.000000001'")).containsExactly("[3]");
+    assertThat(lake.rows(query + "> '1969-12-31 23:59:59.999999998Z'")).hasSize(3);
+    writer.deleteFile(last.location());
+    assertThat(lake.rows(query + "< '1970-01-01 09:00:00.000000002'"))
+        .containsExactly("[1]", "[2]");
+    assertThat(lake.rows(query + "= '1969-12-31 23:59:59.999999999Z'")).containsExactly("[1]");
+  }
+
+  @Test
   void rowsArePrunedByTheSlimCopyOfALargeManifest() throws Exception {
     var writer = create("slim", 2, "a int", "b int");
     var random = new Random(1);

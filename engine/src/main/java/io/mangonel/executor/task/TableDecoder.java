@@ -27,8 +27,8 @@ final class TableDecoder {
   /** The types that DuckDB stores as integers. */
   private static final Pattern INTEGRAL =
       Pattern.compile(
-          "BOOLEAN|U?(TINYINT|SMALLINT|INTEGER|BIGINT)|DECIMAL\\(\\d+,\\d+\\)|UUID|DATE|TIME"
-              + "|TIMESTAMP(_NS|_MS|_S| WITH TIME ZONE)?");
+          "BOOLEAN|U?(TINYINT|SMALLINT|INTEGER|BIGINT)|DECIMAL\\(\\d+,\\d+\\)|UUID|DATE|TIME(_NS)?"
+              + "|TIMESTAMP(_NS|_MS|_S|TZ_NS| WITH TIME ZONE)?");
 
   private static final Set<String> FLOATS = Set.of("FLOAT", "DOUBLE");
   private static final String TEXT = "VARCHAR";

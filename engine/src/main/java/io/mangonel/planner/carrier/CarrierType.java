@@ -40,6 +40,7 @@ final class CarrierType {
           "TIMESTAMP",
           "TIMESTAMP_NS",
           "TIMESTAMP WITH TIME ZONE",
+          "TIMESTAMPTZ_NS",
           "NULL");
 
   /** Lost or changed by Parquet, exact as text. */

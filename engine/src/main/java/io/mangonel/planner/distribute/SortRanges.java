@@ -48,7 +48,8 @@ record SortRanges(List<SortKey> keys, Expression lot, int tasks) {
           "TIMESTAMP_S",
           "TIMESTAMP_MS",
           "TIMESTAMP_NS",
-          "TIMESTAMP WITH TIME ZONE");
+          "TIMESTAMP WITH TIME ZONE",
+          "TIMESTAMPTZ_NS");
 
   /** Ranges then differ by about 3 %. */
   private static final int SAMPLED_ROWS_PER_TASK = 1_000;

@@ -100,6 +100,7 @@ final class ConstantReader {
       case "TIMESTAMP_MS" -> TemporalConstant.timestampMillis(value.longValue());
       case "TIMESTAMP_NS" -> TemporalConstant.timestampNanos(value.longValue());
       case "TIMESTAMP WITH TIME ZONE" -> TemporalConstant.timestampWithZone(value.longValue());
+      case "TIMESTAMPTZ_NS" -> TemporalConstant.timestampNanosWithZone(value.longValue());
       default -> null;
     };
   }

@@ -85,9 +85,15 @@ final class TemporalConstant {
   }
 
   static String timestampWithZone(long micros) {
-    String text = instant(micros, MICROS_PER_SECOND);
-    String zone = Math.abs(micros) == Long.MAX_VALUE ? "" : "+00";
-    return text + zone;
+    return inUtc(micros, MICROS_PER_SECOND);
+  }
+
+  static String timestampNanosWithZone(long nanos) {
+    return inUtc(nanos, NANOS_PER_SECOND);
+  }
+
+  private static String inUtc(long value, long perSecond) {
+    return instant(value, perSecond) + (Math.abs(value) == Long.MAX_VALUE ? "" : "+00");
   }
 
   private static String instant(long value, long perSecond) {

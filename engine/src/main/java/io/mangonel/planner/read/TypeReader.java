@@ -38,6 +38,7 @@ final class TypeReader {
           "TIMESTAMP_MS",
           "TIMESTAMP_NS",
           "TIMESTAMP WITH TIME ZONE",
+          "TIMESTAMPTZ_NS",
           "INTERVAL");
 
   private TypeReader() {}

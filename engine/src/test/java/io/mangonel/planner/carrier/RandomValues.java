@@ -64,6 +64,10 @@ final class RandomValues {
               "TIMESTAMP_NS", List.of("'1969-12-31 23:59:59.999999999'", "'2262-04-11 01:02:03'")),
           Map.entry("TIMESTAMP WITH TIME ZONE", List.of("'2020-06-01 12:00:00+02'", "'infinity'")),
           Map.entry(
+              "TIMESTAMPTZ_NS",
+              List.of(
+                  "'1969-12-31 23:59:59.999999999+02'", "'2262-04-11 01:02:03Z'", "'infinity'")),
+          Map.entry(
               "INTERVAL",
               List.of(
                   "'1 month 2 days 00:00:00.000003'",

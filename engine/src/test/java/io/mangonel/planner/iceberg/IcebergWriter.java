@@ -63,6 +63,7 @@ public final class IcebergWriter implements TableOperations, FileIO {
           Type.TypeID.DECIMAL,
           Type.TypeID.DATE,
           Type.TypeID.TIMESTAMP,
+          Type.TypeID.TIMESTAMP_NANO,
           Type.TypeID.STRING,
           Type.TypeID.UUID);
 
@@ -174,7 +175,7 @@ public final class IcebergWriter implements TableOperations, FileIO {
         switch (type.typeId()) {
           case INTEGER, LONG -> Literal.of(Long.parseLong(text));
           case DECIMAL -> Literal.of(new BigDecimal(text));
-          case TIMESTAMP ->
+          case TIMESTAMP, TIMESTAMP_NANO ->
               Literal.of(text.replace(' ', 'T').replaceFirst("(T.*[+-]\\d\\d)$", "$1:00"));
           default -> Literal.of(text);
         };
