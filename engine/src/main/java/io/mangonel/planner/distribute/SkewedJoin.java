@@ -34,7 +34,15 @@ record SkewedJoin(Join join, boolean leftIsSkewed, List<HotKey> hot, int tasks) 
 
   /** The usual types of columns, beside the exact ones. */
   private static final Set<String> HASHED =
-      Set.of("VARCHAR", "DOUBLE", "FLOAT", "TIMESTAMP WITH TIME ZONE");
+      Set.of(
+          "VARCHAR",
+          "DOUBLE",
+          "FLOAT",
+          "TIMESTAMP WITH TIME ZONE",
+          "TIMESTAMPTZ_NS",
+          "TIMESTAMP_NS",
+          "TIMESTAMP_MS",
+          "TIMESTAMP_S");
 
   private static final DataType UBIGINT = new DataType.Simple("UBIGINT");
   private static final DataType BOOLEAN = new DataType.Simple("BOOLEAN");

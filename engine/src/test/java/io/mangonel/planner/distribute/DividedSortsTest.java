@@ -32,6 +32,7 @@ class DividedSortsTest {
                 nullif(i % 90 / 4 - 9, 1)::DECIMAL(7, 2) AS price,
                 ['', 'a', 'a' || chr(0), 'a' || chr(1), 'ab', 'B', 'é', '😀', NULL][1 + i % 9] AS title,
                 [0.0, -(0.0::DOUBLE), 'nan'::DOUBLE, '-inf'::DOUBLE, -1.5, NULL][1 + i % 6] AS odd,
+                (make_timestamp_ns(nullif(id % 2000, 5) - 1000) || 'Z')::TIMESTAMPTZ_NS AS instant,
                 range(i % 3) AS tags
               FROM range({f} * 2000, {f} * 2000 + 2000) r(i)\
               """));
@@ -45,6 +46,8 @@ class DividedSortsTest {
         "SELECT id FROM events ORDER BY odd, odd::FLOAT DESC, id",
         "SELECT id, title FROM events ORDER BY price DESC NULLS FIRST, id",
         "SELECT id + 1 FROM events WHERE kind = 1 ORDER BY seen::TIME, seen::TIMESTAMPTZ DESC, -id",
+        "SELECT id FROM events ORDER BY instant DESC NULLS FIRST, id",
+        "SELECT id FROM events ORDER BY instant::TIMESTAMP_NS, id",
         "SELECT kind FROM events ORDER BY kind > 0, kind",
         "SELECT id FROM events ORDER BY md5(id::VARCHAR)::UUID",
         "SELECT id FROM events WHERE id < 3 ORDER BY id DESC",

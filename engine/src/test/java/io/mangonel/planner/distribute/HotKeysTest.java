@@ -22,6 +22,7 @@ class HotKeysTest {
           """
           SELECT hash(i) % 100000 AS visit, hash(i, 1) % 5 AS clicks, (hash(i) % 2500)::INTEGER AS even,
             CASE i % 4 WHEN 0 THEN NULL WHEN 1 THEN hash(i) % 2500 ELSE 7 END::INTEGER AS who,
+            (make_timestamp_ns(i) || 'Z')::TIMESTAMPTZ_NS AS seen, make_timestamp_ns(i) AS local,
             'u' || who AS login, CASE WHEN i % 8 = 0 THEN even ELSE 99999 END AS stranger
           FROM range({f} * 3000, {f} * 3000 + 3000) r(i)\
           """,
@@ -46,6 +47,9 @@ class HotKeysTest {
         SUMS + "visits LEFT JOIN users ON stranger = id",
         SUMS + "visits LEFT JOIN users ON who = id AND clicks > rank",
         SUMS + "visits LEFT JOIN users ON who = id AND (clicks + rank) % 2 = 0",
+        // Only a column of nanoseconds tells the rows of the hot key apart.
+        "SELECT rank, max(epoch_ns(seen) * rank) FROM visits JOIN users ON who = id GROUP BY rank",
+        "SELECT rank, max(epoch_ns(local) * rank) FROM visits JOIN users ON who = id GROUP BY rank",
         // The rows of a key are not in one task afterwards.
         "SELECT who, count(DISTINCT visit + rank) FROM visits JOIN users ON who = id GROUP BY who",
         "SELECT sum(n) FROM (SELECT count(visit + rank) OVER (PARTITION BY id) AS n"
