@@ -77,13 +77,16 @@ public final class QueryDistributor {
   }
 
   /**
-   * Returns stages for a statement whose scans are cheap, if its joins, groups, texts or sort are
-   * not.
+   * Returns stages for a statement whose scans are cheap, if its joins, groups, functions, texts or
+   * sort are not.
    */
   private static Optional<List<StagePlan>> forItsOperators(
       DistributeRequest request, ScanTimes scans, int tasks) {
     boolean longTexts = scans.readLongTexts(request.oneStageBelowMs());
-    boolean works = longTexts || request.relation().joinsOrGroups();
+    boolean works =
+        longTexts
+            || scans.feedCostlyCalls(request.oneStageBelowMs())
+            || request.relation().joinsOrGroups();
     if (tasks == 1 || !scans.areWorthEstimates(request) || !(works || request.relation().sorts())) {
       return Optional.empty();
     }

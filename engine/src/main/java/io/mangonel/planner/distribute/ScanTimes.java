@@ -1,5 +1,6 @@
 package io.mangonel.planner.distribute;
 
+import io.mangonel.planner.cost.CallCost;
 import io.mangonel.planner.cost.CostModel;
 import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.ir.Relation;
@@ -13,8 +14,10 @@ import java.util.function.ToDoubleFunction;
  * @param unskippedMs the same if DuckDB skipped no row group
  * @param withTextsMs like {@code ms}, with regard to the length of texts
  * @param largestRows the rows that the largest scan reads
+ * @param callsMs the time for the statement's costly functions, if each gets that many rows
  */
-record ScanTimes(double ms, double unskippedMs, double withTextsMs, double largestRows) {
+record ScanTimes(
+    double ms, double unskippedMs, double withTextsMs, double largestRows, double callsMs) {
   private static final double NS_PER_MS = 1e6;
 
   /**
@@ -25,6 +28,9 @@ record ScanTimes(double ms, double unskippedMs, double withTextsMs, double large
 
   /** The length of texts is a rough estimate, so it counts only well above the threshold. */
   private static final double LONG_TEXTS_FACTOR = 2;
+
+  /** Calls below this share of the threshold cannot pay for a second stage. */
+  private static final double COSTLY_CALLS_SHARE = 0.5;
 
   static ScanTimes of(DistributeRequest request) {
     return of(request, _ -> 1);
@@ -51,7 +57,16 @@ record ScanTimes(double ms, double unskippedMs, double withTextsMs, double large
       }
     }
     return new ScanTimes(
-        ns / NS_PER_MS, unskippedNs / NS_PER_MS, withTextsNs / NS_PER_MS, largestRows);
+        ns / NS_PER_MS,
+        unskippedNs / NS_PER_MS,
+        withTextsNs / NS_PER_MS,
+        largestRows,
+        largestRows * callsPerRow(request.relation()) / NS_PER_MS);
+  }
+
+  private static double callsPerRow(Relation relation) {
+    return CallCost.perRow(relation)
+        + relation.inputs().stream().mapToDouble(ScanTimes::callsPerRow).sum();
   }
 
   private static double ns(TableSource source, Relation.Scan scan, double rows) {
@@ -64,9 +79,15 @@ record ScanTimes(double ms, double unskippedMs, double withTextsMs, double large
     return withTextsMs >= oneStageBelowMs * LONG_TEXTS_FACTOR;
   }
 
+  /** Returns whether functions may take so long that cheap scans are worth dividing. */
+  boolean feedCostlyCalls(double oneStageBelowMs) {
+    return callsMs >= oneStageBelowMs * COSTLY_CALLS_SHARE;
+  }
+
   /** A join can make much work of a few row groups, so its tables count whole. */
   boolean areWorthEstimates(DistributeRequest request) {
     return readLongTexts(request.oneStageBelowMs())
+        || feedCostlyCalls(request.oneStageBelowMs())
         || (request.relation().joins() == 0 ? ms : unskippedMs)
             >= request.oneStageBelowMs() * ESTIMATED_FROM_SHARE;
   }

@@ -1,5 +1,6 @@
 package io.mangonel.planner.distribute;
 
+import io.mangonel.planner.cost.CallCost;
 import io.mangonel.planner.cost.CostModel;
 import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.cost.Tables;
@@ -77,6 +78,7 @@ final class StageWork {
       TableSource source = tables.sources().get(ReplicatedScans.table(scan.table()));
       movable = source != null;
       scansNs = source == null ? 0 : CostModel.scan(source, scan);
+      operatorsNs = source == null ? 0 : source.statistics().rows() * CallCost.perRow(scan);
     }
     double rows = givenRows.orElse(inputRows.isEmpty() ? 1 : Collections.max(inputRows));
     return new Effort(

@@ -17,6 +17,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What is quicker on one executor is one stage, and only when nobody asks for a way to join. */
 class SmallStatementsTest {
@@ -39,6 +41,35 @@ class SmallStatementsTest {
       assertThat(tasks(planning, "SELECT sum(k) FROM facts", 1e7, 0, 2)).containsExactly(1);
       assertThat(tasks(planning, "SELECT count(*) FROM facts JOIN dims ON g = id", 1e7, 0, 2))
           .containsExactly(2, 1);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "SELECT max(md5(k::VARCHAR)) FROM facts",
+        "SELECT count(*) FROM facts WHERE regexp_matches(k::VARCHAR, '(1|2)+3')",
+        "SELECT count(*) FROM facts WHERE k::VARCHAR ILIKE '%a%b%'",
+        "SELECT max(to_json({a: k}) ->> 'a') FROM facts",
+        "SELECT max(date_trunc('week', to_timestamp(k))) FROM facts",
+        "SELECT max(list_transform([k], lambda x: sha1(x::VARCHAR))) FROM facts"
+      })
+  void cheapScansAreDividedForCostlyFunctions(String sql) throws Exception {
+    try (Planning planning = SmallTables.in(directory)) {
+      assertThat(tasks(planning, sql, 2e6, 0, 2)).containsExactly(2, 1);
+      assertThat(tasks(planning, sql, 2e4, 0, 2)).containsExactly(1);
+    }
+  }
+
+  @Test
+  void aCostlyFunctionOfFewRowsNeedsNoStages() throws Exception {
+    try (Planning planning = SmallTables.in(directory)) {
+      assertThat(tasks(planning, "SELECT md5(sum(k)::VARCHAR) FROM facts", 2e6, 0, 2))
+          .containsExactly(1);
+      assertThat(
+              tasks(
+                  planning, "SELECT max(md5(k::VARCHAR)) FROM facts WHERE h = 2", 2e6, 0, 2, 1e-4))
+          .containsExactly(1);
     }
   }
 

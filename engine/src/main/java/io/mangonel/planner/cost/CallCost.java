@@ -1,0 +1,113 @@
+package io.mangonel.planner.cost;
+
+import io.mangonel.planner.ir.Columns;
+import io.mangonel.planner.ir.DataType;
+import io.mangonel.planner.ir.Expression;
+import io.mangonel.planner.ir.Relation;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * What the costly functions and casts of an operator take for one row, in nanoseconds. They were
+ * measured with DuckDB 2.0 on texts of about 50 bytes. Arithmetic, comparisons and simple text
+ * functions are part of what {@link CostModel} counts for a scan.
+ */
+public final class CallCost {
+  static final Map<String, Double> FUNCTIONS_NS =
+      byName(
+          Map.of(
+              150.0,
+              "->> json_extract json_extract_string json_valid json_transform from_json to_json"
+                  + " json_object json_array strftime strptime try_strptime ~~* !~~* replace"
+                  + " jaccard jaro_similarity jaro_winkler_similarity url_decode",
+              300.0,
+              "md5 md5_number sha1 regexp_matches regexp_full_match regexp_replace regexp_extract"
+                  + " string_split str_split split string_to_array format printf"
+                  + " url_encode to_base64 base64 list_sort array_sort",
+              600.0,
+              "sha256 lpad rpad translate list_distinct array_distinct",
+              2_000.0,
+              "regexp_extract_all regexp_split_to_array string_split_regex str_split_regex",
+              4_000.0,
+              "levenshtein editdist3",
+              20_000.0,
+              "damerau_levenshtein"));
+
+  /** A function or cast that consults the calendar of a time zone. */
+  private static final double ZONED_NS = 150;
+
+  /** Parsing or printing a value. */
+  private static final double TEXT_CAST_NS = 60;
+
+  /** A lambda is taken to be applied to this many elements. */
+  private static final double ELEMENTS = 5;
+
+  private CallCost() {}
+
+  private static Map<String, Double> byName(Map<Double, String> names) {
+    Map<String, Double> costs = new HashMap<>();
+    names.forEach((ns, all) -> List.of(all.split(" ")).forEach(name -> costs.put(name, ns)));
+    return Map.copyOf(costs);
+  }
+
+  /** Returns the time for a row of the operator's input, or for a join for a row of its output. */
+  public static double perRow(Relation operator) {
+    return expressions(operator).mapToDouble(CallCost::of).sum();
+  }
+
+  private static Stream<? extends Expression> expressions(Relation operator) {
+    return switch (operator) {
+      case Relation.Scan scan -> scan.filters().stream();
+      case Relation.Filter filter -> filter.conditions().stream();
+      case Relation.Project project -> project.expressions().stream();
+      case Relation.Aggregate aggregate ->
+          Stream.concat(aggregate.groups().stream(), aggregate.aggregates().stream());
+      case Relation.Join join ->
+          Stream.concat(
+              Stream.ofNullable(join.residual()),
+              join.conditions().stream().flatMap(each -> Stream.of(each.left(), each.right())));
+      case Relation.Window window -> window.calls().stream();
+      case Relation.Unnest unnest -> unnest.calls().stream();
+      // DuckDB computes the keys of sorts and of DISTINCT in a projection below them.
+      default -> Stream.empty();
+    };
+  }
+
+  private static double of(Expression expression) {
+    double below = 0;
+    for (Expression child : Columns.children(expression)) {
+      below += of(child);
+    }
+    return switch (expression) {
+      case Expression.Call call -> below + own(call);
+      case Expression.Cast cast when !(cast.operand() instanceof Expression.Constant) ->
+          below + conversion(cast.operand().type(), cast.type());
+      case Expression.Lambda _ -> below * ELEMENTS;
+      default -> below;
+    };
+  }
+
+  private static double own(Expression.Call call) {
+    boolean calendar =
+        !call.name().equals("hash")
+            && !call.name().startsWith("epoch")
+            && call.arguments().stream().anyMatch(argument -> isZoned(argument.type()));
+    return FUNCTIONS_NS.getOrDefault(call.name(), 0.0) + (calendar ? ZONED_NS : 0);
+  }
+
+  private static double conversion(DataType from, DataType to) {
+    return (isZoned(from) == isZoned(to) ? 0 : ZONED_NS)
+        + (isText(from) == isText(to) ? 0 : TEXT_CAST_NS);
+  }
+
+  private static boolean isZoned(DataType type) {
+    return type instanceof DataType.Simple(String name)
+        && (name.equals("TIMESTAMP WITH TIME ZONE") || name.equals("TIMESTAMPTZ_NS"));
+  }
+
+  private static boolean isText(DataType type) {
+    return type instanceof DataType.Simple(String name) && name.equals("VARCHAR");
+  }
+}
