@@ -79,6 +79,11 @@ public record PlanRequest(
         new Access(access.asker(), access.rights(), access.key(), permit.tableReaders()));
   }
 
+  /** Returns whether the statement gets stages whatever is estimated of it. */
+  boolean isDivided() {
+    return settings.containsKey(SessionSettings.DIVIDED);
+  }
+
   /** Another statement in its place. */
   PlanRequest withSql(String other) {
     return new PlanRequest(

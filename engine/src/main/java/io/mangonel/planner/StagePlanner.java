@@ -83,7 +83,8 @@ final class StagePlanner {
     if (reason != null) {
       return whole(request, bound, reason, root);
     }
-    Optional<QueryPlan> known = cache.find(request, bound, root);
+    Optional<QueryPlan> known =
+        request.isDivided() ? Optional.empty() : cache.find(request, bound, root);
     if (known.isPresent()) {
       return withSources(known.get(), bound);
     }
@@ -195,7 +196,7 @@ final class StagePlanner {
         SessionSettings.statements(request.settings()),
         request.slots(),
         mode,
-        CostModel.oneStageBelowMs(request.slots(), request.executors()),
+        request.isDivided() ? 0 : CostModel.oneStageBelowMs(request.slots(), request.executors()),
         root,
         request.parted() ? DistributeRequest.PARTS_FROM_ROWS : Double.POSITIVE_INFINITY);
   }

@@ -76,6 +76,12 @@ final class Admission {
     runningOf.merge(asker, 1, Integer::sum);
   }
 
+  /** Returns whether the job would not have to wait in line if it were not small. */
+  boolean letsRun(Job job) {
+    return running.containsKey(job.id)
+        || hasRoom(job.request.principal(), job.request.limit(JobRequest.RUNNING_JOBS));
+  }
+
   boolean waits(JobId job) {
     return waiting.containsKey(job);
   }

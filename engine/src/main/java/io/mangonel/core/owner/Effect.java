@@ -31,6 +31,12 @@ public sealed interface Effect {
    */
   record PlanJob(JobId job, JobRequest request, boolean suspect, int plan) implements Effect {}
 
+  /**
+   * Plans a running job of one task in stages (rule D17). The outcome is {@code JobDivided}, or
+   * nothing if there is no such plan.
+   */
+  record DivideJob(JobId job, JobRequest request) implements Effect {}
+
   // To executors.
 
   /** Sends a message. Its response, if it has one, comes back as {@link Event.Received}. */

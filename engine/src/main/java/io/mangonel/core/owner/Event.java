@@ -55,6 +55,9 @@ public sealed interface Event {
   /** The job was planned and can run. The event is ignored if the job has ended. */
   record JobSubmitted(JobId job, JobPlan plan) implements Event {}
 
+  /** The answer to {@link Effect.DivideJob}. It is ignored if the job has moved on. */
+  record JobDivided(JobId job, JobPlan plan) implements Event {}
+
   /** The job could not be planned, because the statement is wrong or the planner failed. */
   record PlanningFailed(JobId job, String message, boolean retryable) implements Event {}
 

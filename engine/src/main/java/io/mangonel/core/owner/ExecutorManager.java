@@ -204,6 +204,14 @@ final class ExecutorManager {
     return rooms;
   }
 
+  /** Counts the slots of all other executors that run no task of this scheduler. */
+  int roomBeside(ExecutorId busy, long nowMs) {
+    return inReach(nowMs).stream()
+        .filter(id -> !id.equals(busy))
+        .mapToInt(id -> Math.max(0, room(executor(id))))
+        .sum();
+  }
+
   /** Returns whether a known executor asks for its tasks by itself. */
   boolean polls(ExecutorId id) {
     return executor(id).info.pull();

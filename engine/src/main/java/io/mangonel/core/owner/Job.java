@@ -57,8 +57,8 @@ final class Job {
 
   /**
    * The change for whose commit launches and adoptions wait. At first it is the change that made
-   * the epoch (rule D4), or 0 if a claim did; later it is the change that began publishing (rule
-   * T16).
+   * the epoch (rule D4), or 0 if a claim did; later it is the change that divided the job (rule
+   * D17) or began publishing (rule T16).
    */
   long epochChange;
 

@@ -34,6 +34,7 @@ final class JobLifecycle {
   private final List<Effect> effects;
   private final Retention retention;
   private final JobDeadlines deadlines;
+  private final LongTasks longTasks;
 
   /** The last epoch of each job that an earlier scheduler has ended. */
   private final Map<JobId, Long> endedBefore = new TreeMap<>();
@@ -75,6 +76,7 @@ final class JobLifecycle {
     this.effects = effects;
     this.retention = new Retention(limits);
     this.deadlines = new JobDeadlines(tasks);
+    this.longTasks = new LongTasks(tasks, executors, admission);
   }
 
   /** Adds a job to those that this scheduler owns. */
@@ -91,6 +93,7 @@ final class JobLifecycle {
     }
     awaitingEpoch.remove(new EpochMade(job.epochChange, job.id));
     deadlines.remove(job);
+    longTasks.remove(job);
     retention.drop(job.id);
     tasks.drop(job);
   }
@@ -169,6 +172,20 @@ final class JobLifecycle {
     job.cached = plan.cached();
     admission.enter(job, false);
     tasks.refresh(job);
+    if (job.light) {
+      longTasks.add(job, nowMs);
+    }
+  }
+
+  /**
+   * Replaces the one task of a job by stages (rule D17). These wait until their plan is durable, so
+   * the shell reads it from the store, and never launches with one that was not taken.
+   */
+  void divide(Job job, JobPlan plan, long nowMs) {
+    if (longTasks.mayDivide(job)) {
+      submit(job, plan, nowMs);
+      madeEpoch(job, committer.gathered());
+    }
   }
 
   /** Asks for a new plan once the old one's failure is durable (rule D13). */
@@ -296,6 +313,7 @@ final class JobLifecycle {
     int done = job.graph == null ? 0 : job.graph.successfulTasks();
     job.end = record;
     deadlines.remove(job);
+    longTasks.remove(job);
     job.endChange =
         committer.add(
             job, new Change.JobEnded(job.id, job.epoch, record, job.plannedAtMs, all, done), nowMs);
@@ -388,9 +406,10 @@ final class JobLifecycle {
     }
   }
 
-  /** Fails the jobs that have run out of time, and forgets those whose retention is over. */
+  /** Fails, divides and forgets the jobs whose time for that has come. */
   void tick(long nowMs) {
     deadlines.tick(executors.fingerprints(nowMs), nowMs, (job, failed) -> end(job, failed, nowMs));
+    longTasks.tick(nowMs).ifPresent(job -> effects.add(new Effect.DivideJob(job.id, job.request)));
     forgetEnded(nowMs);
   }
 
@@ -403,5 +422,6 @@ final class JobLifecycle {
     out.list(endedBefore.entrySet(), (o, e) -> o.text(e.getKey().value()).number(e.getValue()));
     out.list(awaitingEpoch, (o, made) -> o.number(made.change).text(made.job.value()));
     deadlines.encode(out);
+    longTasks.encode(out);
   }
 }

@@ -41,7 +41,10 @@ public record OwnerLimits(
   /** A job fails when one of its stages has been attempted this often. */
   public static final int STAGE_ATTEMPTS_MAX = 16;
 
-  /** The plans that one job gets when its input files keep changing (rule D13). */
+  /** The one task of a light job may run this long before the job is divided (rule D17). */
+  public static final long DIVIDE_AFTER_MS = 1_000;
+
+  /** The most plans of one job (rules D13, D17). */
   public static final int PLANS_MAX = 4;
 
   /** A job fails when this many executors have died while running one task (rule T14). */

@@ -123,6 +123,8 @@ public final class SchedulerCore {
       case Event.JobQueued queued -> intake.queue(queued, nowMs);
       case Event.JobSubmitted(var id, var plan) ->
           jobs.planning(id).ifPresent(job -> jobs.submit(job, plan, nowMs));
+      case Event.JobDivided(var id, var plan) ->
+          jobs.open(id).ifPresent(job -> jobs.divide(job, plan, nowMs));
       case Event.PlanningFailed(var id, var message, boolean retryable) ->
           jobs.planning(id).ifPresent(job -> jobs.planningFailed(job, message, retryable, nowMs));
       case Event.CancelRequested(var id, var reason) ->

@@ -36,6 +36,9 @@ public final class SessionSettings {
    */
   public static final String UNTRUSTED = "@untrusted";
 
+  /** Is set by the scheduler for a statement that has proved too long for one task (rule D17). */
+  public static final String DIVIDED = "@divided";
+
   /** Before the name of a session variable, whose value is a literal as SQL. */
   public static final String VARIABLE_PREFIX = "variable ";
 

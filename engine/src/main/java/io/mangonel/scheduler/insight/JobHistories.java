@@ -68,7 +68,9 @@ public final class JobHistories {
         }
         case Change.PlanReplaced replaced -> {
           of(replaced.job()).forgetAttempts();
-          log(replaced.job(), "was planned again, because an input file changed");
+          log(
+              replaced.job(),
+              "was planned again, because an input file changed or its one task ran long");
         }
         case Change.JobForgotten(var job) -> histories.remove(job);
         case Change.PlanChunkWritten _,

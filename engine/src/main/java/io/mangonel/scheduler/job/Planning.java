@@ -135,7 +135,7 @@ public final class Planning implements AutoCloseable {
   /** Plans a statement for a cluster of {@code size}; one of no executors counts as one. */
   public Outcome plan(Statement statement, ClusterSize size) {
     long startNs = System.nanoTime();
-    Outcome outcome = measured(statement, size);
+    Outcome outcome = measured(planRequest(statement, size));
     boolean whole =
         outcome instanceof Outcome.Planned(PlanResult.Query(var plan)) && plan.fallback() != null;
     metrics.planned((System.nanoTime() - startNs) / NANOS_PER_SECOND, whole);
@@ -174,8 +174,7 @@ public final class Planning implements AutoCloseable {
         plan, parted.getAsBoolean() ? PlanCompression.BYTES_MIN : Integer.MAX_VALUE);
   }
 
-  private Outcome measured(Statement statement, ClusterSize size) {
-    PlanRequest planRequest = planRequest(statement, size);
+  private Outcome measured(PlanRequest planRequest) {
     return threads.run(
         planRequest.access().asker(),
         planRequest.sql(),
@@ -246,6 +245,44 @@ public final class Planning implements AutoCloseable {
         ready.isPresent()
             ? new Event.JobSubmitted(effect.job(), ready.get().jobPlan())
             : planned(effect, null));
+  }
+
+  /**
+   * Plans a running job in stages (rule D17). Its names mean what they meant at its submit, because
+   * its client may have redefined them since.
+   */
+  public void divideJob(Effect.DivideJob effect) {
+    TrackedJob job = jobs.inMemory(effect.job()).orElse(null);
+    QueryPlan running = job == null ? null : job.plan().map(PlannedQuery::plan).orElse(null);
+    if (job == null
+        || running == null
+        || !Division.isWorthTrying(running)
+        || !parted.getAsBoolean()) {
+      return;
+    }
+    job.takeDefinitions()
+        .flatMap(definitions -> inStages(effect.request(), definitions))
+        .filter(divided -> Division.mayReplace(running, divided))
+        .map(this::encoded)
+        .filter(divided -> divided.refusal().isEmpty())
+        .ifPresent(divided -> events.put(new Event.JobDivided(effect.job(), divided.jobPlan())));
+  }
+
+  private Optional<QueryPlan> inStages(JobRequest request, List<Definition> definitions) {
+    Access access;
+    try {
+      access = statements.apply(request).access();
+    } catch (StateException unanswered) {
+      return Optional.empty(); // The running task gives the answer.
+    }
+    PlanRequest divided =
+        planRequest(
+                new Statement(request, definitions, access),
+                clusterSize().orElse(new ClusterSize(1, 1)))
+            .withSetting(SessionSettings.DIVIDED, "");
+    return measured(divided) instanceof Outcome.Planned(PlanResult.Query(var plan))
+        ? Optional.of(plan)
+        : Optional.empty();
   }
 
   /** Plans a job whose input files have changed (rule D13). */

@@ -4,11 +4,14 @@ import io.mangonel.core.record.JobRequest;
 import io.mangonel.core.record.TerminalRecord;
 import io.mangonel.core.record.TerminalRecord.ResultPart;
 import io.mangonel.core.task.JobId;
+import io.mangonel.planner.names.Definition;
 import io.mangonel.wire.Waits;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +33,9 @@ public final class TrackedJob {
 
   private volatile @Nullable PlannedQuery plan;
   private volatile @Nullable String rejection;
+
+  /** What the names of a light job meant at its submit, for as long as it may be divided. */
+  private final AtomicReference<@Nullable List<Definition>> definitions = new AtomicReference<>();
 
   /** Whether the job was taken. */
   public sealed interface Acceptance {
@@ -53,6 +59,16 @@ public final class TrackedJob {
   /** The statement is known not to be plannable. */
   public void rejected(String message) {
     rejection = message;
+  }
+
+  /** Keeps the definitions with which the job was planned (rule D17). */
+  public void keepDefinitions(List<Definition> meant) {
+    definitions.set(meant);
+  }
+
+  /** Returns the kept definitions, and lets go of them. */
+  Optional<List<Definition>> takeDefinitions() {
+    return Optional.ofNullable(definitions.getAndSet(null));
   }
 
   Optional<String> rejection() {

@@ -6,6 +6,7 @@ import io.mangonel.core.task.InputLocation;
 import io.mangonel.core.task.TaskLaunch;
 import io.mangonel.scheduler.job.JobDirectory;
 import io.mangonel.scheduler.job.TaskKeys;
+import io.mangonel.state.StateException;
 import io.mangonel.wire.WireLimits;
 import io.mangonel.wire.executor.ExecutorMessages.LaunchBatch;
 import io.mangonel.wire.executor.ExecutorMessages.Peer;
@@ -105,12 +106,16 @@ public final class LaunchBatches {
 
   private Optional<PlanBytes> plan(TaskLaunch launch) {
     int stage = launch.id().stage();
-    return jobs.inMemory(launch.id().job())
-        .flatMap(
-            job ->
-                jobs.plan(job, launch.id().plan())
-                    .flatMap(plan -> keys.keyed(job.request(), plan, launch.id())))
-        .map(bytes -> new PlanBytes(launch.id().job(), stage, bytes));
+    try {
+      return jobs.inMemory(launch.id().job())
+          .flatMap(
+              job ->
+                  jobs.plan(job, launch.id().plan())
+                      .flatMap(plan -> keys.keyed(job.request(), plan, launch.id())))
+          .map(bytes -> new PlanBytes(launch.id().job(), stage, bytes));
+    } catch (StateException unanswered) {
+      return Optional.empty(); // The core repeats a launch that has no answer.
+    }
   }
 
   private static List<InputLocation> inputs(List<TaskLaunch> launches) {

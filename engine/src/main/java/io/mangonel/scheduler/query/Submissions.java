@@ -2,6 +2,7 @@ package io.mangonel.scheduler.query;
 
 import io.mangonel.catalog.Meanings.Meaning;
 import io.mangonel.core.owner.Event;
+import io.mangonel.core.record.JobPlan;
 import io.mangonel.core.record.JobRequest;
 import io.mangonel.core.record.TerminalRecord;
 import io.mangonel.core.task.JobId;
@@ -451,7 +452,7 @@ public final class Submissions {
       }
       boolean query = result instanceof Answer.Ok<PlanResult>(PlanResult.Query _);
       if (!query || size.get().executors() > 0) {
-        return result.then(plan -> start(statement, request, plan));
+        return result.then(plan -> start(statement, asked, plan));
       }
       if (!awaitExecutor(deadlineMs)) {
         return new Answer.Retryable<>(
@@ -520,24 +521,24 @@ public final class Submissions {
   }
 
   private Answer<Submission> start(
-      StatementRequest statement, JobRequest request, PlanResult result) {
+      StatementRequest statement, Planning.Statement asked, PlanResult result) {
     if (changes(result)) {
-      clientJobs.reattachment().moveOn(request);
-      return transactions.change(request, () -> perform(statement, request, result));
+      clientJobs.reattachment().moveOn(asked.request());
+      return transactions.change(asked.request(), () -> perform(statement, asked, result));
     }
-    return perform(statement, request, result);
+    return perform(statement, asked, result);
   }
 
   private Answer<Submission> perform(
-      StatementRequest statement, JobRequest request, PlanResult result) {
+      StatementRequest statement, Planning.Statement asked, PlanResult result) {
     return switch (result) {
       case PlanResult.Query(QueryPlan plan) ->
-          start(request, planning.encoded(plan), statement.firstSend());
+          start(asked, planning.encoded(plan), statement.firstSend());
       case PlanResult.Explain(String text) -> new Answer.Ok<>(CatalogStatements.explain(text));
       case PlanResult.Create create -> catalog.create(statement, create);
       case PlanResult.Drop drop -> catalog.drop(statement, drop);
       case PlanResult.Done _ -> new Answer.Ok<>(new Submission.Immediate(List.of(), List.of()));
-      case PlanResult.Transaction(var step) -> transactions.run(request, step);
+      case PlanResult.Transaction(var step) -> transactions.run(asked.request(), step);
       case PlanResult.Set set -> catalog.set(statement, set);
       case PlanResult.Rejected(String message) -> new Answer.UserFault<>(message);
     };
@@ -560,14 +561,19 @@ public final class Submissions {
     };
   }
 
-  private Answer<Submission> start(JobRequest request, PlannedQuery plan, boolean firstSend) {
+  private Answer<Submission> start(Planning.Statement asked, PlannedQuery plan, boolean firstSend) {
+    JobRequest request = asked.request();
     Optional<String> refusal = plan.refusal();
     if (refusal.isPresent()) {
       return new Answer.UserFault<>(refusal.get());
     }
-    JobId id = ids.next(request.submittedAtMs(), plan.jobPlan().light());
+    JobPlan jobPlan = plan.jobPlan();
+    JobId id = ids.next(request.submittedAtMs(), jobPlan.light());
     TrackedJob job = jobs.track(id, request, plan);
-    var queued = new Event.JobQueued(id, request, plan.jobPlan(), firstSend);
+    if (jobPlan.light()) {
+      job.keepDefinitions(asked.definitions());
+    }
+    var queued = new Event.JobQueued(id, request, jobPlan, firstSend);
     if (!events.offer(queued)) {
       jobs.forget(id);
       return new Answer.Retryable<>("the scheduler is overloaded; try again later");

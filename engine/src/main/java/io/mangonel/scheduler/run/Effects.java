@@ -63,6 +63,7 @@ public final class Effects implements AutoCloseable {
   void perform(Effect effect) {
     switch (effect) {
       case Effect.PlanJob plan -> run(() -> planning.planJob(plan));
+      case Effect.DivideJob divide -> run(() -> planning.divideJob(divide));
       case Effect.Send(var to, AcknowledgeStatuses message) -> {
         // A call that still waits for the acknowledgement takes it along as its answer.
         if (!statuses.acknowledge(message.attempts())) {

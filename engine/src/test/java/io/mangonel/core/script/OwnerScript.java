@@ -158,6 +158,8 @@ final class OwnerScript {
       case "plan" ->
           new Event.JobSubmitted(
               w.job(1), new JobPlan(Words.stages(w.at(2)), body(w.named("bytes", "3"))));
+      case "divided" ->
+          new Event.JobDivided(w.job(1), new JobPlan(Words.stages(w.at(2)), body("3")));
       case "reject-plan" -> new Event.PlanningFailed(w.job(1), "no such table", false);
       case "cancel" -> new Event.CancelRequested(w.job(1), "asked");
       case "executor" -> new Event.Received(new Register(Stored.executor(w), w.attempts(2)));
@@ -416,6 +418,7 @@ final class OwnerScript {
     return switch (effect) {
       case Effect.PlanJob(var job, _, boolean suspect, int plan) ->
           "plan " + job + (plan > 0 ? " again" : "") + (suspect ? " suspect" : "");
+      case Effect.DivideJob(var job, _) -> "divide " + job;
       case Effect.Send(var to, var message) -> text(to, message);
       case Effect.ExecutorAccepted(_, var run) -> "executor-accepted " + run;
       case Effect.AskToRegister(_, var run) -> "ask-to-register " + run;

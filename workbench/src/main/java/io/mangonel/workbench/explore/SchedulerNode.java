@@ -150,6 +150,7 @@ final class SchedulerNode {
       case Effect.JobFinished _, Effect.JobFailed _, Effect.JobCancelled _, Effect.JobAccepted _ ->
           cluster.fact(name + " tells " + effect);
       case Effect.PlanJob _,
+          Effect.DivideJob _,
           Effect.Announce _, // Executors know all schedulers here.
           Effect.OfPeer _,
           Effect.TrimStore _,

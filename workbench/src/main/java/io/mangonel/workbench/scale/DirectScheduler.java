@@ -207,6 +207,7 @@ final class DirectScheduler implements AutoCloseable {
           Effect.AskToRegister _,
           Effect.Announce _,
           Effect.PlanJob _,
+          Effect.DivideJob _,
           Effect.JobExists _ -> {} // Nobody here waits for it.
     }
   }

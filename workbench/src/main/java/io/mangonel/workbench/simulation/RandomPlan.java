@@ -37,6 +37,11 @@ final class RandomPlan {
   }
 
   static List<StageSpec> stages(Random random) {
+    List<StageSpec> stages = reading(random);
+    return random.nextInt(WRITES_ONE_IN) > 0 ? stages : writing(stages);
+  }
+
+  static List<StageSpec> reading(Random random) {
     var stages = new ArrayList<StageSpec>();
     var read = new TreeSet<Integer>();
     int count = 1 + random.nextInt(STAGES_MAX);
@@ -54,7 +59,7 @@ final class RandomPlan {
       }
       stages.add(new StageSpec(id, tasks, inputs, random.nextInt(4) > 0));
     }
-    return random.nextInt(WRITES_ONE_IN) > 0 ? stages : writing(stages);
+    return stages;
   }
 
   /** The same stages, whose rows are written and then published. */

@@ -28,10 +28,33 @@ final class SimulatedPlanning {
 
   /** Takes its time, and may fail. */
   void plan(JobId id, int number) {
+    afterPlanning(() -> planned(id, number));
+  }
+
+  /** Finds stages for a job whose one task runs on (rule D17). */
+  void divide(JobId id) {
+    afterPlanning(() -> divided(id));
+  }
+
+  private void afterPlanning(Runnable done) {
     int longest = world.happens(Fault.PLANNING_SLOW) ? SLOW_PLAN_MAX_MS : PLAN_MAX_MS;
-    world.after(
-        1 + world.random.nextInt(longest),
-        () -> scheduler.process().arrive(() -> planned(id, number)));
+    world.after(1 + world.random.nextInt(longest), () -> scheduler.process().arrive(done));
+  }
+
+  private void divided(JobId id) {
+    var stages = RandomPlan.reading(world.random);
+    int before = planNumber(id);
+    scheduler.step(new Event.JobDivided(id, new JobPlan(stages, body(), true, false)));
+    int number = planNumber(id);
+    if (number > before) {
+      long epoch = scheduler.job(id).orElseThrow().epoch();
+      oracle.planned(id, number, epoch, stages, scheduler.hasKey());
+      scheduler.watch().divided(id, number);
+    }
+  }
+
+  private int planNumber(JobId id) {
+    return scheduler.job(id).map(job -> job.stages().getFirst().plan()).orElse(0);
   }
 
   private void planned(JobId id, int number) {

@@ -466,6 +466,7 @@ final class SimulatedScheduler {
   private void perform(Effect effect) {
     switch (effect) {
       case Effect.PlanJob(var id, _, _, int number) -> planning.plan(id, number);
+      case Effect.DivideJob(var id, _) -> planning.divide(id);
       case Effect.Send(var to, var message) -> calls.send(to, message);
       case Effect.AskToRegister(var to, _) ->
           calls.send(to, new AgentEvent.RegistrationAsked(self()));

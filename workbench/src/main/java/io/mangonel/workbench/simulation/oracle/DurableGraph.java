@@ -81,10 +81,17 @@ final class DurableGraph {
         && (other.stageAttempt() > id.stageAttempt() || other.attempt() >= id.attempt());
   }
 
-  void checkReplaceable() {
-    Oracle.check(inputChanged, "D13: planned again, though no input has changed");
+  /**
+   * Returns whether the next plan divides the job, instead of answering a changed input.
+   *
+   * @param dividing whether its owner has asked for such a plan
+   */
+  boolean checkReplaceable(boolean dividing) {
+    boolean divisible = dividing && number == 0 && winners.isEmpty();
+    Oracle.check(inputChanged || divisible, "D13: planned again, though no input has changed");
     Oracle.check(sentPartition < 0, "D13: planned again after rows were sent");
     Oracle.check(!publishing, "D13: planned again after publishing began");
+    return !inputChanged;
   }
 
   int runningTasks() {

@@ -48,6 +48,7 @@ public final class Oracle {
   private final Map<JobId, TerminalRecord> early = new TreeMap<>();
 
   private final Map<JobId, Incarnation> light = new TreeMap<>(); // By their plans (rule D12).
+  private final Set<JobId> dividing = new TreeSet<>();
   private final Set<JobId> firstSends = new TreeSet<>();
   private final Set<JobId> lightTaken = new TreeSet<>();
   private final Set<JobId> neverMade = new TreeSet<>();
@@ -196,10 +197,10 @@ public final class Oracle {
       case Change.PlanWritten(var job, var plan) ->
           graphs.put(job, new DurableGraph(plan, lineage));
       case Change.PlanReplaced(var plan, var snapshot) -> {
-        graph(snapshot.job()).checkReplaceable();
+        boolean divided = graph(snapshot.job()).checkReplaceable(dividing.contains(snapshot.job()));
         check(plan.number() < OwnerLimits.PLANS_MAX, "D13: too many plans: " + snapshot.job());
         graphs.put(snapshot.job(), new DurableGraph(plan, lineage));
-        world.count(Fault.PLAN_REPLACED);
+        world.count(divided ? Fault.JOB_DIVIDED : Fault.PLAN_REPLACED);
       }
       case Change.Transitions entry -> {
         entry.transitions().forEach(graph(entry.job())::apply);
@@ -289,6 +290,12 @@ public final class Oracle {
   /** Whether this scheduler took its submit, and may launch it ahead of the store. */
   boolean isLight(JobId job, Incarnation scheduler) {
     return scheduler.equals(light.get(job));
+  }
+
+  /** A scheduler asks for stages that would replace the job's one task. */
+  void divides(JobId job, Incarnation scheduler) {
+    check(isLight(job, scheduler), "D17: divided, and not a light job of its owner: " + job);
+    check(dividing.add(job), "D17: divided twice: " + job);
   }
 
   /** Whether it may answer it ahead of the store, too: under its key there is no other job yet. */

@@ -40,7 +40,8 @@ public final class RerunWatch {
   /** An executor starts an attempt: once in all history. */
   public void started(TaskAttemptId id) {
     check(started.add(id), "ran twice: " + id);
-    String place = id.job() + "/" + lineage.planEpoch(id) + "/" + RowOrigins.place(id);
+    String place =
+        id.job() + "/" + id.plan() + "/" + lineage.planEpoch(id) + "/" + RowOrigins.place(id);
     TaskAttemptId before = startedPlaces.put(place, id);
     boolean allowed =
         before == null

@@ -45,6 +45,7 @@ public final class SchedulerWatch {
   private final Set<TaskAttemptId> acknowledged = new HashSet<>();
   private final Map<JobId, TerminalRecord> toldEarly = new TreeMap<>();
   private final Set<JobId> answered = new TreeSet<>();
+  private final Map<JobId, Integer> divided = new TreeMap<>();
   private final Map<JobId, Long> loadedAtMs = new TreeMap<>();
   private final Set<JobId> mustStop = new TreeSet<>();
   private final long startedAtMs;
@@ -99,6 +100,12 @@ public final class SchedulerWatch {
     if (cancelled && !oracle.publishing(job)) {
       mustStop.add(job);
     }
+  }
+
+  /** It has replaced the job's one task by the plan with this number. */
+  public void divided(JobId job, int number) {
+    check(number == 1, "D17: divided after another plan: " + job);
+    divided.put(job, number);
   }
 
   /** It keeps an ended job of another from now on. */
@@ -204,6 +211,7 @@ public final class SchedulerWatch {
             number > 0 || stored == null || stored.epochBefore(self) < limits.unplannedClaimsMax(),
             "T14: planned again after many claims: " + job);
       }
+      case Effect.DivideJob(var job, _) -> oracle.divides(job, self);
       case Effect.Send _,
           Effect.AskToRegister _,
           Effect.Announce _,
@@ -273,6 +281,10 @@ public final class SchedulerWatch {
     check(
         ahead || (stored != null && self.equals(stored.ownerOf(launch.epoch()))),
         "D4: launched before its epoch was stored: " + launch.id());
+    check(
+        launch.id().plan() != divided.getOrDefault(job, -1)
+            || (stored != null && stored.plan != null && stored.plan.number() > 0),
+        "D17: launched before its stages were stored: " + launch.id());
     check(!mustStop.contains(job), "D7: launched though cancelled: " + launch.id());
     if (!oracle.launchesFirst(launch)) {
       return; // The same launch again.

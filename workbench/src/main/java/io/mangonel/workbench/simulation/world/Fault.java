@@ -54,6 +54,8 @@ public enum Fault {
   INPUT_CHANGED,
   /** A job whose input has changed gets another plan (rule D13). */
   PLAN_REPLACED,
+  /** Stages replace the one task of a job, which has run long (rule D17). */
+  JOB_DIVIDED,
   FETCH_FAILED,
   HOLDER_UNREACHABLE,
   LAUNCH_REJECTED,

@@ -228,6 +228,7 @@ public enum Scenario {
           LAUNCH_REJECTED,
           PLANNING_GIVEN_UP,
           PLAN_REPLACED,
+          JOB_DIVIDED,
           SCHEDULER_FENCED,
           SUSPECTED_DEAD,
           SUSPECTED_LIVING,

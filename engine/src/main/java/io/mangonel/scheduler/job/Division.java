@@ -1,0 +1,36 @@
+package io.mangonel.scheduler.job;
+
+import io.mangonel.planner.stage.QueryPlan;
+import io.mangonel.planner.stage.TableRead;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Decides whether a plan in stages may take the place of a job's one task (rule D17). */
+final class Division {
+  private Division() {}
+
+  /** Returns whether the job was one task by its estimates, and not for lack of another way. */
+  static boolean isWorthTrying(QueryPlan running) {
+    return running.fallback() == null && running.pins().findAny().isPresent();
+  }
+
+  /** The answer must be the one that the running task would give. */
+  static boolean mayReplace(QueryPlan running, QueryPlan divided) {
+    return PlannedQuery.readsOnly(divided)
+        && divided.stages().stream().anyMatch(stage -> stage.tasks() > 1)
+        && divided.columns().equals(running.columns())
+        && divided
+            .pins()
+            .collect(Collectors.toSet())
+            .equals(running.pins().collect(Collectors.toSet()))
+        && snapshots(divided).equals(snapshots(running));
+  }
+
+  private static Set<String> snapshots(QueryPlan plan) {
+    return plan.stages().stream()
+        .flatMap(stage -> stage.inputs().stream())
+        .flatMap(input -> input.tables().stream())
+        .map(TableRead::identity)
+        .collect(Collectors.toSet());
+  }
+}
