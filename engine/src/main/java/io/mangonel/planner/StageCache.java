@@ -4,7 +4,6 @@ import io.mangonel.planner.bind.Binding.Bound;
 import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.database.LruCache;
 import io.mangonel.planner.database.PlannerLimits;
-import io.mangonel.planner.database.SessionSettings;
 import io.mangonel.planner.source.ShadowTables.Shadow;
 import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.stage.StageInput;
@@ -45,18 +44,11 @@ final class StageCache {
       this(
           bound.planJson(),
           bound.columns(),
-          usual(request.settings()),
+          new TreeMap<>(request.settings()),
           request.executors(),
           request.slots(),
           request.parted(),
           root);
-    }
-
-    /** The stages of a statement that had to be divided serve its next runs, too. */
-    private static SortedMap<String, String> usual(SortedMap<String, String> settings) {
-      var usual = new TreeMap<>(settings);
-      usual.remove(SessionSettings.DIVIDED);
-      return usual;
     }
   }
 

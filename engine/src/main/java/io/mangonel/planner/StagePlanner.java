@@ -6,6 +6,7 @@ import io.mangonel.planner.bind.PartitionPruning;
 import io.mangonel.planner.bind.Sampling;
 import io.mangonel.planner.bind.StatementBinder;
 import io.mangonel.planner.bind.TypeText;
+import io.mangonel.planner.cost.CallCost;
 import io.mangonel.planner.cost.CostModel;
 import io.mangonel.planner.cost.HotKey;
 import io.mangonel.planner.cost.KeySpan;
@@ -52,6 +53,9 @@ final class StagePlanner {
    */
   private static final double ROWS_KEPT_MIN = 0.5;
 
+  /** Functions that take this long for a row would hold a planner for 50 ms of each sample. */
+  private static final double SAMPLED_ROW_NS_MAX = 1_000;
+
   /** Constants of fewer characters are written out whatever the statement's length ... */
   private static final int CONSTANTS_MIN = 64 * 1024;
 
@@ -83,8 +87,7 @@ final class StagePlanner {
     if (reason != null) {
       return whole(request, bound, reason, root);
     }
-    Optional<QueryPlan> known =
-        request.isDivided() ? Optional.empty() : cache.find(request, bound, root);
+    Optional<QueryPlan> known = cache.find(request, bound, root);
     if (known.isPresent()) {
       return withSources(known.get(), bound);
     }
@@ -190,9 +193,9 @@ final class StagePlanner {
         bound.columns().stream().map(Column::name).toList(),
         new Tables(
             tables,
-            scan -> selectivity(bound, tables, scan),
-            (keys, shareMin) -> hotKeys(bound, keys, shareMin),
-            keys -> keySpan(bound, keys)),
+            scan -> isQuick(request, scan) ? selectivity(bound, tables, scan) : 1,
+            (keys, shareMin) -> isQuick(request, keys) ? hotKeys(bound, keys, shareMin) : List.of(),
+            keys -> isQuick(request, keys) ? keySpan(bound, keys) : KeySpan.ALL),
         SessionSettings.statements(request.settings()),
         request.slots(),
         mode,
@@ -251,6 +254,14 @@ final class StagePlanner {
             && Character.isLowerCase(line.charAt(1))
         ? line.substring(0, 1).toLowerCase(Locale.ROOT) + line.substring(1)
         : line;
+  }
+
+  /**
+   * Returns whether the planner may compute these rows of a sample. Of a statement that had to be
+   * divided, any expression may be what took so long.
+   */
+  private static boolean isQuick(PlanRequest request, Relation rows) {
+    return !request.isDivided() && CallCost.ofAll(rows) < SAMPLED_ROW_NS_MAX;
   }
 
   /**

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.mangonel.core.task.JobId;
 import io.mangonel.scheduler.query.Answer;
 import io.mangonel.scheduler.query.JobDetail;
+import io.mangonel.scheduler.query.Submission;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.DriverManager;
@@ -57,9 +58,12 @@ class LongTaskTest {
     }
   }
 
+  private JobDetail detail(JobId job) {
+    return ((Answer.Ok<JobDetail>) cluster.queries().job(job)).value();
+  }
+
   private List<Integer> tasks(JobId job) {
-    return ((Answer.Ok<JobDetail>) cluster.queries().job(job))
-        .value().stages().stream().map(JobDetail.Stage::tasks).toList();
+    return detail(job).stages().stream().map(JobDetail.Stage::tasks).toList();
   }
 
   private JobId submitAsOneTask() {
@@ -119,5 +123,38 @@ class LongTaskTest {
     assertThat(cluster.rows("EXPLAIN ANALYZE " + SLOW, Map.of()).values())
         .asString()
         .contains("2 stages, 5 tasks", "task 3 on");
+  }
+
+  @Test
+  void theJobKeepsItsTimeOfStart() throws IOException {
+    JobId job = submitAsOneTask();
+    Long startedMs = detail(job).summary().startedMs();
+
+    assertThat(cluster.rows(job).values()).containsExactly(SUM);
+    assertThat(tasks(job)).containsExactly(FILES, 1);
+    assertThat(detail(job).summary().startedMs()).isNotNull().isEqualTo(startedMs);
+  }
+
+  /** A planner that tried the filter on its sample would be done only when the task is. */
+  @Test
+  void thePlannerDoesNotRunTheSlowFilter() throws IOException {
+    JobId job = cluster.submit("SELECT id FROM t WHERE sleep_ms(ms) IS NULL ORDER BY id", Map.of());
+
+    assertThat(cluster.rows(job).values())
+        .containsExactly(List.of(0), List.of(1), List.of(2), List.of(3));
+    assertThat(tasks(job)).containsExactly(FILES, 1);
+  }
+
+  @Test
+  void anErrorQuotesTheStatementWithoutItsValues() {
+    String sql = "SELECT sum(id), max((id || ?)::INTEGER) FROM t WHERE sleep_ms(ms + 3000) IS NULL";
+    var submitted =
+        cluster.queries().submit(cluster.request(sql, Map.of()).withValues(List.of("'x'")));
+    JobId job = ((Submission.Job) ((Answer.Ok<Submission>) submitted).value()).id();
+
+    assertThat(cluster.queries().openResult(job, TestCluster.ANSWER_WAIT_MS))
+        .asString()
+        .contains("Conversion Error", "(id || ?)::INTEGER");
+    assertThat(tasks(job)).containsExactly(FILES, 1);
   }
 }

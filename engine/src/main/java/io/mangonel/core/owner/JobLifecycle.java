@@ -76,7 +76,7 @@ final class JobLifecycle {
     this.effects = effects;
     this.retention = new Retention(limits);
     this.deadlines = new JobDeadlines(tasks);
-    this.longTasks = new LongTasks(tasks, executors, admission);
+    this.longTasks = new LongTasks(tasks, executors, admission, committer);
   }
 
   /** Adds a job to those that this scheduler owns. */
@@ -147,6 +147,10 @@ final class JobLifecycle {
 
   /** Stores a job's plan and queues the job for admission. */
   void submit(Job job, JobPlan plan, long nowMs) {
+    submit(job, plan, nowMs, nowMs);
+  }
+
+  private void submit(Job job, JobPlan plan, long plannedAtMs, long nowMs) {
     int firstChunk = job.planChunks;
     for (Bytes chunk : plan.body().chunks(limits.planChunkBytes())) {
       committer.add(job, new Change.PlanChunkWritten(job.id, job.planChunks++, chunk), nowMs);
@@ -158,7 +162,12 @@ final class JobLifecycle {
             : old.next(plan.stages());
     var stored =
         new StoredJob.Plan(
-            job.epoch, plan.stages(), job.planChunks - firstChunk, nowMs, graph.plan(), firstChunk);
+            job.epoch,
+            plan.stages(),
+            job.planChunks - firstChunk,
+            plannedAtMs,
+            graph.plan(),
+            firstChunk);
     if (old == null) {
       committer.add(job, new Change.PlanWritten(job.id, stored), nowMs);
     } else {
@@ -166,7 +175,7 @@ final class JobLifecycle {
       replacePlan(job, stored, graph, nowMs);
     }
     job.planEpoch = job.epoch;
-    job.plannedAtMs = nowMs;
+    job.plannedAtMs = plannedAtMs;
     job.graph = graph;
     job.small = plan.small();
     job.cached = plan.cached();
@@ -183,7 +192,7 @@ final class JobLifecycle {
    */
   void divide(Job job, JobPlan plan, long nowMs) {
     if (longTasks.mayDivide(job)) {
-      submit(job, plan, nowMs);
+      submit(job, plan, job.plannedAtMs, nowMs);
       madeEpoch(job, committer.gathered());
     }
   }

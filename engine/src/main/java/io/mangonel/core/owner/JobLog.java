@@ -32,6 +32,11 @@ final class JobLog {
     bytes += by;
   }
 
+  /** Whether a snapshot may be taken. Without new entries it would get the name of the last one. */
+  boolean hasEntries() {
+    return sequence >= oldestSequence;
+  }
+
   /**
    * Whether a snapshot is worth it: there are many entries, and they are not much smaller than what
    * would replace them.

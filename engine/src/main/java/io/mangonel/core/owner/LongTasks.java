@@ -13,6 +13,7 @@ final class LongTasks {
   private final TaskManager tasks;
   private final ExecutorManager executors;
   private final Admission admission;
+  private final Committer committer;
 
   /** The jobs that may be divided, and the last tick at which their task did not run. */
   private final Map<JobId, Long> idleAtMs = new TreeMap<>();
@@ -20,7 +21,9 @@ final class LongTasks {
   /** The time from which the next job may be divided. */
   private long nextMs;
 
-  LongTasks(TaskManager tasks, ExecutorManager executors, Admission admission) {
+  LongTasks(
+      TaskManager tasks, ExecutorManager executors, Admission admission, Committer committer) {
+    this.committer = committer;
     this.admission = admission;
     this.tasks = tasks;
     this.executors = executors;
@@ -34,9 +37,15 @@ final class LongTasks {
     idleAtMs.remove(job.id);
   }
 
-  /** Returns whether stages may still take the place of the job's task, and could start at once. */
+  /**
+   * Returns whether stages may still take the place of the job's task, and could start at once.
+   * They could not while the store has yet to take the job itself. The new plan comes with a
+   * snapshot.
+   */
   boolean mayDivide(Job job) {
-    return job.light
+    return committer.durable() >= job.epochChange
+        && job.light
+        && job.log().hasEntries()
         && job.graph != null
         && job.graph.failure().isEmpty()
         && admission.letsRun(job);

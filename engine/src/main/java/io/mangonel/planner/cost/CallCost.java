@@ -7,10 +7,11 @@ import io.mangonel.planner.ir.Relation;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.DoubleSupplier;
 import java.util.stream.Stream;
 
 /**
- * What the costly functions and casts of an operator take for one row, in nanoseconds. They were
+ * What the costly functions and casts of an operator take, in nanoseconds for a row. They were
  * measured with DuckDB 2.0 on texts of about 50 bytes. Arithmetic, comparisons and simple text
  * functions are part of what {@link CostModel} counts for a scan.
  */
@@ -52,8 +53,30 @@ public final class CallCost {
     return Map.copyOf(costs);
   }
 
-  /** Returns the time for a row of the operator's input, or for a join for a row of its output. */
-  public static double perRow(Relation operator) {
+  /** Returns the time for one row that passes all operators of a relation. */
+  public static double ofAll(Relation relation) {
+    return perRow(relation) + relation.inputs().stream().mapToDouble(CallCost::ofAll).sum();
+  }
+
+  /**
+   * Returns the time of one operator. DuckDB tests a filter's cheap conditions first, and how many
+   * rows those leave is not known, so the costly ones get a mean of its input and its output.
+   *
+   * @param inputRows gives the rows that it reads, and is asked only if it has costly calls
+   */
+  public static double of(Relation operator, DoubleSupplier inputRows, double rows) {
+    double perRow = perRow(operator);
+    if (perRow == 0 || operator instanceof Relation.Join) {
+      return perRow * rows;
+    }
+    double read = inputRows.getAsDouble();
+    boolean preselects =
+        (operator instanceof Relation.Scan || operator instanceof Relation.Filter)
+            && expressions(operator).anyMatch(condition -> of(condition) == 0);
+    return perRow * (preselects ? Math.sqrt(read * Math.clamp(rows, 1, Math.max(1, read))) : read);
+  }
+
+  private static double perRow(Relation operator) {
     return expressions(operator).mapToDouble(CallCost::of).sum();
   }
 

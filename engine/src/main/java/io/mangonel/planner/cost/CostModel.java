@@ -284,7 +284,6 @@ public record CostModel(int tasks) {
   public static double operator(Relation relation, List<Double> inputRows, double rows) {
     double all = inputRows.stream().mapToDouble(Double::doubleValue).sum();
     return OPERATOR_NS
-        + (relation instanceof Relation.Join ? rows : all) * CallCost.perRow(relation)
         + switch (relation) {
           case Relation.Join join
               when join.conditions().stream().noneMatch(Cardinality::isEquality) ->

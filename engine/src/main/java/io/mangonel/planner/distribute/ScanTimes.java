@@ -61,12 +61,7 @@ record ScanTimes(
         unskippedNs / NS_PER_MS,
         withTextsNs / NS_PER_MS,
         largestRows,
-        largestRows * callsPerRow(request.relation()) / NS_PER_MS);
-  }
-
-  private static double callsPerRow(Relation relation) {
-    return CallCost.perRow(relation)
-        + relation.inputs().stream().mapToDouble(ScanTimes::callsPerRow).sum();
+        largestRows * CallCost.ofAll(request.relation()) / NS_PER_MS);
   }
 
   private static double ns(TableSource source, Relation.Scan scan, double rows) {

@@ -6,6 +6,7 @@ import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.cost.Tables;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.split.ReplicatedScans;
+import io.mangonel.planner.split.ScannedRows;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -78,14 +79,25 @@ final class StageWork {
       TableSource source = tables.sources().get(ReplicatedScans.table(scan.table()));
       movable = source != null;
       scansNs = source == null ? 0 : CostModel.scan(source, scan);
-      operatorsNs = source == null ? 0 : source.statistics().rows() * CallCost.perRow(scan);
     }
     double rows = givenRows.orElse(inputRows.isEmpty() ? 1 : Collections.max(inputRows));
     return new Effort(
         rows,
         scansNs,
-        operatorsNs + CostModel.operator(relation, inputRows, rows),
+        operatorsNs
+            + CostModel.operator(relation, inputRows, rows)
+            + CallCost.of(relation, () -> readRows(relation, inputRows), rows),
         repeatedNs,
         movable);
+  }
+
+  /** Returns the rows that an operator reads, without the row groups that its filters exclude. */
+  private double readRows(Relation operator, List<Double> inputRows) {
+    double given = inputRows.isEmpty() ? Double.POSITIVE_INFINITY : inputRows.getFirst();
+    if (!(operator.unfiltered() instanceof Relation.Scan scan)) {
+      return given;
+    }
+    TableSource source = tables.sources().get(ReplicatedScans.table(scan.table()));
+    return source == null ? 0 : Math.min(given, new ScannedRows(operator).of(source));
   }
 }

@@ -30,12 +30,16 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Plans statements on a bounded pool of platform threads: the planner is native code. Thread-safe;
  * callers wait.
  */
 public final class Planning implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Planning.class);
+
   private static final double NANOS_PER_SECOND = 1e9;
 
   private final Planner planner;
@@ -47,6 +51,7 @@ public final class Planning implements AutoCloseable {
   private final BooleanSupplier parted;
   private final BooleanSupplier mixed;
   private final PlannerThreads threads = new PlannerThreads(ShellLimits.PLANNING_DEADLINE_MS);
+  private final LongQueries longQueries = new LongQueries();
   private volatile @Nullable Seen seen;
 
   /** The outcome of planning. */
@@ -217,6 +222,9 @@ public final class Planning implements AutoCloseable {
     int executors = Math.max(1, size.executors());
     var settings = new TreeMap<>(request.settings());
     settings.put(SessionSettings.STATEMENT_TIMEOUT, String.valueOf(request.timeoutMs()));
+    if (executors > 1 && longQueries.has(request)) {
+      settings.put(SessionSettings.DIVIDED, "");
+    }
     return new PlanRequest(
         request.sql(),
         settings,
@@ -260,29 +268,34 @@ public final class Planning implements AutoCloseable {
         || !parted.getAsBoolean()) {
       return;
     }
-    job.takeDefinitions()
-        .flatMap(definitions -> inStages(effect.request(), definitions))
+    job.takeOrigin()
+        .flatMap(origin -> inStages(effect, origin.definitions()).map(origin.asWritten()))
         .filter(divided -> Division.mayReplace(running, divided))
         .map(this::encoded)
         .filter(divided -> divided.refusal().isEmpty())
-        .ifPresent(divided -> events.put(new Event.JobDivided(effect.job(), divided.jobPlan())));
+        .ifPresent(
+            divided -> {
+              longQueries.add(effect.request());
+              events.put(new Event.JobDivided(effect.job(), divided.jobPlan()));
+            });
   }
 
-  private Optional<QueryPlan> inStages(JobRequest request, List<Definition> definitions) {
-    Access access;
+  private Optional<QueryPlan> inStages(Effect.DivideJob effect, List<Definition> definitions) {
     try {
-      access = statements.apply(request).access();
-    } catch (StateException unanswered) {
-      return Optional.empty(); // The running task gives the answer.
+      var statement =
+          new Statement(effect.request(), definitions, statements.apply(effect.request()).access());
+      PlanRequest divided =
+          planRequest(statement, clusterSize().orElse(new ClusterSize(1, 1)))
+              .withSetting(SessionSettings.DIVIDED, "");
+      return measured(divided) instanceof Outcome.Planned(PlanResult.Query(var plan))
+          ? Optional.of(plan)
+          : Optional.empty();
+    } catch (RuntimeException failed) {
+      // The message may quote the statement.
+      LOG.warn("job {} cannot be planned in stages, so its one task goes on", effect.job());
+      LOG.debug("the planning failed", failed);
+      return Optional.empty();
     }
-    PlanRequest divided =
-        planRequest(
-                new Statement(request, definitions, access),
-                clusterSize().orElse(new ClusterSize(1, 1)))
-            .withSetting(SessionSettings.DIVIDED, "");
-    return measured(divided) instanceof Outcome.Planned(PlanResult.Query(var plan))
-        ? Optional.of(plan)
-        : Optional.empty();
   }
 
   /** Plans a job whose input files have changed (rule D13). */

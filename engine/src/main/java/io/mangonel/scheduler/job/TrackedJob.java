@@ -5,6 +5,7 @@ import io.mangonel.core.record.TerminalRecord;
 import io.mangonel.core.record.TerminalRecord.ResultPart;
 import io.mangonel.core.task.JobId;
 import io.mangonel.planner.names.Definition;
+import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.wire.Waits;
 import java.util.List;
 import java.util.Optional;
@@ -13,6 +14,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** A job as its waiting clients see it: accepted, planned or ended. It is thread-safe. */
@@ -34,8 +36,16 @@ public final class TrackedJob {
   private volatile @Nullable PlannedQuery plan;
   private volatile @Nullable String rejection;
 
-  /** What the names of a light job meant at its submit, for as long as it may be divided. */
-  private final AtomicReference<@Nullable List<Definition>> definitions = new AtomicReference<>();
+  /** It is kept for as long as the job may be divided. */
+  private final AtomicReference<@Nullable Origin> origin = new AtomicReference<>();
+
+  /**
+   * What a second plan of a light job needs of its submit (rule D17).
+   *
+   * @param definitions what its names meant
+   * @param asWritten makes a plan's errors quote the statement without its parameters' values
+   */
+  public record Origin(List<Definition> definitions, UnaryOperator<QueryPlan> asWritten) {}
 
   /** Whether the job was taken. */
   public sealed interface Acceptance {
@@ -61,14 +71,13 @@ public final class TrackedJob {
     rejection = message;
   }
 
-  /** Keeps the definitions with which the job was planned (rule D17). */
-  public void keepDefinitions(List<Definition> meant) {
-    definitions.set(meant);
+  public void keepOrigin(Origin submitted) {
+    origin.set(submitted);
   }
 
-  /** Returns the kept definitions, and lets go of them. */
-  Optional<List<Definition>> takeDefinitions() {
-    return Optional.ofNullable(definitions.getAndSet(null));
+  /** Returns the kept origin, and lets go of it. */
+  Optional<Origin> takeOrigin() {
+    return Optional.ofNullable(origin.getAndSet(null));
   }
 
   Optional<String> rejection() {

@@ -499,15 +499,18 @@ public final class Submissions {
     return switch (outcome) {
       case Planning.Outcome.Planned(PlanResult.Rejected(String message)) ->
           new Answer.UserFault<>(asWritten(message, statement));
-      case Planning.Outcome.Planned(PlanResult.Query(var plan))
-          when !statement.values().isEmpty() ->
-          new Answer.Ok<>(
-              new PlanResult.Query(
-                  plan.from(Parameters.of(statement.sql()).binding(statement.values()))));
+      case Planning.Outcome.Planned(PlanResult.Query(var plan)) ->
+          new Answer.Ok<>(new PlanResult.Query(asWritten(plan, statement)));
       case Planning.Outcome.Planned(PlanResult result) -> new Answer.Ok<>(result);
       case Planning.Outcome.ParameterTypes _ -> throw new IllegalStateException("asked for a plan");
       case Planning.Outcome.Overloaded(String message) -> new Answer.Retryable<>(message);
     };
+  }
+
+  private static QueryPlan asWritten(QueryPlan plan, StatementRequest statement) {
+    return statement.values().isEmpty()
+        ? plan
+        : plan.from(Parameters.of(statement.sql()).binding(statement.values()));
   }
 
   private static String asWritten(String message, StatementRequest statement) {
@@ -532,8 +535,7 @@ public final class Submissions {
   private Answer<Submission> perform(
       StatementRequest statement, Planning.Statement asked, PlanResult result) {
     return switch (result) {
-      case PlanResult.Query(QueryPlan plan) ->
-          start(asked, planning.encoded(plan), statement.firstSend());
+      case PlanResult.Query(QueryPlan plan) -> start(statement, asked, planning.encoded(plan));
       case PlanResult.Explain(String text) -> new Answer.Ok<>(CatalogStatements.explain(text));
       case PlanResult.Create create -> catalog.create(statement, create);
       case PlanResult.Drop drop -> catalog.drop(statement, drop);
@@ -561,7 +563,8 @@ public final class Submissions {
     };
   }
 
-  private Answer<Submission> start(Planning.Statement asked, PlannedQuery plan, boolean firstSend) {
+  private Answer<Submission> start(
+      StatementRequest statement, Planning.Statement asked, PlannedQuery plan) {
     JobRequest request = asked.request();
     Optional<String> refusal = plan.refusal();
     if (refusal.isPresent()) {
@@ -571,9 +574,10 @@ public final class Submissions {
     JobId id = ids.next(request.submittedAtMs(), jobPlan.light());
     TrackedJob job = jobs.track(id, request, plan);
     if (jobPlan.light()) {
-      job.keepDefinitions(asked.definitions());
+      job.keepOrigin(
+          new TrackedJob.Origin(asked.definitions(), divided -> asWritten(divided, statement)));
     }
-    var queued = new Event.JobQueued(id, request, jobPlan, firstSend);
+    var queued = new Event.JobQueued(id, request, jobPlan, statement.firstSend());
     if (!events.offer(queued)) {
       jobs.forget(id);
       return new Answer.Retryable<>("the scheduler is overloaded; try again later");

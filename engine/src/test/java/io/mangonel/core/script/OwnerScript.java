@@ -73,7 +73,17 @@ final class OwnerScript {
     var w = Words.of(line);
     if (w.at(0).equals("limits")) { // Comes first: it begins anew.
       int running = Integer.parseInt(w.named("running", "1"));
-      core = core(OwnerLimits.DEFAULTS.withJobs(running, Integer.parseInt(w.named("queued", "1"))));
+      OwnerLimits usual = OwnerLimits.DEFAULTS;
+      core =
+          core(
+              new OwnerLimits(
+                  usual.unplannedClaimsMax(),
+                  running,
+                  Integer.parseInt(w.named("queued", "1")),
+                  usual.planChunkBytes(),
+                  Integer.parseInt(
+                      w.named("snapshot-every", String.valueOf(usual.snapshotEvery()))),
+                  usual.retentionMs()));
       return "";
     }
     if (w.at(0).equals("inherit")) { // Suspicion of one is off until then; was=s8+s9, its names.

@@ -74,6 +74,15 @@ class SmallStatementsTest {
   }
 
   @Test
+  void aLookUpWithACostlyFilterIsOneStage() throws Exception {
+    try (Planning planning = SmallTables.in(directory)) {
+      String sql = "SELECT count(*) FROM facts WHERE levenshtein(k::VARCHAR, 'abc') < 2";
+      assertThat(tasks(planning, sql, 1e6, 0, 2, 1e-6)).containsExactly(2, 1);
+      assertThat(tasks(planning, sql + " AND h = 2", 1e6, 0, 2, 1e-6)).containsExactly(1);
+    }
+  }
+
+  @Test
   void shortJoinsOfLocalFilesDoNotPayForManyStages() throws Exception {
     try (Planning planning = SmallTables.in(directory)) {
       String sql =

@@ -295,6 +295,7 @@ public final class Oracle {
   /** A scheduler asks for stages that would replace the job's one task. */
   void divides(JobId job, Incarnation scheduler) {
     check(isLight(job, scheduler), "D17: divided, and not a light job of its owner: " + job);
+    check(store.jobs.containsKey(job) || hasEnded(job), "D17: divided, and not stored: " + job);
     check(dividing.add(job), "D17: divided twice: " + job);
   }
 
