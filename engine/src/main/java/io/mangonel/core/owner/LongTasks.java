@@ -39,8 +39,8 @@ final class LongTasks {
 
   /**
    * Returns whether stages may still take the place of the job's task, and could start at once.
-   * They could not while the store has yet to take the job itself. The new plan comes with a
-   * snapshot.
+   * They could not while the store has yet to take the job itself. The new plan is stored as a
+   * snapshot, which needs a log entry behind the last one.
    */
   boolean mayDivide(Job job) {
     return committer.durable() >= job.epochChange

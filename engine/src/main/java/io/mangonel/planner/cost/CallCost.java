@@ -11,9 +11,10 @@ import java.util.function.DoubleSupplier;
 import java.util.stream.Stream;
 
 /**
- * What the costly functions and casts of an operator take, in nanoseconds for a row. They were
- * measured with DuckDB 2.0 on texts of about 50 bytes. Arithmetic, comparisons and simple text
- * functions are part of what {@link CostModel} counts for a scan.
+ * What the costly functions and casts of an operator take, in nanoseconds for a row. The figures
+ * are rounded from runs of DuckDB 2.0 on texts of about 50 bytes, and a function's aliases and
+ * close relatives share its figure. Arithmetic, comparisons and simple text functions are part of
+ * what {@link CostModel} counts for a scan.
  */
 public final class CallCost {
   static final Map<String, Double> FUNCTIONS_NS =

@@ -45,7 +45,7 @@ public final class SchedulerWatch {
   private final Set<TaskAttemptId> acknowledged = new HashSet<>();
   private final Map<JobId, TerminalRecord> toldEarly = new TreeMap<>();
   private final Set<JobId> answered = new TreeSet<>();
-  private final Map<JobId, Integer> divided = new TreeMap<>();
+  private final Set<JobId> divided = new TreeSet<>();
   private final Map<JobId, Long> loadedAtMs = new TreeMap<>();
   private final Set<JobId> mustStop = new TreeSet<>();
   private final long startedAtMs;
@@ -105,7 +105,7 @@ public final class SchedulerWatch {
   /** It has replaced the job's one task by the plan with this number. */
   public void divided(JobId job, int number) {
     check(number == 1, "D17: divided after another plan: " + job);
-    divided.put(job, number);
+    divided.add(job);
   }
 
   /** It keeps an ended job of another from now on. */
@@ -282,7 +282,8 @@ public final class SchedulerWatch {
         ahead || (stored != null && self.equals(stored.ownerOf(launch.epoch()))),
         "D4: launched before its epoch was stored: " + launch.id());
     check(
-        launch.id().plan() != divided.getOrDefault(job, -1)
+        !divided.contains(job)
+            || launch.id().plan() != 1
             || (stored != null && stored.plan != null && stored.plan.number() > 0),
         "D17: launched before its stages were stored: " + launch.id());
     check(!mustStop.contains(job), "D7: launched though cancelled: " + launch.id());
