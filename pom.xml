@@ -150,6 +150,8 @@
               <AWS_REGION>us-east-1</AWS_REGION>
               <AWS_ACCESS_KEY_ID>test-access-key</AWS_ACCESS_KEY_ID>
               <AWS_SECRET_ACCESS_KEY>test-secret-key</AWS_SECRET_ACCESS_KEY>
+              <!-- It would cost each of several hundred servers some seconds of processor time. -->
+              <MANGONEL_QUERY_WARM_UP>off</MANGONEL_QUERY_WARM_UP>
             </environmentVariables>
             <systemPropertyVariables>
               <mangonel.require>${mangonel.require}</mangonel.require>

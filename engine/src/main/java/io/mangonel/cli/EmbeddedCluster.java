@@ -12,9 +12,12 @@ import io.mangonel.tls.NodeTls;
 import io.mangonel.wire.HostPort;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -124,6 +127,13 @@ final class EmbeddedCluster implements AutoCloseable {
 
   private void abandonUploads() {
     executors.forEach(ExecutorServer::abandonUploads);
+  }
+
+  /** Returns for how long none of them has had work. */
+  Duration idle() {
+    return Stream.concat(Stream.of(scheduler.idle()), executors.stream().map(ExecutorServer::idle))
+        .min(Comparator.naturalOrder())
+        .orElseThrow();
   }
 
   HostAndPort address() {

@@ -10,6 +10,7 @@ import io.mangonel.cli.options.EngineOptions;
 import io.mangonel.cli.options.ExchangeOptions;
 import io.mangonel.cli.options.ListenOptions;
 import io.mangonel.cli.options.PortOptions;
+import io.mangonel.cli.options.WarmUpOptions;
 import io.mangonel.cli.process.EndSignals;
 import io.mangonel.cli.process.Lifetime;
 import io.mangonel.executor.ExecutorConfig;
@@ -61,6 +62,7 @@ final class ExecutorCommand implements Callable<Integer> {
   @Mixin private ExchangeOptions exchange = new ExchangeOptions();
   @Mixin private DirectoryOptions directory = new DirectoryOptions();
   @Mixin private LogOptions logs = new LogOptions();
+  @Mixin private WarmUpOptions warmUp = new WarmUpOptions();
   @Mixin private Lifetime lifetime = new Lifetime();
 
   @Option(
@@ -135,6 +137,9 @@ final class ExecutorCommand implements Callable<Integer> {
                 + config.bind()
                 + ":"
                 + probes.port();
+    if (warmUp.isOn()) {
+      QueryWarmUp.begin(server::idle, config.tls() != null);
+    }
     Thread.ofVirtual().start(() -> announce(server, config, http));
     EndSignals.onFirst(server::drain);
     lifetime.await(server);

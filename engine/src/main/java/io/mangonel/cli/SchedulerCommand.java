@@ -13,6 +13,7 @@ import io.mangonel.cli.options.ListenOptions;
 import io.mangonel.cli.options.PortOptions;
 import io.mangonel.cli.options.SecurityOptions;
 import io.mangonel.cli.options.TimeZoneOptions;
+import io.mangonel.cli.options.WarmUpOptions;
 import io.mangonel.cli.process.Lifetime;
 import io.mangonel.scheduler.SchedulerConfig;
 import io.mangonel.scheduler.warmup.WarmUp;
@@ -56,6 +57,7 @@ final class SchedulerCommand implements Callable<Integer> {
   @Mixin private EtcdOptions etcd = new EtcdOptions();
   @Mixin private TimeZoneOptions timeZone = new TimeZoneOptions();
   @Mixin private AttachOptions attach = new AttachOptions();
+  @Mixin private WarmUpOptions warmUp = new WarmUpOptions();
   @Mixin private Lifetime lifetime = new Lifetime();
 
   @Option(
@@ -79,18 +81,21 @@ final class SchedulerCommand implements Callable<Integer> {
             .withStores(exchange.addTo(data.stores(), state))
             .withTimeZone(timeZone.checked());
     config = security.addTo(config, listen, logs.directory(directory));
-    Optional<String> cold = state.startsWith(ETCD) ? warmUp() : Optional.empty();
+    Optional<String> cold = state.startsWith(ETCD) ? warmUpTakeovers() : Optional.empty();
     ServerLogging.toFile(logs, directory, "scheduler");
     cold.ifPresent(why -> LOG.warn("the first takeover may be slower than others: {}", why));
     SchedulerProcess process = SchedulerProcess.start(config, ports);
     process.attach(catalogs);
+    if (warmUp.isOn()) {
+      QueryWarmUp.begin(process::idle, process.tls() != null);
+    }
     System.out.println(process.readyLine());
     lifetime.await(process);
     return 0;
   }
 
   /** Others rely on this one. What it does for practice is nobody's news. */
-  private static Optional<String> warmUp() {
+  private static Optional<String> warmUpTakeovers() {
     ServerLogging.silence();
     return WarmUp.run();
   }

@@ -18,9 +18,11 @@ import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A scheduler with its services, put together. */
@@ -41,6 +43,11 @@ final class SchedulerProcess implements AutoCloseable {
 
   /** Without HTTP. */
   static SchedulerProcess start(SchedulerConfig config) {
+    return start(config, SchedulerServer::endProcess);
+  }
+
+  /** Starts one without HTTP, whose fatal error need not end the process. */
+  static SchedulerProcess start(SchedulerConfig config, Consumer<Throwable> onFatal) {
     List<FlightSqlService> services = new ArrayList<>();
     Path directory = directory(config);
     try {
@@ -51,7 +58,8 @@ final class SchedulerProcess implements AutoCloseable {
                 FlightSqlService service = new FlightSqlService(queries, directory);
                 services.add(service);
                 return List.of(service.service());
-              });
+              },
+              onFatal);
       return new SchedulerProcess(config.bind(), server, services.getFirst(), null);
     } catch (IOException e) {
       services.forEach(FlightSqlService::close);
@@ -143,6 +151,10 @@ final class SchedulerProcess implements AutoCloseable {
         throw CommandFailure.failed("--attach: " + problem);
       }
     }
+  }
+
+  Duration idle() {
+    return server.queries().idle();
   }
 
   int port() {

@@ -14,6 +14,7 @@ import io.mangonel.cli.options.OptionRanges;
 import io.mangonel.cli.options.PortOptions;
 import io.mangonel.cli.options.SecurityOptions;
 import io.mangonel.cli.options.TimeZoneOptions;
+import io.mangonel.cli.options.WarmUpOptions;
 import io.mangonel.cli.process.Lifetime;
 import io.mangonel.objectstore.StoreSettings;
 import io.mangonel.scheduler.SchedulerConfig;
@@ -59,6 +60,7 @@ final class StandaloneCommand implements Callable<Integer> {
   @Mixin private EtcdOptions etcd = new EtcdOptions();
   @Mixin private TimeZoneOptions timeZone = new TimeZoneOptions();
   @Mixin private AttachOptions attach = new AttachOptions();
+  @Mixin private WarmUpOptions warmUp = new WarmUpOptions();
   @Mixin private Lifetime lifetime = new Lifetime();
 
   @Option(
@@ -126,6 +128,9 @@ final class StandaloneCommand implements Callable<Integer> {
       } catch (IOException e) {
         System.err.println("port 5432 is in use: give --pg-port to serve PostgreSQL's clients");
       }
+    }
+    if (warmUp.isOn()) {
+      QueryWarmUp.begin(cluster::idle, scheduler.tls() != null);
     }
     System.out.println(ready);
     lifetime.await(cluster);

@@ -17,6 +17,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 
 /** The figures of one executor for Prometheus. Thread-safe. */
 final class ExecutorMetrics {
@@ -53,6 +54,8 @@ final class ExecutorMetrics {
           .classicUpperBounds(TASK_BUCKETS)
           .register(registry);
 
+  private volatile long lastEndNs = System.nanoTime();
+
   ExecutorMetrics(int slotCount, DecodedCache decoded) {
     GaugeWithCallback.builder()
         .name("mangonel_decoded_bytes")
@@ -79,6 +82,7 @@ final class ExecutorMetrics {
   }
 
   void ended(TaskOutcome outcome, long tookNs) {
+    lastEndNs = System.nanoTime();
     running.dec();
     seconds.observe(tookNs / NANOS_PER_SECOND);
     switch (outcome) {
@@ -89,6 +93,10 @@ final class ExecutorMetrics {
       }
       case TaskOutcome.Failed(Failure failure) -> ended.labelValues(kind(failure)).inc();
     }
+  }
+
+  Duration idle() {
+    return running.get() > 0 ? Duration.ZERO : Duration.ofNanos(System.nanoTime() - lastEndNs);
   }
 
   private static String kind(Failure failure) {

@@ -35,6 +35,7 @@ import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -318,6 +319,11 @@ public final class ExecutorServer implements AutoCloseable {
   /** The figures for monitoring, in Prometheus' text format. */
   public String metrics() {
     return metrics.text();
+  }
+
+  /** Returns for how long no task has run. */
+  public Duration idle() {
+    return metrics.idle();
   }
 
   /** The port it listens on. */

@@ -80,10 +80,11 @@ public final class SchedulerServer implements AutoCloseable {
   public static SchedulerServer start(
       SchedulerConfig config, Function<QueryService, List<BindableService>> clientServices)
       throws IOException {
-    return start(config, clientServices, SchedulerServer::end);
+    return start(config, clientServices, SchedulerServer::endProcess);
   }
 
-  private static void end(Throwable fatal) {
+  /** Logs a fatal error, and ends the process at once. */
+  public static void endProcess(Throwable fatal) {
     if (fatal instanceof StateException) {
       LOG.error("this scheduler ends: {}", fatal.getMessage()); // Says all: a full disk, mostly.
     } else {

@@ -139,7 +139,7 @@ public final class LocalCluster implements AutoCloseable {
         etcd == null ? "rocksdb:" + setup.directory().resolve("state") : "etcd:" + etcd.endpoint();
     arguments.addAll(List.of("--state", state));
     arguments.addAll(setup.schedulerOptions());
-    return withDirectories(arguments);
+    return withCommon(arguments);
   }
 
   private List<String> executorArguments(String name, Host host) {
@@ -155,10 +155,12 @@ public final class LocalCluster implements AutoCloseable {
     arguments.addAll(List.of("--memory", "1GB"));
     arguments.addAll(List.of("--work-dir", workDirectory(name).toString()));
     arguments.addAll(setup.executorOptions());
-    return withDirectories(arguments);
+    return withCommon(arguments);
   }
 
-  private List<String> withDirectories(List<String> arguments) {
+  private List<String> withCommon(List<String> arguments) {
+    // They share one machine, where an idle server would take the processors from the others.
+    arguments.addAll(List.of("--query-warm-up", "off"));
     arguments.addAll(List.of("--data-dirs", setup.data().toString()));
     arguments.addAll(List.of("--dir", setup.directory().toString()));
     return arguments;

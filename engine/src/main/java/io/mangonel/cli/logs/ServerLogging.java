@@ -77,6 +77,9 @@ public final class ServerLogging {
     Encoder<ILoggingEvent> encoder = encoder(context, options.format());
     start(context, console, encoder);
     start(context, appender, encoder);
+    var quiet = new QuietThreads.Filter();
+    quiet.start();
+    context.addTurboFilter(quiet); // First, so that what it drops is no repetition.
     RepetitionLimit repetitions =
         new RepetitionLimit(() -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
     repetitions.setContext(context);

@@ -15,6 +15,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
@@ -73,6 +74,8 @@ public final class SchedulerMetrics {
           "mangonel_planning_duration", "Planning time, including the wait.", PLANNING_BUCKETS);
   private final Counter wholeRuns =
       counter("mangonel_plans_whole", "Plans of queries that run whole, as one task.");
+
+  private volatile long lastWorkNs = System.nanoTime();
 
   public SchedulerMetrics() {
     VirtualMachineMetrics.register(registry);
@@ -167,6 +170,7 @@ public final class SchedulerMetrics {
   }
 
   private void count(GraphTransition transition) {
+    lastWorkNs = System.nanoTime();
     switch (transition) {
       case GraphTransition.TaskLaunched(var id, _, _) -> {
         launches.inc();
@@ -195,10 +199,16 @@ public final class SchedulerMetrics {
 
   /** A statement was planned. */
   public void planned(double seconds, boolean whole) {
+    lastWorkNs = System.nanoTime();
     planningSeconds.observe(seconds);
     if (whole) {
       wholeRuns.inc();
     }
+  }
+
+  /** Returns for how long no statement was planned, and no task began or ended. */
+  public Duration idle() {
+    return Duration.ofNanos(System.nanoTime() - lastWorkNs);
   }
 
   /** All figures in Prometheus' text format. */

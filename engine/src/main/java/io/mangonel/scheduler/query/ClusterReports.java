@@ -8,6 +8,7 @@ import io.mangonel.scheduler.peer.ExecutorDirectory;
 import io.mangonel.scheduler.store.StoredState;
 import io.mangonel.scheduler.store.TakeoverRecord;
 import io.mangonel.wire.executor.ExecutorClient;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -60,6 +61,10 @@ public final class ClusterReports {
 
   String metrics() {
     return metrics.text();
+  }
+
+  Duration idle() {
+    return metrics.idle();
   }
 
   String engineVersion() {

@@ -16,6 +16,7 @@ import io.mangonel.scheduler.cluster.ClientCall;
 import io.mangonel.scheduler.job.TrackedJob;
 import io.mangonel.scheduler.limits.ShellLimits;
 import io.mangonel.state.StateException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -357,6 +358,11 @@ public final class QueryService {
   /** The figures for monitoring, in Prometheus' text format. */
   public String metrics() {
     return serving().cluster.metrics();
+  }
+
+  /** Returns for how long no statement was planned, and no task began or ended. */
+  public Duration idle() {
+    return serving().cluster.idle();
   }
 
   /** The version of DuckDB that plans and runs. */

@@ -152,7 +152,11 @@ final class PostgresBenchCommand implements Callable<Integer> {
         List.of(),
         Stream.concat(
                 Stream.of(arguments),
-                Stream.of("--port=0", "--dir=" + directory, "--data-dirs=" + directory))
+                Stream.of(
+                    "--port=0",
+                    "--query-warm-up=off",
+                    "--dir=" + directory,
+                    "--data-dirs=" + directory))
             .toList());
   }
 

@@ -33,6 +33,8 @@ import picocli.CommandLine.Option;
       "",
       "Executors decode the files that they read again, and plain DuckDB does not. The next run waits"
           + " for that, and the line 'all' has its processor time.",
+      "",
+      "The first query waits for the servers' warm-up. MANGONEL_QUERY_WARM_UP=off measures without one.",
       ""
     })
 final class TpchBenchCommand implements Callable<Integer> {

@@ -48,8 +48,8 @@ final class TpchBenchmark {
         resources.add(
             PlainDuckDb.open(threads, setup.memoryMb(), resources.directory().resolve("spill")));
     suite.views().forEach(plain::execute);
-    ClusterClient one = startCluster("one", 1, threads, setup.memoryMb());
-    ClusterClient several = startCluster("several", threads, 1, setup.memoryMb() / threads);
+    ClusterClient one = startCluster("one", 1, threads, setup.memoryMb(), out);
+    ClusterClient several = startCluster("several", threads, 1, setup.memoryMb() / threads, out);
     for (Contestant contestant : List.of(plain, one, several)) {
       warmUp(contestant);
     }
@@ -70,7 +70,8 @@ final class TpchBenchmark {
     return report;
   }
 
-  private ClusterClient startCluster(String name, int executors, int threads, long memoryMb) {
+  private ClusterClient startCluster(
+      String name, int executors, int threads, long memoryMb, PrintStream out) {
     ContestCluster cluster =
         ContestCluster.start(
             new ContestCluster.Setup(
@@ -79,6 +80,16 @@ final class TpchBenchmark {
             Host.LOCAL,
             serverFlags,
             resources);
+    cluster
+        .warmUp()
+        .ifPresent(
+            took ->
+                out.printf(
+                    Locale.ROOT,
+                    "warm-up  of %s: %.1f s, and %.1f s of processor time that no line below counts%n",
+                    name,
+                    took.time().toMillis() / 1e3,
+                    took.cpuMs() / 1e3));
     String mode = setup.joinMode().toLowerCase(Locale.ROOT);
     ClusterClient client = resources.add(cluster.connect("bench", Map.of(JOIN_MODE, mode)));
     for (String view : suite.views()) {

@@ -13,9 +13,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Schedulers and their executors, each a process of its own. */
 public final class ContestCluster implements AutoCloseable {
@@ -26,6 +28,7 @@ public final class ContestCluster implements AutoCloseable {
   private final Setup setup;
   private final Host host;
   private final List<String> flags;
+  private @Nullable WarmUp warmUp;
 
   /**
    * @param name of the directory
@@ -76,7 +79,10 @@ public final class ContestCluster implements AutoCloseable {
     this.setup = setup;
   }
 
-  /** Returns when all are ready. {@code owner} ends the processes, also when one does not start. */
+  /**
+   * Returns when all are ready and warm. {@code owner} ends the processes, also when one does not
+   * start.
+   */
   public static ContestCluster start(Setup setup, Resources owner) {
     return start(setup, Host.LOCAL, List.of(), owner);
   }
@@ -86,6 +92,7 @@ public final class ContestCluster implements AutoCloseable {
     ContestCluster cluster = owner.add(new ContestCluster(setup, host, flags));
     cluster.startSchedulers();
     cluster.startExecutors();
+    cluster.awaitWarm();
     return cluster;
   }
 
@@ -116,6 +123,26 @@ public final class ContestCluster implements AutoCloseable {
       executors.add(start(name, arguments));
     }
     executors.forEach(ChildProcess::awaitReady);
+  }
+
+  private void awaitWarm() {
+    long startNs = System.nanoTime();
+    long beforeMs = cpuMs();
+    boolean any = false;
+    for (ChildProcess child : List.copyOf(children)) {
+      any |= WarmUpWatch.awaitEnd(child);
+    }
+    if (any) {
+      warmUp = new WarmUp(Duration.ofNanos(System.nanoTime() - startNs), cpuMs() - beforeMs);
+    }
+  }
+
+  /** What the servers' warm-up took, from the time when all were ready. */
+  public record WarmUp(Duration time, long cpuMs) {}
+
+  /** Empty if the servers had none. */
+  public Optional<WarmUp> warmUp() {
+    return Optional.ofNullable(warmUp);
   }
 
   private synchronized ChildProcess start(String name, List<String> arguments) {

@@ -32,7 +32,7 @@ final class SuiteRun {
             new ContestCluster.Setup(
                 "cluster", resources.directory(), suite.data(), EXECUTORS, 1, MEMORY_MB),
             host,
-            List.of(),
+            List.of("--query-warm-up=off"),
             resources);
     ClusterClient client = connect(JoinMode.AUTO);
     suite.views().forEach(new Comparison(client, plain)::prepare);

@@ -1,0 +1,94 @@
+package io.mangonel.cli;
+
+import io.mangonel.planner.ir.Sql;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * What a {@link PracticeCluster} is asked: common shapes of analytical queries, over columns of the
+ * common types.
+ */
+final class PracticeStatements {
+  private static final int PARTS = 2;
+
+  private record Table(String name, int rows, String columns) {}
+
+  private static final List<Table> TABLES =
+      List.of(
+          new Table("shops", 20, "i AS shop, 'city ' || i % 7 AS city, (i % 3)::INTEGER AS kind"),
+          new Table(
+              "visits",
+              2_000,
+              "i AS visit, i % 20 AS shop, DATE '2024-01-01' + (i % 365)::INTEGER AS day,"
+                  + " 'note ' || i AS note"),
+          new Table(
+              "sales",
+              8_000,
+              "i // 4 AS visit, (i % 50)::INTEGER AS item, (i % 997 / 4)::DECIMAL(15, 2) AS price,"
+                  + " (i % 9 / 100)::DECIMAL(15, 2) AS rebate, 'state ' || i % 3 AS state"));
+
+  /** Each takes a number, so that no plan is found in the cache. */
+  private static final List<String> QUERIES =
+      List.of(
+          """
+          SELECT state, sum(price), sum(price * (1 - rebate)) AS net, avg(rebate), count(*)
+          FROM sales WHERE item <= 99 - $n GROUP BY state ORDER BY state
+          """,
+          """
+          SELECT visit, day, sum(price * (1 - rebate)) AS net
+          FROM sales JOIN visits USING (visit) JOIN shops USING (shop)
+          WHERE city = 'city 1' AND day < DATE '2024-12-01' - INTERVAL $n DAY
+          GROUP BY visit, day ORDER BY net DESC, day LIMIT 10
+          """,
+          """
+          SELECT shop, count(*) FROM visits v
+          WHERE note LIKE 'note%' AND EXISTS (FROM sales s WHERE s.visit = v.visit AND price > $n)
+          GROUP BY shop ORDER BY shop
+          """,
+          """
+          SELECT city, year(day) AS y, max(price), sum(CASE WHEN item IN (1, 5, 9) THEN 1 ELSE 0 END)
+          FROM shops LEFT JOIN visits USING (shop) LEFT JOIN sales USING (visit)
+          WHERE kind BETWEEN 0 AND 2 + $n GROUP BY ALL ORDER BY ALL
+          """,
+          """
+          WITH totals AS (SELECT visit, item, sum(price) AS total FROM sales GROUP BY ALL)
+          SELECT note, total FROM totals a JOIN visits USING (visit)
+          WHERE total > (SELECT avg(total) + $n FROM totals b WHERE a.item = b.item)
+          ORDER BY note, total LIMIT 100
+          """,
+          """
+          SELECT item, count(DISTINCT visit) AS visits, rank() OVER (ORDER BY sum(price))
+          FROM sales WHERE visit > $n GROUP BY item HAVING count(*) > 1
+          """);
+
+  private PracticeStatements() {}
+
+  /** Returns the statements that write the tables' files, and define a view of each table. */
+  static List<String> tables(Path directory) {
+    List<String> statements = new ArrayList<>();
+    for (Table table : TABLES) {
+      for (int part = 0; part < PARTS; part++) {
+        statements.add(
+            "COPY (SELECT %s FROM range(%s, %s) r(i)) TO %s"
+                .formatted(
+                    table.columns,
+                    table.rows * part / PARTS,
+                    table.rows * (part + 1) / PARTS,
+                    file(directory, table, String.valueOf(part))));
+      }
+      statements.add(
+          "CREATE VIEW %s AS FROM %s".formatted(table.name, file(directory, table, "*")));
+    }
+    return statements;
+  }
+
+  private static String file(Path directory, Table table, String part) {
+    return Sql.literal(directory.resolve(table.name + "-" + part + ".parquet").toString());
+  }
+
+  /** Returns the query of this number, from 0 on. The shapes take turns. */
+  static String query(int number) {
+    return QUERIES.get(number % QUERIES.size()).replace("$n", String.valueOf(number));
+  }
+}

@@ -1,0 +1,150 @@
+package io.mangonel.cli;
+
+import io.mangonel.cli.logs.QuietThreads;
+import io.mangonel.files.ScratchDirectory;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Has the JVM compile the code of queries while a young server has nothing to do, by asking a
+ * {@link PracticeCluster}. Otherwise the compiler takes the processors from the first real queries.
+ *
+ * <p>The server serves all the while. When it gets work, the practice cluster is closed, so that
+ * the work has the processors and the memory, and another goes on in the next pause.
+ */
+final class QueryWarmUp {
+  private static final Logger LOG = LoggerFactory.getLogger(QueryWarmUp.class);
+
+  static final int QUERIES = 18;
+
+  /** A server that has had no work for this long has a pause. */
+  private static final Duration PAUSE_MIN = Duration.ofSeconds(1);
+
+  /** A server that is interrupted this often, or works this long, gets warm by its own queries. */
+  private static final int CLUSTERS_MAX = 3;
+
+  private static final Duration WAIT_MAX = Duration.ofMinutes(1);
+
+  /** A JVM that runs out of heap ends. */
+  private static final long HEAP_BYTES_MIN = 192L << 20;
+
+  private static final Duration STOP_MAX = Duration.ofSeconds(5);
+
+  private final Supplier<Duration> idle;
+  private final boolean secured;
+  private final CountDownLatch stopped = new CountDownLatch(1);
+  private final CountDownLatch ended = new CountDownLatch(1);
+  private final AtomicReference<@Nullable Throwable> fatal = new AtomicReference<>();
+  private int asked;
+
+  QueryWarmUp(Supplier<Duration> idle, boolean secured) {
+    this.idle = idle;
+    this.secured = secured;
+  }
+
+  /**
+   * Returns at once. One line in the log says how it ended.
+   *
+   * @param idle tells for how long the server has had no work
+   * @param secured whether the server has TLS
+   */
+  static void begin(Supplier<Duration> idle, boolean secured) {
+    if (Runtime.getRuntime().maxMemory() < HEAP_BYTES_MIN) {
+      LOG.info("warm-up skipped: it needs a heap of {} MiB", HEAP_BYTES_MIN >> 20);
+      return;
+    }
+    LOG.info("warm-up begins when there is no work; --query-warm-up off leaves it out");
+    var warmUp = new QueryWarmUp(idle, secured);
+    ScratchDirectory.beforeDeletion(warmUp::stop);
+    Thread.ofPlatform().daemon().name("warm-up").start(warmUp::run);
+  }
+
+  /** Blocks until it has ended. */
+  void run() {
+    long startNs = System.nanoTime();
+    try {
+      for (int i = 0; i < CLUSTERS_MAX && asked < QUERIES && awaitPause(); i++) {
+        practise();
+      }
+      if (!isStopped()) {
+        LOG.info(
+            "warm-up ended after {} of {} queries, in {} ms",
+            asked,
+            QUERIES,
+            TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs));
+      }
+    } catch (IOException | RuntimeException failed) {
+      if (!isStopped()) {
+        Throwable cause = fatal.get();
+        LOG.warn(
+            "warm-up failed, so the first queries may be slower than later ones: {}",
+            String.valueOf(cause == null ? failed : cause));
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
+      ended.countDown();
+    }
+  }
+
+  /** Returns how many of the queries have run. */
+  int asked() {
+    return asked;
+  }
+
+  private boolean awaitPause() throws InterruptedException {
+    long untilNs = System.nanoTime() + WAIT_MAX.toNanos();
+    while (!hasPause()) {
+      long leftNs = PAUSE_MIN.minus(idle.get()).toNanos();
+      if (System.nanoTime() - untilNs > 0 || stopped.await(leftNs, TimeUnit.NANOSECONDS)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private boolean hasPause() {
+    return !isStopped() && idle.get().compareTo(PAUSE_MIN) >= 0;
+  }
+
+  private void practise() throws IOException {
+    Path directory = ScratchDirectory.create("warm-up");
+    try (var _ = QuietThreads.begin();
+        var cluster = PracticeCluster.start(directory, secured, fatal::set)) {
+      for (String statement : PracticeStatements.tables(cluster.data())) {
+        if (!hasPause()) {
+          return;
+        }
+        cluster.run(statement);
+      }
+      while (asked < QUERIES && hasPause()) {
+        cluster.run(PracticeStatements.query(asked));
+        asked++;
+      }
+    } finally {
+      ScratchDirectory.release(directory);
+    }
+  }
+
+  private boolean isStopped() {
+    return stopped.getCount() == 0;
+  }
+
+  /** The process must not exit below a running DuckDB, or delete files that are still written. */
+  private void stop() {
+    stopped.countDown();
+    try {
+      var _ = ended.await(STOP_MAX.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}
