@@ -74,6 +74,7 @@ class MemoryLimitTest {
               "io.mangonel.cli.Main",
               "executor",
               "--exit-with-parent",
+              "--query-warm-up=on",
               "--schedulers=" + cluster.address(),
               "--work-dir=" + work,
               "--data-dirs=" + data,
@@ -86,6 +87,10 @@ class MemoryLimitTest {
                   directory.resolve("executor.err"),
                   command));
       executor.awaitReady();
+      // What the warm-up leaves resident counts against the limit.
+      await()
+          .atMost(Duration.ofMillis(LIMIT_MS))
+          .untilAsserted(() -> assertThat(executor.errors()).content().contains("warm-up ended"));
       ClusterClient client = resources.add(cluster.connect("memory", Map.of()));
       Path file = data.resolve("texts.parquet");
       client.answer(
