@@ -16,7 +16,7 @@ public final class WarmUpOptions {
       defaultValue = "on",
       description =
           "on: spend a few idle seconds after the start on queries of its own, which makes the first"
-              + " real ones quicker; off: do not. Default: ${DEFAULT-VALUE}.")
+              + " real ones quicker; off: do not. Default: on.")
   private Mode mode = Mode.on;
 
   public boolean isOn() {
