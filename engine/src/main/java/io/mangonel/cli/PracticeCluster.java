@@ -51,7 +51,7 @@ final class PracticeCluster implements AutoCloseable {
   static PracticeCluster start(Path directory, boolean secured, Consumer<Throwable> onFatal)
       throws IOException {
     Path data = Files.createDirectory(directory.resolve("data")).toRealPath();
-    SchedulerConfig config = config(data);
+    SchedulerConfig config = SchedulerConfig.local("memory", List.of(data));
     ClientLogin login = ClientLogin.NONE;
     if (secured) {
       TlsFiles files = certificates(directory.resolve("tls"));
@@ -68,23 +68,11 @@ final class PracticeCluster implements AutoCloseable {
             SchedulerProcess.start(config, onFatal), executors, List.of(data), StoreSettings.NONE);
     // Without this setting, queries over so little data would run in one stage.
     var settings = new TreeMap<>(Map.of(SessionSettings.JOIN_MODE, "broadcast"));
+    settings.put(SessionSettings.STATEMENT_TIMEOUT, String.valueOf(STATEMENT_MAX.toMillis()));
     return new PracticeCluster(
         cluster,
         new StatementSession(List.of(cluster.address()), login, settings, 0, _ -> {}),
         data);
-  }
-
-  private static SchedulerConfig config(Path data) {
-    SchedulerConfig local = SchedulerConfig.local("memory", List.of(data));
-    return new SchedulerConfig(
-        LOOPBACK,
-        0,
-        local.state(),
-        local.dataDirectories(),
-        local.executorWaitMs(),
-        local.retentionMs(),
-        new SchedulerConfig.Jobs(
-            local.jobs().running(), local.jobs().queued(), STATEMENT_MAX.toMillis()));
   }
 
   private static TlsFiles certificates(Path directory) throws IOException {

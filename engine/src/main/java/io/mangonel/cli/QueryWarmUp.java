@@ -67,6 +67,11 @@ final class QueryWarmUp {
     Thread.ofPlatform().daemon().name("warm-up").start(warmUp::run);
   }
 
+  /** Asks all queries at once, in an empty directory, for the start-up archive to record. */
+  static void rehearse(Path directory) throws IOException {
+    new QueryWarmUp(() -> PAUSE_MIN, false).practiseIn(directory);
+  }
+
   /** Blocks until it has ended. */
   void run() {
     long startNs = System.nanoTime();
@@ -117,6 +122,14 @@ final class QueryWarmUp {
 
   private void practise() throws IOException {
     Path directory = ScratchDirectory.create("warm-up");
+    try {
+      practiseIn(directory);
+    } finally {
+      ScratchDirectory.release(directory);
+    }
+  }
+
+  private void practiseIn(Path directory) throws IOException {
     try (var _ = QuietThreads.begin();
         var cluster = PracticeCluster.start(directory, secured, fatal::set)) {
       for (String statement : PracticeStatements.tables(cluster.data())) {
@@ -129,8 +142,6 @@ final class QueryWarmUp {
         cluster.run(PracticeStatements.query(asked));
         asked++;
       }
-    } finally {
-      ScratchDirectory.release(directory);
     }
   }
 

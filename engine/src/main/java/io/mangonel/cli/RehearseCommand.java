@@ -3,7 +3,6 @@ package io.mangonel.cli;
 import io.mangonel.cli.client.SchedulerConnection;
 import io.mangonel.cli.demo.DemoQueries;
 import io.mangonel.cli.logs.LogOptions;
-import io.mangonel.cli.logs.QuietThreads;
 import io.mangonel.cli.logs.ServerLogging;
 import io.mangonel.cli.options.ClientOptions.HostAndPort;
 import io.mangonel.cli.options.CommandFailure;
@@ -11,7 +10,6 @@ import io.mangonel.cli.options.DirectoryOptions;
 import io.mangonel.cli.options.JobOptions;
 import io.mangonel.cli.process.EndSignals;
 import io.mangonel.objectstore.StoreSettings;
-import io.mangonel.scheduler.SchedulerServer;
 import io.mangonel.scheduler.warmup.WarmUp;
 import io.mangonel.tpch.GenerationResult;
 import io.mangonel.tpch.TpchGenerator;
@@ -76,7 +74,7 @@ final class RehearseCommand implements Callable<Integer> {
       askCluster(data, bucket.settings());
     }
     new TakeoverRehearsal(data, executors("takeover")).run(TAKEOVERS_MAX);
-    practise();
+    QueryWarmUp.rehearse(Files.createDirectory(directory.root().resolve("practice")));
     var _ = WarmUp.run();
     return 0;
   }
@@ -120,20 +118,6 @@ final class RehearseCommand implements Callable<Integer> {
       }
       for (int query = 1; query <= TpchQueries.COUNT; query++) {
         connection.run(TpchQueries.text(query));
-      }
-    }
-  }
-
-  /** Loads what a server's warm-up needs. */
-  private void practise() throws IOException {
-    Path own = Files.createDirectory(directory.root().resolve("practice"));
-    try (var _ = QuietThreads.begin();
-        var cluster = PracticeCluster.start(own, false, SchedulerServer::endProcess)) {
-      for (String statement : PracticeStatements.tables(cluster.data())) {
-        cluster.run(statement);
-      }
-      for (int i = 0; i < QueryWarmUp.QUERIES; i++) {
-        cluster.run(PracticeStatements.query(i));
       }
     }
   }

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The warm-up of young servers. All other tests turn it off. */
+/** The warm-up of young servers. The tests' environment turns it off unless a flag asks for it. */
 class QueryWarmUpTest {
   private static final Duration WAIT_MAX = Duration.ofMinutes(3);
   private static final Duration LONG_IDLE = Duration.ofHours(1);
