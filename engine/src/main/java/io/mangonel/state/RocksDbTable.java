@@ -115,6 +115,13 @@ final class RocksDbTable implements Table {
 
   @Override
   public List<StateBackend.Entry> scan(Keyspace keyspace, String prefix, String after, int limit) {
+    if (limit == 1 && after.isEmpty() && !prefix.isEmpty()) {
+      // Each statement asks for such pages, and a get costs a fifth of an iterator.
+      Row itself = get(new Address(keyspace, prefix));
+      if (itself != null) {
+        return List.of(itself.toEntry(prefix));
+      }
+    }
     return page(
         keyspace, prefix, after, limit, (key, rows) -> RowCodec.row(rows.value()).toEntry(key));
   }

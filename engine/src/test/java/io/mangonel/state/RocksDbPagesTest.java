@@ -28,12 +28,17 @@ class RocksDbPagesTest {
         for (int skipped = 0; skipped <= KEYS.size(); skipped++) {
           String after = skipped == 0 ? "" : KEYS.get(skipped - 1);
           for (int limit : List.of(1, 2, 100)) {
-            assertThat(store.scanKeys(Keyspace.CATALOG, prefix, after, limit))
+            List<String> page =
+                KEYS.stream()
+                    .skip(skipped)
+                    .filter(key -> key.startsWith(prefix))
+                    .limit(limit)
+                    .toList();
+            assertThat(store.scanKeys(Keyspace.CATALOG, prefix, after, limit)).isEqualTo(page);
+            assertThat(store.scan(Keyspace.CATALOG, prefix, after, limit))
                 .isEqualTo(
-                    KEYS.stream()
-                        .skip(skipped)
-                        .filter(key -> key.startsWith(prefix))
-                        .limit(limit)
+                    page.stream()
+                        .map(key -> store.get(Keyspace.CATALOG, key).orElseThrow())
                         .toList());
           }
         }

@@ -47,19 +47,16 @@ public final class Printable {
   }
 
   private static String escaped(String text, String kept, IntFunction<String> escape) {
-    if (text.chars().noneMatch(Printable::isUnprintable)) {
-      return text;
-    }
     StringBuilder escaped = new StringBuilder();
+    int copied = 0;
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
       if (isUnprintable(c) && kept.indexOf(c) < 0) {
-        escaped.append(escape.apply(c));
-      } else {
-        escaped.append(c);
+        escaped.append(text, copied, i).append(escape.apply(c));
+        copied = i + 1;
       }
     }
-    return escaped.toString();
+    return copied == 0 ? text : escaped.append(text, copied, text.length()).toString();
   }
 
   private static String escape(int c) {
