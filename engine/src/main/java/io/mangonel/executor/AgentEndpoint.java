@@ -3,6 +3,7 @@ package io.mangonel.executor;
 import io.mangonel.core.UnreadableRecordException;
 import io.mangonel.core.agent.AgentEffect;
 import io.mangonel.core.agent.AgentEvent;
+import io.mangonel.core.message.TaskUpdate;
 import io.mangonel.core.message.ToExecutor.AcknowledgeStatuses;
 import io.mangonel.core.message.ToExecutor.AdoptJobs;
 import io.mangonel.core.message.ToExecutor.CancelReservations;
@@ -30,6 +31,7 @@ import io.mangonel.wire.Reply;
 import io.mangonel.wire.Waits;
 import io.mangonel.wire.executor.ExecutorEndpoint;
 import io.mangonel.wire.executor.ExecutorMessages.LaunchBatch;
+import io.mangonel.wire.executor.ExecutorMessages.Launched;
 import io.mangonel.wire.executor.ExecutorMessages.Peer;
 import io.mangonel.wire.executor.ExecutorMessages.PlanBytes;
 import io.mangonel.wire.executor.ExecutorMessages.ShuffleDescription;
@@ -61,6 +63,7 @@ final class AgentEndpoint implements ExecutorEndpoint {
   private final LongSupplier clockMs;
   private final SchedulerDirectory schedulers;
   private final DecodedStages stages = new DecodedStages();
+  private final AwaitedStatuses statuses = new AwaitedStatuses();
   private final AtomicLong calls = new AtomicLong();
   private final Map<Long, CompletableFuture<AgentEffect>> waiting = new ConcurrentHashMap<>();
 
@@ -112,6 +115,22 @@ final class AgentEndpoint implements ExecutorEndpoint {
     return launch(batch, false);
   }
 
+  @Override
+  public Launched launchAndAwait(LaunchBatch batch) {
+    TaskAttemptId id = batch.message().launches().getFirst().id();
+    try (var status = statuses.open(batch.message().scheduler(), id)) {
+      List<TaskLaunch.Answer> answers = launch(batch, false);
+      boolean runs = answers.getFirst() instanceof TaskLaunch.Answer.Accepted;
+      TaskUpdate update = status.take(runs ? ExecutorLimits.LAUNCH_HELD_MS : 0);
+      return new Launched(answers, update == null ? null : update.shifted(-clockMs.getAsLong()));
+    }
+  }
+
+  /** Returns whether the response to a launch carries this report to the scheduler. */
+  boolean carries(Incarnation scheduler, TaskUpdate update) {
+    return statuses.deliver(scheduler, update);
+  }
+
   private List<TaskLaunch.Answer> launch(LaunchBatch batch, boolean polled) {
     Map<TaskAttemptId, TaskWork> works = works(batch);
     if (undecided.size() + works.size() > ExecutorLimits.EVENTS_MAX) {
@@ -145,7 +164,6 @@ final class AgentEndpoint implements ExecutorEndpoint {
   }
 
   private Map<TaskAttemptId, TaskWork> works(LaunchBatch batch) {
-
     Map<ExecutorId, HostPort> peers = new HashMap<>();
     for (Peer peer : batch.peers()) {
       peers.put(peer.executor(), peer.address());

@@ -30,6 +30,12 @@ public record ExecutorLimits(
   /** A call waits this long for the loop's answer. */
   public static final long CALL_WAIT_MS = 5_000;
 
+  /**
+   * The launch of a light job waits this long for its status. With the slack of a bounded wait,
+   * that is far less than the time after which a scheduler repeats a launch.
+   */
+  static final long LAUNCH_HELD_MS = 50;
+
   /** The first pause while no scheduler is known. It grows to {@link #DISCOVERY_MS}. */
   public static final long DISCOVERY_FIRST_MS = 50;
 

@@ -29,6 +29,7 @@ import io.mangonel.wire.scheduler.SchedulerMessages.Registration;
 import io.mangonel.wire.scheduler.SchedulerMessages.RegistrationAnswer;
 import io.mangonel.wire.scheduler.SchedulerMessages.StatusAnswer;
 import io.mangonel.wire.server.SmallOutputs;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -196,9 +197,13 @@ final class SchedulerLinks {
    * when many tasks end.
    */
   private void statuses(Incarnation scheduler, TaskUpdates message) {
-    List<TaskUpdate> patient = message.updates().stream().filter(SchedulerLinks::canWait).toList();
-    List<TaskUpdate> urgent =
-        message.updates().stream().filter(report -> !canWait(report)).toList();
+    List<TaskUpdate> patient = new ArrayList<>();
+    List<TaskUpdate> urgent = new ArrayList<>();
+    for (TaskUpdate report : message.updates()) {
+      if (!endpoint.carries(scheduler, report)) {
+        (canWait(report) ? patient : urgent).add(report);
+      }
+    }
     if (!urgent.isEmpty()) {
       statuses(scheduler, peer -> report(peer, urgent));
     }

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.mangonel.core.Bytes;
+import io.mangonel.core.agent.AgentLimits;
 import io.mangonel.core.graph.EdgeKind;
 import io.mangonel.core.message.JobEpoch;
+import io.mangonel.core.message.TaskUpdate;
 import io.mangonel.core.message.ToExecutor.CancelReservations;
 import io.mangonel.core.message.ToExecutor.CancelTasks;
 import io.mangonel.core.message.ToExecutor.RemoveJobData;
@@ -27,6 +29,7 @@ import io.mangonel.planner.stage.StagePlan;
 import io.mangonel.wire.HostPort;
 import io.mangonel.wire.Reply;
 import io.mangonel.wire.executor.ExecutorMessages.FileRequest;
+import io.mangonel.wire.executor.ExecutorMessages.Launched;
 import io.mangonel.wire.scheduler.SchedulerMessages.Registration;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -35,6 +38,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -104,6 +109,60 @@ final class ExecutorServerTest {
     scheduler.launch(executor.id(), next, Plans.stage(0, 2, "SELECT 1", new StageOutput.Result()));
     scheduler.awaitStatus(next);
     scheduler.reserve(executor.id());
+  }
+
+  @Test
+  void aQuickTasksStatusAnswersItsLaunchAndIsRepeatedUntilItIsAcknowledged() throws Exception {
+    ExecutorId executor = start("e1", true).id();
+    var jobs = new AtomicInteger();
+    // The first tasks of a process are not quick.
+    Launched launched =
+        await()
+            .atMost(TestScheduler.PATIENCE)
+            .until(
+                () ->
+                    scheduler.launchAndAwait(
+                        executor,
+                        scheduler.reserve(executor).id(),
+                        Plans.id("j" + jobs.incrementAndGet(), 0, 0),
+                        Plans.result("SELECT 42::BIGINT AS c0")),
+                answer -> answer.update() != null);
+    TaskAttemptId id = Plans.id("j" + jobs.get(), 0, 0);
+    TaskUpdate update = Objects.requireNonNull(launched.update());
+
+    assertThat(launched.answers()).containsExactly(new TaskLaunch.Answer.Accepted(id));
+    assertThat(update.status().outcome()).isInstanceOf(TaskOutcome.Succeeded.class);
+    assertThat(Objects.requireNonNull(update.followUp()).expiresAtMs())
+        .as("the time that is left of the slot")
+        .isBetween(-TestScheduler.PATIENCE.toMillis(), AgentLimits.RESERVATION_TTL_MS);
+    assertThat(scheduler.awaitStatus(id)).isEqualTo(update.status());
+  }
+
+  @Test
+  void aLongTasksLaunchIsAnsweredWithoutItsStatusWhichComesLater() throws Exception {
+    ExecutorId executor = start("e1", true).id();
+    TaskAttemptId id = Plans.id("j", 0, 0);
+
+    assertThat(
+            scheduler.launchAndAwait(
+                executor, scheduler.reserve(executor).id(), id, Plans.result(ENDLESS)))
+        .isEqualTo(new Launched(List.of(new TaskLaunch.Answer.Accepted(id)), null));
+
+    Registration to = scheduler.awaitRegistration(executor);
+    scheduler.executors.cancelTasks(
+        to.address(), new CancelTasks(to.incarnation(), id.job(), 1, List.of(id)));
+    assertThat(scheduler.awaitStatus(id).outcome()).isInstanceOf(TaskOutcome.Failed.class);
+  }
+
+  @Test
+  void aRefusedLaunchHasNoStatus() throws Exception {
+    ExecutorId executor = start("e1", true).id();
+
+    Launched launched =
+        scheduler.launchAndAwait(executor, "unknown", Plans.id("j", 0, 0), Plans.result(ENDLESS));
+
+    assertThat(launched.answers()).singleElement().isInstanceOf(TaskLaunch.Answer.Rejected.class);
+    assertThat(launched.update()).isNull();
   }
 
   @Test

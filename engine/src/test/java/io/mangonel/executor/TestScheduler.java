@@ -29,6 +29,7 @@ import io.mangonel.wire.HostPort;
 import io.mangonel.wire.Reply;
 import io.mangonel.wire.executor.ExecutorClient;
 import io.mangonel.wire.executor.ExecutorMessages.LaunchBatch;
+import io.mangonel.wire.executor.ExecutorMessages.Launched;
 import io.mangonel.wire.executor.ExecutorMessages.Peer;
 import io.mangonel.wire.executor.ExecutorMessages.PlanBytes;
 import io.mangonel.wire.scheduler.Follower;
@@ -43,6 +44,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -185,6 +187,18 @@ final class TestScheduler implements SchedulerEndpoint, AutoCloseable {
         executors.launchTasks(address, batch(executor, launch, plan));
     if (reply instanceof Reply.Answered<List<TaskLaunch.Answer>> answered) {
       return answered.value().getFirst();
+    }
+    throw new AssertionError(reply.toString());
+  }
+
+  /** Launches a task, and asks for its status in the answer. */
+  Launched launchAndAwait(
+      ExecutorId executor, String reservation, TaskAttemptId id, StagePlan plan) {
+    var batch = batch(executor, new TaskLaunch(id, reservation, 1, List.of()), plan);
+    Reply<Launched> reply = executors.launchAndAwait(awaitRegistration(executor).address(), batch);
+    if (reply instanceof Reply.Answered<Launched>(Launched launched)) {
+      Optional.ofNullable(launched.update()).ifPresent(this::giveBack);
+      return launched;
     }
     throw new AssertionError(reply.toString());
   }

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  *     report has none
  */
 public record TaskUpdate(TaskStatus status, @Nullable ExecutorReservation followUp) {
-  TaskUpdate shifted(long byMs) {
+  /** Returns the report with its reservation on another clock. */
+  public TaskUpdate shifted(long byMs) {
     return followUp == null ? this : new TaskUpdate(status, followUp.shifted(byMs));
   }
 }

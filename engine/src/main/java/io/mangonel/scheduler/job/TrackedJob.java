@@ -162,7 +162,7 @@ public final class TrackedJob {
   }
 
   /** The plan, when it is in memory. */
-  Optional<PlannedQuery> plan() {
+  public Optional<PlannedQuery> plan() {
     return Optional.ofNullable(plan);
   }
 

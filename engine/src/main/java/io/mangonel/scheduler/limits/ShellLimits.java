@@ -76,6 +76,12 @@ public final class ShellLimits {
   /** Between two such calls. */
   public static final long REMOVAL_PAUSE_MS = 100;
 
+  /** The most statuses that wait to be acknowledged to one executor. It repeats the rest. */
+  public static final int ACKNOWLEDGEMENTS_WAITING_MAX = 10_000;
+
+  /** A scheduler that stops gives its last acknowledgements this long to arrive. */
+  public static final long LAST_ACKNOWLEDGEMENTS_MS = 500;
+
   /** How long a polling executor waits for work. */
   public static final long POLL_DEADLINE_MS = 1_000;
 

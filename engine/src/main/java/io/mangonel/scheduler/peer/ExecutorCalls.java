@@ -11,9 +11,11 @@ import io.mangonel.core.message.ToExecutor.RemoveJobData;
 import io.mangonel.core.message.ToExecutor.ReserveSlots;
 import io.mangonel.core.message.ToScheduler;
 import io.mangonel.core.message.ToScheduler.LaunchAnswered;
+import io.mangonel.core.message.ToScheduler.TaskUpdates;
 import io.mangonel.core.owner.Event;
 import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.Incarnation;
+import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.core.task.TaskLaunch;
 import io.mangonel.scheduler.limits.ShellLimits;
 import io.mangonel.scheduler.loop.Clock;
@@ -27,6 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -51,6 +54,10 @@ public final class ExecutorCalls {
   /** The removals of jobs that end together are merged into one call. */
   private final Turns<Incarnation, JobEpoch> removals =
       new Turns<>(1, ShellLimits.REMOVALS_WAITING_MAX);
+
+  /** So are the acknowledgements that no call of the executor waits for. */
+  private final Turns<Incarnation, TaskAttemptId> acknowledgements =
+      new Turns<>(1, ShellLimits.ACKNOWLEDGEMENTS_WAITING_MAX);
 
   private final PollWaits polls;
   private final EventQueue events;
@@ -77,7 +84,8 @@ public final class ExecutorCalls {
   }
 
   /**
-   * Sends a message. Launches and removals may be merged with others and sent by another thread.
+   * Sends a message. Launches, removals and acknowledgements may be merged with others and sent by
+   * another thread.
    */
   public void send(ExecutorId to, ToExecutor message) {
     switch (message) {
@@ -89,14 +97,21 @@ public final class ExecutorCalls {
                       events.put(
                           new Event.SlotsUnanswered(to, request.target(), request.request())));
       case CancelReservations cancel -> call(to, peer -> client.cancelReservations(peer, cancel));
+      // Such a call waits for its task, so it takes no turn. It holds a slot, which bounds them.
+      case LaunchTasks light when batches.isLight(light) -> launch(to, light, this::awaitTask);
       case LaunchTasks(var target, var self, var launches) ->
-          turns.send(target, launches, some -> launch(to, new LaunchTasks(target, self, some)));
+          turns.send(
+              target,
+              launches,
+              some -> launch(to, new LaunchTasks(target, self, some), this::awaitAnswers));
       case CancelTasks cancel -> call(to, peer -> client.cancelTasks(peer, cancel));
       case AdoptJobs adoption ->
           call(to, peer -> client.adoptJobs(peer, to, adoption)).ifPresent(this::received);
       case RemoveJobData(var target, var jobs) ->
           removals.send(target, jobs, some -> remove(to, new RemoveJobData(target, some)));
-      case AcknowledgeStatuses done -> call(to, peer -> client.acknowledgeStatuses(peer, done));
+      case AcknowledgeStatuses(var target, var attempts) ->
+          acknowledgements.send(
+              target, attempts, some -> acknowledge(to, new AcknowledgeStatuses(target, some)));
     }
   }
 
@@ -106,7 +121,8 @@ public final class ExecutorCalls {
   }
 
   /** A launch without an answer needs no event, because the core repeats it after a while. */
-  private void launch(ExecutorId to, LaunchTasks message) {
+  private void launch(
+      ExecutorId to, LaunchTasks message, BiConsumer<ExecutorId, LaunchBatch> call) {
     for (LaunchBatch batch : batches.of(to, message)) {
       if (polls.answer(to, message.target(), batch)) {
         // A polling executor never answers a batch; heartbeats show what it does not run.
@@ -116,10 +132,31 @@ public final class ExecutorCalls {
                 .toList();
         received(new LaunchAnswered(to, message.target(), accepted));
       } else {
-        call(to, peer -> client.launchTasks(peer, batch))
-            .ifPresent(answers -> received(new LaunchAnswered(to, message.target(), answers)));
+        call.accept(to, batch);
       }
     }
+  }
+
+  private void awaitAnswers(ExecutorId to, LaunchBatch batch) {
+    call(to, peer -> client.launchTasks(peer, batch))
+        .ifPresent(answers -> received(new LaunchAnswered(to, batch.message().target(), answers)));
+  }
+
+  /** Launches a task whose status comes with the answer if it is quick, which saves a call. */
+  private void awaitTask(ExecutorId to, LaunchBatch batch) {
+    Incarnation target = batch.message().target();
+    call(to, peer -> client.launchAndAwait(peer, batch))
+        .ifPresent(
+            launched -> {
+              received(new LaunchAnswered(to, target, launched.answers()));
+              if (launched.update() != null) {
+                received(new TaskUpdates(to, target, List.of(launched.update())));
+              }
+            });
+  }
+
+  private void acknowledge(ExecutorId to, AcknowledgeStatuses message) {
+    call(to, peer -> client.acknowledgeStatuses(peer, message));
   }
 
   private void remove(ExecutorId to, RemoveJobData removal) {
@@ -129,8 +166,8 @@ public final class ExecutorCalls {
     LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(ShellLimits.REMOVAL_PAUSE_MS));
   }
 
-  private void received(ToScheduler.Response response) {
-    events.put(new Event.Received(response.shifted(clock.nowMs())));
+  private void received(ToScheduler message) {
+    events.put(new Event.Received(message.shifted(clock.nowMs())));
   }
 
   /** Returns the answer, or nothing if the executor's address is unknown or the call failed. */

@@ -82,6 +82,17 @@ public final class LaunchBatches {
     return batches;
   }
 
+  /** Returns whether this is the only task of a light job, and nothing else. */
+  boolean isLight(LaunchTasks message) {
+    if (message.launches().size() != 1) {
+      return false;
+    }
+    return jobs.inMemory(message.launches().getFirst().id().job())
+        .flatMap(job -> job.plan())
+        .filter(plan -> plan.jobPlan().light())
+        .isPresent();
+  }
+
   private int bytesOfInputs(TaskLaunch launch) {
     return launch.inputs().stream()
         .mapToInt(input -> INPUT_BYTES + (FILE_BYTES + exchange.length()) * input.files().size())

@@ -1,5 +1,6 @@
 package io.mangonel.scheduler.run;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.mangonel.core.message.ToExecutor.AcknowledgeStatuses;
 import io.mangonel.core.owner.Effect;
 import io.mangonel.core.record.TerminalRecord;
@@ -9,11 +10,13 @@ import io.mangonel.scheduler.cluster.StoreUpkeep;
 import io.mangonel.scheduler.job.JobDirectory;
 import io.mangonel.scheduler.job.Planning;
 import io.mangonel.scheduler.job.TrackedJob;
+import io.mangonel.scheduler.limits.ShellLimits;
 import io.mangonel.scheduler.loop.CommitSender;
 import io.mangonel.scheduler.loop.FencedException;
 import io.mangonel.scheduler.peer.ExecutorCalls;
 import io.mangonel.scheduler.peer.ExecutorDirectory;
 import io.mangonel.scheduler.peer.StatusWaits;
+import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
@@ -35,6 +38,8 @@ public final class Effects implements AutoCloseable {
   private final Consumer<Throwable> onFatal;
   private final ExecutorService threads =
       Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("effect-", 0).factory());
+  private final ExecutorService acknowledging =
+      Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("acknowledge-", 0).factory());
 
   Effects(
       JobDirectory jobs,
@@ -67,7 +72,7 @@ public final class Effects implements AutoCloseable {
       case Effect.Send(var to, AcknowledgeStatuses message) -> {
         // A call that still waits for the acknowledgement takes it along as its answer.
         if (!statuses.acknowledge(message.attempts())) {
-          run(() -> calls.send(to, message));
+          run(acknowledging, () -> calls.send(to, message));
         }
       }
       case Effect.Send(var to, var message) -> run(() -> calls.send(to, message));
@@ -105,7 +110,11 @@ public final class Effects implements AutoCloseable {
   }
 
   private void run(Runnable work) {
-    threads.execute(
+    run(threads, work);
+  }
+
+  private void run(ExecutorService on, Runnable work) {
+    on.execute(
         () -> {
           try {
             work.run();
@@ -115,9 +124,17 @@ public final class Effects implements AutoCloseable {
         });
   }
 
-  /** Interrupts calls under way. */
+  /**
+   * Interrupts calls under way. Acknowledgements get a moment to arrive, because an executor with
+   * an unacknowledged status is slow to stop.
+   */
   @Override
   public void close() {
     threads.shutdownNow();
+    acknowledging.shutdown();
+    var _ =
+        Uninterruptibles.awaitTerminationUninterruptibly(
+            acknowledging, Duration.ofMillis(ShellLimits.LAST_ACKNOWLEDGEMENTS_MS));
+    acknowledging.shutdownNow();
   }
 }

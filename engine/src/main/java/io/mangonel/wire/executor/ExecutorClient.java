@@ -23,6 +23,7 @@ import io.mangonel.wire.Reply;
 import io.mangonel.wire.WireLimits;
 import io.mangonel.wire.executor.ExecutorMessages.FileRequest;
 import io.mangonel.wire.executor.ExecutorMessages.LaunchBatch;
+import io.mangonel.wire.executor.ExecutorMessages.Launched;
 import io.mangonel.wire.executor.ExecutorMessages.ShuffleDescription;
 import io.mangonel.wire.proto.AcknowledgeStatusesRequest;
 import io.mangonel.wire.proto.AnnounceSchedulersRequest;
@@ -73,6 +74,17 @@ public final class ExecutorClient {
             ExecutorConverter.readAnswers(
                 stub(peer, WireLimits.LAUNCH_DEADLINE_MS)
                     .launchTasks(ExecutorConverter.write(batch))));
+  }
+
+  /** Launches a single task. If it ends within a moment, the response has its status. */
+  public Reply<Launched> launchAndAwait(HostPort peer, LaunchBatch batch) {
+    return Calls.ask(
+        peer,
+        () ->
+            ExecutorConverter.read(
+                stub(peer, WireLimits.LAUNCH_DEADLINE_MS)
+                    .launchTasks(
+                        ExecutorConverter.write(batch).toBuilder().setAwaitsStatus(true).build())));
   }
 
   public Reply<Received> cancelReservations(HostPort peer, CancelReservations cancel) {

@@ -1,6 +1,7 @@
 package io.mangonel.wire.executor;
 
 import io.mangonel.core.message.JobEpoch;
+import io.mangonel.core.message.TaskUpdate;
 import io.mangonel.core.message.ToExecutor.AdoptJobs;
 import io.mangonel.core.message.ToExecutor.CancelTasks;
 import io.mangonel.core.message.ToExecutor.LaunchTasks;
@@ -14,6 +15,7 @@ import io.mangonel.core.task.JobId;
 import io.mangonel.core.task.TaskLaunch;
 import io.mangonel.wire.HostPort;
 import io.mangonel.wire.executor.ExecutorMessages.LaunchBatch;
+import io.mangonel.wire.executor.ExecutorMessages.Launched;
 import io.mangonel.wire.executor.ExecutorMessages.Peer;
 import io.mangonel.wire.executor.ExecutorMessages.PlanBytes;
 import io.mangonel.wire.proto.AdoptJobsRequest;
@@ -125,6 +127,27 @@ public final class ExecutorConverter {
     return LaunchTasksResponse.newBuilder()
         .addAllAnswers(answers.stream().map(ExecutorConverter::write).toList())
         .build();
+  }
+
+  static LaunchTasksResponse write(Launched launched) {
+    var response = writeAnswers(launched.answers()).toBuilder();
+    TaskUpdate update = launched.update();
+    if (update != null) {
+      response.setStatus(GraphConverter.write(update.status()));
+      if (update.followUp() != null) {
+        response.setFollowUp(GraphConverter.write(update.followUp()));
+      }
+    }
+    return response.build();
+  }
+
+  static Launched read(LaunchTasksResponse response) {
+    var slot = response.hasFollowUp() ? GraphConverter.read(response.getFollowUp()) : null;
+    return new Launched(
+        readAnswers(response),
+        response.hasStatus()
+            ? new TaskUpdate(GraphConverter.read(response.getStatus()), slot)
+            : null);
   }
 
   private static Answer write(TaskLaunch.Answer answer) {

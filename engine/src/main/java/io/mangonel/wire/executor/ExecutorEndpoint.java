@@ -16,6 +16,7 @@ import io.mangonel.wire.HostPort;
 import io.mangonel.wire.Reply;
 import io.mangonel.wire.WireLimits;
 import io.mangonel.wire.executor.ExecutorMessages.LaunchBatch;
+import io.mangonel.wire.executor.ExecutorMessages.Launched;
 import io.mangonel.wire.executor.ExecutorMessages.ShuffleDescription;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -35,6 +36,11 @@ public interface ExecutorEndpoint {
 
   /** Returns one answer per launch, in order. */
   List<TaskLaunch.Answer> launchTasks(LaunchBatch batch);
+
+  /** Launches a single task, and may wait a moment to return its status with the answer. */
+  default Launched launchAndAwait(LaunchBatch batch) {
+    return new Launched(launchTasks(batch), null);
+  }
 
   void cancelTasks(CancelTasks cancel);
 

@@ -1,14 +1,17 @@
 package io.mangonel.wire.executor;
 
 import io.mangonel.core.Bytes;
+import io.mangonel.core.message.TaskUpdate;
 import io.mangonel.core.message.ToExecutor.LaunchTasks;
 import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.JobId;
 import io.mangonel.core.task.OutputFile;
 import io.mangonel.core.task.TaskAttemptId;
+import io.mangonel.core.task.TaskLaunch;
 import io.mangonel.wire.HostPort;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** The parts of the executor's service that the cores do not see: plans, addresses and files. */
 public final class ExecutorMessages {
@@ -43,6 +46,17 @@ public final class ExecutorMessages {
     /** Makes launches whose outputs stay on their executor. */
     public LaunchBatch(LaunchTasks message, List<PlanBytes> plans, List<Peer> peers) {
       this(message, plans, peers, "");
+    }
+  }
+
+  /**
+   * The response to a launch that waited for its task.
+   *
+   * @param update the report of the task's end, or null if it travels in a call of its own
+   */
+  public record Launched(List<TaskLaunch.Answer> answers, @Nullable TaskUpdate update) {
+    public Launched {
+      answers = List.copyOf(answers);
     }
   }
 

@@ -7,6 +7,7 @@ import io.grpc.stub.StreamObserver;
 import io.mangonel.core.message.ToExecutor.AcknowledgeStatuses;
 import io.mangonel.core.message.ToExecutor.CancelReservations;
 import io.mangonel.core.task.Incarnation;
+import io.mangonel.wire.executor.ExecutorMessages.LaunchBatch;
 import io.mangonel.wire.executor.ExecutorMessages.ShuffleDescription;
 import io.mangonel.wire.proto.AcknowledgeStatusesRequest;
 import io.mangonel.wire.proto.AdoptJobsRequest;
@@ -72,8 +73,12 @@ public final class ExecutorPeerService implements ExecutorServiceGrpc.AsyncServi
     Calls.answer(
         "LaunchTasks",
         observer,
-        () ->
-            ExecutorConverter.writeAnswers(endpoint.launchTasks(ExecutorConverter.read(request))));
+        () -> {
+          LaunchBatch batch = ExecutorConverter.read(request);
+          return request.getAwaitsStatus() && request.getLaunchesCount() == 1
+              ? ExecutorConverter.write(endpoint.launchAndAwait(batch))
+              : ExecutorConverter.writeAnswers(endpoint.launchTasks(batch));
+        });
   }
 
   @Override
