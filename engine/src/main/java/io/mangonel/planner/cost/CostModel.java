@@ -58,6 +58,9 @@ public record CostModel(int tasks) {
   /** Taking one text from a join's hash table, hashing it and comparing it with that of a group. */
   private static final double TEXT_KEY_NS = 22;
 
+  /** Testing the condition of one aggregate for a row, and adding the row or a NULL. */
+  private static final double GUARD_NS = 8;
+
   /** One row of a hot key in its join and in the operators that follow in the stage. */
   private static final double HOT_ROW_NS = 40;
 
@@ -224,11 +227,12 @@ public record CostModel(int tasks) {
    *
    * @param joinedRows what the join gives for the rows themselves
    * @param texts how many texts the joined rows are grouped by
+   * @param guards how many of their aggregates have a condition
    */
   public static boolean paysToGroupEarly(
-      Estimate rows, Estimate groups, double joinedRows, long texts) {
+      Estimate rows, Estimate groups, double joinedRows, long texts, int guards) {
     double sparedRows = joinedRows * (1 - groups.rows() / Math.max(1, rows.rows()));
-    return sparedRows * (2 * PROBE_NS + (double) texts * TEXT_KEY_NS)
+    return sparedRows * (2 * PROBE_NS + (double) texts * TEXT_KEY_NS + guards * GUARD_NS)
         > rows.rows() * PROBE_NS + groups.rows() * BUILD_NS + TASK_NS;
   }
 

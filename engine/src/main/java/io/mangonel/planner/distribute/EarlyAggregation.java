@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -25,7 +26,8 @@ import java.util.stream.Stream;
 /**
  * Groups one side of a join ahead of it (Yan and Larson, 1995). Each task reduces its own rows to
  * partial values, by all columns that the join and the groups read of them. The join repeats or
- * drops a partial value as it would each of its rows, and the aggregate above combines them.
+ * drops a partial value as it would each of its rows, and the aggregate above combines them. The
+ * conditions of {@link GuardedCall guarded calls} stay above the join, like the groups.
  */
 final class EarlyAggregation {
   /** A join in the stage of the scan must keep this share of the rows, or its filter saves more. */
@@ -107,22 +109,38 @@ final class EarlyAggregation {
   }
 
   /** Returns how many of the groups are texts. */
-  static long texts(Aggregate aggregate) {
+  private static long texts(Aggregate aggregate) {
     return aggregate.groups().stream().filter(key -> key.type().sql().equals("VARCHAR")).count();
+  }
+
+  /** Returns the conditions that select the rows of single calls. */
+  static List<Expression> guards(Aggregate aggregate) {
+    return aggregate.aggregates().stream()
+        .flatMap(call -> Stream.ofNullable(GuardedCall.of(call).guard()))
+        .toList();
+  }
+
+  /** Returns whether each joined row costs more than a look-up of numbers. */
+  static boolean isCostly(Aggregate aggregate) {
+    return texts(aggregate) > 0 || !guards(aggregate).isEmpty();
+  }
+
+  private static List<AggregateCall> plainCalls(Aggregate aggregate) {
+    return aggregate.aggregates().stream().map(call -> GuardedCall.of(call).plain()).toList();
   }
 
   private static boolean isSimple(Aggregate aggregate) {
     return !aggregate.groups().isEmpty()
         && Determinism.areStable(aggregate.groups())
-        && aggregate.aggregates().stream().allMatch(EarlyAggregation::isSimple);
+        && Determinism.areStable(guards(aggregate))
+        && plainCalls(aggregate).stream().allMatch(EarlyAggregation::isSimple);
   }
 
-  /** The call also gets the rows that the join drops, so it must not fail on any. */
+  /** The call also gets the rows that the join or its guard drops, so it must not fail on any. */
   private static boolean isSimple(AggregateCall call) {
     return FUNCTIONS.contains(call.name())
         && !call.distinct()
         && !call.exportState()
-        && call.filter() == null
         && AggregateSplit.of(call).isPresent()
         && call.arguments().stream()
             .allMatch(
@@ -160,7 +178,7 @@ final class EarlyAggregation {
     /** Where the side's columns begin among those of the join. */
     private final int offset;
 
-    /** The side's columns that the join's conditions and the groups read, in order. */
+    /** The side's columns that the join's conditions, the groups and the guards read, in order. */
     private final List<Integer> keys;
 
     Side(Aggregate aggregate, Join join, Located left, Located right, boolean isLeft) {
@@ -173,7 +191,8 @@ final class EarlyAggregation {
       var read = new TreeSet<Integer>();
       join.conditions()
           .forEach(each -> read.addAll(Columns.read(isLeft ? each.left() : each.right())));
-      Columns.read(aggregate.groups()).stream()
+      Stream.concat(aggregate.groups().stream(), guards(aggregate).stream())
+          .flatMap(expression -> Columns.read(expression).stream())
           .filter(this::has)
           .forEach(column -> read.add(column - offset));
       this.keys = List.copyOf(read);
@@ -193,25 +212,29 @@ final class EarlyAggregation {
       return !keys.isEmpty()
           && projectsSafely(rows.relation())
           && keys.stream().map(rows.types()::get).allMatch(Arithmetic::isExact)
-          && Columns.read(aggregate.aggregates()).stream().allMatch(this::has)
+          && Columns.read(plainCalls(aggregate)).stream().allMatch(this::has)
           && (!isPadded()
-              || aggregate.aggregates().stream()
+              || plainCalls(aggregate).stream()
                   .allMatch(
                       call ->
                           call.arguments().size() == 1
                               && call.arguments().getFirst() instanceof Column));
     }
 
-    /** It pays if many rows become few before they are shuffled, or grouped by texts. */
+    /** It pays if many rows become few before they are shuffled, guarded, or grouped by texts. */
     boolean pays() {
       return CostModel.isReduced(rows.estimate(), partial().estimate())
           && (wouldBeShuffled()
-              || (texts(aggregate) > 0 && joinedRows() >= rows.estimate().rows() * KEPT_SHARE_MIN));
+              || (isCostly(aggregate) && joinedRows() >= rows.estimate().rows() * KEPT_SHARE_MIN));
     }
 
     boolean savesTime() {
       return CostModel.paysToGroupEarly(
-          rows.estimate(), partial().estimate(), joinedRows(), texts(aggregate));
+          rows.estimate(),
+          partial().estimate(),
+          joinedRows(),
+          texts(aggregate),
+          guards(aggregate).size());
     }
 
     private double joinedRows() {
@@ -225,9 +248,11 @@ final class EarlyAggregation {
           && (isPadded() || exchanges.broadcastCost(other) > cost.hash(rows.estimate()));
     }
 
-    private List<AggregateSplit> splits() {
-      return aggregate.aggregates().stream()
-          .map(call -> AggregateSplit.of(call).orElseThrow())
+    /** Returns the calls of the first phase. The columns of a pivot share theirs. */
+    private List<AggregateCall> partialCalls() {
+      return plainCalls(aggregate).stream()
+          .flatMap(call -> AggregateSplit.of(call).orElseThrow().partials().stream())
+          .distinct()
           .toList();
     }
 
@@ -235,8 +260,7 @@ final class EarlyAggregation {
       List<Expression> groups =
           keys.stream().<Expression>map(key -> new Column(key, rows.types().get(key))).toList();
       List<AggregateCall> calls =
-          splits().stream()
-              .flatMap(split -> split.partials().stream())
+          partialCalls().stream()
               .map(call -> Columns.remap(call, column -> column - offset))
               .toList();
       return AggregateDistribution.inPlace(
@@ -259,20 +283,19 @@ final class EarlyAggregation {
               null,
               Stream.concat(left.types().stream(), right.types().stream()).toList());
       int shift = isLeft ? partial.width() - rows.width() : 0;
-      List<Expression> groups =
-          Columns.remap(
-              aggregate.groups(),
-              column -> has(column) ? offset + keys.indexOf(column - offset) : column + shift);
+      IntUnaryOperator moved =
+          column -> has(column) ? offset + keys.indexOf(column - offset) : column + shift;
+      List<Expression> groups = Columns.remap(aggregate.groups(), moved);
       List<Expression> results =
           new ArrayList<>(Columns.all(aggregate.types().subList(0, groups.size())));
       List<AggregateCall> calls = new ArrayList<>();
-      int from = offset + keys.size();
-      for (AggregateSplit split : splits()) {
+      for (AggregateCall original : aggregate.aggregates()) {
+        GuardedCall call = GuardedCall.of(original);
+        AggregateSplit split = AggregateSplit.of(call.plain()).orElseThrow();
         Expression result = split.finish().apply(groups.size() + calls.size());
-        String function = aggregate.aggregates().get(results.size() - groups.size()).name();
-        results.add(COUNTS.contains(function) && mayLackPartials() ? orZero(result) : result);
-        calls.addAll(split.combine().apply(from));
-        from += split.partials().size();
+        boolean mayLack = call.guard() != null || mayLackPartials();
+        results.add(COUNTS.contains(original.name()) && mayLack ? orZero(result) : result);
+        calls.addAll(combining(call, split, moved));
       }
       List<DataType> types = new ArrayList<>(types(groups, calls));
       for (DataType type : aggregate.types().subList(results.size(), aggregate.types().size())) {
@@ -288,6 +311,26 @@ final class EarlyAggregation {
               aggregate.groupingFunctions(),
               types);
       return new Rewritten(left, right, joined, combined, results);
+    }
+
+    /**
+     * Returns the calls of the second phase, over the new join.
+     *
+     * @param moved tells where a column of the old join is in the new one
+     */
+    private List<AggregateCall> combining(
+        GuardedCall call, AggregateSplit split, IntUnaryOperator moved) {
+      List<AggregateCall> partials = partialCalls();
+      Expression guard = call.guard();
+      Function<Column, Expression> partial =
+          column -> {
+            int at = offset + keys.size() + partials.indexOf(split.partials().get(column.index()));
+            var value = new Column(at, column.type());
+            return guard == null ? value : call.selected(value, Columns.remap(guard, moved));
+          };
+      return split.combine().apply(0).stream()
+          .map(combine -> (AggregateCall) Columns.replace(combine, partial))
+          .toList();
     }
 
     /** The total of a ROLLUP or CUBE has its row even if the join gives none. */

@@ -36,7 +36,7 @@ final class OneStageGroups {
             List.of());
   }
 
-  /** Returns whether the statement groups a large join by texts. */
+  /** Returns whether the statement groups a large join by texts, or pivots it. */
   static boolean arePossible(DistributeRequest request, ScanTimes scans) {
     return scans.largestRows() >= SCANNED_ROWS_MIN && hasCandidate(request.relation());
   }
@@ -59,7 +59,7 @@ final class OneStageGroups {
     }
     Aggregate direct = EarlyAggregation.withoutProjections(aggregate);
     return direct.input() instanceof Join join
-        && EarlyAggregation.texts(direct) > 0
+        && EarlyAggregation.isCostly(direct)
         && EarlyAggregation.isSimple(direct, join);
   }
 

@@ -64,6 +64,20 @@ class EarlyGroupsTest {
   private static final List<String> AGGREGATES =
       List.of("count(*)", "count(price)", "sum(price)", "avg(amount)", "min(year)", "max(weight)");
 
+  /** Conditions on either side and on both, of which some are NULL or hold for no row. */
+  private static final List<String> PIVOTS =
+      List.of(
+          "sum(CASE WHEN size = 0 THEN price END)",
+          "sum(CASE WHEN size = 1 THEN price END)",
+          "sum(CASE WHEN size = 1 THEN price ELSE 0 END)",
+          "sum(CASE WHEN size < 9 THEN price ELSE 0 END)",
+          "sum(CASE WHEN year = size THEN 1 ELSE 0 END)",
+          "sum(CASE WHEN year = 2 THEN weight ELSE 0 END)",
+          "count(CASE WHEN size = 2 THEN price END)",
+          "count(*) FILTER (size > 9)",
+          "avg(amount) FILTER (name LIKE '%1' OR year = 1)",
+          "min(CASE WHEN size = 3 THEN amount END)");
+
   private static final List<String> JOINS =
       List.of(
           "sales JOIN shops ON shop = id",
@@ -106,6 +120,12 @@ class EarlyGroupsTest {
             + " FROM shops LEFT JOIN sales ON shop = id GROUP BY id, year",
         "SELECT n, count(*) FROM (SELECT id, count(price) AS n FROM shops LEFT JOIN sales"
             + " ON shop = id AND amount < 5 GROUP BY id) GROUP BY n",
+        "SELECT name, " + String.join(", ", PIVOTS) + JOIN + "GROUP BY name",
+        "SELECT id, " + String.join(", ", PIVOTS) + JOIN + "GROUP BY ROLLUP (id)",
+        "SELECT id, sum(CASE WHEN size = 1 THEN amount ELSE 0 END), count(price) FILTER (size = 1),"
+            + " sum(CASE WHEN year IS NULL THEN amount ELSE 0 END)"
+            + " FROM shops LEFT JOIN sales ON shop = id GROUP BY id",
+        "SELECT year, count(*) FILTER (id IS NULL) FROM sales LEFT JOIN shops ON shop = id GROUP BY 1",
         "SELECT id, name FROM shops WHERE id IN (SELECT shop FROM sales)",
         "SELECT id, name FROM shops WHERE NOT EXISTS (FROM sales WHERE shop = id)",
         "SELECT id, id NOT IN (SELECT shop FROM sales) FROM shops");
@@ -126,7 +146,22 @@ class EarlyGroupsTest {
         "SELECT name, zero::VARCHAR, count(*)" + JOIN + "GROUP BY ALL",
         "SELECT name, sum(price), sum(size)" + JOIN + "GROUP BY name",
         "SELECT name, count(DISTINCT price)" + JOIN + "GROUP BY name",
-        "SELECT name, sum(price) FILTER (size > 1)" + JOIN + "GROUP BY name",
+        // The condition drops the rows on which these would fail.
+        "SELECT name, sum(CASE WHEN size > 9 THEN amount + 1 END)" + JOIN + "GROUP BY name",
+        "SELECT name, sum(code::INTEGER) FILTER (size > 9)" + JOIN + "GROUP BY name",
+        // The other rows count for something.
+        "SELECT name, sum(CASE WHEN size = 1 THEN amount ELSE 1 END)" + JOIN + "GROUP BY name",
+        "SELECT name, sum(CASE WHEN size = 1 THEN price ELSE 0.01 END)" + JOIN + "GROUP BY name",
+        "SELECT name, sum(CASE WHEN size = 1 THEN price ELSE rebate END)" + JOIN + "GROUP BY name",
+        "SELECT name, sum(CASE size WHEN 1 THEN price WHEN 2 THEN rebate END)"
+            + JOIN
+            + "GROUP BY name",
+        "SELECT name, count(CASE WHEN size = 1 THEN amount ELSE 0 END)" + JOIN + "GROUP BY name",
+        "SELECT name, avg(CASE WHEN size = 1 THEN amount ELSE 0 END)" + JOIN + "GROUP BY name",
+        "SELECT name, count(*) FILTER (size = 1) FROM shops LEFT JOIN sales ON shop = id GROUP BY 1",
+        // The condition is not the same for all rows of a key.
+        "SELECT name, count(*) FILTER (zero::VARCHAR = '0.0')" + JOIN + "GROUP BY name",
+        "SELECT name, count(*) FILTER (random() < 2)" + JOIN + "GROUP BY name",
         "SELECT name, sum(price)" + JOIN + "AND amount > size GROUP BY name",
         // One column is two keys, of which a subtotal has only one.
         "SELECT a, b, grouping(a, b), sum(price) FROM (SELECT name AS a, name AS b, price"
@@ -158,6 +193,7 @@ class EarlyGroupsTest {
         "SELECT name, sum(price), count(*), avg(amount), max(weight)" + JOIN + "GROUP BY name",
         "SELECT name, year, grouping(year), count(*)" + JOIN + "GROUP BY ROLLUP (name, year)",
         "SELECT name, count(price) FROM shops LEFT JOIN sales ON shop = id GROUP BY name",
+        "SELECT id, " + String.join(", ", PIVOTS) + JOIN + "GROUP BY id",
         "WITH totals AS MATERIALIZED (SELECT name, year, sum(price) AS total"
             + JOIN
             + "GROUP BY ALL) FROM totals a JOIN totals b ON a.name = b.name AND a.year < b.year");
@@ -219,7 +255,9 @@ class EarlyGroupsTest {
         .formatted(
             all,
             keys.getLast(),
-            String.join(", ", some(random, AGGREGATES, 3)),
+            String.join(", ", some(random, AGGREGATES, 3))
+                + ", "
+                + some(random, PIVOTS, 1).getFirst(),
             some(random, List.of("name AS copy", "year AS copy", "id AS copy"), 1).getFirst(),
             some(random, JOINS, 1).getFirst(),
             some(random, SETS, 1)
