@@ -20,6 +20,8 @@ import io.mangonel.planner.stage.StagePlan;
 import io.mangonel.shuffle.ShuffleDirectory;
 import io.mangonel.shuffle.StagedFiles;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -82,17 +84,22 @@ final class TaskThreads implements Tasks {
           LOG.info("task {} starts", id);
           metrics.started();
           long startNs = System.nanoTime();
+          List<Runnable> tidying = new ArrayList<>();
           TaskOutcome outcome =
               taken
-                  .map(work -> remember(launch, runner.run(launch, work, stop), work, startNs))
+                  .map(
+                      work ->
+                          remember(
+                              launch, runner.run(launch, work, stop, tidying::add), work, startNs))
                   .orElseGet(TaskThreads::withoutPlan);
-          running.remove(id);
           metrics.ended(outcome, System.nanoTime() - startNs);
           LOG.info("task {} {}", id, inWords(outcome));
           if (outcome instanceof TaskOutcome.Failed(Failure failure)) {
             LOG.debug("task {} failed: {}", id, failure);
           }
           agent.accept(new AgentEvent.TaskEnded(id, outcome));
+          tidying.forEach(Runnable::run);
+          running.remove(id);
           MDC.clear(); // The thread goes on to the next.
         });
   }

@@ -192,7 +192,9 @@ final class ExecutorServerTest {
     try (Stream<Path> fetched = Files.list(directory.resolve("consumer/fetched"))) {
       assertThat(fetched.count()).isEqualTo(readInPlace ? 0 : PARTITIONS);
     }
-    assertThat(directory.resolve("consumer/inputs")).isEmptyDirectory();
+    await()
+        .atMost(TestScheduler.PATIENCE)
+        .untilAsserted(() -> assertThat(directory.resolve("consumer/inputs")).isEmptyDirectory());
   }
 
   @ParameterizedTest

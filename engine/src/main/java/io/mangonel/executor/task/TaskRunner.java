@@ -43,6 +43,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.arrow.memory.BufferAllocator;
 import org.jspecify.annotations.Nullable;
@@ -127,6 +128,15 @@ public final class TaskRunner {
    * Runs an attempt and returns its outcome. Callers use a platform thread, because DuckDB pins it.
    */
   public TaskOutcome run(TaskLaunch launch, TaskWork task, TaskStop stop) {
+    return run(launch, task, stop, Runnable::run);
+  }
+
+  /**
+   * Runs an attempt, and leaves it to the caller when to tidy up after a success.
+   *
+   * @param later takes the deletion of the links to its inputs, for which no job should wait
+   */
+  public TaskOutcome run(TaskLaunch launch, TaskWork task, TaskStop stop, Executor later) {
     Path links = work.inputs().resolve(Long.toString(runs.incrementAndGet()));
     TaskOutcome outcome;
     timeLimit.add(stop);
@@ -145,9 +155,11 @@ public final class TaskRunner {
     } finally {
       stop.end();
       timeLimit.remove(stop);
-      if (!launch.inputs().isEmpty()) {
-        deleteQuietly(links);
-      }
+    }
+    if (!launch.inputs().isEmpty()) {
+      // After a failure, the next attempt may need the space.
+      Executor deleting = outcome instanceof TaskOutcome.Succeeded ? later : Runnable::run;
+      deleting.execute(() -> deleteQuietly(links));
     }
     if (outcome instanceof TaskOutcome.Failed(Failure failure)) {
       removeQuietly(launch.id(), task.plan());
