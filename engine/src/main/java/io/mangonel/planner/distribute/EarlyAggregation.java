@@ -114,7 +114,7 @@ final class EarlyAggregation {
   }
 
   /** Returns the conditions that select the rows of single calls. */
-  static List<Expression> guards(Aggregate aggregate) {
+  private static List<Expression> guards(Aggregate aggregate) {
     return aggregate.aggregates().stream()
         .flatMap(call -> Stream.ofNullable(GuardedCall.of(call).guard()))
         .toList();
@@ -289,13 +289,14 @@ final class EarlyAggregation {
       List<Expression> results =
           new ArrayList<>(Columns.all(aggregate.types().subList(0, groups.size())));
       List<AggregateCall> calls = new ArrayList<>();
+      List<AggregateCall> partials = partialCalls();
       for (AggregateCall original : aggregate.aggregates()) {
         GuardedCall call = GuardedCall.of(original);
         AggregateSplit split = AggregateSplit.of(call.plain()).orElseThrow();
         Expression result = split.finish().apply(groups.size() + calls.size());
         boolean mayLack = call.guard() != null || mayLackPartials();
         results.add(COUNTS.contains(original.name()) && mayLack ? orZero(result) : result);
-        calls.addAll(combining(call, split, moved));
+        calls.addAll(combining(call, split, partials, moved));
       }
       List<DataType> types = new ArrayList<>(types(groups, calls));
       for (DataType type : aggregate.types().subList(results.size(), aggregate.types().size())) {
@@ -316,11 +317,14 @@ final class EarlyAggregation {
     /**
      * Returns the calls of the second phase, over the new join.
      *
+     * @param partials the {@link #partialCalls}
      * @param moved tells where a column of the old join is in the new one
      */
     private List<AggregateCall> combining(
-        GuardedCall call, AggregateSplit split, IntUnaryOperator moved) {
-      List<AggregateCall> partials = partialCalls();
+        GuardedCall call,
+        AggregateSplit split,
+        List<AggregateCall> partials,
+        IntUnaryOperator moved) {
       Expression guard = call.guard();
       Function<Column, Expression> partial =
           column -> {
