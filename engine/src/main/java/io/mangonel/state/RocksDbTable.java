@@ -8,7 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.NativeLibraryLoader;
@@ -39,6 +41,7 @@ final class RocksDbTable implements Table {
   private final WriteOptions durably;
   private final RocksDB db;
   private final Acknowledged acknowledged;
+  private final FirstRows firstRows = new FirstRows();
   private long revision;
 
   private RocksDbTable(Path directory, RocksDbDirectory.Opened opened)
@@ -116,12 +119,13 @@ final class RocksDbTable implements Table {
   @Override
   public List<StateBackend.Entry> scan(Keyspace keyspace, String prefix, String after, int limit) {
     if (limit == 1 && after.isEmpty() && !prefix.isEmpty()) {
-      // Each statement asks for such pages, and a get costs a fifth of an iterator.
-      Row itself = get(new Address(keyspace, prefix));
-      if (itself != null) {
-        return List.of(itself.toEntry(prefix));
-      }
+      return firstRows.get(keyspace, prefix, () -> entries(keyspace, prefix, after, limit));
     }
+    return entries(keyspace, prefix, after, limit);
+  }
+
+  private List<StateBackend.Entry> entries(
+      Keyspace keyspace, String prefix, String after, int limit) {
     return page(
         keyspace, prefix, after, limit, (key, rows) -> RowCodec.row(rows.value()).toEntry(key));
   }
@@ -196,6 +200,18 @@ final class RocksDbTable implements Table {
 
   @Override
   public void apply(long revision, List<Write> writes) {
+    Set<Keyspace> changed = EnumSet.noneOf(Keyspace.class);
+    for (Write write : writes) {
+      switch (write) {
+        case Write.PutRow put -> changed.add(put.address().keyspace());
+        case Write.DeleteRow delete -> changed.add(delete.address().keyspace());
+        case Write.PutLease _, Write.DeleteLease _ -> {}
+      }
+    }
+    firstRows.write(changed, () -> write(revision, writes));
+  }
+
+  private void write(long revision, List<Write> writes) {
     try (WriteBatch batch = new WriteBatch()) {
       for (Write write : writes) {
         add(batch, write);
