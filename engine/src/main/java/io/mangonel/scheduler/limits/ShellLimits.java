@@ -79,6 +79,9 @@ public final class ShellLimits {
   /** The most statuses that wait to be acknowledged to one executor. It repeats the rest. */
   public static final int ACKNOWLEDGEMENTS_WAITING_MAX = 10_000;
 
+  /** The pause between two such calls. An executor repeats a status after ten times as long. */
+  public static final long ACKNOWLEDGEMENT_PAUSE_MS = 50;
+
   /** A scheduler that stops gives its last acknowledgements this long to arrive. */
   public static final long LAST_ACKNOWLEDGEMENTS_MS = 500;
 

@@ -157,13 +157,20 @@ public final class ExecutorCalls {
 
   private void acknowledge(ExecutorId to, AcknowledgeStatuses message) {
     call(to, peer -> client.acknowledgeStatuses(peer, message));
+    pause(ShellLimits.ACKNOWLEDGEMENT_PAUSE_MS);
   }
 
   private void remove(ExecutorId to, RemoveJobData removal) {
     call(to, peer -> client.removeJobData(peer, removal));
-    // Nobody waits for a removal, but small queries wait for the processors. The pause lets the
-    // next call cover all jobs that end in the meantime.
-    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(ShellLimits.REMOVAL_PAUSE_MS));
+    pause(ShellLimits.REMOVAL_PAUSE_MS);
+  }
+
+  /**
+   * Lets the next call cover all jobs that end in the meantime. No client waits for it, but small
+   * queries wait for the processors.
+   */
+  private static void pause(long pauseMs) {
+    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(pauseMs));
   }
 
   private void received(ToScheduler message) {
