@@ -42,6 +42,8 @@ final class LinkChannel {
     channel =
         login
             .channelTo(host, port)
+            // Flight's listeners only parse a message and queue it, so they need no thread.
+            .directExecutor()
             .maxInboundMessageSize(Integer.MAX_VALUE)
             .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) ClientLimits.CONNECT_TIMEOUT_MS)
             .keepAliveTime(ClientLimits.KEEPALIVE_TIME_MS, TimeUnit.MILLISECONDS)

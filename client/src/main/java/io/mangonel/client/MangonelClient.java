@@ -109,8 +109,9 @@ public final class MangonelClient implements AutoCloseable {
   }
 
   /**
-   * Starts a statement. The answer is there when the scheduler has taken it; the first {@link
-   * QueryResult#next} waits for the end of the job.
+   * Starts a statement. The answer is there when the scheduler has taken it, which waits up to 100
+   * ms for the rows of a small read. The first {@link QueryResult#next} waits for the end of the
+   * job.
    *
    * @throws ClientException when the statement is wrong, or no scheduler takes it
    */

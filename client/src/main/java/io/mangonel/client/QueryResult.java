@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.arrow.flight.FlightInfo;
 import org.apache.arrow.flight.FlightRuntimeException;
-import org.apache.arrow.flight.FlightStream;
 import org.apache.arrow.vector.FieldVector;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.arrow.vector.types.pojo.Schema;
@@ -22,8 +21,7 @@ public final class QueryResult implements AutoCloseable {
   private final String statement;
   private FlightInfo info;
 
-  private @Nullable SchedulerLink from;
-  private @Nullable FlightStream stream;
+  private @Nullable Batches stream;
   private @Nullable VectorSchemaRoot batch;
   private @Nullable VectorSchemaRoot slice;
   private @Nullable Schema streamed;
@@ -100,15 +98,14 @@ public final class QueryResult implements AutoCloseable {
 
   private boolean advance(SchedulerLink link) {
     try {
-      FlightStream open = stream;
+      Batches open = stream;
       if (open == null) {
-        open = link.open(info);
-        from = link;
+        open = link.batches(info);
         stream = open;
         seenRows = 0;
       }
-      while (link.next(open)) {
-        VectorSchemaRoot root = open.getRoot();
+      while (open.next()) {
+        VectorSchemaRoot root = open.root();
         streamed = root.getSchema();
         int rows = root.getRowCount();
         int known = (int) Math.min(rows, takenRows - seenRows);
@@ -169,12 +166,10 @@ public final class QueryResult implements AutoCloseable {
 
   private void closeStream() {
     release();
-    FlightStream open = stream;
-    SchedulerLink link = from;
+    Batches open = stream;
     stream = null;
-    from = null;
-    if (open != null && link != null) {
-      link.close(open);
+    if (open != null) {
+      open.close();
     }
   }
 

@@ -1,6 +1,7 @@
 package io.mangonel.client;
 
 import io.mangonel.wire.ArrowMemory;
+import io.mangonel.wire.AttachedRows;
 import io.mangonel.wire.ClientHeaders;
 import io.mangonel.wire.HostPort;
 import java.io.ByteArrayInputStream;
@@ -129,6 +130,18 @@ public final class SchedulerLink implements AutoCloseable {
     return sql.execute(statement, headers);
   }
 
+  /** Works like {@link #send}, and lets a quick answer bring its rows for {@link #batches}. */
+  public FlightInfo sendForRows(String statement) {
+    channel.awaitConnection();
+    return sql.execute(statement, headers, new HeaderCallOption(forRows()));
+  }
+
+  private static FlightCallHeaders forRows() {
+    FlightCallHeaders once = new FlightCallHeaders();
+    once.insert(ClientHeaders.ATTACH_ROWS, "yes");
+    return once;
+  }
+
   /**
    * Starts a statement, or finds the job that was started under the key before.
    *
@@ -136,7 +149,7 @@ public final class SchedulerLink implements AutoCloseable {
    * @param before how it went so far with this statement
    */
   FlightInfo send(String statement, String key, boolean sessionChanged, Sends before) {
-    FlightCallHeaders once = new FlightCallHeaders();
+    FlightCallHeaders once = forRows();
     once.insert(ClientHeaders.IDEMPOTENCY_KEY, ClientHeaders.encode(key));
     if (before.all() == 0) {
       once.insert(ClientHeaders.FIRST_SEND, "yes");
@@ -149,6 +162,14 @@ public final class SchedulerLink implements AutoCloseable {
     }
     channel.awaitConnection();
     return awaited(() -> sql.execute(statement, headers, new HeaderCallOption(once)));
+  }
+
+  /** Opens the rows of an answer, without a call if they came with it. */
+  public Batches batches(FlightInfo info) {
+    return AttachedRows.of(info.getEndpoints().getFirst())
+        .<Batches>map(
+            rows -> new Batches.Attached(info.getSchemaOptional().orElseThrow(), rows, allocator))
+        .orElseGet(() -> new Batches.Streamed(this, open(info)));
   }
 
   /** Waits for the end of the job and opens its rows, from the first. Close it. */

@@ -28,6 +28,12 @@ public final class ClientHeaders {
    */
   public static final String FIRST_SEND = "mangonel-first-send";
 
+  /**
+   * Says, with any value, that the client reads {@link AttachedRows}. The call then waits a moment
+   * for a small read.
+   */
+  public static final String ATTACH_ROWS = "mangonel-attach-rows";
+
   /** Settings of this call alone, {@link #encode(SortedMap) encoded}. */
   public static final String SETTINGS = "mangonel-settings";
 

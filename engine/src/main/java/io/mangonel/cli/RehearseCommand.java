@@ -136,12 +136,16 @@ final class RehearseCommand implements Callable<Integer> {
     try (SchedulerConnection connection =
         SchedulerConnection.forStatements(address, "rehearsal", data.toString(), new TreeMap<>())) {
       for (int i = 0; i < SMALL_STATEMENTS && System.nanoTime() < untilNs; i++) {
-        connection.run(
+        String statement =
             switch (i % 3) {
               case 0 -> "SELECT " + i + " AS answer";
               case 1 -> "SELECT c_name, c_acctbal FROM customer WHERE c_custkey = " + i;
               default -> "SELECT count(*), max(c_name) FROM customer WHERE c_nationkey = " + i % 25;
-            });
+            };
+        // Mangonel's clients take attached rows, and all others fetch them.
+        connection.read(
+            i % 2 == 0 ? connection.executeForRows(statement) : connection.execute(statement),
+            _ -> {});
       }
     }
   }

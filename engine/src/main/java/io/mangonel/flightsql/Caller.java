@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * @param idempotencyKey {@code mangonel-idempotency-key}
  * @param brokenSends {@code mangonel-broken-sends}
  * @param firstSend {@code mangonel-first-send}
+ * @param attachRows {@code mangonel-attach-rows}
  * @param settings {@code mangonel-settings}: {@code name=value&...}, for this call alone
  * @param connection the connection on which the call arrived
  */
@@ -48,6 +49,7 @@ record Caller(
     @Nullable String idempotencyKey,
     int brokenSends,
     boolean firstSend,
+    boolean attachRows,
     SortedMap<String, String> settings,
     Connection connection) {
 
@@ -57,6 +59,7 @@ record Caller(
   private static final Metadata.Key<String> IDEMPOTENCY_KEY = header(ClientHeaders.IDEMPOTENCY_KEY);
   private static final Metadata.Key<String> BROKEN_SENDS = header(ClientHeaders.BROKEN_SENDS);
   private static final Metadata.Key<String> FIRST_SEND = header(ClientHeaders.FIRST_SEND);
+  private static final Metadata.Key<String> ATTACH_ROWS = header(ClientHeaders.ATTACH_ROWS);
   private static final Metadata.Key<String> SETTINGS = header(ClientHeaders.SETTINGS);
   private static final Metadata.Key<String> COOKIE = header("cookie");
   private static final Metadata.Key<String> SET_COOKIE = header("set-cookie");
@@ -138,6 +141,7 @@ record Caller(
         decoded(headers, IDEMPOTENCY_KEY).orElse(null),
         number(ClientHeaders.BROKEN_SENDS, headers.get(BROKEN_SENDS)),
         headers.containsKey(FIRST_SEND),
+        headers.containsKey(ATTACH_ROWS),
         settings(headers.get(SETTINGS)),
         Connection.of(call));
   }

@@ -28,6 +28,9 @@ final class FlightSqlLimits {
    */
   static final long RESULT_WAIT_MS = 1_000;
 
+  /** A call waits this long for rows that it can attach. Its client has no ticket to cancel by. */
+  static final long ATTACH_WAIT_MS = 100;
+
   /** A polling client waits this long for a job's end in each call. */
   static final long POLL_WAIT_MS = 1_000;
 

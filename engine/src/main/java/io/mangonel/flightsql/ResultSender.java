@@ -1,8 +1,12 @@
 package io.mangonel.flightsql;
 
+import io.mangonel.core.Bytes;
 import io.mangonel.scheduler.query.ResultStream;
+import io.mangonel.wire.AttachedRows;
 import io.mangonel.wire.ResultNotices;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.Channels;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,6 +16,8 @@ import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.VarCharVector;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.arrow.vector.ipc.ArrowStreamReader;
+import org.apache.arrow.vector.ipc.ReadChannel;
+import org.apache.arrow.vector.ipc.message.MessageSerializer;
 import org.apache.arrow.vector.types.pojo.ArrowType;
 import org.apache.arrow.vector.types.pojo.Field;
 import org.apache.arrow.vector.types.pojo.Schema;
@@ -34,16 +40,8 @@ final class ResultSender {
   boolean send(ResultStream result, ServerStreamListener listener) throws IOException {
     try (ArrowStreamReader reader = new ArrowStreamReader(result.arrow(), allocator)) {
       VectorSchemaRoot source = reader.getVectorSchemaRoot();
-      List<Field> made = source.getSchema().getFields();
-      // The rows were made in the time zone of the job's settings.
-      Schema promised =
-          ResultNotices.add(
-              schemas.of(result.columns(), ResultSchemas.timeZone(made)), result.notices());
-      if (!ResultSchemas.sameLayout(promised.getFields(), made)) {
-        throw new IllegalStateException(
-            "promised " + promised + ", the executor made " + source.getSchema());
-      }
-      try (var writer = new BatchWriter(promised, allocator, listener)) {
+      try (var writer =
+          new BatchWriter(promised(result, source.getSchema()), allocator, listener)) {
         while (reader.loadNextBatch()) {
           if (!writer.write(source)) {
             return false;
@@ -53,6 +51,31 @@ final class ResultSender {
         return true;
       }
     }
+  }
+
+  /** A result as a flight info carries it: see {@link AttachedRows}. */
+  record Attachment(Schema schema, Bytes metadata) {}
+
+  /** Passes on the batches of a result that is in memory, without decoding them. */
+  Attachment attachment(ResultStream result) {
+    try (result) {
+      Schema made =
+          MessageSerializer.deserializeSchema(new ReadChannel(Channels.newChannel(result.arrow())));
+      return new Attachment(
+          promised(result, made), Bytes.of(AttachedRows.metadata(result.arrow().readAllBytes())));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private Schema promised(ResultStream result, Schema made) {
+    // The rows were made in the time zone of the job's settings.
+    String timeZone = ResultSchemas.timeZone(made.getFields());
+    Schema promised = ResultNotices.add(schemas.of(result.columns(), timeZone), result.notices());
+    if (!ResultSchemas.sameLayout(promised.getFields(), made.getFields())) {
+      throw new IllegalStateException("promised " + promised + ", the executor made " + made);
+    }
+    return promised;
   }
 
   /** Sends rows of texts. */

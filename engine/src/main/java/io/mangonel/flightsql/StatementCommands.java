@@ -81,27 +81,40 @@ final class StatementCommands {
    * application metadata is the job's id, or empty if there is no job.
    */
   FlightInfo start(Text text, FlightDescriptor descriptor) {
-    Submission submission = submit(text);
-    if (submission instanceof Submission.Job job) {
-      Caller.current()
-          .connection()
-          .atEnd(job.id().value(), () -> queries.staysAway(job.id(), true));
-    }
-    Handle handle =
-        switch (submission) {
-          case Submission.Job job -> new Handle.Job(job.id().value(), job.ahead());
-          case Submission.Immediate immediate ->
-              new Handle.Rows(names(immediate.columns()), immediate.rows());
-        };
-    return info(handle, schema(submission), descriptor);
+    return switch (submit(text)) {
+      case Submission.Job job -> info(job, descriptor);
+      case Submission.Immediate immediate -> info(immediate, descriptor);
+    };
   }
 
-  private static FlightInfo info(Handle handle, Schema schema, FlightDescriptor descriptor) {
+  private FlightInfo info(Submission.Job job, FlightDescriptor descriptor) {
+    var handle = new Handle.Job(job.id().value(), job.ahead());
+    Optional<ResultSender.Attachment> rows =
+        job.ahead() && Caller.current().attachRows()
+            ? asCaller()
+                .quickResult(job.id(), FlightSqlLimits.ATTACH_WAIT_MS)
+                .map(sender::attachment)
+            : Optional.empty();
+    if (rows.isPresent()) {
+      return info(handle, rows.get().schema(), descriptor, rows.get().metadata().toByteArray());
+    }
+    Caller.current().connection().atEnd(job.id().value(), () -> queries.staysAway(job.id(), true));
+    return info(handle, schema(job), descriptor, null);
+  }
+
+  private FlightInfo info(Submission.Immediate immediate, FlightDescriptor descriptor) {
+    var handle = new Handle.Rows(names(immediate.columns()), immediate.rows());
+    return info(handle, schema(immediate), descriptor, null);
+  }
+
+  private static FlightInfo info(
+      Handle handle, Schema schema, FlightDescriptor descriptor, byte @Nullable [] attached) {
     byte[] job =
         handle instanceof Handle.Job(String id, boolean _) ? id.getBytes(UTF_8) : new byte[0];
     // An endpoint without a location means the client's own connection. Any scheduler has the rows.
-    return FlightInfo.builder(
-            schema, descriptor, List.of(new FlightEndpoint(new Ticket(handle.pack()))))
+    var endpoint =
+        FlightEndpoint.builder(new Ticket(handle.pack())).setAppMetadata(attached).build();
+    return FlightInfo.builder(schema, descriptor, List.of(endpoint))
         .setOrdered(true)
         .setAppMetadata(job)
         .build();
@@ -110,10 +123,8 @@ final class StatementCommands {
   /** Starts the statement, or reports the progress of a statement that an earlier poll started. */
   PollInfo poll(Text text, FlightDescriptor descriptor) {
     return switch (submit(text)) {
-      case Submission.Immediate immediate -> {
-        var handle = new Handle.Rows(names(immediate.columns()), immediate.rows());
-        yield new PollInfo(info(handle, schema(immediate), descriptor), null, 1.0, null);
-      }
+      case Submission.Immediate immediate ->
+          new PollInfo(info(immediate, descriptor), null, 1.0, null);
       case Submission.Job job ->
           poll(
               new Handle.Poll(job.id().value(), SchemaBytes.text(schema(job)), job.ahead()),
@@ -135,7 +146,7 @@ final class StatementCommands {
       return new PollInfo(none, FlightDescriptor.command(poll.pack()), progress(detail), null);
     }
     if (detail.summary().state() == JobState.COMPLETED) {
-      FlightInfo rows = info(new Handle.Job(poll.id(), poll.ahead()), schema, descriptor);
+      FlightInfo rows = info(new Handle.Job(poll.id(), poll.ahead()), schema, descriptor, null);
       return new PollInfo(rows, null, 1.0, null);
     }
     ResultStream unexpected = FlightCalls.value(asCaller().openResult(poll.jobId(), 0));

@@ -21,10 +21,10 @@ final class WaitingCall implements AutoCloseable {
     Context.CancellationListener heard =
         ended -> {
           if (ended.cancellationCause() != null) { // A call that was answered ends without a cause.
-            work.run();
+            Thread.startVirtualThread(work);
           }
         };
-    Context.current().addListener(heard, Thread::startVirtualThread);
+    Context.current().addListener(heard, Runnable::run);
     return heard;
   }
 

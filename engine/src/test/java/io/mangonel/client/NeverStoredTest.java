@@ -84,10 +84,11 @@ class NeverStoredTest {
     try (Alone next = new Alone("small-next")) {
       Alone first = new Alone("small-first");
       try (MangonelClient client = MangonelClient.connect(first.address() + "," + next.address())) {
-        try (QueryResult result = client.execute("SELECT 41 + 1 AS x")) {
+        // The answer is too large to come with the flight info.
+        try (QueryResult result = client.execute("SELECT 41 + 1 AS x FROM range(20000)")) {
           String before = result.jobId();
           first.close();
-          assertThat(result.readAll()).containsExactly(List.of(42));
+          assertThat(result.readAll()).hasSize(20_000).containsOnly(List.of(42));
           assertThat(result.jobId()).isNotEmpty().isNotEqualTo(before);
         }
       }

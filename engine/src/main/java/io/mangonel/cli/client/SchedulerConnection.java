@@ -3,6 +3,7 @@ package io.mangonel.cli.client;
 import io.mangonel.cli.options.ClientOptions;
 import io.mangonel.cli.options.ClientOptions.HostAndPort;
 import io.mangonel.cli.options.CommandFailure;
+import io.mangonel.client.Batches;
 import io.mangonel.client.ClientLogin;
 import io.mangonel.client.LinkFailures;
 import io.mangonel.client.SchedulerLink;
@@ -14,7 +15,6 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.apache.arrow.flight.FlightInfo;
 import org.apache.arrow.flight.FlightRuntimeException;
-import org.apache.arrow.flight.FlightStream;
 import org.apache.arrow.vector.VectorSchemaRoot;
 
 /**
@@ -91,15 +91,17 @@ public final class SchedulerConnection implements AutoCloseable {
     return call(to -> to.send(statement));
   }
 
+  /** Works like {@link #execute}, and lets a quick answer bring its rows along. */
+  public FlightInfo executeForRows(String statement) {
+    return call(to -> to.sendForRows(statement));
+  }
+
   /** Waits for the end of the job and reads all rows of its answer. */
   public void read(FlightInfo info, BatchReader reader) throws IOException {
-    FlightStream stream = call(to -> to.open(info));
-    try {
-      while (call(to -> stream.next())) {
-        reader.read(stream.getRoot());
+    try (Batches batches = call(to -> to.batches(info))) {
+      while (call(_ -> batches.next())) {
+        reader.read(batches.root());
       }
-    } finally {
-      link.close(stream);
     }
   }
 

@@ -191,6 +191,19 @@ public final class QueryService {
                 .orElseGet(() -> unknown(job)));
   }
 
+  /**
+   * Returns the rows of a job that succeeds in time and has them in its record. Any other outcome
+   * is left to {@link #awaitResult}.
+   */
+  public Optional<ResultStream> quickResult(JobId job, long timeoutMs) {
+    Answer<Optional<ResultStream>> answer =
+        whenStarted(
+            now ->
+                new Answer.Ok<>(
+                    find(now, job).flatMap(found -> now.results.inline(found, timeoutMs))));
+    return answer instanceof Answer.Ok<Optional<ResultStream>>(var rows) ? rows : Optional.empty();
+  }
+
   /** A call of a client that is going to wait for a job. */
   public ClientCall clientCall() {
     return new ClientCall(() -> serving().jobs.watch());

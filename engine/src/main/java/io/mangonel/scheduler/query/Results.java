@@ -99,6 +99,22 @@ public final class Results {
     }
   }
 
+  /** Waits for a job's end, and opens its rows if they are in its record and so need no keeping. */
+  Optional<ResultStream> inline(TrackedJob job, long timeoutMs) {
+    if (!job.awaitEnd(timeoutMs)
+        || !(job.end().join() instanceof TerminalRecord.Finished(List<ResultPart> parts, long _))
+        || parts.size() > 1
+        || parts.getFirst().output().inline().isEmpty()) {
+      return Optional.empty();
+    }
+    ResultPart part = parts.getFirst();
+    var arrow = new ByteArrayInputStream(part.output().inline().toByteArray());
+    return jobs.plan(job, part.attempt().plan())
+        .map(PlannedQuery::plan)
+        .filter(plan -> !plan.analyze())
+        .map(plan -> new ResultStream(plan.columns(), part.output().rows(), arrow, plan.notices()));
+  }
+
   private Answer<ResultStream> open(TrackedJob job, TerminalRecord record) {
     return record instanceof TerminalRecord.Finished(List<ResultPart> parts, long _)
         ? rows(job, parts)

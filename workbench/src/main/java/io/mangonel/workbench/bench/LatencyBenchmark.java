@@ -47,8 +47,9 @@ final class LatencyBenchmark {
   /**
    * @param count queries of each series
    * @param warmUp queries before, by each contestant
+   * @param fetch whether clients get all rows by a second call
    */
-  LatencyReport run(int count, int warmUp) {
+  LatencyReport run(int count, int warmUp, boolean fetch) {
     Path data = resources.directory().resolve("data");
     makeDirectory(data);
     Path file = data.resolve("small.parquet");
@@ -67,7 +68,8 @@ final class LatencyBenchmark {
     List<Contestant> clients = new ArrayList<>();
     for (int i = 0; i < BenchLimits.CLIENTS; i++) {
       plains.add(resources.add(plain.another()));
-      clients.add(resources.add(cluster.connect("client-" + i, Map.of())));
+      clients.add(
+          resources.add(cluster.connect(cluster.address(), "client-" + i, Map.of(), fetch)));
     }
     expectAnswer(clients.getFirst(), view);
     warmUp(plain, clients, warmUp);

@@ -74,6 +74,13 @@ final class LatencyCommand implements Callable<Integer> {
       description = "How long these ask. Default: ${DEFAULT-VALUE}.")
   private int seconds;
 
+  @Option(
+      names = "--fetch",
+      description =
+          "Get all rows by a second call, as JDBC and ADBC drivers do. Mangonel's own clients get"
+              + " quick ones with the flight info.")
+  private boolean fetch;
+
   @Option(names = "--json", paramLabel = "FILE", description = "Where to write the figures, too.")
   private @Nullable Path json;
 
@@ -98,7 +105,7 @@ final class LatencyCommand implements Callable<Integer> {
       var benchmark =
           new LatencyBenchmark(
               cluster.executors(), cluster.memoryMb(), cluster.timeLimitMs(), resources);
-      report = benchmark.run(count, before);
+      report = benchmark.run(count, before, fetch);
     }
     print(out, report.text(), report.json());
     return 0;
@@ -114,7 +121,8 @@ final class LatencyCommand implements Callable<Integer> {
             before,
             ClusterOptions.between("--clients", clients, BenchLimits.SHARED_CLIENTS_MAX),
             ClusterOptions.between("--seconds", seconds, BenchLimits.TIME_LIMIT_S_MAX) * 1_000L,
-            cluster.timeLimitMs());
+            cluster.timeLimitMs(),
+            fetch);
     SharedLatencyReport report;
     try (Resources resources = Resources.in(cluster.root())) {
       report = new SharedLatencyBenchmark(sizes, resources).run();

@@ -37,6 +37,7 @@ final class SharedLatencyBenchmark {
    * @param warmUp queries at each scheduler before, whose answers are compared with plain DuckDB's
    * @param clients that ask at once, for {@code togetherMs}
    * @param limitMs for each series beyond that
+   * @param fetch whether clients get all rows by a second call
    */
   record Sizes(
       int schedulers,
@@ -46,7 +47,8 @@ final class SharedLatencyBenchmark {
       int warmUp,
       int clients,
       long togetherMs,
-      long limitMs) {}
+      long limitMs,
+      boolean fetch) {}
 
   /** A client and where it asks. */
   private record Client(int scheduler, Contestant contestant) {}
@@ -112,7 +114,9 @@ final class SharedLatencyBenchmark {
       clients.add(
           new Client(
               scheduler,
-              resources.add(cluster.connect(addresses.get(scheduler), "client-" + i, Map.of()))));
+              resources.add(
+                  cluster.connect(
+                      addresses.get(scheduler), "client-" + i, Map.of(), sizes.fetch))));
     }
     return clients;
   }

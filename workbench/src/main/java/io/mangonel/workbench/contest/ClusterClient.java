@@ -11,10 +11,12 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterClient implements Contestant {
   private final ContestCluster cluster;
   private final SchedulerConnection connection;
+  private final boolean fetches;
   private volatile @Nullable FlightInfo running;
 
   /** Takes over the connection. */
-  ClusterClient(ContestCluster cluster, SchedulerConnection connection) {
+  ClusterClient(ContestCluster cluster, SchedulerConnection connection, boolean fetches) {
+    this.fetches = fetches;
     this.cluster = cluster;
     this.connection = connection;
   }
@@ -32,7 +34,7 @@ public final class ClusterClient implements Contestant {
   @Override
   public ContestAnswer answer(String sql) throws IOException {
     List<List<@Nullable Object>> rows = new ArrayList<>();
-    FlightInfo info = connection.execute(sql);
+    FlightInfo info = fetches ? connection.execute(sql) : connection.executeForRows(sql);
     running = info;
     try {
       connection.read(info, batch -> ContestAnswer.append(batch, rows));

@@ -199,9 +199,19 @@ public final class ContestCluster implements AutoCloseable {
 
   /** The same, at one of the {@link #addresses}. */
   public ClusterClient connect(HostAndPort at, String session, Map<String, String> settings) {
+    return connect(at, session, settings, false);
+  }
+
+  /**
+   * @param fetches whether it gets all rows by a second call, as the clients of others do
+   */
+  public ClusterClient connect(
+      HostAndPort at, String session, Map<String, String> settings, boolean fetches) {
     SortedMap<String, String> sorted = new TreeMap<>(settings);
     return new ClusterClient(
-        this, SchedulerConnection.forStatements(at, session, setup.data().toString(), sorted));
+        this,
+        SchedulerConnection.forStatements(at, session, setup.data().toString(), sorted),
+        fetches);
   }
 
   public String name() {

@@ -20,7 +20,7 @@ final class SharedLatencyTest {
   void twoSchedulersOnOneEtcdAnswerAllClients() {
     boolean required = System.getProperty("mangonel.require", "").equals("all");
     assumeTrue(required || LocalEtcd.executable().isPresent(), "no etcd on the PATH");
-    var sizes = new SharedLatencyBenchmark.Sizes(2, 1, 500, 6, 6, 6, 300, 60_000);
+    var sizes = new SharedLatencyBenchmark.Sizes(2, 1, 500, 6, 6, 6, 300, 60_000, false);
     SharedLatencyReport report;
     try (Resources resources = Resources.in(directory)) {
       report = new SharedLatencyBenchmark(sizes, resources).run();
