@@ -3,6 +3,7 @@ package io.mangonel.client;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.Channels;
+import java.util.Set;
 import org.apache.arrow.flight.CallStatus;
 import org.apache.arrow.flight.FlightStream;
 import org.apache.arrow.memory.BufferAllocator;
@@ -56,8 +57,13 @@ public sealed interface Batches extends AutoCloseable {
     private final ReadChannel messages;
     private final BufferAllocator allocator;
     private final VectorSchemaRoot root;
+    private final Set<Attached> open;
 
-    Attached(Schema schema, InputStream batches, BufferAllocator allocator) {
+    /**
+     * @param open has it until it is closed
+     */
+    Attached(Schema schema, InputStream batches, BufferAllocator allocator, Set<Attached> open) {
+      this.open = open;
       this.messages = new ReadChannel(Channels.newChannel(batches));
       this.allocator = allocator;
       this.root = VectorSchemaRoot.create(schema, allocator);
@@ -65,6 +71,9 @@ public sealed interface Batches extends AutoCloseable {
 
     @Override
     public boolean next() {
+      if (!open.contains(this)) {
+        throw CallStatus.CANCELLED.withDescription("the client is closed").toRuntimeException();
+      }
       try {
         MessageMetadataResult head = MessageSerializer.readMessage(messages);
         if (head == null) {
@@ -91,7 +100,9 @@ public sealed interface Batches extends AutoCloseable {
 
     @Override
     public void close() {
-      root.close();
+      if (open.remove(this)) {
+        root.close();
+      }
     }
   }
 }

@@ -6,14 +6,17 @@ import io.mangonel.wire.ClientHeaders;
 import io.mangonel.wire.HostPort;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.channels.Channels;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.arrow.flight.Action;
@@ -57,6 +60,7 @@ public final class SchedulerLink implements AutoCloseable {
   private final FlightSqlClient sql;
   private final HostPort address;
   private final CallOption headers;
+  private final Set<Batches.Attached> attached = ConcurrentHashMap.newKeySet();
   private volatile @Nullable FlightStream receiving;
   private volatile boolean awaiting;
 
@@ -166,10 +170,15 @@ public final class SchedulerLink implements AutoCloseable {
 
   /** Opens the rows of an answer, without a call if they came with it. */
   public Batches batches(FlightInfo info) {
-    return AttachedRows.of(info.getEndpoints().getFirst())
-        .<Batches>map(
-            rows -> new Batches.Attached(info.getSchemaOptional().orElseThrow(), rows, allocator))
-        .orElseGet(() -> new Batches.Streamed(this, open(info)));
+    Optional<InputStream> rows = AttachedRows.of(info.getEndpoints().getFirst());
+    if (rows.isEmpty()) {
+      return new Batches.Streamed(this, open(info));
+    }
+    var batches =
+        new Batches.Attached(
+            info.getSchemaOptional().orElseThrow(), rows.get(), allocator, attached);
+    attached.add(batches);
+    return batches;
   }
 
   /** Waits for the end of the job and opens its rows, from the first. Close it. */
@@ -327,6 +336,7 @@ public final class SchedulerLink implements AutoCloseable {
   @Override
   public void close() {
     try {
+      attached.forEach(Batches::close);
       sql.close();
       flight.close();
       ArrowMemory.close(allocator);

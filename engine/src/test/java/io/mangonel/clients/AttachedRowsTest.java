@@ -155,6 +155,18 @@ class AttachedRowsTest {
   }
 
   @Test
+  void aLinkThatIsClosedReleasesRowsThatAreBeingRead() {
+    SchedulerLink other = SchedulerLink.plain(link.address());
+    Batches batches = other.batches(attached("SELECT 1"));
+    assertThat(batches.next()).isTrue();
+
+    other.close();
+
+    assertThat(batches.root().getVector(0).getValueCapacity()).isZero();
+    assertThatThrownBy(batches::next).hasMessageContaining("closed");
+  }
+
+  @Test
   void theJavaClientAsksForThem() {
     try (MangonelClient client = MangonelClient.connect("127.0.0.1:" + cluster.port())) {
       await()

@@ -85,11 +85,12 @@ class StandstillTest {
         Relay relay = new Relay(cluster.port())) {
       String addresses =
           "127.0.0.1:" + relay.server.getLocalPort() + ",127.0.0.1:" + cluster.port();
+      // The answer is too large to come with the flight info.
       try (MangonelClient client = MangonelClient.connect(addresses);
-          QueryResult result = client.execute("SELECT 41 + 1 AS x")) {
+          QueryResult result = client.execute("SELECT 41 + 1 AS x FROM range(20000)")) {
         relay.still = true;
         Instant start = Instant.now();
-        assertThat(result.readAll()).containsExactly(List.of(42));
+        assertThat(result.readAll()).hasSize(20_000).containsOnly(List.of(42));
         assertThat(relay.held).isTrue();
         assertThat(Duration.between(start, Instant.now())).isLessThan(CONNECTION_BREAKS);
       }

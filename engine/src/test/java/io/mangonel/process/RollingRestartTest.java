@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -42,6 +43,9 @@ class RollingRestartTest {
   /** One stage, ahead of the store (rule D12). */
   private static final String SMALL = "SELECT 40 + 2 AS answer";
 
+  /** The same, but its rows are too many to come with the flight info. */
+  private static final String FETCHED = "SELECT 40 + 2 AS answer FROM range(20000)";
+
   @TempDir private Path directory;
   private Path data = Path.of("");
   private String expected = "";
@@ -70,6 +74,9 @@ class RollingRestartTest {
           String small = client.execute(SMALL).readAll().toString();
           if (!rows.equals(expected) || !small.equals("[[42]]")) {
             failures.add("wrong: " + rows + " " + small);
+          }
+          if (!client.execute(FETCHED).readAll().equals(Collections.nCopies(20_000, List.of(42)))) {
+            failures.add("wrong: " + FETCHED);
           }
         }
         answered.incrementAndGet();

@@ -13,6 +13,7 @@ public final class ClusterClient implements Contestant {
   private final SchedulerConnection connection;
   private final boolean fetches;
   private volatile @Nullable FlightInfo running;
+  private volatile boolean cancelled;
 
   /** Takes over the connection. */
   ClusterClient(ContestCluster cluster, SchedulerConnection connection, boolean fetches) {
@@ -34,8 +35,12 @@ public final class ClusterClient implements Contestant {
   @Override
   public ContestAnswer answer(String sql) throws IOException {
     List<List<@Nullable Object>> rows = new ArrayList<>();
+    cancelled = false;
     FlightInfo info = fetches ? connection.execute(sql) : connection.executeForRows(sql);
     running = info;
+    if (cancelled) { // While the call waited for rows to attach.
+      connection.cancel(info);
+    }
     try {
       connection.read(info, batch -> ContestAnswer.append(batch, rows));
     } finally {
@@ -51,6 +56,7 @@ public final class ClusterClient implements Contestant {
 
   @Override
   public void cancel() {
+    cancelled = true;
     FlightInfo info = running;
     if (info != null) {
       connection.cancel(info);
