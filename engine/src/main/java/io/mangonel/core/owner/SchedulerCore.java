@@ -327,7 +327,8 @@ public final class SchedulerCore {
     int demand = tasks.demand() + takeover.demand(steppedAtMs);
     if (demand > 0) {
       executors.reserveSlots(demand, tasks.avoided(executors, steppedAtMs), steppedAtMs);
-    } else {
+    } else if (!membership.isAlone()) {
+      // Alone it stays in line, as a queue of small jobs empties and fills many times a second.
       executors.slotRequests().stopWaiting(steppedAtMs);
     }
   }
