@@ -119,9 +119,15 @@ final class RocksDbTable implements Table {
   @Override
   public List<StateBackend.Entry> scan(Keyspace keyspace, String prefix, String after, int limit) {
     if (limit == 1 && after.isEmpty() && !prefix.isEmpty()) {
-      return firstRows.get(keyspace, prefix, () -> entries(keyspace, prefix, after, limit));
+      return firstRows.get(keyspace, prefix, () -> firstRow(keyspace, prefix));
     }
     return entries(keyspace, prefix, after, limit);
+  }
+
+  /** The prefix is mostly a key itself, and a get costs a fifth of an iterator. */
+  private List<StateBackend.Entry> firstRow(Keyspace keyspace, String prefix) {
+    Row itself = get(new Address(keyspace, prefix));
+    return itself == null ? entries(keyspace, prefix, "", 1) : List.of(itself.toEntry(prefix));
   }
 
   private List<StateBackend.Entry> entries(
