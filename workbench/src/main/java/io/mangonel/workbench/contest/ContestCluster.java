@@ -194,15 +194,12 @@ public final class ContestCluster implements AutoCloseable {
 
   /** A client with a session of its own. */
   public ClusterClient connect(String session, Map<String, String> settings) {
-    return connect(address(), session, settings);
-  }
-
-  /** The same, at one of the {@link #addresses}. */
-  public ClusterClient connect(HostAndPort at, String session, Map<String, String> settings) {
-    return connect(at, session, settings, false);
+    return connect(address(), session, settings, false);
   }
 
   /**
+   * The same, at one of the {@link #addresses}.
+   *
    * @param fetches whether it gets all rows by a second call, as the clients of others do
    */
   public ClusterClient connect(
