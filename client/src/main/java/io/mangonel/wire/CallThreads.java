@@ -23,10 +23,13 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs a unary call on a single thread once its request has arrived. With a plain executor, gRPC
  * starts a thread each for headers, request and end, which made a sixth of a small query's thread
- * switches.
+ * switches. A launch gets no thread at all.
  */
 final class CallThreads implements ServerInterceptor, ServerCallExecutorSupplier {
   private static final Logger LOG = LoggerFactory.getLogger(CallThreads.class);
+
+  /** The handler of this method never blocks, so it runs on the transport's thread. */
+  static final String LAUNCH = "mangonel.ExecutorService/LaunchTasks";
 
   private final Executor threads;
 
@@ -59,7 +62,9 @@ final class CallThreads implements ServerInterceptor, ServerCallExecutorSupplier
     }
     call.request(
         2); // One extra message is requested, so that the handler can refuse a second request.
-    return new Arriving<>(threads, call, () -> next.startCall(new Requested<>(call), headers));
+    Executor on =
+        call.getMethodDescriptor().getFullMethodName().equals(LAUNCH) ? Runnable::run : threads;
+    return new Arriving<>(on, call, () -> next.startCall(new Requested<>(call), headers));
   }
 
   /** A call whose messages have been requested already. */

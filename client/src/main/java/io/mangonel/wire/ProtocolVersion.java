@@ -11,6 +11,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.grpc.stub.MetadataUtils;
+import java.util.regex.Pattern;
 
 /**
  * Sends the protocol version as a header of each call. A server refuses a newer version and answers
@@ -19,6 +20,8 @@ import io.grpc.stub.MetadataUtils;
 final class ProtocolVersion implements ClientInterceptor, ServerInterceptor {
   private static final Metadata.Key<String> HEADER =
       Metadata.Key.of("mangonel-protocol", Metadata.ASCII_STRING_MARSHALLER);
+
+  private static final Pattern NUMBER = Pattern.compile("\\d{1,9}");
 
   private final int version;
   private final ClientInterceptor sender;
@@ -43,7 +46,7 @@ final class ProtocolVersion implements ClientInterceptor, ServerInterceptor {
   public <Q, A> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
     String sent = headers.get(HEADER);
-    if (sent == null || (sent.matches("\\d{1,9}") && Integer.parseInt(sent) <= version)) {
+    if (sent == null || (NUMBER.matcher(sent).matches() && Integer.parseInt(sent) <= version)) {
       return next.startCall(call, headers);
     }
     call.close(

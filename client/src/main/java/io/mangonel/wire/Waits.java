@@ -11,12 +11,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Bounded waits for virtual threads. Java's own waits set and cancel a timer each, which woke the
- * timer thread six times for each small query. Here one thread checks periodically for overdue
- * waits.
+ * Bounded waits for futures. Java's own waits set and cancel a timer each, which woke the timer
+ * thread six times for each small query. Here one thread checks periodically for overdue waits.
  */
 public final class Waits {
-  private static final Set<Wait<?>> OPEN = ConcurrentHashMap.newKeySet();
+  private static final Set<Wait> OPEN = ConcurrentHashMap.newKeySet();
 
   /** The process has one timer, which ends with it. */
   private static final ScheduledExecutorService TIMER =
@@ -34,14 +33,14 @@ public final class Waits {
 
   private Waits() {}
 
-  /** One thread's wait, which is compared by identity. */
-  private static final class Wait<T> {
-    final CompletableFuture<T> answer;
+  /** One wait, which is compared by identity. */
+  private static final class Wait {
     final long endNs;
+    final Runnable late;
 
-    Wait(CompletableFuture<T> answer, long endNs) {
-      this.answer = answer;
-      this.endNs = endNs;
+    Wait(long timeoutMs, Runnable late) {
+      this.endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+      this.late = late;
     }
   }
 
@@ -63,11 +62,11 @@ public final class Waits {
     if (answer.isDone()) {
       return answer.get();
     }
-    long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
-    var wait = new Wait<>(answer.copy(), endNs);
+    CompletableFuture<T> own = answer.copy();
+    var wait = new Wait(timeoutMs, () -> own.completeExceptionally(new Late()));
     OPEN.add(wait);
     try {
-      return wait.answer.get();
+      return own.get();
     } catch (ExecutionException failed) {
       if (failed.getCause() instanceof Late) {
         throw new TimeoutException("no answer within " + timeoutMs + " ms");
@@ -81,11 +80,25 @@ public final class Waits {
     }
   }
 
+  /**
+   * Works like {@link CompletableFuture#completeOnTimeout}, but up to {@link
+   * WireLimits#WAIT_LOOK_MS} later. Whatever depends on the answer must not block.
+   */
+  public static <T> CompletableFuture<T> orElse(
+      CompletableFuture<T> answer, long timeoutMs, T otherwise) {
+    if (!answer.isDone()) {
+      var wait = new Wait(timeoutMs, () -> answer.complete(otherwise));
+      OPEN.add(wait);
+      var _ = answer.whenComplete((_, _) -> OPEN.remove(wait));
+    }
+    return answer;
+  }
+
   private static void endLate() {
     long nowNs = System.nanoTime();
-    for (Wait<?> wait : OPEN) {
+    for (Wait wait : OPEN) {
       if (nowNs - wait.endNs >= 0) {
-        wait.answer.completeExceptionally(new Late());
+        wait.late.run();
       }
     }
   }

@@ -46,10 +46,11 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the calls of schedulers: it hands their messages to the core and returns its responses.
@@ -65,7 +66,8 @@ final class AgentEndpoint implements ExecutorEndpoint {
   private final DecodedStages stages = new DecodedStages();
   private final AwaitedStatuses statuses = new AwaitedStatuses();
   private final AtomicLong calls = new AtomicLong();
-  private final Map<Long, CompletableFuture<AgentEffect>> waiting = new ConcurrentHashMap<>();
+  private final Map<Long, CompletableFuture<Optional<AgentEffect>>> waiting =
+      new ConcurrentHashMap<>();
 
   /** Plans of launches that the agent has not decided on yet. */
   private final Map<TaskAttemptId, TaskWork> undecided = new ConcurrentHashMap<>();
@@ -88,9 +90,9 @@ final class AgentEndpoint implements ExecutorEndpoint {
 
   /** Completes a call with the agent's answer, unless the call has stopped waiting. */
   void answer(long call, AgentEffect answer) {
-    CompletableFuture<AgentEffect> caller = waiting.remove(call);
+    var caller = waiting.get(call);
     if (caller != null) {
-      caller.complete(answer);
+      caller.complete(Optional.of(answer));
     }
   }
 
@@ -101,7 +103,7 @@ final class AgentEndpoint implements ExecutorEndpoint {
 
   @Override
   public SlotsReserved reserveSlots(ReserveSlots request) {
-    return ask(SlotsReserved.class, call -> new AgentEvent.Received(call, request))
+    return await(ask(SlotsReserved.class, call -> new AgentEvent.Received(call, request)))
         .shifted(-clockMs.getAsLong());
   }
 
@@ -111,19 +113,36 @@ final class AgentEndpoint implements ExecutorEndpoint {
   }
 
   @Override
-  public List<TaskLaunch.Answer> launchTasks(LaunchBatch batch) {
-    return launch(batch, false);
+  public CompletableFuture<Launched> launchTasks(LaunchBatch batch, boolean awaitsStatus) {
+    Executor on =
+        DecodedStages.areQuick(batch.plans()) && loop.hasRoom()
+            ? Runnable::run
+            : Thread.ofVirtual().name("launch")::start;
+    CompletableFuture<LaunchBatch> arrived = CompletableFuture.completedFuture(batch);
+    if (!awaitsStatus) {
+      return arrived
+          .thenComposeAsync(_ -> launch(batch, false), on)
+          .thenApply(answers -> new Launched(answers, null));
+    }
+    TaskAttemptId id = batch.message().launches().getFirst().id();
+    var status = statuses.open(batch.message().scheduler(), id);
+    return arrived
+        .thenComposeAsync(_ -> launch(batch, false), on)
+        .whenComplete(
+            (answers, failure) -> {
+              if (failure != null || !(answers.getFirst() instanceof TaskLaunch.Answer.Accepted)) {
+                status.end();
+              }
+            })
+        .thenCompose(
+            answers ->
+                status
+                    .take(ExecutorLimits.LAUNCH_HELD_MS)
+                    .thenApply(update -> new Launched(answers, shifted(update))));
   }
 
-  @Override
-  public Launched launchAndAwait(LaunchBatch batch) {
-    TaskAttemptId id = batch.message().launches().getFirst().id();
-    try (var status = statuses.open(batch.message().scheduler(), id)) {
-      List<TaskLaunch.Answer> answers = launch(batch, false);
-      boolean runs = answers.getFirst() instanceof TaskLaunch.Answer.Accepted;
-      TaskUpdate update = status.take(runs ? ExecutorLimits.LAUNCH_HELD_MS : 0);
-      return new Launched(answers, update == null ? null : update.shifted(-clockMs.getAsLong()));
-    }
+  private @Nullable TaskUpdate shifted(Optional<TaskUpdate> update) {
+    return update.map(report -> report.shifted(-clockMs.getAsLong())).orElse(null);
   }
 
   /** Returns whether the response to a launch carries this report to the scheduler. */
@@ -131,28 +150,30 @@ final class AgentEndpoint implements ExecutorEndpoint {
     return statuses.deliver(scheduler, update);
   }
 
-  private List<TaskLaunch.Answer> launch(LaunchBatch batch, boolean polled) {
+  private CompletableFuture<List<TaskLaunch.Answer>> launch(LaunchBatch batch, boolean polled) {
     Map<TaskAttemptId, TaskWork> works = works(batch);
     if (undecided.size() + works.size() > ExecutorLimits.EVENTS_MAX) {
       throw new Reply.Rejection("too many launches wait for their answer");
     }
     undecided.putAll(works);
-    LaunchAnswered answer =
-        ask(
+    return ask(
             LaunchAnswered.class,
             call ->
                 polled
                     ? new AgentEvent.Polled(call, batch.message())
-                    : new AgentEvent.Received(call, batch.message()));
-    // The accepted ones were taken before the answer; the rest will never run.
-    works.keySet().forEach(undecided::remove);
-    return answer.answers();
+                    : new AgentEvent.Received(call, batch.message()))
+        .thenApply(
+            answer -> {
+              // The accepted ones were taken before the answer; the rest will never run.
+              works.keySet().forEach(undecided::remove);
+              return answer.answers();
+            });
   }
 
   /** Launches the work that a poll brought, and frees the reservations that it does not use. */
   void acceptPolled(LaunchBatch batch, List<ExecutorReservation> offered) {
     if (!batch.message().launches().isEmpty()) {
-      launch(batch, true);
+      await(launch(batch, true));
     }
     Set<String> used = new HashSet<>();
     batch.message().launches().forEach(launch -> used.add(launch.reservation()));
@@ -218,7 +239,7 @@ final class AgentEndpoint implements ExecutorEndpoint {
 
   @Override
   public JobsAdopted adoptJobs(AdoptJobs adoption) {
-    return ask(JobsAdopted.class, call -> new AgentEvent.Received(call, adoption));
+    return await(ask(JobsAdopted.class, call -> new AgentEvent.Received(call, adoption)));
   }
 
   @Override
@@ -278,31 +299,47 @@ final class AgentEndpoint implements ExecutorEndpoint {
 
   private void tell(AgentEvent event) {
     if (!loop.submit(event)) {
-      throw new Reply.Rejection("the executor is shutting down");
+      throw shuttingDown();
     }
   }
 
-  private <T extends ToScheduler.Response> T ask(
+  private <T extends ToScheduler.Response> CompletableFuture<T> ask(
       Class<T> answerType, LongFunction<AgentEvent> event) {
     long call = calls.incrementAndGet();
-    CompletableFuture<AgentEffect> answer = new CompletableFuture<>();
+    var answer = new CompletableFuture<Optional<AgentEffect>>();
     waiting.put(call, answer);
+    if (!loop.submit(event.apply(call))) {
+      waiting.remove(call);
+      throw shuttingDown();
+    }
+    return Waits.orElse(answer, ExecutorLimits.CALL_WAIT_MS, Optional.empty())
+        .thenApply(
+            effect -> {
+              waiting.remove(call);
+              if (effect.isEmpty()) {
+                throw new IllegalStateException("the agent did not answer in time");
+              }
+              if (effect.get() instanceof AgentEffect.Respond(_, var response)) {
+                return answerType.cast(response);
+              }
+              throw otherIncarnation();
+            });
+  }
+
+  private static <T> T await(CompletableFuture<T> answer) {
     try {
-      tell(event.apply(call));
-      AgentEffect effect = Waits.get(answer, ExecutorLimits.CALL_WAIT_MS);
-      if (effect instanceof AgentEffect.Respond(_, var response)) {
-        return answerType.cast(response);
-      }
-      throw otherIncarnation();
-    } catch (TimeoutException slow) {
-      throw new IllegalStateException("the agent did not answer in time", slow);
+      return answer.get();
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      throw new Reply.Rejection("the executor is shutting down");
-    } catch (ExecutionException bug) {
-      throw new IllegalStateException("an answer failed", bug);
-    } finally {
-      waiting.remove(call);
+      throw shuttingDown();
+    } catch (ExecutionException failed) {
+      throw failed.getCause() instanceof RuntimeException cause
+          ? cause
+          : new IllegalStateException("an answer failed", failed);
     }
+  }
+
+  private static Reply.Rejection shuttingDown() {
+    return new Reply.Rejection("the executor is shutting down");
   }
 }

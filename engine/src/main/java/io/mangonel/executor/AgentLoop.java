@@ -52,6 +52,11 @@ final class AgentLoop {
     return false;
   }
 
+  /** Returns whether the queue is so short that {@link #submit} will not block. */
+  boolean hasRoom() {
+    return events.size() < ExecutorLimits.EVENTS_MAX / 2;
+  }
+
   private void run(AgentCore core, Consumer<List<AgentEffect>> perform, Consumer<String> died) {
     long tickedAtMs = clockMs.getAsLong();
     List<AgentEvent> round = new ArrayList<>();

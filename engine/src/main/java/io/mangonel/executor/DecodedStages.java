@@ -6,6 +6,8 @@ import io.mangonel.executor.task.QuickDigest;
 import io.mangonel.planner.stage.PlanCompression;
 import io.mangonel.planner.stage.StagePlan;
 import io.mangonel.planner.stage.StagePlanCodec;
+import io.mangonel.wire.executor.ExecutorMessages.PlanBytes;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -13,7 +15,15 @@ import java.util.Map;
  * with each task and each repeated launch, so these share it. This class is thread-safe.
  */
 final class DecodedStages {
+  private static final int QUICK_BYTES_MAX = 32 << 10;
+
   private final Map<HashCode, StagePlan> large = new MapMaker().weakValues().makeMap();
+
+  /** Returns whether these stages take about a millisecond to decode, or less. */
+  static boolean areQuick(List<PlanBytes> stages) {
+    return stages.stream().mapToLong(stage -> stage.plan().length()).sum() <= QUICK_BYTES_MAX
+        && stages.stream().map(PlanBytes::plan).allMatch(StagePlanCodec::isPlain);
+  }
 
   StagePlan decode(byte[] bytes) {
     if (bytes.length < PlanCompression.BYTES_MIN) {

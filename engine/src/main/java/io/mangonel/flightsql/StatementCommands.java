@@ -88,7 +88,8 @@ final class StatementCommands {
   }
 
   private FlightInfo info(Submission.Job job, FlightDescriptor descriptor) {
-    var handle = new Handle.Job(job.id().value(), job.ahead());
+    // The endpoint is made while the task runs.
+    var endpoint = endpoint(new Handle.Job(job.id().value(), job.ahead()));
     Optional<ResultSender.Attachment> rows =
         job.ahead() && Caller.current().attachRows()
             ? asCaller()
@@ -96,27 +97,28 @@ final class StatementCommands {
                 .map(sender::attachment)
             : Optional.empty();
     if (rows.isPresent()) {
-      return info(handle, rows.get().schema(), descriptor, rows.get().metadata().toByteArray());
+      endpoint.setAppMetadata(rows.get().metadata().toByteArray());
+      return info(job.id().value(), endpoint, rows.get().schema(), descriptor);
     }
     Caller.current().connection().atEnd(job.id().value(), () -> queries.staysAway(job.id(), true));
-    return info(handle, schema(job), descriptor, null);
+    return info(job.id().value(), endpoint, schema(job), descriptor);
   }
 
   private FlightInfo info(Submission.Immediate immediate, FlightDescriptor descriptor) {
     var handle = new Handle.Rows(names(immediate.columns()), immediate.rows());
-    return info(handle, schema(immediate), descriptor, null);
+    return info("", endpoint(handle), schema(immediate), descriptor);
+  }
+
+  /** Without a location, it means the client's own connection. Any scheduler has the rows. */
+  private static FlightEndpoint.Builder endpoint(Handle handle) {
+    return FlightEndpoint.builder(new Ticket(handle.pack()));
   }
 
   private static FlightInfo info(
-      Handle handle, Schema schema, FlightDescriptor descriptor, byte @Nullable [] attached) {
-    byte[] job =
-        handle instanceof Handle.Job(String id, boolean _) ? id.getBytes(UTF_8) : new byte[0];
-    // An endpoint without a location means the client's own connection. Any scheduler has the rows.
-    var endpoint =
-        FlightEndpoint.builder(new Ticket(handle.pack())).setAppMetadata(attached).build();
-    return FlightInfo.builder(schema, descriptor, List.of(endpoint))
+      String job, FlightEndpoint.Builder endpoint, Schema schema, FlightDescriptor descriptor) {
+    return FlightInfo.builder(schema, descriptor, List.of(endpoint.build()))
         .setOrdered(true)
-        .setAppMetadata(job)
+        .setAppMetadata(job.getBytes(UTF_8))
         .build();
   }
 
@@ -146,8 +148,8 @@ final class StatementCommands {
       return new PollInfo(none, FlightDescriptor.command(poll.pack()), progress(detail), null);
     }
     if (detail.summary().state() == JobState.COMPLETED) {
-      FlightInfo rows = info(new Handle.Job(poll.id(), poll.ahead()), schema, descriptor, null);
-      return new PollInfo(rows, null, 1.0, null);
+      var endpoint = endpoint(new Handle.Job(poll.id(), poll.ahead()));
+      return new PollInfo(info(poll.id(), endpoint, schema, descriptor), null, 1.0, null);
     }
     ResultStream unexpected = FlightCalls.value(asCaller().openResult(poll.jobId(), 0));
     throw new IllegalStateException("a failed job has " + unexpected.rows() + " rows");

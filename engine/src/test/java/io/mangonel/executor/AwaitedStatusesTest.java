@@ -31,33 +31,42 @@ class AwaitedStatusesTest {
 
   @Test
   void aStatusAheadOfTheWaitIsTakenOnce() {
-    try (var wait = statuses.open(OWNER, ID)) {
-      assertThat(statuses.deliver(OWNER, UPDATE)).isTrue();
-      assertThat(statuses.deliver(OWNER, UPDATE)).isFalse();
-      assertThat(wait.take(0)).isEqualTo(UPDATE);
-    }
+    var wait = statuses.open(OWNER, ID);
+
+    assertThat(statuses.deliver(OWNER, UPDATE)).isTrue();
+    assertThat(statuses.deliver(OWNER, UPDATE)).isFalse();
+    wait.end();
+    assertThat(wait.take(0).join()).contains(UPDATE);
   }
 
   @Test
   void aStatusAfterTheWaitNeedsACall() {
-    try (var wait = statuses.open(OWNER, ID)) {
-      assertThat(wait.take(1)).isNull();
-      assertThat(statuses.deliver(OWNER, UPDATE)).isFalse();
-    }
+    assertThat(statuses.open(OWNER, ID).take(1).join()).isEmpty();
+    assertThat(statuses.deliver(OWNER, UPDATE)).isFalse();
   }
 
   @Test
   void aLaunchThatFailedTakesNoStatus() {
-    statuses.open(OWNER, ID).close();
+    statuses.open(OWNER, ID).end();
 
     assertThat(statuses.deliver(OWNER, UPDATE)).isFalse();
   }
 
   @Test
+  void theEndOfALaunchLeavesTheWaitOfItsRepetition() {
+    var first = statuses.open(OWNER, ID);
+    var repeated = statuses.open(OWNER, ID);
+    first.end();
+
+    assertThat(statuses.deliver(OWNER, UPDATE)).isTrue();
+    assertThat(repeated.take(0).join()).contains(UPDATE);
+  }
+
+  @Test
   void theStatusOfAnAdoptedJobDoesNotGoToItsFormerOwner() {
-    try (var wait = statuses.open(OWNER, ID)) {
-      assertThat(statuses.deliver(new Incarnation("next"), UPDATE)).isFalse();
-      assertThat(wait.take(0)).isNull();
-    }
+    var wait = statuses.open(OWNER, ID);
+
+    assertThat(statuses.deliver(new Incarnation("next"), UPDATE)).isFalse();
+    assertThat(wait.take(0).join()).isEmpty();
   }
 }

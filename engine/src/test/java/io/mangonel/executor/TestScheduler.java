@@ -195,7 +195,8 @@ final class TestScheduler implements SchedulerEndpoint, AutoCloseable {
   Launched launchAndAwait(
       ExecutorId executor, String reservation, TaskAttemptId id, StagePlan plan) {
     var batch = batch(executor, new TaskLaunch(id, reservation, 1, List.of()), plan);
-    Reply<Launched> reply = executors.launchAndAwait(awaitRegistration(executor).address(), batch);
+    Reply<Launched> reply =
+        executors.launchAndAwait(awaitRegistration(executor).address(), batch).join();
     if (reply instanceof Reply.Answered<Launched>(Launched launched)) {
       Optional.ofNullable(launched.update()).ifPresent(this::giveBack);
       return launched;

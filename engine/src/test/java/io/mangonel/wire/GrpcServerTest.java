@@ -39,6 +39,7 @@ import io.mangonel.wire.executor.ExecutorClient;
 import io.mangonel.wire.executor.ExecutorEndpoint;
 import io.mangonel.wire.executor.ExecutorMessages.FileRequest;
 import io.mangonel.wire.executor.ExecutorMessages.LaunchBatch;
+import io.mangonel.wire.executor.ExecutorMessages.Launched;
 import io.mangonel.wire.executor.ExecutorMessages.Peer;
 import io.mangonel.wire.executor.ExecutorMessages.PlanBytes;
 import io.mangonel.wire.executor.ExecutorMessages.ShuffleDescription;
@@ -64,6 +65,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -428,8 +430,8 @@ final class GrpcServerTest {
     }
 
     @Override
-    public List<TaskLaunch.Answer> launchTasks(LaunchBatch batch) {
-      return note(batch, everyAnswer());
+    public CompletableFuture<Launched> launchTasks(LaunchBatch batch, boolean awaitsStatus) {
+      return CompletableFuture.completedFuture(note(batch, new Launched(everyAnswer(), null)));
     }
 
     @Override

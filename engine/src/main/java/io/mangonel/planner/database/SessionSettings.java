@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /**
  * The settings a session may change: {@link EngineSettings#OF_SESSIONS} and our own.
@@ -55,6 +56,8 @@ public final class SessionSettings {
   /** DuckDB's other name of {@code default_null_order}. */
   private static final String NULL_ORDER_SHORT = "null_order";
 
+  private static final Pattern TIMEOUT = Pattern.compile("[0-9]{1,15}");
+
   private SessionSettings() {}
 
   /** The setting's name as DuckDB or we spell it; empty when a session may not set it. */
@@ -97,7 +100,7 @@ public final class SessionSettings {
 
   /** What the value of {@link #STATEMENT_TIMEOUT} means; empty when it is not one. */
   public static Optional<Long> timeoutMs(String value) {
-    return value.matches("[0-9]{1,15}") ? Optional.of(Long.parseLong(value)) : Optional.empty();
+    return TIMEOUT.matcher(value).matches() ? Optional.of(Long.parseLong(value)) : Optional.empty();
   }
 
   /** One line for a person who gave another value. */

@@ -245,6 +245,11 @@ public final class StagePlanCodec {
     }
   }
 
+  /** Returns whether these are the bytes of a current plan that is not compressed. */
+  public static boolean isPlain(Bytes plan) {
+    return isOfCurrentFormat(plan.toByteArray());
+  }
+
   private static boolean isOfCurrentFormat(byte[] bytes) {
     return beginsWith(bytes, HEAD)
         || beginsWith(bytes, HEAD_OF_PARTS)

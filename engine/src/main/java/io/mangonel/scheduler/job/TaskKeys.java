@@ -50,14 +50,22 @@ public final class TaskKeys {
     }
   }
 
+  /** Returns whether {@link #keyed} may have to ask the state store or a catalogue. */
+  public static boolean areNeededBy(StagePlan stage) {
+    return !vending(stage).isEmpty() || !TaskTerms.of(stage).secrets().isEmpty();
+  }
+
+  private static List<TableRead.Vending> vending(StagePlan stage) {
+    return stage.inputs().stream()
+        .flatMap(input -> input.tables().stream())
+        .map(TableRead::vending)
+        .filter(Objects::nonNull)
+        .toList();
+  }
+
   private List<ScopedKeys> of(JobRequest request, StagePlan stage, int attempt) throws IOException {
     List<ScopedKeys> keys = new ArrayList<>();
-    List<TableRead.Vending> tables =
-        stage.inputs().stream()
-            .flatMap(input -> input.tables().stream())
-            .map(TableRead::vending)
-            .filter(Objects::nonNull)
-            .toList();
+    List<TableRead.Vending> tables = vending(stage);
     if (!tables.isEmpty()) {
       keys.addAll(
           vended

@@ -15,8 +15,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
 /**
- * The bounded queue that is the only way to the event loop. Any thread but the loop's may add to
- * it. After the loop has ended, added events are dropped and questions get no answer.
+ * The bounded queue that is the only way to the event loop. The loop's thread must not wait for it.
+ * After the loop has ended, added events are dropped and questions get no answer.
  */
 public final class EventQueue implements AutoCloseable {
   private volatile boolean closed;
@@ -48,6 +48,20 @@ public final class EventQueue implements AutoCloseable {
    */
   public void put(Event event) {
     putItem(new Item.Step(event, System.nanoTime()));
+  }
+
+  /**
+   * Adds events in their order, and never blocks: a thread of their own waits while the queue is
+   * full. The loop's thread may call this, too.
+   */
+  public void putSoon(List<Event> events) {
+    for (int i = 0; i < events.size(); i++) {
+      if (!offer(events.get(i))) {
+        List<Event> rest = events.subList(i, events.size());
+        Thread.ofVirtual().name("enqueue").start(() -> rest.forEach(this::put));
+        return;
+      }
+    }
   }
 
   /**

@@ -25,8 +25,11 @@ import io.mangonel.wire.Reply;
 import io.mangonel.wire.Turns;
 import io.mangonel.wire.executor.ExecutorClient;
 import io.mangonel.wire.executor.ExecutorMessages.LaunchBatch;
+import io.mangonel.wire.executor.ExecutorMessages.Launched;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
@@ -36,11 +39,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends the core's messages to executors and enqueues their responses. A call blocks until its
- * response or its deadline, so callers use virtual threads.
+ * Sends the core's messages to executors and enqueues their responses. {@link #send} blocks until
+ * the response or its deadline, so its callers use virtual threads.
  */
 public final class ExecutorCalls {
   private static final Logger LOG = LoggerFactory.getLogger(ExecutorCalls.class);
+
+  private static final String NO_ADDRESS = "its address is unknown";
 
   private final Supplier<List<HostPort>> schedulers;
   private final ExecutorClient client;
@@ -115,6 +120,16 @@ public final class ExecutorCalls {
     }
   }
 
+  /**
+   * Sends launches without blocking, if that takes less time than starting a thread for it. Returns
+   * whether it has done so.
+   */
+  public boolean sendAtOnce(ExecutorId to, LaunchTasks message) {
+    Optional<LaunchBatch> batch = batches.quick(message);
+    batch.ifPresent(quick -> launch(to, quick, this::awaitTask));
+    return batch.isPresent();
+  }
+
   /** Tells an executor where the schedulers are. */
   public void announce(ExecutorId to) {
     call(to, peer -> client.announceSchedulers(peer, schedulers.get()));
@@ -123,17 +138,15 @@ public final class ExecutorCalls {
   /** A launch without an answer needs no event, because the core repeats it after a while. */
   private void launch(
       ExecutorId to, LaunchTasks message, BiConsumer<ExecutorId, LaunchBatch> call) {
-    for (LaunchBatch batch : batches.of(to, message)) {
-      if (polls.answer(to, message.target(), batch)) {
-        // A polling executor never answers a batch; heartbeats show what it does not run.
-        var accepted =
-            batch.message().launches().stream()
-                .<TaskLaunch.Answer>map(launch -> new TaskLaunch.Answer.Accepted(launch.id()))
-                .toList();
-        received(new LaunchAnswered(to, message.target(), accepted));
-      } else {
-        call.accept(to, batch);
-      }
+    batches.of(to, message).forEach(batch -> launch(to, batch, call));
+  }
+
+  private void launch(ExecutorId to, LaunchBatch batch, BiConsumer<ExecutorId, LaunchBatch> call) {
+    if (polls.answer(to, batch.message().target(), batch)) {
+      // A polling executor never answers a batch; heartbeats show what it does not run.
+      launched(to, batch.message().target(), Launched.allOf(batch));
+    } else {
+      call.accept(to, batch);
     }
   }
 
@@ -142,17 +155,32 @@ public final class ExecutorCalls {
         .ifPresent(answers -> received(new LaunchAnswered(to, batch.message().target(), answers)));
   }
 
-  /** Launches a task whose status comes with the answer if it is quick, which saves a call. */
+  /**
+   * Launches a task whose status comes with the answer if it is quick, which saves a call. This
+   * does not block.
+   */
   private void awaitTask(ExecutorId to, LaunchBatch batch) {
     Incarnation target = batch.message().target();
-    call(to, peer -> client.launchAndAwait(peer, batch))
-        .ifPresent(
-            launched -> {
-              received(new LaunchAnswered(to, target, launched.answers()));
-              if (launched.update() != null) {
-                received(new TaskUpdates(to, target, List.of(launched.update())));
-              }
-            });
+    var _ =
+        executors
+            .address(to)
+            .map(peer -> client.launchAndAwait(peer, batch))
+            .orElseGet(() -> CompletableFuture.completedFuture(new Reply.Unreachable<>(NO_ADDRESS)))
+            .thenAccept(reply -> answer(to, reply).ifPresent(all -> launched(to, target, all)))
+            .exceptionally(
+                bug -> {
+                  LOG.error("the answer to a launch is lost by a bug", bug);
+                  return null;
+                });
+  }
+
+  private void launched(ExecutorId to, Incarnation target, Launched launched) {
+    List<Event> news = new ArrayList<>();
+    news.add(event(new LaunchAnswered(to, target, launched.answers())));
+    if (launched.update() != null) {
+      news.add(event(new TaskUpdates(to, target, List.of(launched.update()))));
+    }
+    events.putSoon(news);
   }
 
   private void acknowledge(ExecutorId to, AcknowledgeStatuses message) {
@@ -174,16 +202,24 @@ public final class ExecutorCalls {
   }
 
   private void received(ToScheduler message) {
-    events.put(new Event.Received(message.shifted(clock.nowMs())));
+    events.put(event(message));
+  }
+
+  private Event event(ToScheduler message) {
+    return new Event.Received(message.shifted(clock.nowMs()));
   }
 
   /** Returns the answer, or nothing if the executor's address is unknown or the call failed. */
   private <T> Optional<T> call(ExecutorId to, Function<HostPort, Reply<T>> call) {
-    Reply<T> reply = executors.address(to).map(call).orElse(null);
+    return answer(
+        to, executors.address(to).map(call).orElseGet(() -> new Reply.Unreachable<>(NO_ADDRESS)));
+  }
+
+  private static <T> Optional<T> answer(ExecutorId to, Reply<T> reply) {
     if (reply instanceof Reply.Answered<T>(T answer)) {
       return Optional.of(answer);
     }
-    LOG.debug("a call to executor {} failed: {}", to, reply == null ? "no address" : reply);
+    LOG.debug("a call to executor {} failed: {}", to, reply);
     return Optional.empty();
   }
 }

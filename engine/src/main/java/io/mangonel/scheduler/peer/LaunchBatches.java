@@ -3,9 +3,12 @@ package io.mangonel.scheduler.peer;
 import io.mangonel.core.message.ToExecutor.LaunchTasks;
 import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.InputLocation;
+import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.core.task.TaskLaunch;
 import io.mangonel.scheduler.job.JobDirectory;
+import io.mangonel.scheduler.job.PlannedQuery;
 import io.mangonel.scheduler.job.TaskKeys;
+import io.mangonel.scheduler.job.TrackedJob;
 import io.mangonel.state.StateException;
 import io.mangonel.wire.WireLimits;
 import io.mangonel.wire.executor.ExecutorMessages.LaunchBatch;
@@ -30,6 +33,8 @@ public final class LaunchBatches {
 
   private static final int FILE_BYTES = 128;
 
+  private static final int QUICK_BYTES_MAX = 32 << 10;
+
   private final TaskKeys keys;
   private final JobDirectory jobs;
   private final ExecutorDirectory executors;
@@ -46,7 +51,6 @@ public final class LaunchBatches {
       RecentOutputs outputs,
       String exchange) {
     this.keys = keys;
-
     this.jobs = jobs;
     this.executors = executors;
     this.outputs = outputs;
@@ -84,13 +88,30 @@ public final class LaunchBatches {
 
   /** Returns whether this is the only task of a light job, and nothing else. */
   boolean isLight(LaunchTasks message) {
-    if (message.launches().size() != 1) {
-      return false;
-    }
-    return jobs.inMemory(message.launches().getFirst().id().job())
-        .flatMap(job -> job.plan())
-        .filter(plan -> plan.jobPlan().light())
-        .isPresent();
+    return lightPlan(message).isPresent();
+  }
+
+  /** Returns the batch of a light launch, if it is small and needs nothing but memory. */
+  Optional<LaunchBatch> quick(LaunchTasks message) {
+    return lightPlan(message)
+        .filter(plan -> plan.number() == message.launches().getFirst().id().plan())
+        .filter(plan -> !TaskKeys.areNeededBy(plan.plan().stages().getFirst()))
+        .map(plan -> plan.stageBytes().getFirst())
+        .filter(stage -> stage.length() <= QUICK_BYTES_MAX)
+        .map(
+            stage -> {
+              TaskAttemptId id = message.launches().getFirst().id();
+              var plans = List.of(new PlanBytes(id.job(), id.stage(), stage));
+              return new LaunchBatch(message, plans, List.of(), exchange, Map.of());
+            });
+  }
+
+  private Optional<PlannedQuery> lightPlan(LaunchTasks message) {
+    return message.launches().size() == 1
+        ? jobs.inMemory(message.launches().getFirst().id().job())
+            .flatMap(TrackedJob::plan)
+            .filter(plan -> plan.jobPlan().light())
+        : Optional.empty();
   }
 
   private int bytesOfInputs(TaskLaunch launch) {

@@ -2,6 +2,7 @@ package io.mangonel.scheduler.run;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.mangonel.core.message.ToExecutor.AcknowledgeStatuses;
+import io.mangonel.core.message.ToExecutor.LaunchTasks;
 import io.mangonel.core.owner.Effect;
 import io.mangonel.core.record.TerminalRecord;
 import io.mangonel.scheduler.cluster.Claims;
@@ -73,6 +74,11 @@ public final class Effects implements AutoCloseable {
         // A call that still waits for the acknowledgement takes it along as its answer.
         if (!statuses.acknowledge(message.attempts())) {
           run(acknowledging, () -> calls.send(to, message));
+        }
+      }
+      case Effect.Send(var to, LaunchTasks message) -> {
+        if (!calls.sendAtOnce(to, message)) {
+          run(() -> calls.send(to, message));
         }
       }
       case Effect.Send(var to, var message) -> run(() -> calls.send(to, message));

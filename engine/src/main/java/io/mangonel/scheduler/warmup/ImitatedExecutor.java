@@ -27,6 +27,7 @@ import io.mangonel.wire.HostPort;
 import io.mangonel.wire.Reply;
 import io.mangonel.wire.executor.ExecutorEndpoint;
 import io.mangonel.wire.executor.ExecutorMessages.LaunchBatch;
+import io.mangonel.wire.executor.ExecutorMessages.Launched;
 import io.mangonel.wire.executor.ExecutorMessages.ShuffleDescription;
 import io.mangonel.wire.scheduler.SchedulerEndpoint;
 import io.mangonel.wire.scheduler.SchedulerMessages.Registration;
@@ -35,6 +36,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -95,7 +97,7 @@ final class ImitatedExecutor implements ExecutorEndpoint {
   }
 
   @Override
-  public List<TaskLaunch.Answer> launchTasks(LaunchBatch batch) {
+  public CompletableFuture<Launched> launchTasks(LaunchBatch batch, boolean awaitsStatus) {
     List<TaskLaunch> ended = new ArrayList<>();
     synchronized (this) {
       for (TaskLaunch launch : batch.message().launches()) {
@@ -109,9 +111,7 @@ final class ImitatedExecutor implements ExecutorEndpoint {
       }
     }
     report(ended, batch.message().scheduler());
-    return batch.message().launches().stream()
-        .<TaskLaunch.Answer>map(launch -> new TaskLaunch.Answer.Accepted(launch.id()))
-        .toList();
+    return CompletableFuture.completedFuture(Launched.allOf(batch));
   }
 
   @Override

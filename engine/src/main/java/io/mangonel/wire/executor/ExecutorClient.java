@@ -1,5 +1,6 @@
 package io.mangonel.wire.executor;
 
+import com.google.common.util.concurrent.MoreExecutors;
 import io.grpc.CallOptions;
 import io.grpc.StatusException;
 import io.grpc.stub.BlockingClientCall;
@@ -34,6 +35,7 @@ import io.mangonel.wire.proto.ExecutorServiceGrpc;
 import io.mangonel.wire.proto.ExecutorServiceGrpc.ExecutorServiceBlockingStub;
 import io.mangonel.wire.proto.FetchPartitionRequest;
 import io.mangonel.wire.proto.FetchPartitionResponse;
+import io.mangonel.wire.proto.LaunchTasksResponse;
 import io.mangonel.wire.proto.Received;
 import io.mangonel.wire.server.Calls;
 import io.mangonel.wire.server.GraphConverter;
@@ -41,12 +43,14 @@ import io.mangonel.wire.server.Sightings;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Calls executors. Each method blocks up to its deadline, so call it on a virtual thread. A
- * response does not name its sender on the wire, so the caller says which executor it asks.
+ * Calls executors. A method that returns a reply blocks up to its deadline, so call it on a virtual
+ * thread. A response does not name its sender on the wire, so the caller says which executor it
+ * asks.
  */
 public final class ExecutorClient {
   private final Channels channels;
@@ -76,15 +80,21 @@ public final class ExecutorClient {
                     .launchTasks(ExecutorConverter.write(batch))));
   }
 
-  /** Launches a single task. If it ends within a moment, the response has its status. */
-  public Reply<Launched> launchAndAwait(HostPort peer, LaunchBatch batch) {
-    return Calls.ask(
+  /**
+   * Launches a single task without blocking. If it ends within a moment, the response has its
+   * status. The future is completed on the transport's thread.
+   */
+  public CompletableFuture<Reply<Launched>> launchAndAwait(HostPort peer, LaunchBatch batch) {
+    return Calls.<LaunchTasksResponse, Launched>askLater(
         peer,
-        () ->
-            ExecutorConverter.read(
-                stub(peer, WireLimits.LAUNCH_DEADLINE_MS)
-                    .launchTasks(
-                        ExecutorConverter.write(batch).toBuilder().setAwaitsStatus(true).build())));
+        observer ->
+            ExecutorServiceGrpc.newStub(channels.to(peer))
+                .withDeadlineAfter(WireLimits.LAUNCH_DEADLINE_MS, TimeUnit.MILLISECONDS)
+                .withExecutor(MoreExecutors.directExecutor())
+                .launchTasks(
+                    ExecutorConverter.write(batch).toBuilder().setAwaitsStatus(true).build(),
+                    observer),
+        ExecutorConverter::read);
   }
 
   public Reply<Received> cancelReservations(HostPort peer, CancelReservations cancel) {

@@ -11,7 +11,6 @@ import io.mangonel.core.message.ToScheduler.SlotsReserved;
 import io.mangonel.core.suspicion.Sighting;
 import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.Incarnation;
-import io.mangonel.core.task.TaskLaunch;
 import io.mangonel.wire.HostPort;
 import io.mangonel.wire.Reply;
 import io.mangonel.wire.WireLimits;
@@ -22,6 +21,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * The service that an executor offers to schedulers and other executors. Methods run on virtual
@@ -34,13 +34,13 @@ public interface ExecutorEndpoint {
   /** The scheduler will not use these reservations. */
   void cancelReservations(CancelReservations cancel);
 
-  /** Returns one answer per launch, in order. */
-  List<TaskLaunch.Answer> launchTasks(LaunchBatch batch);
-
-  /** Launches a single task, and may wait a moment to return its status with the answer. */
-  default Launched launchAndAwait(LaunchBatch batch) {
-    return new Launched(launchTasks(batch), null);
-  }
+  /**
+   * Gives one answer per launch, in order. Unlike the other methods, it runs on the transport's
+   * thread and must not block.
+   *
+   * @param awaitsStatus whether the answer may wait a moment for the status of its single task
+   */
+  CompletableFuture<Launched> launchTasks(LaunchBatch batch, boolean awaitsStatus);
 
   void cancelTasks(CancelTasks cancel);
 

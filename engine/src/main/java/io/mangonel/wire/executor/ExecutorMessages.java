@@ -50,13 +50,22 @@ public final class ExecutorMessages {
   }
 
   /**
-   * The response to a launch that waited for its task.
+   * The response to a launch.
    *
    * @param update the report of the task's end, or null if it travels in a call of its own
    */
   public record Launched(List<TaskLaunch.Answer> answers, @Nullable TaskUpdate update) {
     public Launched {
       answers = List.copyOf(answers);
+    }
+
+    /** Returns the response that accepts every launch of the batch. */
+    public static Launched allOf(LaunchBatch batch) {
+      return new Launched(
+          batch.message().launches().stream()
+              .<TaskLaunch.Answer>map(launch -> new TaskLaunch.Answer.Accepted(launch.id()))
+              .toList(),
+          null);
     }
   }
 

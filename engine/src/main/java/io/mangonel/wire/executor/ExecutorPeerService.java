@@ -7,7 +7,6 @@ import io.grpc.stub.StreamObserver;
 import io.mangonel.core.message.ToExecutor.AcknowledgeStatuses;
 import io.mangonel.core.message.ToExecutor.CancelReservations;
 import io.mangonel.core.task.Incarnation;
-import io.mangonel.wire.executor.ExecutorMessages.LaunchBatch;
 import io.mangonel.wire.executor.ExecutorMessages.ShuffleDescription;
 import io.mangonel.wire.proto.AcknowledgeStatusesRequest;
 import io.mangonel.wire.proto.AdoptJobsRequest;
@@ -70,15 +69,14 @@ public final class ExecutorPeerService implements ExecutorServiceGrpc.AsyncServi
   @Override
   public void launchTasks(
       LaunchTasksRequest request, StreamObserver<LaunchTasksResponse> observer) {
-    Calls.answer(
+    boolean awaitsStatus = request.getAwaitsStatus() && request.getLaunchesCount() == 1;
+    Calls.answerLater(
         "LaunchTasks",
         observer,
-        () -> {
-          LaunchBatch batch = ExecutorConverter.read(request);
-          return request.getAwaitsStatus() && request.getLaunchesCount() == 1
-              ? ExecutorConverter.write(endpoint.launchAndAwait(batch))
-              : ExecutorConverter.writeAnswers(endpoint.launchTasks(batch));
-        });
+        () ->
+            endpoint
+                .launchTasks(ExecutorConverter.read(request), awaitsStatus)
+                .thenApply(ExecutorConverter::write));
   }
 
   @Override

@@ -5,6 +5,10 @@ import io.grpc.stub.StreamObserver;
 import io.mangonel.wire.HostPort;
 import io.mangonel.wire.Reply;
 import io.mangonel.wire.proto.Received;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +33,41 @@ public final class Calls {
     }
   }
 
+  /**
+   * Works like {@link #ask} without waiting.
+   *
+   * @param call starts the call, with the observer that it is given
+   * @param read converts the answer
+   */
+  public static <A, T> CompletableFuture<Reply<T>> askLater(
+      HostPort peer, Consumer<StreamObserver<A>> call, Function<A, T> read) {
+    var reply = new CompletableFuture<Reply<T>>();
+    try {
+      call.accept(
+          new StreamObserver<>() {
+            @Override
+            public void onNext(A answer) {
+              reply.complete(ask(peer, () -> read.apply(answer)));
+            }
+
+            @Override
+            public void onError(Throwable ended) {
+              reply.complete(Reply.of(peer, ended));
+            }
+
+            @Override
+            public void onCompleted() {
+              if (!reply.isDone()) {
+                reply.complete(new Reply.Broken<>(peer + " ended a call without an answer"));
+              }
+            }
+          });
+    } catch (IllegalStateException closed) {
+      reply.complete(new Reply.Unreachable<>(peer + ": " + closed.getMessage()));
+    }
+    return reply;
+  }
+
   /** {@link #answer} for a call whose answer says no more than that it arrived. */
   public static void receive(String name, StreamObserver<Received> observer, Runnable work) {
     answer(
@@ -45,25 +84,42 @@ public final class Calls {
     T answer;
     try {
       answer = work.get();
-    } catch (IllegalArgumentException refused) {
-      observer.onError(
-          Status.INVALID_ARGUMENT
-              .withDescription(name + ": " + refused.getMessage())
-              .asRuntimeException());
-      return;
-    } catch (Reply.Rejection refused) {
-      observer.onError(
-          Status.FAILED_PRECONDITION
-              .withDescription(name + ": " + refused.getMessage())
-              .asRuntimeException());
-      return;
-    } catch (RuntimeException bug) {
-      LOG.error("{} failed", name, bug);
-      observer.onError(
-          Status.INTERNAL.withDescription(name + " failed: " + bug).asRuntimeException());
+    } catch (RuntimeException failed) {
+      observer.onError(status(name, failed).asRuntimeException());
       return;
     }
     observer.onNext(answer);
     observer.onCompleted();
+  }
+
+  /** Works like {@link #answer}, on whichever thread completes the work. */
+  public static <T> void answerLater(
+      String name, StreamObserver<T> observer, Supplier<CompletableFuture<T>> work) {
+    var _ =
+        CompletableFuture.completedFuture(work)
+            .thenCompose(Supplier::get)
+            .whenComplete(
+                (answer, failure) -> {
+                  if (failure == null) {
+                    observer.onNext(answer);
+                    observer.onCompleted();
+                  } else { // A dependent future always wraps the cause.
+                    Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
+                    observer.onError(status(name, cause).asRuntimeException());
+                  }
+                });
+  }
+
+  private static Status status(String name, Throwable failure) {
+    return switch (failure) {
+      case IllegalArgumentException refused ->
+          Status.INVALID_ARGUMENT.withDescription(name + ": " + refused.getMessage());
+      case Reply.Rejection refused ->
+          Status.FAILED_PRECONDITION.withDescription(name + ": " + refused.getMessage());
+      default -> {
+        LOG.error("{} failed", name, failure);
+        yield Status.INTERNAL.withDescription(name + " failed: " + failure);
+      }
+    };
   }
 }
