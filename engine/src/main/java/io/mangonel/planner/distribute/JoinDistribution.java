@@ -104,8 +104,8 @@ final class JoinDistribution {
     Estimate estimate = cardinality.join(join, left.estimate(), right.estimate());
     Join relation =
         new Join(
-            left.relation(),
-            right.relation(),
+            SelectiveBroadcast.left(join, left, right, estimate),
+            SelectiveBroadcast.right(join, left, right, estimate),
             join.joinType(),
             join.conditions(),
             join.correlated(),
