@@ -47,6 +47,9 @@ public final class DecodedCache implements AutoCloseable {
   private static final long MEMORY_BYTES_MIN = 32L << 20;
   private static final long MEMORY_BYTES_MAX = 512L << 20;
 
+  /** A new table that would take more of the tasks' memory is not loaded ahead of them. */
+  private static final double LOADED_SHARE_MAX = 0.25;
+
   /**
    * @param reads the scans that a table has served
    * @param pending the tables that are being written, or wait for it
@@ -196,6 +199,7 @@ public final class DecodedCache implements AutoCloseable {
       }
       Files.move(written, file);
       var table = new DecodedTable(engine, file, content.get(), clockMs.getAsLong());
+      load(table, order.read(), stop);
       tables.add(order.key(), table);
       LOG.info(
           "decoded {} columns of {} files into {} KiB in {} ms",
@@ -207,6 +211,20 @@ public final class DecodedCache implements AutoCloseable {
     } finally {
       checks.cancel(false);
       ShuffleDirectory.delete(scratch);
+    }
+  }
+
+  /**
+   * Spares a table's first reader the loading, which takes longer than its scan. Beside running
+   * tasks this thread could hold a lock of their DuckDB, and not get a processor.
+   */
+  private void load(DecodedTable table, Set<String> columns, TaskStop stop) {
+    if (pauses.isPause() && table.bytesOf(columns) <= engine.memoryBytes() * LOADED_SHARE_MAX) {
+      try {
+        table.load(columns, stop);
+      } catch (SQLException failed) {
+        LOG.debug("a decoded table is left to its first reader", failed);
+      }
     }
   }
 

@@ -84,6 +84,23 @@ final class DecodedTable {
     return source;
   }
 
+  /** Estimates the bytes that these columns take in memory. */
+  long bytesOf(Set<String> columns) {
+    return bytes / names.size() * columns.stream().filter(names::contains).count();
+  }
+
+  /** Brings those of the columns that it has into the memory of the tasks' DuckDB. */
+  void load(Set<String> columns, TaskStop stop) throws SQLException {
+    String reads =
+        columns.stream()
+            .filter(names::contains)
+            .map(column -> "max(hash(" + Sql.identifier(column) + "))")
+            .collect(Collectors.joining(", "));
+    try (Connection connection = engine.connectUnmeasured()) {
+      stop.execute(connection, "SELECT count(*), " + reads + " FROM " + attach().sql());
+    }
+  }
+
   synchronized boolean isAttached() {
     return engine.instance().equals(attachedTo);
   }

@@ -27,15 +27,17 @@ final class TaskPauses {
     running.decrementAndGet();
   }
 
+  boolean isPause() {
+    return running.get() == 0 && System.nanoTime() - endedNs >= PAUSE_NS;
+  }
+
   /**
    * Returns in a pause, or when the work is stopped or has waited long enough.
    *
    * @param sinceNs the {@link System#nanoTime} from which the work waits
    */
   void await(long sinceNs, TaskStop stop) {
-    while ((running.get() > 0 || System.nanoTime() - endedNs < PAUSE_NS)
-        && System.nanoTime() - sinceNs < WAIT_NS_MAX
-        && stop.reason().isEmpty()) {
+    while (!isPause() && System.nanoTime() - sinceNs < WAIT_NS_MAX && stop.reason().isEmpty()) {
       LockSupport.parkNanos(PAUSE_NS / 2);
     }
   }

@@ -43,6 +43,7 @@ class DecodedCacheTest {
   @TempDir Path directory;
 
   private final AtomicLong clockMs = new AtomicLong();
+  private long memoryBytes = 256L << 20;
   private int jobs;
 
   @BeforeAll
@@ -68,7 +69,7 @@ class DecodedCacheTest {
   private TaskHarness executor(Path place, long decodedBytes) throws IOException, SQLException {
     Files.createSymbolicLink(place.resolve("data"), data);
     return new TaskHarness(
-        place, 1, 256L << 20, 0, TaskLimits.DEFAULTS, decodedBytes, clockMs::get);
+        place, 1, memoryBytes, 0, TaskLimits.DEFAULTS, decodedBytes, clockMs::get);
   }
 
   private TaskAttemptId nextJob() {
@@ -104,6 +105,11 @@ class DecodedCacheTest {
     return executor.decoded.usage().reads() > reads;
   }
 
+  private long loadedBytes(TaskHarness executor) throws IOException {
+    String sql = "SELECT memory_usage_bytes FROM duckdb_memory() WHERE tag = 'BASE_TABLE'";
+    return Long.parseLong(answer(executor, Plans.result(sql)).replaceAll("\\D", ""));
+  }
+
   private static Path onlyTable(TaskHarness executor) throws IOException {
     try (var files = Files.list(executor.work.decoded())) {
       return assertThat(files).singleElement().actual();
@@ -124,6 +130,28 @@ class DecodedCacheTest {
       assertThat(onlyTable(executor)).hasSize(executor.decoded.usage().bytes());
     }
     assertThat(directory.resolve("work/decoded")).isEmptyDirectory();
+  }
+
+  @Test
+  void aNewTableIsInMemoryAheadOfItsFirstReader() throws Exception {
+    try (var executor = executor(directory, ROOMY_BYTES)) {
+      decode(executor, "a");
+      long loaded = loadedBytes(executor);
+
+      assertThat(isReadDecoded(executor, "a")).isTrue();
+      assertThat(loadedBytes(executor)).isEqualTo(loaded).isGreaterThan(3L << 20);
+    }
+  }
+
+  @Test
+  void aTableThatWouldCrowdTheMemoryIsLeftToItsFirstReader() throws Exception {
+    memoryBytes = 12L << 20;
+    try (var executor = executor(directory, ROOMY_BYTES)) {
+      decode(executor, "a");
+
+      assertThat(loadedBytes(executor)).isZero();
+      assertThat(isReadDecoded(executor, "a")).isTrue();
+    }
   }
 
   @Test
@@ -184,6 +212,7 @@ class DecodedCacheTest {
   void aDamagedOrMissingTableCostsNoAnswer() throws Exception {
     try (var executor = executor(directory, ROOMY_BYTES)) {
       decode(executor, "a");
+      executor.engine.replace(executor.engine.instance()); // It forgets the table's blocks.
       try (var table = FileChannel.open(onlyTable(executor), StandardOpenOption.WRITE)) {
         table.write(ByteBuffer.allocate(100), table.size() / 2);
       }
@@ -191,6 +220,7 @@ class DecodedCacheTest {
       assertThat(executor.work.decoded()).isEmptyDirectory();
 
       decode(executor, "b");
+      executor.engine.replace(executor.engine.instance());
       Files.delete(onlyTable(executor));
       assertThat(isReadDecoded(executor, "b")).isFalse();
     }
@@ -260,12 +290,7 @@ class DecodedCacheTest {
       clockMs.addAndGet(DecodedTables.UNUSED_MS_MAX);
       executor.decoded.sweep();
       assertThat(executor.work.decoded()).isEmptyDirectory();
-      assertThat(
-              answer(
-                  executor,
-                  Plans.result(
-                      "SELECT memory_usage_bytes FROM duckdb_memory() WHERE tag = 'BASE_TABLE'")))
-          .isEqualTo("[[0]]");
+      assertThat(loadedBytes(executor)).isZero();
     }
   }
 
