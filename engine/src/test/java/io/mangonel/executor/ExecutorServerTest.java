@@ -154,6 +154,19 @@ final class ExecutorServerTest {
     assertThat(scheduler.awaitStatus(id).outcome()).isInstanceOf(TaskOutcome.Failed.class);
   }
 
+  /** Such a plan is decoded on a thread of its own. */
+  @Test
+  void aLaunchWithALargePlanRunsToo() throws Exception {
+    ExecutorId executor = start("e1", true).id();
+    TaskAttemptId id = Plans.id("j", 0, 0);
+    var plan = Plans.result("SELECT length('" + "x".repeat(100_000) + "') AS c0");
+
+    assertThat(scheduler.launchAndAwait(executor, scheduler.reserve(executor).id(), id, plan))
+        .extracting(Launched::answers)
+        .isEqualTo(List.of(new TaskLaunch.Answer.Accepted(id)));
+    assertThat(scheduler.awaitStatus(id).outcome()).isInstanceOf(TaskOutcome.Succeeded.class);
+  }
+
   @Test
   void aRefusedLaunchHasNoStatus() throws Exception {
     ExecutorId executor = start("e1", true).id();

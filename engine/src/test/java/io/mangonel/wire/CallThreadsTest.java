@@ -9,6 +9,7 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.StreamObserver;
+import io.mangonel.wire.proto.ExecutorServiceGrpc;
 import io.mangonel.wire.proto.HeartbeatRequest;
 import io.mangonel.wire.proto.HeartbeatResponse;
 import io.mangonel.wire.proto.SchedulerServiceGrpc;
@@ -38,6 +39,12 @@ final class CallThreadsTest {
         .isInstanceOfSatisfying(
             Reply.Answered.class,
             answer -> assertThat(answer.value()).asString().contains("virtual"));
+  }
+
+  @Test
+  void theMethodWithoutAThreadIsTheLaunch() {
+    assertThat(CallThreads.LAUNCH)
+        .isEqualTo(ExecutorServiceGrpc.getLaunchTasksMethod().getFullMethodName());
   }
 
   /** Nobody waits for its deadline. */

@@ -28,6 +28,15 @@ final class WaitsTest {
   }
 
   @Test
+  void anAnswerThatDoesNotComeIsReplaced() {
+    assertThat(Waits.orElse(new CompletableFuture<>(), 1, "late").join()).isEqualTo("late");
+    var later = new CompletableFuture<String>();
+    var bounded = Waits.orElse(later, LONG_MS, "late");
+    later.complete("here");
+    assertThat(bounded.join()).isEqualTo("here");
+  }
+
+  @Test
   void tellsHowItFailed() {
     var failed = new CompletableFuture<String>();
     Thread.ofVirtual().start(() -> failed.completeExceptionally(new TimeoutException("its own")));
