@@ -275,6 +275,20 @@ final class GrpcServerTest {
     }
   }
 
+  /** The scheduler's loop makes this call, and an exception would end it. */
+  @Test
+  void aLaunchThatCannotBeSentEndsAsAReply() {
+    assertThat(executors.launchAndAwait(peer, batch()).join()).isInstanceOf(Reply.Answered.class);
+    var unusable = new HostPort("no host", peer.port());
+    assertThat(executors.launchAndAwait(unusable, batch()).join()).isInstanceOf(Reply.Broken.class);
+    server.close();
+    assertThat(executors.launchAndAwait(peer, batch()).join())
+        .isInstanceOf(Reply.Unreachable.class);
+    channels.close();
+    assertThat(executors.launchAndAwait(peer, batch()).join())
+        .isInstanceOf(Reply.Unreachable.class);
+  }
+
   @Test
   void newerMessagesAreRefusedByVersion() {
     var newer = new ProtocolVersion(WireLimits.PROTOCOL_VERSION + 1);

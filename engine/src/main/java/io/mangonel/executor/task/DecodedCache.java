@@ -3,6 +3,7 @@ package io.mangonel.executor.task;
 import io.mangonel.core.task.Failure;
 import io.mangonel.core.task.JobId;
 import io.mangonel.executor.task.DecodingDemand.Order;
+import io.mangonel.planner.database.DuckDbError;
 import io.mangonel.shuffle.ShuffleDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -47,7 +48,7 @@ public final class DecodedCache implements AutoCloseable {
   private static final long MEMORY_BYTES_MIN = 32L << 20;
   private static final long MEMORY_BYTES_MAX = 512L << 20;
 
-  /** A new table that would take more of the tasks' memory is not loaded ahead of them. */
+  /** A new table that is larger than this share of the tasks' memory is not loaded for them. */
   private static final double LOADED_SHARE_MAX = 0.25;
 
   /**
@@ -164,7 +165,8 @@ public final class DecodedCache implements AutoCloseable {
           stop.reason().isEmpty()
               && order.key().isCurrent()
               && tables.makeRoom(order.key().bytes())
-              && make(order, stop);
+              && make(order, stop)
+              && load(order, stop);
     } catch (IOException | SQLException failed) {
       // The message may quote the data.
       LOG.debug("{} is not decoded", order.key().files().getFirst().path(), failed);
@@ -199,7 +201,6 @@ public final class DecodedCache implements AutoCloseable {
       }
       Files.move(written, file);
       var table = new DecodedTable(engine, file, content.get(), clockMs.getAsLong());
-      load(table, order.read(), stop);
       tables.add(order.key(), table);
       LOG.info(
           "decoded {} columns of {} files into {} KiB in {} ms",
@@ -215,16 +216,33 @@ public final class DecodedCache implements AutoCloseable {
   }
 
   /**
-   * Spares a table's first reader the loading, which takes longer than its scan. Beside running
-   * tasks this thread could hold a lock of their DuckDB, and not get a processor.
+   * Spares a new table's first reader the loading, which takes longer than its scan. Any task ends
+   * this, because it would share their threads and locks. Returns false if the table has failed.
    */
-  private void load(DecodedTable table, Set<String> columns, TaskStop stop) {
-    if (pauses.isPause() && table.bytesOf(columns) <= engine.memoryBytes() * LOADED_SHARE_MAX) {
-      try {
-        table.load(columns, stop);
-      } catch (SQLException failed) {
-        LOG.debug("a decoded table is left to its first reader", failed);
+  private boolean load(Order order, TaskStop stop) throws SQLException {
+    DecodedTable table = tables.hold(order.key(), Set.of()).orElse(null);
+    if (table == null) {
+      return true;
+    }
+    Object instance = engine.instance();
+    try {
+      if (table.bytes() <= engine.memoryBytes() * LOADED_SHARE_MAX && pauses.lend(stop)) {
+        table.load(order.read(), stop);
       }
+      return true;
+    } catch (SQLException failed) {
+      boolean fatal = DuckDbError.of(failed).isFatal();
+      if (!fatal && stop.reason().isPresent()) {
+        return true;
+      }
+      LOG.debug("a new decoded table cannot be read", failed);
+      tables.remove(order.key(), table);
+      if (fatal) {
+        engine.replace(instance);
+      }
+      return false;
+    } finally {
+      table.release();
     }
   }
 

@@ -84,11 +84,6 @@ final class DecodedTable {
     return source;
   }
 
-  /** Estimates the bytes that these columns take in memory. */
-  long bytesOf(Set<String> columns) {
-    return bytes / names.size() * columns.stream().filter(names::contains).count();
-  }
-
   /** Brings those of the columns that it has into the memory of the tasks' DuckDB. */
   void load(Set<String> columns, TaskStop stop) throws SQLException {
     String reads =

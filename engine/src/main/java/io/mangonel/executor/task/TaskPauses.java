@@ -1,8 +1,10 @@
 package io.mangonel.executor.task;
 
+import io.mangonel.core.task.Failure;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lets background work begin between statements. Even at the lowest priority, it would slow the
@@ -17,9 +19,14 @@ final class TaskPauses {
 
   private final AtomicInteger running = new AtomicInteger();
   private volatile long endedNs = System.nanoTime();
+  private volatile @Nullable TaskStop borrower;
 
   void taskBegan() {
     running.incrementAndGet();
+    TaskStop work = borrower;
+    if (work != null) {
+      work.stop(new Failure.Killed("a task has begun"));
+    }
   }
 
   void taskEnded() {
@@ -27,7 +34,13 @@ final class TaskPauses {
     running.decrementAndGet();
   }
 
-  boolean isPause() {
+  /** Returns whether there is a pause. The next task then stops this work, unless it has ended. */
+  boolean lend(TaskStop work) {
+    borrower = work; // A task that begins meanwhile either sees this, or is seen.
+    return isPause();
+  }
+
+  private boolean isPause() {
     return running.get() == 0 && System.nanoTime() - endedNs >= PAUSE_NS;
   }
 

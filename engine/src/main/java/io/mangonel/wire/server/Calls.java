@@ -1,6 +1,7 @@
 package io.mangonel.wire.server;
 
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.mangonel.wire.HostPort;
 import io.mangonel.wire.Reply;
@@ -23,14 +24,21 @@ public final class Calls {
   public static <T> Reply<T> ask(HostPort peer, Supplier<T> call) {
     try {
       return new Reply.Answered<>(call.get());
-    } catch (io.grpc.StatusRuntimeException ended) {
-      return Reply.of(peer, ended);
-    } catch (IllegalStateException closed) {
-      return new Reply.Unreachable<>(peer + ": " + closed.getMessage());
-    } catch (IllegalArgumentException unreadable) {
-      return new Reply.Broken<>(
-          peer + " gave an answer we cannot read: " + unreadable.getMessage());
+    } catch (RuntimeException failed) {
+      return unanswered(peer, failed);
     }
+  }
+
+  /** Throws the failure again if it is a bug. */
+  private static <T> Reply<T> unanswered(HostPort peer, RuntimeException failure) {
+    return switch (failure) {
+      case StatusRuntimeException ended -> Reply.of(peer, ended);
+      case IllegalStateException closed ->
+          new Reply.Unreachable<>(peer + ": " + closed.getMessage());
+      case IllegalArgumentException unreadable ->
+          new Reply.Broken<>(peer + " gave an answer we cannot read: " + unreadable.getMessage());
+      default -> throw failure;
+    };
   }
 
   /**
@@ -62,8 +70,8 @@ public final class Calls {
               }
             }
           });
-    } catch (IllegalStateException closed) {
-      reply.complete(new Reply.Unreachable<>(peer + ": " + closed.getMessage()));
+    } catch (RuntimeException failed) {
+      reply.complete(unanswered(peer, failed));
     }
     return reply;
   }
