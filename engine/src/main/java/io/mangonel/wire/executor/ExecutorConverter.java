@@ -123,14 +123,10 @@ public final class ExecutorConverter {
         new ExecutorId(peer.getExecutor()), new HostPort(peer.getHost(), peer.getPort()));
   }
 
-  public static LaunchTasksResponse writeAnswers(List<TaskLaunch.Answer> answers) {
-    return LaunchTasksResponse.newBuilder()
-        .addAllAnswers(answers.stream().map(ExecutorConverter::write).toList())
-        .build();
-  }
-
   static LaunchTasksResponse write(Launched launched) {
-    var response = writeAnswers(launched.answers()).toBuilder();
+    var response =
+        LaunchTasksResponse.newBuilder()
+            .addAllAnswers(launched.answers().stream().map(ExecutorConverter::write).toList());
     TaskUpdate update = launched.update();
     if (update != null) {
       response.setStatus(GraphConverter.write(update.status()));
