@@ -160,7 +160,12 @@ final class StagePlanner {
           when !PartitionPruning.tasksAgree(binder, stages.plan()) ->
           whole(request, bound, "its files differ in their columns", root);
       case DistributeOutcome.Stages stages -> {
-        cache.keep(request, bound, root, stages.plan());
+        cache.keep(
+            request,
+            bound,
+            root,
+            stages.plan(),
+            () -> QueryDistributor.isSmallForAnyFilter(wanted));
         yield withSources(stages.plan(), bound);
       }
       case DistributeOutcome.Unsupported unsupported ->

@@ -22,6 +22,8 @@ class SharedAnswersTest {
           "SELECT id, price FROM orders WHERE id = <2147483647|2147483648>",
           "FROM orders WHERE price > <10.25|99.99> AND customer IN (1, <2|3>) ORDER BY ALL LIMIT 5",
           "SELECT <42|43>",
+          "SELECT <42|43>, '*/' FROM 'orders/*.parquet' WHERE id = <77|12>",
+          "SELECT '--', id FROM 'orders/*.parquet' WHERE id = <2147483647|2147483648>",
           "SELECT <42|43> FROM orders WHERE id = <5|6>",
           "SELECT <2147483647|2147483648> AS x FROM orders WHERE id = 5",
           "SELECT id::DECIMAL(1<0|8>, 2) AS x FROM orders WHERE id = 5",

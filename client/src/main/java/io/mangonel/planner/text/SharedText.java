@@ -15,8 +15,7 @@ import java.util.Set;
  * them. See {@link LookUp} for those that are.
  */
 public final class SharedText {
-  /** What DuckDB's lexer may understand in another way than {@link Tokens}. */
-  private static final List<String> DOUBTFUL = List.of("--", "/*", "\\");
+  private static final List<String> COMMENTS = List.of("--", "/*");
 
   /** A number after one of these says which parameter or which column. */
   private static final List<Character> MARKS = List.of('$', '?', '#');
@@ -46,7 +45,7 @@ public final class SharedText {
 
   /** For what a statement names, and where: without any of its numbers. */
   public static String ofNames(String sql) {
-    return isDoubtful(sql) ? sql : withoutNumbers(sql, Tokens.of(sql));
+    return withoutNumbers(sql, certainTokens(sql));
   }
 
   /**
@@ -59,11 +58,33 @@ public final class SharedText {
 
   /** Returns the tokens of the outermost WHERE clause, or none if there is any doubt. */
   static List<Token> outermostFilter(String sql) {
-    return isDoubtful(sql) ? List.of() : filter(Tokens.of(sql));
+    return filter(certainTokens(sql));
   }
 
-  private static boolean isDoubtful(String sql) {
-    return DOUBTFUL.stream().anyMatch(sql::contains);
+  /**
+   * Returns none if DuckDB's lexer may understand the text in another way than {@link Tokens}: it
+   * has a backslash or a comment. The star of a pattern such as {@code 'orders/*.parquet'} is none.
+   */
+  private static List<Token> certainTokens(String sql) {
+    if (sql.contains("\\")) {
+      return List.of();
+    }
+    List<Token> tokens = Tokens.of(sql);
+    return hasComment(sql) && hasComment(withoutQuoted(sql, tokens)) ? List.of() : tokens;
+  }
+
+  private static boolean hasComment(String sql) {
+    return COMMENTS.stream().anyMatch(sql::contains);
+  }
+
+  private static String withoutQuoted(String sql, List<Token> tokens) {
+    char[] text = sql.toCharArray();
+    for (Token token : tokens) {
+      if (text[token.start()] == '\'' || text[token.start()] == '"') {
+        Arrays.fill(text, token.start(), token.end(), ' ');
+      }
+    }
+    return new String(text);
   }
 
   private static String withoutNumbers(String sql, List<Token> tokens) {

@@ -4,6 +4,7 @@ import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.source.ShadowTables.Shadow;
 import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.stage.StageInput.Column;
+import io.mangonel.planner.text.LookUp;
 import io.mangonel.planner.text.TextEdits;
 import io.mangonel.planner.text.TextEdits.Range;
 import java.util.List;
@@ -19,6 +20,7 @@ public sealed interface Binding {
    *
    * @param columns of its answer, by the names DuckDB gives them
    * @param planJson the bound plan over the tables, or null if DuckDB gives none
+   * @param shared the same plan as that of its look-up's shape, or null
    * @param whole why it must run whole; null if its plan may be distributed
    * @param tables the tables its files became, by name
    * @param shadows the same tables, with what the planning database knows of them
@@ -35,6 +37,7 @@ public sealed interface Binding {
   record Bound(
       List<Column> columns,
       @Nullable String planJson,
+      @Nullable SharedPlan shared,
       @Nullable String whole,
       SortedMap<String, TableSource> tables,
       List<Shadow> shadows,
@@ -53,6 +56,13 @@ public sealed interface Binding {
       catalog = List.copyOf(catalog);
     }
   }
+
+  /**
+   * A plan that DuckDB makes for all keys of a {@link LookUp}.
+   *
+   * @param json with parameters in the places of the keys
+   */
+  record SharedPlan(String json, List<LookUp.Key> keys) {}
 
   /**
    * The statement is wrong.

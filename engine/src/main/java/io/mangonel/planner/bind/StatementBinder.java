@@ -432,7 +432,11 @@ public final class StatementBinder implements AutoCloseable {
       return bindFiles(here, connection, prepared, context, e.text());
     }
     String planning = prepared.planning().edited();
-    String json = prepared.parsed().shows() ? "" : plan(here, connection, prepared, scope, context);
+    KnownPlans.Plan plan =
+        prepared.parsed().shows()
+            ? new KnownPlans.Plan("")
+            : plan(here, connection, prepared, scope, context);
+    String json = plan.json();
     String whole = prepared.whole();
     if (Json.isError(json)) {
       JsonNode error = Json.parse(json);
@@ -457,13 +461,13 @@ public final class StatementBinder implements AutoCloseable {
         !json.isEmpty()
             && !Json.isError(json)
             && json.length() <= PlannerLimits.JSON_CHARACTERS_MAX;
-    return bound(prepared, columns, readable ? json : null, whole, scope);
+    return bound(prepared, columns, readable ? plan : null, whole, scope);
   }
 
   /**
    * Returns the plan as JSON. It is cached unless DuckDB may have folded a changing value into it.
    */
-  private static String plan(
+  private static KnownPlans.Plan plan(
       Workspace here,
       PlanningConnection connection,
       Prepared prepared,
@@ -474,7 +478,7 @@ public final class StatementBinder implements AutoCloseable {
     KnownPlans.Source duckDb =
         sql -> connection.serializePlan(" ".repeat(prepared.indentation()) + sql);
     if (!prepared.repeatable() || planning.length() > PlannerLimits.CACHED_SQL_CHARACTERS_MAX) {
-      return duckDb.plan(planning);
+      return new KnownPlans.Plan(duckDb.plan(planning));
     }
     return here.plans.of(
         new DescribeKey(planning, scope, SessionSettings.ofDuckDb(context.settings())), duckDb);
@@ -578,12 +582,13 @@ public final class StatementBinder implements AutoCloseable {
   private static Bound bound(
       Prepared prepared,
       List<Column> columns,
-      @Nullable String json,
+      KnownPlans.@Nullable Plan plan,
       @Nullable String whole,
       String scope) {
     return new Bound(
         prepared.withFileNames(columns),
-        json,
+        plan == null ? null : plan.json(),
+        plan == null ? null : plan.shared(),
         whole,
         prepared.tables(),
         prepared.used(),

@@ -76,6 +76,14 @@ public final class QueryDistributor {
         || AnswerCut.isPossible(request);
   }
 
+  /** Returns whether the statement is one small task over one table, whatever its filters keep. */
+  public static boolean isSmallForAnyFilter(DistributeRequest request) {
+    return request.relation().scans().size() == 1
+        && request.relation().joins() == 0
+        && ScanTimes.of(request).areSmallUnskipped(request.oneStageBelowMs())
+        && !needsSamples(request);
+  }
+
   /**
    * Returns stages for a statement whose scans are cheap, if its joins, groups, functions, texts or
    * sort are not.

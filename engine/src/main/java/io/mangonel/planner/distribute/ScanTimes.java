@@ -87,6 +87,13 @@ record ScanTimes(
             >= request.oneStageBelowMs() * ESTIMATED_FROM_SHARE;
   }
 
+  /** Returns whether the statement would be small, and in one stage, if nothing were skipped. */
+  boolean areSmallUnskipped(double oneStageBelowMs) {
+    double factor = unskippedMs / Math.max(Double.MIN_NORMAL, ms);
+    return Math.max(unskippedMs, Math.max(withTextsMs, callsMs) * factor)
+        < Math.min(oneStageBelowMs, CostModel.ONE_STAGE_BELOW_MS) * ESTIMATED_FROM_SHARE;
+  }
+
   /** Returns whether the statement is quick enough for a lane. */
   boolean areSmall() {
     return ms < CostModel.ONE_STAGE_BELOW_MS && !readLongTexts(CostModel.ONE_STAGE_BELOW_MS);

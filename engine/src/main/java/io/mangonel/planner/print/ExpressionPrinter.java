@@ -106,7 +106,7 @@ public final class ExpressionPrinter {
       case Conjunction(var and, var operands, var type) ->
           String.join(and ? " AND " : " OR ", operands.stream().map(this::operand).toList());
       case Comparison(var operator, var left, var right, var type) ->
-          operand(left) + " " + operator.sql() + " " + operand(right);
+          operand(left) + " " + operator.sql() + " " + beside(left, right, operand(right));
       case Between between -> printBetween(between);
       case Operation operation -> printOperation(operation);
       case Call call -> printCall(call);
@@ -223,20 +223,26 @@ public final class ExpressionPrinter {
     };
   }
 
-  /**
-   * Prints all operands but the first. Numbers stay bare: they get the first operand's type, and
-   * with casts DuckDB takes four times as long.
-   */
+  /** Prints all operands but the first. */
   private String members(List<Expression> operands) {
-    boolean bigint = operands.getFirst().type().equals(BIGINT);
     return operands.stream()
         .skip(1)
-        .map(
-            member -> {
-              Matcher number = BIGINT_CONSTANT.matcher(bigint ? print(member) : "");
-              return number.matches() ? number.group(1) : print(member);
-            })
+        .map(member -> beside(operands.getFirst(), member, print(member)))
         .collect(Collectors.joining(", "));
+  }
+
+  /**
+   * Leaves a number bare that is compared with a BIGINT, whose type it then gets. With casts DuckDB
+   * takes four times as long for a list, and a fifteenth longer for a look-up.
+   *
+   * @param sql the printed value
+   */
+  private static String beside(Expression compared, Expression value, String sql) {
+    if (!(value instanceof Constant) || !compared.type().equals(BIGINT)) {
+      return sql;
+    }
+    Matcher number = BIGINT_CONSTANT.matcher(sql);
+    return number.matches() ? number.group(1) : sql;
   }
 
   static boolean isOperator(Call call) {

@@ -107,7 +107,7 @@ public record QueryPlan(
     return new QueryPlan(List.of(), columns, fallback, analyze, small, notices);
   }
 
-  QueryPlan withStages(UnaryOperator<StagePlan> change) {
+  public QueryPlan withStages(UnaryOperator<StagePlan> change) {
     return new QueryPlan(
         stages.stream().map(change).toList(), columns, fallback, analyze, small, notices);
   }

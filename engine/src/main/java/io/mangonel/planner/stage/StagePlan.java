@@ -87,6 +87,11 @@ public record StagePlan(
     return false;
   }
 
+  public StagePlan withSql(String other) {
+    return new StagePlan(
+        id, tasks, prelude, catalog, other, inputs, output, deterministic, estimatedRows, source);
+  }
+
   public StagePlan withInputs(List<StageInput> others) {
     return new StagePlan(
         id, tasks, prelude, catalog, sql, others, output, deterministic, estimatedRows, source);

@@ -88,7 +88,7 @@ class KnownPlansTest {
   }
 
   private void assertPlan(String sql) throws SQLException {
-    assertThat(plans.of(new DescribeKey(sql, "", new TreeMap<>()), this::ask))
+    assertThat(plans.of(new DescribeKey(sql, "", new TreeMap<>()), this::ask).json())
         .as(sql)
         .isEqualTo(duckDb.serializePlan(sql));
   }

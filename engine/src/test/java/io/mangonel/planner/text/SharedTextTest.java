@@ -29,6 +29,12 @@ class SharedTextTest {
         .isEqualTo("from t where a between 00 and 00 limit 5");
   }
 
+  @Test
+  void quotesHoldNoComment() {
+    assertThat(SharedText.ofColumns("FROM 'a--b/*.parquet' AS \"/*\" WHERE id = 42"))
+        .isEqualTo("FROM 'a--b/*.parquet' AS \"/*\" WHERE id = 00");
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -48,6 +54,9 @@ class SharedTextTest {
         "WITH c AS (SELECT 1) SELECT 2 FROM c WHERE a = 3",
         "SELECT /* /* */ a FROM t WHERE */ 42",
         "SELECT a FROM t WHERE b = E'\\'' OR a = 5",
+        "FROM 'a/*.parquet' /* ' */ WHERE a = 5 AND b = ''",
+        "FROM 'a/*.parquet' WHERE a = 5 -- '",
+        "FROM t WHERE b = $$/*$$ AND a = 5",
         "VALUES (1)",
         "SELECT a FROM t WHERE b IS DISTINCT FROM 5",
         "PIVOT t ON a IN (1, 2)"
