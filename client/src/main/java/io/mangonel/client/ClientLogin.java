@@ -11,6 +11,8 @@ import io.grpc.MethodDescriptor;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
+import io.mangonel.wire.Channels;
+import io.mangonel.wire.UnusableHostException;
 import io.netty.handler.ssl.SslContextBuilder;
 import java.nio.file.Path;
 import java.util.Base64;
@@ -75,8 +77,12 @@ public final class ClientLogin {
   }
 
   NettyChannelBuilder channelTo(String host, int port) {
-    NettyChannelBuilder builder =
-        NettyChannelBuilder.forAddress(host, port).userAgent("mangonel-client");
+    NettyChannelBuilder builder;
+    try {
+      builder = Channels.builder(host, port).userAgent("mangonel-client");
+    } catch (UnusableHostException e) {
+      throw new ClientException(ClientException.Kind.FAILED, String.valueOf(e.getMessage()), "", e);
+    }
     if (!usesTls()) {
       return builder.usePlaintext();
     }

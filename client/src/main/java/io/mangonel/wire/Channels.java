@@ -90,9 +90,22 @@ public final class Channels implements AutoCloseable {
     }
   }
 
+  /**
+   * Begins a channel.
+   *
+   * @throws UnusableHostException if the name is not valid in a URI
+   */
+  public static NettyChannelBuilder builder(String host, int port) {
+    try {
+      return NettyChannelBuilder.forAddress(host, port);
+    } catch (IllegalArgumentException invalid) {
+      throw new UnusableHostException(host, invalid);
+    }
+  }
+
   private Connection open(HostPort peer, @Nullable SslContext context) {
     Unreached unreached = new Unreached();
-    var builder = NettyChannelBuilder.forAddress(peer.host(), peer.port());
+    var builder = builder(peer.host(), peer.port());
     ManagedChannel channel =
         (context == null ? builder.usePlaintext() : builder.sslContext(context))
             // Peers are never behind the proxy that the environment names for the internet.

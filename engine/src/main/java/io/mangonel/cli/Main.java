@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
@@ -222,13 +223,17 @@ public final class Main {
     commandLine.getSubcommands().values().forEach(Main::addVersion);
   }
 
-  private static int wrongUse(ParameterException e) {
-    CommandLine command = e.getCommandLine();
+  private static int wrongUse(ParameterException thrown) {
+    CommandLine command = thrown.getCommandLine();
+    // picocli reports what is missing first, which may be the very option that is misspelled.
+    ParameterException e =
+        thrown instanceof MissingParameterException && !command.getUnmatchedArguments().isEmpty()
+            ? new UnmatchedArgumentException(command, command.getUnmatchedArguments())
+            : thrown;
     String message = Optional.ofNullable(e.getMessage()).orElse("wrong use").strip();
     if (e instanceof UnmatchedArgumentException unmatched && !unmatched.isUnknownOption()) {
       message = unknownCommand(unmatched, command).orElse(message);
     }
-    // A misspelled option that is required is reported as missing, with its name.
     String hint =
         e instanceof UnmatchedArgumentException unmatched
             ? unmatched.getUnmatched().stream()

@@ -80,6 +80,8 @@ class CommandLineTest {
     "executors list h:1, --url",
     "doctor --uri h:1, --url",
     "standalone --data-dir d, --data-dirs",
+    "executor --slotz 1, --slots",
+    "executor --scheduler h:1, --schedulers",
     "sqll, sql",
     "jobs lst, list"
   })
@@ -87,6 +89,16 @@ class CommandLineTest {
     Outcome outcome = run(line.split(" "));
     assertThat(outcome.err()).contains("; did you mean " + meant + "?\n");
     assertThat(outcome.exitCode()).isEqualTo(2);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"sql -c 1", "jobs list"})
+  void aHostWithAnUnderscoreIsExplained(String command) {
+    Outcome outcome = run((command + " --url scheduler_1:3000").split(" "));
+    assertThat(outcome.err())
+        .contains("'scheduler_1' cannot be called", "Use its IP address")
+        .doesNotContain("internal error");
+    assertThat(outcome.exitCode()).isEqualTo(1);
   }
 
   @Test

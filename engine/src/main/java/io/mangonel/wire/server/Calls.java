@@ -5,6 +5,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.mangonel.wire.HostPort;
 import io.mangonel.wire.Reply;
+import io.mangonel.wire.UnusableHostException;
 import io.mangonel.wire.proto.Received;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -35,6 +36,7 @@ public final class Calls {
       case StatusRuntimeException ended -> Reply.of(peer, ended);
       case IllegalStateException closed ->
           new Reply.Unreachable<>(peer + ": " + closed.getMessage());
+      case UnusableHostException host -> new Reply.Broken<>(String.valueOf(host.getMessage()));
       case IllegalArgumentException unreadable ->
           new Reply.Broken<>(peer + " gave an answer we cannot read: " + unreadable.getMessage());
       default -> throw failure;
