@@ -203,7 +203,12 @@ public record CostModel(int tasks) {
       double oneStageBelowMs,
       boolean longTexts) {
     return (longTexts || operatorsNs > 2 * TASK_NS)
-        && elapsedNs < alone(scansNs + operatorsNs, oneStageBelowMs) * DIVIDED_SHARE_MAX;
+        && isClearlyQuicker(elapsedNs, alone(scansNs + operatorsNs, oneStageBelowMs));
+  }
+
+  /** Returns whether a plan with more stages promises enough to be taken. */
+  public static boolean isClearlyQuicker(double ns, double otherNs) {
+    return ns < otherNs * DIVIDED_SHARE_MAX;
   }
 
   /** Returns the time that one task takes for some work, with the threads of its executor. */

@@ -52,6 +52,12 @@ public record DistributeRequest(
         PARTS_FROM_ROWS);
   }
 
+  /** Returns the request for another form of its statement. */
+  DistributeRequest of(Relation other) {
+    return new DistributeRequest(
+        other, columnNames, tables, prelude, slots, joinMode, oneStageBelowMs, root, partsFromRows);
+  }
+
   /** Whether cheap work stays in the stage that reads it. */
   boolean savesStages() {
     return joinMode == JoinMode.AUTO && oneStageBelowMs > 0;

@@ -207,15 +207,39 @@ public final class QueryDistributor {
     Distributed {
       stages = List.copyOf(stages);
     }
+
+    /** Returns whether this cut, which has one more join, is clearly quicker than another. */
+    boolean paysBeside(Distributed usual) {
+      return CostModel.isClearlyQuicker(time.elapsedNs(), usual.time.elapsedNs())
+          && CostModel.paysForJoinStages(
+              usual.time.elapsedNs() - time.elapsedNs(),
+              Math.max(0, stages.size() - usual.stages.size()),
+              1);
+    }
+
+    /** One stage would run the statement as it was, and so do the other cut's work. */
+    Distributed insteadOf(Distributed usual) {
+      var work = new PlanTime(usual.time.scansNs(), usual.time.operatorsNs(), time.elapsedNs());
+      return new Distributed(stages, answer, colocation, work);
+    }
   }
 
   /**
-   * Cuts the relation with and without regard to the keys of later operators, and returns the cut
-   * that is estimated to be quicker.
+   * Cuts the relation, with {@link SharedScans} if that is estimated to be clearly quicker.
    *
    * @throws Undistributable when it has to run whole
    */
   static Distributed cut(DistributeRequest request, int tasks) {
+    Distributed usual = cutByKeys(request, tasks);
+    return SharedScans.in(request.relation())
+        .map(shared -> cutByKeys(request.of(shared), tasks))
+        .filter(shared -> shared.paysBeside(usual))
+        .map(shared -> shared.insteadOf(usual))
+        .orElse(usual);
+  }
+
+  /** Cuts with and without regard to the keys of later operators, and returns the quicker cut. */
+  private static Distributed cutByKeys(DistributeRequest request, int tasks) {
     Colocation colocation = Colocation.of(request.relation(), request.tables(), tasks);
     Distributed plain = cut(request, tasks, colocation, LaterKeys.none());
     LaterKeys later = LaterKeys.of(request.relation());

@@ -1,0 +1,298 @@
+package io.mangonel.planner.distribute;
+
+import io.mangonel.planner.carrier.ColumnCarrier;
+import io.mangonel.planner.ir.Columns;
+import io.mangonel.planner.ir.DataType;
+import io.mangonel.planner.ir.Expression;
+import io.mangonel.planner.ir.Expression.Column;
+import io.mangonel.planner.ir.Expression.ComparisonOperator;
+import io.mangonel.planner.ir.Inputs;
+import io.mangonel.planner.ir.Relation;
+import io.mangonel.planner.ir.Relation.Aggregate;
+import io.mangonel.planner.ir.Relation.Common;
+import io.mangonel.planner.ir.Relation.CommonReference;
+import io.mangonel.planner.ir.Relation.Filter;
+import io.mangonel.planner.ir.Relation.Join;
+import io.mangonel.planner.ir.Relation.JoinCondition;
+import io.mangonel.planner.ir.Relation.JoinType;
+import io.mangonel.planner.ir.Relation.Project;
+import io.mangonel.planner.ir.Relation.Scan;
+import io.mangonel.planner.prune.ColumnPruning;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads a table once for a query and its correlated subquery, as in "the last order of each of
+ * these customers". The subquery keeps only orders whose customer is among the query's rows, and
+ * those have been joined with the customers. The orders of these customers therefore serve both.
+ */
+final class SharedScans {
+  /**
+   * A join that drops all rows of a scan whose key is not in another relation.
+   *
+   * @param scanIsLeft the side that has the scan, maybe under other inner joins
+   * @param key the scan's column
+   * @param otherKey the column of the other side
+   */
+  private record Match(Join join, boolean scanIsLeft, Scan scan, int key, int otherKey) {
+    Relation other() {
+      return scanIsLeft ? join.right() : join.left();
+    }
+
+    boolean hasKeyOf(Match match) {
+      return scan.table().equals(match.scan.table())
+          && Objects.equals(scan.columns().get(key), match.scan.columns().get(match.key));
+    }
+
+    /** Returns the join with other rows in the places of the scan and of the other side. */
+    Join over(Relation rows, Relation other) {
+      return new Join(
+          scanIsLeft ? replaced(join.left(), scan, rows) : other,
+          scanIsLeft ? other : replaced(join.right(), scan, rows),
+          join.joinType(),
+          join.conditions(),
+          join.correlated(),
+          join.residual(),
+          join.types());
+    }
+  }
+
+  /** A column of a relation. */
+  private record Place(Relation relation, int column) {
+    /** Returns the input's column that this one repeats, for rows that are only kept or dropped. */
+    Optional<Place> below() {
+      return Optional.ofNullable(
+          switch (relation) {
+            case Filter filter -> new Place(filter.input(), column);
+            case Project project when project.expressions().get(column) instanceof Column read ->
+                new Place(project.input(), read.index());
+            case Join join when join.joinType() == JoinType.INNER -> {
+              int leftWidth = join.left().types().size();
+              yield column < leftWidth
+                  ? new Place(join.left(), column)
+                  : new Place(join.right(), column - leftWidth);
+            }
+            case Relation _ -> null;
+          });
+    }
+
+    /** Returns this place and all below it. */
+    List<Place> path() {
+      List<Place> path = new ArrayList<>();
+      for (var place = Optional.of(this); place.isPresent(); place = place.get().below()) {
+        path.add(place.get());
+      }
+      return path;
+    }
+
+    /** Returns where its values come from, also if they are the keys of groups. */
+    Place ofValues() {
+      Place last = path().getLast();
+      return last.relation instanceof Aggregate aggregate
+              && last.column < aggregate.groups().size()
+              && aggregate.groups().get(last.column) instanceof Column key
+          ? new Place(aggregate.input(), key.index()).ofValues()
+          : last;
+    }
+  }
+
+  private int lastId;
+  private boolean changed;
+
+  private SharedScans(Relation statement) {
+    this.lastId = commons(statement).mapToInt(Common::id).max().orElse(0);
+  }
+
+  /** Returns the statement with such tables read once, or empty if it has none. */
+  static Optional<Relation> in(Relation statement) {
+    var scans = new SharedScans(statement);
+    Relation shared = scans.rewritten(statement);
+    return scans.changed ? Optional.of(ColumnPruning.prune(shared)) : Optional.empty();
+  }
+
+  private static Stream<Common> commons(Relation relation) {
+    return Stream.concat(
+        relation instanceof Common common ? Stream.of(common) : Stream.empty(),
+        relation.inputs().stream().flatMap(SharedScans::commons));
+  }
+
+  private Relation rewritten(Relation original) {
+    Relation relation = Inputs.replaced(original, this::rewritten);
+    if (!(relation instanceof Common common)) {
+      return relation;
+    }
+    for (Match inner : matchesIn(common.input()).toList()) {
+      Place keys = source(new Place(inner.other(), inner.otherKey), common);
+      if (keys.relation instanceof CommonReference reference && reference.id() == common.id()) {
+        Optional<Relation> shared =
+            passed(new Place(common.definition(), keys.column))
+                .filter(inner::hasKeyOf)
+                .findFirst()
+                .flatMap(outer -> shared(common, outer, inner));
+        if (shared.isPresent()) {
+          changed = true;
+          return shared.get();
+        }
+      }
+    }
+    return common;
+  }
+
+  /** Follows values through the common relations that are defined under this one. */
+  private static Place source(Place values, Common common) {
+    Place place = values.ofValues();
+    return place.relation instanceof CommonReference reference
+        ? commons(common.input())
+            .filter(inside -> inside.id() == reference.id())
+            .findFirst()
+            .map(inside -> source(new Place(inside.definition(), place.column), common))
+            .orElse(place)
+        : place;
+  }
+
+  private static Stream<Match> matchesIn(Relation relation) {
+    Stream<Match> own =
+        relation instanceof Join join
+            ? join.conditions().stream().flatMap(condition -> matches(join, condition))
+            : Stream.empty();
+    return Stream.concat(own, relation.inputs().stream().flatMap(SharedScans::matchesIn));
+  }
+
+  /** Returns the joins in which each value of a column has been the key. */
+  private static Stream<Match> passed(Place values) {
+    List<Match> passed = new ArrayList<>();
+    for (Place place : values.path()) {
+      if (place.relation instanceof Join join && join.joinType() == JoinType.INNER) {
+        int leftWidth = join.left().types().size();
+        join.conditions().stream()
+            .filter(
+                condition ->
+                    isColumn(condition.left(), place.column)
+                        || isColumn(condition.right(), place.column - leftWidth))
+            .flatMap(condition -> matches(join, condition))
+            .forEach(passed::add);
+      }
+    }
+    return passed.stream();
+  }
+
+  private static boolean isColumn(Expression expression, int index) {
+    return expression instanceof Column column && column.index() == index;
+  }
+
+  /** Casts and collations are calls in a plan, so plain columns of one type are equal or not. */
+  private static Stream<Match> matches(Join join, JoinCondition condition) {
+    if (!(condition instanceof JoinCondition(var operator, Column left, Column right))
+        || operator != ComparisonOperator.EQUAL
+        || !left.type().equals(right.type())) {
+      return Stream.empty();
+    }
+    return filteredSides(join.joinType())
+        .flatMap(
+            isLeft -> {
+              Place side =
+                  isLeft
+                      ? new Place(join.left(), left.index())
+                      : new Place(join.right(), right.index());
+              Place key = side.path().getLast();
+              return key.relation instanceof Scan scan
+                      && scan.columns().stream().allMatch(Objects::nonNull)
+                      && scan.filters().stream().allMatch(Expression::isStable)
+                  ? Stream.of(
+                      new Match(join, isLeft, scan, key.column, (isLeft ? right : left).index()))
+                  : Stream.empty();
+            });
+  }
+
+  /** Returns true for the left side, and false for the right. */
+  private static Stream<Boolean> filteredSides(JoinType type) {
+    return switch (type) {
+      case INNER -> Stream.of(true, false);
+      case SEMI -> Stream.of(true);
+      case RIGHT_SEMI -> Stream.of(false);
+      case LEFT, RIGHT, FULL, SINGLE, ANTI, RIGHT_ANTI, MARK, ASOF, ASOF_LEFT, POSITIONAL ->
+          Stream.empty();
+    };
+  }
+
+  /** Returns empty if each scan has a filter of its own, by which it may skip most of the table. */
+  private Optional<Relation> shared(Common common, Match outer, Match inner) {
+    List<@Nullable String> names = new ArrayList<>(outer.scan.columns());
+    List<DataType> types = new ArrayList<>(outer.scan.types());
+    for (int i = 0; i < inner.scan.columns().size(); i++) {
+      if (!names.contains(inner.scan.columns().get(i))) {
+        names.add(inner.scan.columns().get(i));
+        types.add(inner.scan.types().get(i));
+      }
+    }
+    List<Expression> ofOuter = filters(outer.scan, names);
+    List<Expression> ofInner = filters(inner.scan, names);
+    if (!(ofOuter.containsAll(ofInner) || ofInner.containsAll(ofOuter))
+        || !areCarried(types)
+        || !areCarried(outer.other().types())) {
+      return Optional.empty();
+    }
+    var scan =
+        new Scan(
+            outer.scan.table(), names, types, ofOuter.stream().filter(ofInner::contains).toList());
+    var others = new CommonReference(++lastId, outer.other().types());
+    var rows = new CommonReference(++lastId, types);
+    DataType keyType = types.get(outer.key);
+    var partnered =
+        new Join(
+            scan,
+            others,
+            JoinType.SEMI,
+            List.of(
+                new JoinCondition(
+                    ComparisonOperator.EQUAL,
+                    new Column(outer.key, keyType),
+                    new Column(outer.otherKey, keyType))),
+            0,
+            null,
+            types);
+    Relation query =
+        replaced(common.definition(), outer.join, outer.over(over(outer.scan, scan, rows), others));
+    Relation rest =
+        replaced(
+            common.input(), inner.join, inner.over(over(inner.scan, scan, rows), inner.other()));
+    return Optional.of(
+        new Common(
+            others.id(),
+            outer.other(),
+            new Common(rows.id(), partnered, new Common(common.id(), query, rest))));
+  }
+
+  private static boolean areCarried(List<DataType> types) {
+    return types.stream().allMatch(type -> ColumnCarrier.of("c0", type).isPresent());
+  }
+
+  private static List<Expression> filters(Scan scan, List<@Nullable String> names) {
+    return Columns.remap(scan.filters(), column -> names.indexOf(scan.columns().get(column)));
+  }
+
+  /** Returns the rows of a scan, taken from {@code rows} of the shared one. */
+  private static Relation over(Scan scan, Scan shared, Relation rows) {
+    List<Expression> own = new ArrayList<>(filters(scan, shared.columns()));
+    own.removeAll(shared.filters());
+    return new Project(
+        own.isEmpty() ? rows : new Filter(rows, own),
+        IntStream.range(0, scan.columns().size())
+            .<Expression>mapToObj(
+                i ->
+                    new Column(
+                        shared.columns().indexOf(scan.columns().get(i)), scan.types().get(i)))
+            .toList());
+  }
+
+  /** Replaces this very operator, and not one that is equal to it. */
+  @SuppressWarnings("ReferenceEquality")
+  private static Relation replaced(Relation relation, Relation old, Relation by) {
+    return relation == old ? by : Inputs.replaced(relation, input -> replaced(input, old, by));
+  }
+}
