@@ -38,6 +38,14 @@ record PlanTime(double scansNs, double operatorsNs, double elapsedNs) {
     return CostModel.alone(scansNs + operatorsNs, oneStageBelowMs) - elapsedNs;
   }
 
+  /** Returns whether the plan, which has one more join, needs clearly less CPU than another. */
+  boolean worksClearlyLess(PlanTime usual) {
+    double ns = scansNs + operatorsNs;
+    double usualNs = usual.scansNs + usual.operatorsNs;
+    return CostModel.isClearlyQuicker(ns, usualNs)
+        && CostModel.paysForJoinStages(usualNs - ns, 0, 1);
+  }
+
   /** Returns whether the plan is quicker than one stage, for a statement with cheap scans. */
   boolean isWorthStages(double oneStageBelowMs, boolean longTexts) {
     return CostModel.isWorthStages(scansNs, operatorsNs, elapsedNs, oneStageBelowMs, longTexts);

@@ -177,12 +177,28 @@ public final class QueryDistributor {
   private static List<StagePlan> oneStage(DistributeRequest request, ScanTimes scans) {
     var all =
         new Located(
-            OneStageGroups.of(request, scans),
+            OneStageGroups.of(withSharedScans(request), scans),
             new Distribution.Single(),
             Cardinality.unknown(scans.largestRows(), request.relation().types().size()));
     StageWriter writer =
         new StageWriter(request.tables(), Colocation.none(), List.of(), request.prelude(), 1);
     return List.of(writer.root(0, forRoot(request, all), request.root()));
+  }
+
+  /** Returns a statement of one stage with {@link SharedScans}, if they clearly save work. */
+  private static DistributeRequest withSharedScans(DistributeRequest request) {
+    Optional<DistributeRequest> shared =
+        request.relation().joins() > 1
+            ? SharedScans.in(request.relation()).map(request::of)
+            : Optional.empty();
+    try {
+      return shared
+          .filter(
+              other -> cutByKeys(other, 2).time().worksClearlyLess(cutByKeys(request, 2).time()))
+          .orElse(request);
+    } catch (Undistributable noEstimate) {
+      return request;
+    }
   }
 
   /** Each task has a part of the answer, and a client reads them one after the other. */

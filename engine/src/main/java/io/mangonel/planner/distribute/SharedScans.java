@@ -1,6 +1,7 @@
 package io.mangonel.planner.distribute;
 
 import io.mangonel.planner.carrier.ColumnCarrier;
+import io.mangonel.planner.ir.Barrier;
 import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
@@ -17,9 +18,12 @@ import io.mangonel.planner.ir.Relation.JoinCondition;
 import io.mangonel.planner.ir.Relation.JoinType;
 import io.mangonel.planner.ir.Relation.Project;
 import io.mangonel.planner.ir.Relation.Scan;
+import io.mangonel.planner.print.SqlPrinter;
 import io.mangonel.planner.prune.ColumnPruning;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -101,24 +105,39 @@ final class SharedScans {
     }
   }
 
+  /** DuckDB puts one common relation between a query's rows and its subquery at most. */
+  private static final int COMMONS_BETWEEN_MAX = 1;
+
+  private final Map<Integer, Relation> definitions = new HashMap<>();
   private int lastId;
   private boolean changed;
 
   private SharedScans(Relation statement) {
-    this.lastId = commons(statement).mapToInt(Common::id).max().orElse(0);
+    for (Relation relation : operators(statement)) {
+      if (relation instanceof Common common) {
+        lastId = Math.max(lastId, common.id());
+      }
+    }
   }
 
-  /** Returns the statement with such tables read once, or empty if it has none. */
+  /**
+   * Returns the statement with such tables read once, or empty if it has none. One with a {@link
+   * Barrier} is left alone, because DuckDB may push filters into a common relation.
+   */
   static Optional<Relation> in(Relation statement) {
     var scans = new SharedScans(statement);
     Relation shared = scans.rewritten(statement);
-    return scans.changed ? Optional.of(ColumnPruning.prune(shared)) : Optional.empty();
+    return scans.changed && !SqlPrinter.print(statement).contains(Barrier.FUNCTION)
+        ? Optional.of(ColumnPruning.prune(shared))
+        : Optional.empty();
   }
 
-  private static Stream<Common> commons(Relation relation) {
-    return Stream.concat(
-        relation instanceof Common common ? Stream.of(common) : Stream.empty(),
-        relation.inputs().stream().flatMap(SharedScans::commons));
+  private static List<Relation> operators(Relation relation) {
+    List<Relation> all = new ArrayList<>(List.of(relation));
+    for (int i = 0; i < all.size(); i++) {
+      all.addAll(all.get(i).inputs());
+    }
+    return all;
   }
 
   private Relation rewritten(Relation original) {
@@ -126,41 +145,45 @@ final class SharedScans {
     if (!(relation instanceof Common common)) {
       return relation;
     }
-    for (Match inner : matchesIn(common.input()).toList()) {
-      Place keys = source(new Place(inner.other(), inner.otherKey), common);
-      if (keys.relation instanceof CommonReference reference && reference.id() == common.id()) {
-        Optional<Relation> shared =
-            passed(new Place(common.definition(), keys.column))
-                .filter(inner::hasKeyOf)
-                .findFirst()
-                .flatMap(outer -> shared(common, outer, inner));
-        if (shared.isPresent()) {
-          changed = true;
-          return shared.get();
-        }
+    for (Match inner : matchesIn(common.input())) {
+      Optional<Relation> shared =
+          columnOf(common, new Place(inner.other(), inner.otherKey), COMMONS_BETWEEN_MAX)
+              .flatMap(keys -> passed(keys).filter(inner::hasKeyOf).findFirst())
+              .flatMap(outer -> shared(common, outer, inner));
+      if (shared.isPresent()) {
+        changed = true;
+        return shared.get();
       }
     }
+    definitions.put(common.id(), common.definition());
     return common;
   }
 
-  /** Follows values through the common relations that are defined under this one. */
-  private static Place source(Place values, Common common) {
+  /**
+   * Returns the column of a common relation that has all of these values.
+   *
+   * @param between how many other common relations they may pass through
+   */
+  private Optional<Place> columnOf(Common common, Place values, int between) {
     Place place = values.ofValues();
-    return place.relation instanceof CommonReference reference
-        ? commons(common.input())
-            .filter(inside -> inside.id() == reference.id())
-            .findFirst()
-            .map(inside -> source(new Place(inside.definition(), place.column), common))
-            .orElse(place)
-        : place;
+    if (!(place.relation instanceof CommonReference reference)) {
+      return Optional.empty();
+    }
+    if (reference.id() == common.id()) {
+      return Optional.of(new Place(common.definition(), place.column));
+    }
+    return Optional.ofNullable(between > 0 ? definitions.get(reference.id()) : null)
+        .flatMap(other -> columnOf(common, new Place(other, place.column), between - 1));
   }
 
-  private static Stream<Match> matchesIn(Relation relation) {
-    Stream<Match> own =
-        relation instanceof Join join
-            ? join.conditions().stream().flatMap(condition -> matches(join, condition))
-            : Stream.empty();
-    return Stream.concat(own, relation.inputs().stream().flatMap(SharedScans::matchesIn));
+  private static List<Match> matchesIn(Relation relation) {
+    List<Match> matches = new ArrayList<>();
+    for (Relation operator : operators(relation)) {
+      if (operator instanceof Join join) {
+        join.conditions().forEach(condition -> matches(join, condition).forEach(matches::add));
+      }
+    }
+    return matches;
   }
 
   /** Returns the joins in which each value of a column has been the key. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.stage.StageInput;
+import io.mangonel.planner.stage.StagePlan;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.List;
@@ -56,6 +57,7 @@ class SharedScansTest {
           {j} | day < 9 AND amount < (SELECT sum(shop) FROM sales WHERE buyer = id AND day < 9) | true
           {j} JOIN shops USING (shop) | town = 1 AND amount > (SELECT sum(town) FROM sales JOIN shops USING (shop) WHERE buyer = id) | true
           {j} | day < 9 AND amount < (SELECT max(amount) FROM sales WHERE buyer = id AND day > 20) | false
+          {j} | __internal_barrier(amount) + 1 < (SELECT max(amount) FROM sales WHERE buyer = id) | false
           {j} | amount < (SELECT max(amount) FROM sales WHERE payer = id) | false
           {j} | amount < (SELECT max(amount) FROM sales WHERE buyer = friend) | false
           {j} | amount < (SELECT max(amount) FROM sales WHERE buyer = id + 1) | false
@@ -89,6 +91,37 @@ class SharedScansTest {
     assertThat(scansOfSales(MADE.answerInFewStages(sql))).isOne();
     assertThat(scansOfSales(MADE.answerInFewStages(sql.replace("kind = 7", "kind <> 7"))))
         .isEqualTo(2);
+  }
+
+  @Test
+  void oneStageReadsItOnceToo() throws SQLException, IOException {
+    String sql = query("{j}", "amount > (SELECT avg(amount) FROM sales WHERE buyer = id)");
+    QueryPlan plan = MadeTables.plan(MADE.request(sql, JoinMode.AUTO, 1));
+
+    assertThat(plan.stages())
+        .singleElement()
+        .extracting(StagePlan::sql)
+        .asString()
+        .containsOnlyOnce("\"sales\"");
+    assertThat(MADE.answer(plan)).containsExactlyInAnyOrderElementsOf(MADE.plain(sql));
+  }
+
+  @Test
+  void aChainOfSuchTablesKeepsItsAnswer() throws SQLException, IOException {
+    var sql =
+        new StringBuilder("WITH c0 AS MATERIALIZED (SELECT id AS k FROM buyers WHERE kind = 7)");
+    for (int i = 1; i <= 6; i++) {
+      sql.append(
+          ", c%d AS MATERIALIZED (SELECT k FROM c%d JOIN sales ON buyer = k WHERE amount < 3)"
+              .formatted(i, i - 1));
+    }
+    sql.append(" SELECT k, count(*) FROM c6 GROUP BY k");
+    DistributeRequest request = MADE.request(sql.toString(), JoinMode.AUTO, 2);
+    Relation shared = SharedScans.in(request.relation()).orElseThrow();
+
+    assertThat(MADE.answer(MadeTables.plan(request.of(shared))))
+        .isNotEmpty()
+        .containsExactlyInAnyOrderElementsOf(MADE.plain(sql.toString()));
   }
 
   private static long scansOfSales(QueryPlan plan) {
