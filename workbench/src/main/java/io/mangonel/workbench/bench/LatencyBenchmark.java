@@ -11,6 +11,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -27,6 +28,8 @@ import java.util.stream.IntStream;
 final class LatencyBenchmark {
   /** Runs until it is cancelled. */
   private static final String ENDLESS = "SELECT sum(i * i) FROM range(4000000000000) t(i)";
+
+  private static final int TURNS = 5;
 
   private final int executors;
   private final long memoryMb;
@@ -73,11 +76,8 @@ final class LatencyBenchmark {
     }
     expectAnswer(clients.getFirst(), view);
     warmUp(plain, clients, warmUp);
-    List<LatencyReport.Series> series = new ArrayList<>();
-    for (SmallQuery kind : SmallQuery.SINGLE) {
-      series.add(measure(kind, plains.subList(0, 1), count, false));
-      series.add(measure(kind, clients.subList(0, 1), count, false));
-    }
+    List<LatencyReport.Series> series =
+        inTurns(List.of(plains.getFirst(), clients.getFirst()), count);
     for (List<Contestant> together : List.of(plains, clients)) {
       // Queries that come one at a time all go to one executor, and leave the others cold.
       measure(SmallQuery.MIXED, together, warmUp, false);
@@ -86,6 +86,26 @@ final class LatencyBenchmark {
     series.add(measureBusy(plains, count));
     series.add(measureBusy(clients, count));
     return new LatencyReport(executors, series);
+  }
+
+  /**
+   * Measures each kind for each contestant in turns. A shared machine changes its speed within
+   * seconds, which would otherwise decide the ratio of two series.
+   */
+  private List<LatencyReport.Series> inTurns(List<Contestant> contestants, int count) {
+    Map<List<Object>, LatencyReport.Series> series = new LinkedHashMap<>();
+    int each = Math.ceilDiv(count, TURNS);
+    for (int first = 0; first < count; first += each) {
+      for (SmallQuery kind : SmallQuery.SINGLE) {
+        for (Contestant contestant : contestants) {
+          series.merge(
+              List.of(kind, contestant),
+              measure(kind, List.of(contestant), first, Math.min(count, first + each), false),
+              LatencyReport.Series::and);
+        }
+      }
+    }
+    return new ArrayList<>(series.values());
   }
 
   private static void makeDirectory(Path directory) {
@@ -156,6 +176,12 @@ final class LatencyBenchmark {
 
   private LatencyReport.Series measure(
       SmallQuery kind, List<Contestant> clients, int count, boolean busy) {
+    return measure(kind, clients, 0, count, busy);
+  }
+
+  /** Measures the queries with the numbers from {@code from} to just below {@code to}. */
+  private LatencyReport.Series measure(
+      SmallQuery kind, List<Contestant> clients, int from, int to, boolean busy) {
     List<Callable<List<Double>>> shares = new ArrayList<>();
     for (int i = 0; i < clients.size(); i++) {
       Contestant client = clients.get(i);
@@ -165,7 +191,7 @@ final class LatencyBenchmark {
               times(
                   kind,
                   client,
-                  IntStream.range(0, count).filter(n -> n % clients.size() == first)));
+                  IntStream.range(from, to).filter(n -> n % clients.size() == first)));
     }
     ExecutorService threads =
         Executors.newFixedThreadPool(

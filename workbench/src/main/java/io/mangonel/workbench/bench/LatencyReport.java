@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.mangonel.cli.client.TextTable;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
@@ -33,6 +34,14 @@ record LatencyReport(int executors, List<Series> series) {
       long cpuMs) {
     Series {
       ms = List.copyOf(ms);
+    }
+
+    /** Returns this series continued by another. */
+    Series and(Series more) {
+      List<Double> all = new ArrayList<>(ms);
+      all.addAll(more.ms);
+      return new Series(
+          query, busy, contestant, clients, all, wallMs + more.wallMs, cpuMs + more.cpuMs);
     }
 
     double p50Ms() {
