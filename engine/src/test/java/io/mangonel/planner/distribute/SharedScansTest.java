@@ -55,15 +55,18 @@ class SharedScansTest {
           {j} | day < 9 AND amount > (SELECT avg(amount) FROM sales WHERE buyer = id) | true
           {j} | amount > (SELECT avg(amount) FROM sales WHERE buyer = id AND day < 9) | true
           {j} | day < 9 AND amount < (SELECT sum(shop) FROM sales WHERE buyer = id AND day < 9) | true
-          {j} JOIN shops USING (shop) | town = 1 AND amount > (SELECT sum(town) FROM sales JOIN shops USING (shop) WHERE buyer = id) | true
+          {j} JOIN shops USING (shop) | \
+            town = 1 AND amount > (SELECT sum(town) FROM sales JOIN shops USING (shop) WHERE buyer = id) | true
           {j} | day < 9 AND amount < (SELECT max(amount) FROM sales WHERE buyer = id AND day > 20) | false
           {j} | __internal_barrier(amount) + 1 < (SELECT max(amount) FROM sales WHERE buyer = id) | false
           {j} | amount < (SELECT max(amount) FROM sales WHERE payer = id) | false
           {j} | amount < (SELECT max(amount) FROM sales WHERE buyer = friend) | false
           {j} | amount < (SELECT max(amount) FROM sales WHERE buyer = id + 1) | false
           {j} AND shop = kind | amount < (SELECT sum(amount) FROM sales WHERE buyer = id) | true
-          sales JOIN buyers ON buyer IS NOT DISTINCT FROM id | amount < (SELECT max(amount) FROM sales WHERE buyer IS NOT DISTINCT FROM id) | false
-          buyers LEFT JOIN sales ON buyer = id | coalesce(amount, 0) < (SELECT max(amount) FROM sales WHERE buyer = id) | false
+          sales JOIN buyers ON buyer IS NOT DISTINCT FROM id | \
+            amount < (SELECT max(amount) FROM sales WHERE buyer IS NOT DISTINCT FROM id) | false
+          buyers LEFT JOIN sales ON buyer = id | \
+            coalesce(amount, 0) < (SELECT max(amount) FROM sales WHERE buyer = id) | false
           """)
   void onlyRowsThatBothNeedAreShared(String from, String condition, boolean shared)
       throws SQLException, IOException {
