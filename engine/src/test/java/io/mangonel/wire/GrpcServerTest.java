@@ -279,8 +279,9 @@ final class GrpcServerTest {
   @Test
   void aLaunchThatCannotBeSentEndsAsAReply() {
     assertThat(executors.launchAndAwait(peer, batch()).join()).isInstanceOf(Reply.Answered.class);
-    var unusable = new HostPort("executor_1", peer.port());
-    assertThat(executors.launchAndAwait(unusable, batch()).join())
+    var unusable = new HostPort("no host", peer.port());
+    assertThat(executors.launchAndAwait(unusable, batch()).join()).isInstanceOf(Reply.Broken.class);
+    assertThat(executors.launchAndAwait(new HostPort("executor_1", peer.port()), batch()).join())
         .isInstanceOf(Reply.Broken.class)
         .asString()
         .contains("'executor_1' cannot be called");

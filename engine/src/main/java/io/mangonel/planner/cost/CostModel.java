@@ -206,8 +206,12 @@ public record CostModel(int tasks) {
         && isClearlyQuicker(elapsedNs, alone(scansNs + operatorsNs, oneStageBelowMs));
   }
 
-  /** Returns whether a plan with more stages promises enough to be taken. */
-  public static boolean isClearlyQuicker(double ns, double otherNs) {
+  /** Returns whether a plan with one more join, and maybe more stages, promises enough. */
+  public static boolean paysForOneMoreJoin(double ns, double usualNs, int moreStages) {
+    return isClearlyQuicker(ns, usualNs) && paysForJoinStages(usualNs - ns, moreStages, 1);
+  }
+
+  private static boolean isClearlyQuicker(double ns, double otherNs) {
     return ns < otherNs * DIVIDED_SHARE_MAX;
   }
 

@@ -40,10 +40,8 @@ record PlanTime(double scansNs, double operatorsNs, double elapsedNs) {
 
   /** Returns whether the plan, which has one more join, needs clearly less CPU than another. */
   boolean worksClearlyLess(PlanTime usual) {
-    double ns = scansNs + operatorsNs;
-    double usualNs = usual.scansNs + usual.operatorsNs;
-    return CostModel.isClearlyQuicker(ns, usualNs)
-        && CostModel.paysForJoinStages(usualNs - ns, 0, 1);
+    return CostModel.paysForOneMoreJoin(
+        scansNs + operatorsNs, usual.scansNs + usual.operatorsNs, 0);
   }
 
   /** Returns whether the plan is quicker than one stage, for a statement with cheap scans. */

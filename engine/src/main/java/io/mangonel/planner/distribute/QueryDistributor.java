@@ -226,14 +226,13 @@ public final class QueryDistributor {
 
     /** Returns whether this cut, which has one more join, is clearly quicker than another. */
     boolean paysBeside(Distributed usual) {
-      return CostModel.isClearlyQuicker(time.elapsedNs(), usual.time.elapsedNs())
-          && CostModel.paysForJoinStages(
-              usual.time.elapsedNs() - time.elapsedNs(),
-              Math.max(0, stages.size() - usual.stages.size()),
-              1);
+      return CostModel.paysForOneMoreJoin(
+          time.elapsedNs(),
+          usual.time.elapsedNs(),
+          Math.max(0, stages.size() - usual.stages.size()));
     }
 
-    /** One stage would run the statement as it was, and so do the other cut's work. */
+    /** Returns this cut with the usual one's work, by which the time of one stage is estimated. */
     Distributed insteadOf(Distributed usual) {
       var work = new PlanTime(usual.time.scansNs(), usual.time.operatorsNs(), time.elapsedNs());
       return new Distributed(stages, answer, colocation, work);

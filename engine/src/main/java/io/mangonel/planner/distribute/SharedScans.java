@@ -105,7 +105,7 @@ final class SharedScans {
     }
   }
 
-  /** DuckDB puts one common relation between a query's rows and its subquery at most. */
+  /** Keys are followed through this many other common relations, as a counting subquery needs. */
   private static final int COMMONS_BETWEEN_MAX = 1;
 
   private final Map<Integer, Relation> definitions = new HashMap<>();

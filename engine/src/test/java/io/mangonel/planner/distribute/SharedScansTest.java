@@ -55,7 +55,7 @@ class SharedScansTest {
           {j} | day < 9 AND amount > (SELECT avg(amount) FROM sales WHERE buyer = id) | true
           {j} | amount > (SELECT avg(amount) FROM sales WHERE buyer = id AND day < 9) | true
           {j} | day < 9 AND amount < (SELECT sum(shop) FROM sales WHERE buyer = id AND day < 9) | true
-          {j} JOIN shops USING (shop) | \
+          {j} JOIN shops USING (shop) | town = 1 AND \
             amount > (SELECT sum(town) FROM sales JOIN shops USING (shop) WHERE buyer = id) | true
           {j} | day < 9 AND amount < (SELECT max(amount) FROM sales WHERE buyer = id AND day > 20) | false
           {j} | __internal_barrier(amount) + 1 < (SELECT max(amount) FROM sales WHERE buyer = id) | false
