@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Statements that differ only in numbers share answers of DuckDB. Each of a pair is planned by one
- * planner before the other and by a second planner after it: the plans must be the same.
+ * Statements that differ only in numbers or keys share answers of DuckDB. Each of a pair is planned
+ * by one planner before the other and by a second planner after it: the plans must be the same.
  */
 class SharedAnswersTest {
   /** Two statements each, with what differs between bars: {@code SELECT <1|2>}. */
@@ -22,6 +22,12 @@ class SharedAnswersTest {
           "SELECT id, price FROM orders WHERE id = <2147483647|2147483648>",
           "FROM orders WHERE price > <10.25|99.99> AND customer IN (1, <2|3>) ORDER BY ALL LIMIT 5",
           "SELECT <42|43>",
+          "SELECT id FROM orders WHERE id::VARCHAR = '<77|12>'",
+          "SELECT id FROM orders WHERE id = '<77|ab>'",
+          "SELECT id FROM orders WHERE id = CAST('<77|ab>' AS VARCHAR)",
+          "FROM 'orders/*.parquet' WHERE id::VARCHAR = '<filename|whatever>'",
+          "FROM orders WHERE id IN (SELECT 1 FROM '<one|two>.csv')",
+          "FROM (PIVOT orders ON customer USING sum(id)) WHERE 'a' = '<pg_catalog|ab_cdefghi>'",
           "SELECT <42|43>, '*/' FROM 'orders/*.parquet' WHERE id = <77|12>",
           "SELECT '--', id FROM 'orders/*.parquet' WHERE id = <2147483647|2147483648>",
           "SELECT <42|43> FROM orders WHERE id = <5|6>",

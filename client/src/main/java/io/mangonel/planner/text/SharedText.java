@@ -5,17 +5,21 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * The text under which an answer about a statement is kept, so that statements which differ only in
- * numbers share the answer where it does not depend on them. Their digits become zeros, so that all
- * places stay the same. Whatever is unusual keeps its own text: it is asked about once more.
+ * numbers or keys share the answer where it does not depend on them. Those become zeros, so that
+ * all places stay the same. Whatever is unusual keeps its own text: it is asked about once more.
  *
  * <p>Plans are not shared in this way, because DuckDB folds the numbers and derives types from
  * them. See {@link LookUp} for those that are.
  */
 public final class SharedText {
   private static final List<String> COMMENTS = List.of("--", "/*");
+
+  /** Each character is one byte, so that DuckDB's positions stay the same, too. */
+  private static final Pattern PLAIN_TEXT = Pattern.compile("'[ -~&&[^']]*'");
 
   /** A number after one of these says which parameter or which column. */
   private static final List<Character> MARKS = List.of('$', '?', '#');
@@ -43,9 +47,32 @@ public final class SharedText {
 
   private SharedText() {}
 
-  /** For what a statement names, and where: without any of its numbers. */
+  /**
+   * For what a statement names, and where: without any of its numbers, and without the texts that
+   * its outermost filter compares with something.
+   */
   public static String ofNames(String sql) {
-    return withoutNumbers(sql, certainTokens(sql));
+    List<Token> tokens = certainTokens(sql);
+    return withoutKeys(withoutNumbers(sql, tokens), filter(tokens));
+  }
+
+  /** A text in brackets stays, because it may be a file's name or a query. */
+  private static String withoutKeys(String sql, List<Token> filter) {
+    char[] text = sql.toCharArray();
+    int depth = 0;
+    for (int i = 1; i < filter.size(); i++) {
+      Token ahead = filter.get(i - 1);
+      depth += ahead.opens() ? 1 : ahead.closes() ? -1 : 0;
+      if (depth == 0 && ahead.isSymbol('=')) {
+        // The value of a prepared statement is in a cast.
+        boolean cast = i + 2 < filter.size() && filter.get(i).is("CAST");
+        Token key = filter.get(cast ? i + 2 : i);
+        if (PLAIN_TEXT.matcher(sql).region(key.start(), key.end()).matches()) {
+          Arrays.fill(text, key.start() + 1, key.end() - 1, '0');
+        }
+      }
+    }
+    return new String(text);
   }
 
   /**

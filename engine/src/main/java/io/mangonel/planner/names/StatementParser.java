@@ -48,7 +48,7 @@ public final class StatementParser {
   private final LruCache<String, ParsedStatement> cache =
       new LruCache<>(PlannerLimits.CACHE_ENTRIES_MAX);
 
-  /** By {@link SharedText#ofNames}: those in which no number is kept. */
+  /** By {@link SharedText#ofNames}: those in which no number or key is kept. */
   private final LruCache<String, ParsedStatement> shared =
       new LruCache<>(PlannerLimits.CACHE_ENTRIES_MAX);
 
@@ -67,7 +67,7 @@ public final class StatementParser {
     var alike = shared.get(names);
     ParsedStatement parsed = alike.isPresent() ? alike.get() : read(connection, sql);
     cache.put(sql, parsed);
-    if (alike.isEmpty() && !keepsNumbers(parsed)) {
+    if (alike.isEmpty() && !keepsValues(parsed)) {
       shared.put(names, parsed);
     }
     return parsed;
@@ -100,9 +100,13 @@ public final class StatementParser {
     return known;
   }
 
-  /** An error may be about a number, and the options of a file may have some. */
-  private static boolean keepsNumbers(ParsedStatement parsed) {
+  /**
+   * An error may be about a number, and the options of a file may have some. Without a tree, any
+   * text may be a name.
+   */
+  private static boolean keepsValues(ParsedStatement parsed) {
     return parsed.error() != null
+        || !parsed.serializable()
         || !parsed.computed().isEmpty()
         || parsed.files().stream().anyMatch(file -> !file.options().isEmpty());
   }

@@ -11,9 +11,31 @@ class SharedTextTest {
   @Test
   void namesDependOnNoNumberThatIsOne() {
     assertThat(SharedText.ofNames("SELECT a1, 42, 1.50 FROM \"t 7\" WHERE b = '9' AND c = 123"))
-        .isEqualTo("SELECT a1, 00, 0.00 FROM \"t 7\" WHERE b = '9' AND c = 000");
+        .isEqualTo("SELECT a1, 00, 0.00 FROM \"t 7\" WHERE b = '0' AND c = 000");
     assertThat(SharedText.ofNames("SELECT $1, ?2, #3, 0x4, 5e6, 7_8, 9"))
         .isEqualTo("SELECT $1, ?2, #3, 0x4, 5e6, 7_8, 0");
+  }
+
+  @Test
+  void namesDependOnNoKeyOfTheOuterFilter() {
+    assertThat(
+            SharedText.ofNames(
+                "FROM 'f' WHERE a = 'xy' AND b >= CAST('z' AS DATE) ORDER BY c = 'w'"))
+        .isEqualTo("FROM 'f' WHERE a = '00' AND b >= CAST('0' AS DATE) ORDER BY c = 'w'");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "FROM t WHERE a IN (FROM read_csv(path = 'f.csv'))",
+        "FROM t WHERE a = (FROM 'f.csv')",
+        "FROM t WHERE a = CAST((FROM 'f.csv') AS INT)",
+        "FROM t WHERE a = 'it''s' AND b = 'é' AND c = e'x' AND d = $$x$$ AND e = 'open",
+        "SELECT a = 'x' FROM read_csv('f', delim = ';')",
+        "FROM t WHERE a = CAST"
+      })
+  void otherTextsMayBeNames(String sql) {
+    assertThat(SharedText.ofNames(sql)).isEqualTo(sql);
   }
 
   @Test
