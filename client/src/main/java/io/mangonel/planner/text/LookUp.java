@@ -11,8 +11,9 @@ import java.util.regex.Pattern;
  * A statement whose outermost filter has conditions of the form {@code column = key}.
  *
  * @param shape its text with a parameter in the place of each key. All else stays at its position
+ * @param compact the same without the gaps, so that the lengths of the keys do not show
  */
-public record LookUp(String shape, List<Key> keys) {
+public record LookUp(String shape, String compact, List<Key> keys) {
   /** Each character is one byte, and needs no escape in SQL or JSON. */
   private static final String TEXT = "'([ -~&&[^'\"\\\\]]*)'";
 
@@ -40,6 +41,8 @@ public record LookUp(String shape, List<Key> keys) {
   /** Returns empty if the statement has no such condition. */
   public static Optional<LookUp> of(String sql) {
     var shape = new StringBuilder(sql);
+    var compact = new StringBuilder();
+    int copied = 0;
     List<Key> keys = new ArrayList<>();
     for (List<Token> condition : conditions(SharedText.outermostFilter(sql))) {
       int equals = columnLength(condition);
@@ -50,10 +53,15 @@ public record LookUp(String shape, List<Key> keys) {
         if (key.isPresent()) {
           keys.add(key.get());
           shape.replace(start, end, " ".repeat(end - start - 1) + "?");
+          compact.append(sql, copied, start).append(" ?");
+          copied = end;
         }
       }
     }
-    return keys.isEmpty() ? Optional.empty() : Optional.of(new LookUp(shape.toString(), keys));
+    compact.append(sql, copied, sql.length());
+    return keys.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new LookUp(shape.toString(), compact.toString(), keys));
   }
 
   private static List<List<Token>> conditions(List<Token> filter) {

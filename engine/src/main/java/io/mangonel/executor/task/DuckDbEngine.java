@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
@@ -22,6 +23,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 import org.duckdb.DuckDBConnection;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,6 +34,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class DuckDbEngine implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DuckDbEngine.class);
+
+  static final int LOOK_UP_CONNECTIONS_MAX = 16;
 
   private final Config config;
   private final String version;
@@ -46,6 +50,9 @@ public final class DuckDbEngine implements AutoCloseable {
    */
   private final Deque<DuckDBConnection> spare = new ArrayDeque<>();
 
+  /** Idle connections that are only for look-ups, the one that was used last at the front. */
+  private final Deque<LookUpConnection> ofLookUps = new ArrayDeque<>();
+
   private final ExecutorService preparing =
       Executors.newSingleThreadExecutor(
           Thread.ofPlatform().name("duckdb-connect").daemon().factory());
@@ -54,6 +61,12 @@ public final class DuckDbEngine implements AutoCloseable {
    * @param given statements that set what every connection has
    */
   private record Instance(DuckDBConnection connection, Set<String> given) {}
+
+  /**
+   * @param settings the statements that have changed it
+   */
+  private record LookUpConnection(
+      DuckDBConnection connection, List<String> settings, PreparedLookUps prepared) {}
 
   /**
    * @param threads at least 1
@@ -233,11 +246,19 @@ public final class DuckDbEngine implements AutoCloseable {
   final class Session implements AutoCloseable {
     private final DuckDBConnection connection;
     private final Instance on;
+    private final List<String> missing;
+    private final @Nullable LookUpConnection lookUps;
     private boolean unchanged;
 
-    private Session(DuckDBConnection connection, Instance on) {
+    private Session(
+        DuckDBConnection connection,
+        Instance on,
+        List<String> missing,
+        @Nullable LookUpConnection lookUps) {
+      this.missing = missing;
       this.connection = connection;
       this.on = on;
+      this.lookUps = lookUps;
     }
 
     DuckDBConnection connection() {
@@ -249,13 +270,19 @@ public final class DuckDbEngine implements AutoCloseable {
       return on.connection;
     }
 
-    /** Whether the statement sets what a connection has that did nothing yet. */
-    boolean isGiven(String setting) {
-      return on.given.contains(setting);
+    /** Returns the settings that were asked for, unless the connection has them. */
+    List<String> missingSettings() {
+      return missing;
+    }
+
+    /** Runs a query if the connection has a prepared statement for it. */
+    Optional<ResultSet> queryPrepared(String select, TaskStop stop) throws SQLException {
+      return lookUps == null ? Optional.empty() : lookUps.prepared.query(select, stop);
     }
 
     /**
-     * Lets a later task, of any user, have the connection. Nothing of this task may be left on it.
+     * Lets a later task, of any user, have the connection. This task may have left nothing on it
+     * but its settings.
      */
     void markUnchanged() {
       unchanged = true;
@@ -269,21 +296,57 @@ public final class DuckDbEngine implements AutoCloseable {
     }
   }
 
-  synchronized Session connect() throws SQLException {
-    return new Session(spare.isEmpty() ? measuring() : spare.pop(), instance);
+  /** Returns whether a statement sets what a new connection has anyway. */
+  synchronized boolean isGiven(String setting) {
+    return instance.given.contains(setting);
+  }
+
+  Session connect() throws SQLException {
+    return connect(List.of());
+  }
+
+  /** Returns a connection that is as good as new, on which the task runs these settings. */
+  synchronized Session connect(List<String> settings) throws SQLException {
+    return new Session(unused(), instance, settings, null);
+  }
+
+  /** Returns a connection with {@link PreparedLookUps}, which may have these settings already. */
+  synchronized Session connectForLookUp(List<String> settings) throws SQLException {
+    for (LookUpConnection idle : ofLookUps) {
+      if (idle.settings.equals(settings)) {
+        ofLookUps.remove(idle);
+        return new Session(idle.connection, instance, List.of(), idle);
+      }
+    }
+    DuckDBConnection connection = unused();
+    var lookUps = new LookUpConnection(connection, settings, new PreparedLookUps(connection));
+    return new Session(connection, instance, settings, lookUps);
+  }
+
+  private DuckDBConnection unused() throws SQLException {
+    return spare.isEmpty() ? measuring() : spare.pop();
   }
 
   /** Returns whether the connection is kept. */
-  private synchronized boolean giveBack(Session session) {
+  private synchronized boolean giveBack(Session session) throws SQLException {
     if (preparing.isShutdown() || session.instance() != instance.connection) {
       return false;
     }
-    if (session.unchanged) {
+    if (session.unchanged && session.lookUps != null) {
+      ofLookUps.push(session.lookUps);
+      if (ofLookUps.size() > LOOK_UP_CONNECTIONS_MAX) {
+        ofLookUps.removeLast().connection.close();
+      }
+      return true;
+    }
+    if (session.unchanged && session.missing.isEmpty()) {
       spare.push(session.connection);
-    } else if (spare.isEmpty()) {
+      return true;
+    }
+    if (spare.isEmpty()) {
       preparing.execute(this::prepareSpare);
     }
-    return session.unchanged;
+    return false;
   }
 
   /** Opens a connection for questions about a task's inputs. */
@@ -316,6 +379,9 @@ public final class DuckDbEngine implements AutoCloseable {
     try (var _ = instance.connection) {
       while (!spare.isEmpty()) {
         spare.pop().close();
+      }
+      while (!ofLookUps.isEmpty()) {
+        ofLookUps.pop().connection.close();
       }
     }
   }

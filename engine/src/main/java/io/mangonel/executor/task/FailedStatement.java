@@ -1,5 +1,6 @@
 package io.mangonel.executor.task;
 
+import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -16,6 +17,14 @@ final class FailedStatement extends SQLException {
   static ResultSet query(Statement statement, String sql) throws FailedStatement {
     try {
       return statement.executeQuery(sql);
+    } catch (SQLException e) {
+      throw new FailedStatement(sql, e);
+    }
+  }
+
+  static ResultSet preparedQuery(PreparedStatement statement, String sql) throws FailedStatement {
+    try {
+      return statement.executeQuery();
     } catch (SQLException e) {
       throw new FailedStatement(sql, e);
     }

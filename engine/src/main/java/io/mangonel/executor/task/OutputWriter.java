@@ -22,13 +22,16 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongUnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.arrow.memory.BufferAllocator;
-import org.apache.arrow.vector.VectorLoader;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.arrow.vector.ipc.ArrowReader;
 import org.apache.arrow.vector.ipc.ArrowStreamWriter;
+import org.apache.arrow.vector.ipc.WriteChannel;
+import org.apache.arrow.vector.ipc.message.IpcOption;
+import org.apache.arrow.vector.ipc.message.MessageSerializer;
 import org.duckdb.DuckDBConnection;
 import org.duckdb.DuckDBResultSet;
 
@@ -77,7 +80,7 @@ final class OutputWriter {
    * @param bytesMax writing ends after the first batch beyond it, and the caller must fail the task
    */
   TaskOutput writeResult(
-      DuckDBConnection connection,
+      DuckDbEngine.Session session,
       TaskAttemptId id,
       String select,
       int parts,
@@ -85,12 +88,13 @@ final class OutputWriter {
       TaskStop stop)
       throws SQLException, IOException {
     Path file = shuffle.attemptDirectory(id).resolve(RESULT_FILE);
+    DuckDBConnection connection = session.connection();
     try (Statement statement = stop.statement(connection);
-        DuckDBResultSet rows = (DuckDBResultSet) FailedStatement.query(statement, select);
+        DuckDBResultSet rows = (DuckDBResultSet) query(session, statement, select, stop);
         BufferAllocator child = allocator.newChildAllocator("result", 0, Long.MAX_VALUE);
         ArrowReader reader = (ArrowReader) rows.arrowExportStream(child, limits.batchRows());
         ResultOutput output = new ResultOutput(file, limits.inlineBytesMax(parts))) {
-      long count = copy(reader, child, output, bytesMax, stop);
+      long count = copy(reader, output, bytesMax, stop);
       List<OutputFile> files =
           output.isInFile()
               ? List.of(
@@ -104,28 +108,31 @@ final class OutputWriter {
     }
   }
 
-  private static long copy(
-      ArrowReader reader, BufferAllocator memory, ResultOutput output, long bytesMax, TaskStop stop)
+  private static ResultSet query(
+      DuckDbEngine.Session session, Statement plain, String select, TaskStop stop)
+      throws SQLException {
+    Optional<ResultSet> prepared = session.queryPrepared(select, stop);
+    return prepared.isPresent() ? prepared.get() : FailedStatement.query(plain, select);
+  }
+
+  /** The stream has no dictionaries, because the planner casts enums to text. */
+  private static long copy(ArrowReader reader, ResultOutput output, long bytesMax, TaskStop stop)
       throws IOException {
     VectorSchemaRoot batch = reader.getVectorSchemaRoot();
     long count = 0;
-    try (VectorSchemaRoot written = VectorSchemaRoot.create(batch.getSchema(), memory);
-        ArrowStreamWriter writer =
-            new ArrowStreamWriter(written, reader, Channels.newChannel(output))) {
-      writer.start();
+    try (var stream = new WriteChannel(Channels.newChannel(output))) {
+      MessageSerializer.serialize(stream, batch.getSchema());
       while (stop.reason().isEmpty() && output.bytes() <= bytesMax && reader.loadNextBatch()) {
         ArrowBatches.cut(
             batch,
             BATCH_BYTES_MAX,
             part -> {
-              new VectorLoader(written).load(part);
-              writer.writeBatch();
-              written.clear();
+              MessageSerializer.serialize(stream, part);
               return true;
             });
         count += batch.getRowCount();
       }
-      writer.end();
+      ArrowStreamWriter.writeEndOfStream(stream, IpcOption.DEFAULT);
     }
     return count;
   }

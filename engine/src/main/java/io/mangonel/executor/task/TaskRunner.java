@@ -18,6 +18,7 @@ import io.mangonel.planner.database.DuckDbError;
 import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.source.DataDirectories;
 import io.mangonel.planner.stage.FilePlaces;
+import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.stage.StageOutput;
 import io.mangonel.planner.stage.StagePlan;
 import io.mangonel.planner.stage.TaskSql;
@@ -39,6 +40,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -53,6 +55,9 @@ import org.slf4j.LoggerFactory;
 /** Runs attempts of tasks on the caller's thread. Many threads may call it at once. */
 public final class TaskRunner {
   private static final Logger LOG = LoggerFactory.getLogger(TaskRunner.class);
+
+  /** The only scalar function that changes its connection. */
+  private static final String SEEDING = "setseed";
 
   private final DuckDbEngine engine;
   private final LimitedEngines engines;
@@ -353,10 +358,15 @@ public final class TaskRunner {
       Run run, StagePlan plan, FilePlaces places, OutputWriter writer, boolean nullable)
       throws IOException {
     try (var loan = engines.borrow(run.id.job(), TaskTerms.of(plan), run.stop)) {
-      DuckDbEngine.Session session = loan.engine().connect();
+      boolean leavesNothing = leavesNothing(plan, places);
+      List<String> settings = settings(plan);
+      DuckDbEngine.Session session =
+          leavesNothing && PreparedLookUps.suits(plan, settings)
+              ? loan.engine().connectForLookUp(settings)
+              : loan.engine().connect(settings);
       try (session) {
         TaskOutput output = execute(session, run, plan, places, writer, nullable);
-        if (run.stop.reason().isEmpty() && leavesNothing(session, plan, places)) {
+        if (run.stop.reason().isEmpty() && leavesNothing) {
           session.markUnchanged();
         }
         return new TaskOutcome.Succeeded(output);
@@ -378,23 +388,26 @@ public final class TaskRunner {
     }
   }
 
-  /**
-   * Returns whether a task sets and creates nothing on its connection. Only a stage that is known
-   * to be deterministic is sure to call no function such as {@code setseed}.
-   */
-  private static boolean leavesNothing(
-      DuckDbEngine.Session session, StagePlan plan, FilePlaces places) {
-    return plan.deterministic()
+  /** Returns whether a task leaves nothing on its connection but its settings. */
+  private static boolean leavesNothing(StagePlan plan, FilePlaces places) {
+    return (plan.deterministic() || !maySeed(plan))
         && plan.catalog().isEmpty()
-        && settings(session, plan).isEmpty()
         && places.masks().isEmpty()
         && places.views(plan).isEmpty();
   }
 
+  /** Only SQL that the planner has printed is sure to name each function that it calls. */
+  private static boolean maySeed(StagePlan plan) {
+    boolean printed =
+        !plan.inputs().isEmpty()
+            && plan.inputs().stream().allMatch(StageInput.Named.class::isInstance);
+    return !printed || plan.sql().toLowerCase(Locale.ROOT).contains(SEEDING);
+  }
+
   /** Returns the statements of the prelude that change the connection. */
-  private static List<String> settings(DuckDbEngine.Session session, StagePlan plan) {
+  private List<String> settings(StagePlan plan) {
     return plan.prelude().stream()
-        .filter(prelude -> !session.isGiven(prelude) && !TaskTerms.areIn(prelude))
+        .filter(prelude -> !engine.isGiven(prelude) && !TaskTerms.areIn(prelude))
         .toList();
   }
 
@@ -421,7 +434,7 @@ public final class TaskRunner {
       throws SQLException, IOException, RefusedException {
     TaskAttemptId id = run.id;
     TaskStop stop = run.stop;
-    for (String setting : settings(session, plan)) {
+    for (String setting : session.missingSettings()) {
       stop.execute(session.connection(), setting);
     }
     Map<Integer, List<LocalFile>> exchanged = new HashMap<>();
@@ -442,7 +455,7 @@ public final class TaskRunner {
       return switch (plan.output()) {
         case StageOutput.Result _ ->
             writer.writeResult(
-                session.connection(),
+                session,
                 id,
                 TermsCheck.bounded(select, TaskTerms.of(plan)),
                 plan.tasks(),

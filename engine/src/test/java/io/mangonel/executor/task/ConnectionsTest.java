@@ -2,6 +2,7 @@ package io.mangonel.executor.task;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mangonel.core.graph.EdgeKind;
 import io.mangonel.core.task.TaskOutput;
 import io.mangonel.core.task.TaskUsage;
 import io.mangonel.planner.stage.EngineSettings;
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
@@ -23,7 +25,7 @@ final class ConnectionsTest {
   @TempDir Path directory;
 
   @Test
-  void onlyADeterministicStageThatSetsNothingPassesItsConnectionOn() throws Exception {
+  void aStageThatSetsSomethingOrFailsDoesNotPassItsConnectionOn() throws Exception {
     String zone = EngineSettings.setStatement("TimeZone", "Pacific/Chatham");
     try (var harness = new TaskHarness(directory, BYTES, BYTES)) {
       long first = nextConnection(harness);
@@ -42,6 +44,47 @@ final class ConnectionsTest {
         assertThat(nextConnection(harness)).as(plan.toString()).isNotEqualTo(used);
       }
     }
+  }
+
+  @Test
+  void aPrintedStageWithChanceInItPassesItsConnectionOnUnlessItSeeds() throws Exception {
+    try (var harness = new TaskHarness(directory, BYTES, BYTES)) {
+      long first = nextConnection(harness);
+      harness.succeed(printed("SELECT random() FROM input"), Plans.id("j", 1, 0));
+      assertThat(nextConnection(harness)).isEqualTo(first);
+
+      harness.succeed(printed("SELECT SetSeed(0.5) IS NULL FROM input"), Plans.id("j", 2, 0));
+      assertThat(nextConnection(harness)).isNotEqualTo(first);
+    }
+  }
+
+  /** A new one must be examined, because {@link TaskRunner} relies on this. */
+  @Test
+  void ofDuckDbsVolatileFunctionsOnlySetseedChangesItsConnection() throws Exception {
+    String names =
+        """
+        currval current_connection_id current_query current_query_id current_transaction_id error
+        gen_random_uuid nextval random setseed setval sleep_ms stats uuid uuidv4 uuidv7 vector_type write_log
+        """;
+    List<String> found = new ArrayList<>();
+    try (var harness = new TaskHarness(directory, BYTES, BYTES);
+        var session = harness.engine.connect();
+        Statement statement = session.connection().createStatement();
+        ResultSet rows =
+            statement.executeQuery(
+                "SELECT DISTINCT function_name FROM duckdb_functions()"
+                    + " WHERE has_side_effects OR stability = 'VOLATILE'")) {
+      while (rows.next()) {
+        found.add(rows.getString(1));
+      }
+    }
+
+    assertThat(found).containsExactlyInAnyOrder(names.split("\\s"));
+  }
+
+  private static StagePlan printed(String sql) {
+    var inputs = List.of(Plans.exchange(0, EdgeKind.ALL, 1));
+    return new StagePlan(1, 1, List.of(), sql, inputs, Plans.result(sql).output(), false, 1);
   }
 
   @Test

@@ -13,7 +13,9 @@ import io.mangonel.planner.stage.StagePlan;
 import io.mangonel.planner.stage.TaskSql;
 import io.mangonel.planner.table.TableCache;
 import java.io.ByteArrayInputStream;
+import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -24,6 +26,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -45,6 +48,9 @@ class DecodedCacheTest {
   private final AtomicLong clockMs = new AtomicLong();
   private long memoryBytes = 256L << 20;
   private int jobs;
+
+  /** The decoder reads the clock between writing a table and loading it. */
+  private Runnable whenClockIsRead = () -> {};
 
   @BeforeAll
   static void writeFiles() throws Exception {
@@ -68,8 +74,12 @@ class DecodedCacheTest {
 
   private TaskHarness executor(Path place, long decodedBytes) throws IOException, SQLException {
     Files.createSymbolicLink(place.resolve("data"), data);
-    return new TaskHarness(
-        place, 1, memoryBytes, 0, TaskLimits.DEFAULTS, decodedBytes, clockMs::get);
+    return new TaskHarness(place, 1, memoryBytes, 0, TaskLimits.DEFAULTS, decodedBytes, this::now);
+  }
+
+  private long now() {
+    whenClockIsRead.run();
+    return clockMs.get();
   }
 
   private TaskAttemptId nextJob() {
@@ -213,9 +223,7 @@ class DecodedCacheTest {
     try (var executor = executor(directory, ROOMY_BYTES)) {
       decode(executor, "a");
       executor.engine.replace(executor.engine.instance()); // It forgets the table's blocks.
-      try (var table = FileChannel.open(onlyTable(executor), StandardOpenOption.WRITE)) {
-        table.write(ByteBuffer.allocate(100), table.size() / 2);
-      }
+      damage(onlyTable(executor));
       assertThat(isReadDecoded(executor, "a")).isFalse();
       assertThat(executor.work.decoded()).isEmptyDirectory();
 
@@ -223,6 +231,49 @@ class DecodedCacheTest {
       executor.engine.replace(executor.engine.instance());
       Files.delete(onlyTable(executor));
       assertThat(isReadDecoded(executor, "b")).isFalse();
+    }
+  }
+
+  private static void damage(Path file) {
+    try (var table = FileChannel.open(file, StandardOpenOption.WRITE)) {
+      table.write(ByteBuffer.allocate(100), table.size() / 2);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Test
+  void aTableThatFailsWhileItIsLoadedReachesNoTask() throws Exception {
+    var damaged = new AtomicBoolean();
+    whenClockIsRead =
+        () -> {
+          File[] tables = directory.resolve("work/decoded").toFile().listFiles(File::isFile);
+          if (tables != null && tables.length == 1 && !damaged.getAndSet(true)) {
+            damage(tables[0].toPath());
+          }
+        };
+    try (var executor = executor(directory, ROOMY_BYTES)) {
+      decode(executor, "a");
+
+      assertThat(damaged).isTrue();
+      assertThat(executor.work.decoded()).isEmptyDirectory();
+      assertThat(isReadDecoded(executor, "a")).isFalse();
+    }
+  }
+
+  @Test
+  void aPreparedLookUpDoesNotKeepItsTable() throws Exception {
+    try (var executor = executor(directory, ROOMY_BYTES)) {
+      decode(executor, "a");
+      StagePlan lookUp = over("a", "SELECT t0.c0 FROM \"input\" AS t0 WHERE t0.c0 = 7");
+      for (int run = 0; run <= PreparedLookUps.PLAIN_RUNS; run++) {
+        assertThat(answer(executor, lookUp)).isEqualTo("[[7]]");
+      }
+
+      assertThat(executor.decoded.clear()).isTrue();
+
+      assertThat(loadedBytes(executor)).isZero();
+      assertThat(answer(executor, lookUp)).isEqualTo("[[7]]");
     }
   }
 
