@@ -124,6 +124,17 @@ class FlightSqlServiceTest {
     assertThat(rows(info)).containsExactly("0|0", "1|1", "2|2");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"", " FROM (SUMMARIZE SELECT 1)"})
+  void valuesInsideARowArriveAsTextToo(String from) throws Exception {
+    String row = "row(TIMETZ '10:00:00+02', '101'::BIT, 3::BIGNUM, [row('b'::ENUM('a', 'b'))])";
+
+    assertThat(rows(client.execute("SELECT " + row + from)))
+        .containsExactly(
+            "{'element1':'10:00:00+02','element2':'101','element3':'3','element4':[{'element1':'b'}]}"
+                .replace('\'', '"'));
+  }
+
   @Test
   void anAnswerWithoutRowsHasItsSchema() throws Exception {
     FlightInfo info = client.execute("SELECT 1 AS a, 'x' AS b WHERE false");
@@ -151,6 +162,7 @@ class FlightSqlServiceTest {
         "INTERVAL 1 DAY",
         "uuid '11111111-2222-3333-4444-555555555555'",
         "'a'::ENUM('a', 'b')",
+        "row('a'::ENUM('a', 'b'), 3::BIGNUM, NULL, row(), [row(1, TIMESTAMPTZ '2020-01-01')])",
         "'101'::BIT",
         "[1, 2]",
         "array_value(1, 2)",

@@ -66,8 +66,9 @@ public final class TypeText {
         at++;
         yield new DataType.Decimal(width, scale);
       }
-      case "STRUCT" -> new DataType.Struct(fields());
-      case "UNION" -> new DataType.Union(fields());
+      case "STRUCT" -> new DataType.Struct(fields(true));
+      case "TUPLE" -> new DataType.Struct(fields(false));
+      case "UNION" -> new DataType.Union(fields(true));
       case "MAP" -> {
         DataType key = type();
         at++;
@@ -96,10 +97,10 @@ public final class TypeText {
     return new DataType.Simple(text.substring(first.start(), tokens.get(at - 1).end()));
   }
 
-  private List<Field> fields() {
+  private List<Field> fields(boolean named) {
     var fields = new ArrayList<Field>();
     while (!tokens.get(at - 1).isSymbol(')')) {
-      String name = tokens.get(at++).value();
+      String name = named ? tokens.get(at++).value() : "";
       fields.add(new Field(name, type()));
       at++;
     }
