@@ -18,7 +18,6 @@ import io.mangonel.planner.database.DuckDbError;
 import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.source.DataDirectories;
 import io.mangonel.planner.stage.FilePlaces;
-import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.stage.StageOutput;
 import io.mangonel.planner.stage.StagePlan;
 import io.mangonel.planner.stage.TaskSql;
@@ -40,7 +39,6 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -55,9 +53,6 @@ import org.slf4j.LoggerFactory;
 /** Runs attempts of tasks on the caller's thread. Many threads may call it at once. */
 public final class TaskRunner {
   private static final Logger LOG = LoggerFactory.getLogger(TaskRunner.class);
-
-  /** The only scalar function that changes its connection. */
-  private static final String SEEDING = "setseed";
 
   private final DuckDbEngine engine;
   private final LimitedEngines engines;
@@ -358,7 +353,7 @@ public final class TaskRunner {
       Run run, StagePlan plan, FilePlaces places, OutputWriter writer, boolean nullable)
       throws IOException {
     try (var loan = engines.borrow(run.id.job(), TaskTerms.of(plan), run.stop)) {
-      boolean leavesNothing = leavesNothing(plan, places);
+      boolean leavesNothing = Traces.areNone(plan, places);
       List<String> settings = settings(plan);
       DuckDbEngine.Session session =
           leavesNothing && PreparedLookUps.suits(plan, settings)
@@ -386,22 +381,6 @@ public final class TaskRunner {
               .reason()
               .orElse(new Failure.Io("cannot connect to DuckDB: " + failed.getMessage())));
     }
-  }
-
-  /** Returns whether a task leaves nothing on its connection but its settings. */
-  private static boolean leavesNothing(StagePlan plan, FilePlaces places) {
-    return (plan.deterministic() || !maySeed(plan))
-        && plan.catalog().isEmpty()
-        && places.masks().isEmpty()
-        && places.views(plan).isEmpty();
-  }
-
-  /** Only SQL that the planner has printed is sure to name each function that it calls. */
-  private static boolean maySeed(StagePlan plan) {
-    boolean printed =
-        !plan.inputs().isEmpty()
-            && plan.inputs().stream().allMatch(StageInput.Named.class::isInstance);
-    return !printed || plan.sql().toLowerCase(Locale.ROOT).contains(SEEDING);
   }
 
   /** Returns the statements of the prelude that change the connection. */

@@ -2,10 +2,12 @@ package io.mangonel.executor.task;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mangonel.cluster.Rows;
 import io.mangonel.core.graph.EdgeKind;
 import io.mangonel.core.task.TaskOutput;
 import io.mangonel.core.task.TaskUsage;
 import io.mangonel.planner.stage.EngineSettings;
+import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.stage.StagePlan;
 import java.nio.file.Path;
 import java.sql.ResultSet;
@@ -47,20 +49,52 @@ final class ConnectionsTest {
   }
 
   @Test
-  void aPrintedStageWithChanceInItPassesItsConnectionOnUnlessItSeeds() throws Exception {
+  void aPrintedStagePassesItsConnectionOnUnlessItUsesRandomNumbers() throws Exception {
     try (var harness = new TaskHarness(directory, BYTES, BYTES)) {
       long first = nextConnection(harness);
-      harness.succeed(printed("SELECT random() FROM input"), Plans.id("j", 1, 0));
+      harness.succeed(printed("FROM input ORDER BY c0 LIMIT 1"), Plans.id("j", 1, 0));
       assertThat(nextConnection(harness)).isEqualTo(first);
 
-      harness.succeed(printed("SELECT SetSeed(0.5) IS NULL FROM input"), Plans.id("j", 2, 0));
-      assertThat(nextConnection(harness)).isNotEqualTo(first);
+      for (String sql :
+          List.of(
+              "SELECT SetSeed(0.5) IS NULL FROM input",
+              "SELECT random() FROM input",
+              "SELECT uuidv7() FROM input",
+              "FROM input USING SAMPLE 5")) {
+        long used = nextConnection(harness);
+        harness.succeed(printed(sql), Plans.id("j" + used, 1, 0));
+        assertThat(nextConnection(harness)).as(sql).isNotEqualTo(used);
+      }
     }
   }
 
-  /** A new one must be examined, because {@link TaskRunner} relies on this. */
   @Test
-  void ofDuckDbsVolatileFunctionsOnlySetseedChangesItsConnection() throws Exception {
+  void aCallInAReadersOptionsUsesUpTheConnection() throws Exception {
+    try (var harness = new TaskHarness(directory, BYTES, BYTES)) {
+      Path file = harness.data.resolve("one.parquet");
+      Rows.ofPlainDuckDb("COPY (SELECT 1::BIGINT AS c0, 'a' AS c1) TO '" + file + "'", ONE);
+      var plain = (StageInput.Scan) Plans.scan(file, 1);
+      var seeding =
+          new StageInput.Scan(
+              plain.name(),
+              plain.function(),
+              ", binary_as_string = (setseed(0.5) IS NULL)",
+              plain.columns(),
+              plain.splits(),
+              plain.files(),
+              null);
+      long used = nextConnection(harness);
+
+      harness.succeed(
+          Plans.stage(0, 1, "FROM input", Plans.oneOutput(), seeding), Plans.id("j", 0, 0));
+
+      assertThat(nextConnection(harness)).isNotEqualTo(used);
+    }
+  }
+
+  /** A new one must be examined, because {@link Traces} names those that use their connection. */
+  @Test
+  void duckDbHasNoUnknownVolatileFunction() throws Exception {
     String names =
         """
         currval current_connection_id current_query current_query_id current_transaction_id error
