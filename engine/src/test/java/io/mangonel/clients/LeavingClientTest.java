@@ -215,8 +215,8 @@ class LeavingClientTest {
       assertThat(poll.hasFlightDescriptor()).isTrue();
       FlightInfo info =
           FlightInfo.deserialize(poll.getInfo().toByteString().asReadOnlyByteBuffer());
-      assertThat(cancel(client, info)).isEqualTo(CancelStatus.CANCELLED);
-      assertThat(job(sql).state()).isEqualTo(JobState.CANCELLED);
+      assertThat(cancel(client, info)).isIn(CancelStatus.CANCELLED, CancelStatus.CANCELLING);
+      await().atMost(GONE).until(() -> job(sql).state() == JobState.CANCELLED);
       assertThat(cancel(client, info)).as("once more").isEqualTo(CancelStatus.CANCELLED);
 
       FlightInfo ended = client.sql.execute("SELECT 42 AS ended");

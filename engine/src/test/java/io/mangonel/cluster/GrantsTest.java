@@ -31,6 +31,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -245,8 +246,11 @@ final class GrantsTest {
         .contains("permission denied");
     assertThat(
             cluster.run(
-                "ann", cluster.request("ann", "SELECT 1", null, Map.of("@group forged", ""))))
+                "ann",
+                cluster.request("ann", "SELECT 1 AS unforced", null, Map.of("@group forged", ""))))
         .isEqualTo("1");
+    // The rows are answered ahead of the store.
+    await().atMost(Duration.ofMinutes(1)).until(() -> cluster.stored().contains("AS unforced"));
     assertThat(cluster.stored()).doesNotContain("forged");
   }
 

@@ -126,6 +126,11 @@ class RestApiTest {
     return get("/api/jobs/{id}", "/api/jobs/" + job, 200);
   }
 
+  private JsonNode cancel(String job) throws Exception {
+    String path = "/api/jobs/" + job + "/cancel";
+    return post("/api/jobs/{id}/cancel", path, json.createObjectNode(), 200);
+  }
+
   @Test
   void noticesComeWithTheJobAndWithItsRows() throws Exception {
     Files.writeString(directory.resolve("data/gap.tsv"), "k\tv\n1\tn/a\n2\t3\n");
@@ -159,8 +164,9 @@ class RestApiTest {
 
     String slow = job(SLOW);
     get("/api/jobs/{id}/result", "/api/jobs/" + slow + "/result?wait_ms=1", 202);
-    post("/api/jobs/{id}/cancel", "/api/jobs/" + slow + "/cancel", json.createObjectNode(), 200);
-    await().atMost(MAX).until(() -> detail(slow).path("state").asText().equals("CANCELLED"));
+    // A cancel answers RUNNING if the task is slow to stop.
+    await().atMost(MAX).until(() -> cancel(slow).path("state").asText().equals("CANCELLED"));
+    detail(slow);
     usage(grouped);
     detail(failing);
     get("/api/jobs");
@@ -193,9 +199,12 @@ class RestApiTest {
     assertThat(get("/api/user").path("name").asText()).isEqualTo("anonymous");
     post("/api/login", "/api/login", json.createObjectNode(), 400);
     post("/api/logout", "/api/logout", json.createObjectNode(), 200);
-    // Only one of several schedulers takes over: SeveralSchedulersTest. For notices: EndingJobTest.
+    // Only one of several schedulers takes over: SeveralSchedulersTest. A cancelled job has a
+    // notice
+    // until its task has stopped, which this test may or may not see, and EndingJobTest always
+    // does.
     assertThat(api.unseen())
-        .containsExactly(
+        .isSubsetOf(
             "#/components/schemas/Job/notice",
             "#/components/schemas/JobDetail/notice",
             "#/components/schemas/JobLine/notice",
@@ -403,8 +412,7 @@ class RestApiTest {
   void attemptsHaveTimesAlsoAfterARestart() throws Exception {
     String job = job("SELECT k, sum(v) FROM 'a.csv' GROUP BY k");
     rows(job, "");
-    // The answer of a light read may be there before its end is stored.
-    await().atMost(MAX).until(() -> detail(job).path("ended_ms").asLong() > 0);
+    usage(job);
     JsonNode before = detail(job);
     assertThat(before.path("attempts")).isNotEmpty();
     for (JsonNode attempt : before.path("attempts")) {

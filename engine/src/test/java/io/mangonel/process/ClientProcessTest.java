@@ -153,8 +153,11 @@ class ClientProcessTest {
     }
     try (MangonelProcess cancel = mangonel("jobs", "cancel", awaitRunning(statement))) {
       assertThat(exitCode(cancel)).as(cancel.errors()).isZero();
-      assertThat(cancel.output()).contains("is CANCELLED");
+      assertThat(cancel.output()).containsAnyOf("is CANCELLED", "will be cancelled");
     }
+    await()
+        .atMost(WAIT)
+        .until(() -> jobs(statement).getFirst().path("state").asText().equals("CANCELLED"));
   }
 
   @Test
