@@ -1,5 +1,7 @@
 package io.mangonel.executor.task;
 
+import io.mangonel.executor.task.IdleConnections.Entry;
+import io.mangonel.executor.task.IdleConnections.Setup;
 import io.mangonel.planner.database.DuckDbError;
 import io.mangonel.planner.database.EngineBuild;
 import io.mangonel.planner.ir.Sql;
@@ -9,9 +11,7 @@ import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -23,7 +23,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 import org.duckdb.DuckDBConnection;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,8 +34,6 @@ import org.slf4j.LoggerFactory;
 public final class DuckDbEngine implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DuckDbEngine.class);
 
-  static final int LOOK_UP_CONNECTIONS_MAX = 16;
-
   private final Config config;
   private final String version;
   private Instance instance;
@@ -44,14 +41,7 @@ public final class DuckDbEngine implements AutoCloseable {
   /** The present limit, which is below the configured one while other engines have a share. */
   private long memoryBytes;
 
-  /**
-   * Connections that are as good as new. Turning a profiler on takes as long as a small task, so
-   * that is done ahead, and once for many tasks. They are no more than the tasks that ran at once.
-   */
-  private final Deque<DuckDBConnection> spare = new ArrayDeque<>();
-
-  /** Idle connections that are only for look-ups, the one that was used last at the front. */
-  private final Deque<LookUpConnection> ofLookUps = new ArrayDeque<>();
+  private final IdleConnections idle = new IdleConnections();
 
   private final ExecutorService preparing =
       Executors.newSingleThreadExecutor(
@@ -61,12 +51,6 @@ public final class DuckDbEngine implements AutoCloseable {
    * @param given statements that set what every connection has
    */
   private record Instance(DuckDBConnection connection, Set<String> given) {}
-
-  /**
-   * @param settings the statements that have changed it
-   */
-  private record LookUpConnection(
-      DuckDBConnection connection, List<String> settings, PreparedLookUps prepared) {}
 
   /**
    * @param threads at least 1
@@ -244,25 +228,19 @@ public final class DuckDbEngine implements AutoCloseable {
 
   /** A task's connection. */
   final class Session implements AutoCloseable {
-    private final DuckDBConnection connection;
+    private final Entry entry;
     private final Instance on;
     private final List<String> missing;
-    private final @Nullable LookUpConnection lookUps;
     private boolean unchanged;
 
-    private Session(
-        DuckDBConnection connection,
-        Instance on,
-        List<String> missing,
-        @Nullable LookUpConnection lookUps) {
-      this.missing = missing;
-      this.connection = connection;
+    private Session(Entry entry, Instance on, List<String> missing) {
+      this.entry = entry;
       this.on = on;
-      this.lookUps = lookUps;
+      this.missing = missing;
     }
 
     DuckDBConnection connection() {
-      return connection;
+      return entry.connection();
     }
 
     /** Returns what {@link #replace} takes. */
@@ -277,7 +255,7 @@ public final class DuckDbEngine implements AutoCloseable {
 
     /** Runs a query if the connection has a prepared statement for it. */
     Optional<ResultSet> queryPrepared(String select, TaskStop stop) throws SQLException {
-      return lookUps == null ? Optional.empty() : lookUps.prepared.query(select, stop);
+      return entry.setup().forLookUps() ? entry.prepared().query(select, stop) : Optional.empty();
     }
 
     /**
@@ -291,40 +269,25 @@ public final class DuckDbEngine implements AutoCloseable {
     @Override
     public void close() throws SQLException {
       if (!giveBack(this)) {
-        connection.close();
+        connection().close();
       }
     }
   }
 
-  /** Returns whether a statement sets what a new connection has anyway. */
-  synchronized boolean isGiven(String setting) {
-    return instance.given.contains(setting);
+  /** Returns the statements that set what a new connection does not have anyway. */
+  synchronized List<String> withoutGiven(List<String> settings) {
+    return settings.stream().filter(setting -> !instance.given.contains(setting)).toList();
   }
 
-  Session connect() throws SQLException {
-    return connect(List.of());
-  }
-
-  /** Returns a connection that is as good as new, on which the task runs these settings. */
-  synchronized Session connect(List<String> settings) throws SQLException {
-    return new Session(unused(), instance, settings, null);
-  }
-
-  /** Returns a connection with {@link PreparedLookUps}, which may have these settings already. */
-  synchronized Session connectForLookUp(List<String> settings) throws SQLException {
-    for (LookUpConnection idle : ofLookUps) {
-      if (idle.settings.equals(settings)) {
-        ofLookUps.remove(idle);
-        return new Session(idle.connection, instance, List.of(), idle);
-      }
+  /** Returns a connection that has this setup, or a plain one on which the task makes it. */
+  synchronized Session connect(Setup setup) throws SQLException {
+    Optional<Entry> ready = idle.take(setup);
+    if (ready.isPresent()) {
+      return new Session(ready.get(), instance, List.of());
     }
-    DuckDBConnection connection = unused();
-    var lookUps = new LookUpConnection(connection, settings, new PreparedLookUps(connection));
-    return new Session(connection, instance, settings, lookUps);
-  }
-
-  private DuckDBConnection unused() throws SQLException {
-    return spare.isEmpty() ? measuring() : spare.pop();
+    Optional<Entry> plain = idle.take(Setup.PLAIN);
+    DuckDBConnection connection = plain.isPresent() ? plain.get().connection() : measuring();
+    return new Session(new Entry(connection, setup), instance, setup.settings());
   }
 
   /** Returns whether the connection is kept. */
@@ -332,18 +295,11 @@ public final class DuckDbEngine implements AutoCloseable {
     if (preparing.isShutdown() || session.instance() != instance.connection) {
       return false;
     }
-    if (session.unchanged && session.lookUps != null) {
-      ofLookUps.push(session.lookUps);
-      if (ofLookUps.size() > LOOK_UP_CONNECTIONS_MAX) {
-        ofLookUps.removeLast().connection.close();
-      }
+    if (session.unchanged && session.entry.setup().mayBeKept()) {
+      idle.add(session.entry);
       return true;
     }
-    if (session.unchanged && session.missing.isEmpty()) {
-      spare.push(session.connection);
-      return true;
-    }
-    if (spare.isEmpty()) {
+    if (!idle.has(Setup.PLAIN)) {
       preparing.execute(this::prepareSpare);
     }
     return false;
@@ -367,8 +323,8 @@ public final class DuckDbEngine implements AutoCloseable {
 
   private synchronized void prepareSpare() {
     try {
-      if (spare.isEmpty() && !preparing.isShutdown()) {
-        spare.push(measuring());
+      if (!idle.has(Setup.PLAIN) && !preparing.isShutdown()) {
+        idle.add(new Entry(measuring(), Setup.PLAIN));
       }
     } catch (SQLException failed) {
       LOG.debug("the next task has to connect by itself", failed);
@@ -377,12 +333,7 @@ public final class DuckDbEngine implements AutoCloseable {
 
   private void closeInstance() throws SQLException {
     try (var _ = instance.connection) {
-      while (!spare.isEmpty()) {
-        spare.pop().close();
-      }
-      while (!ofLookUps.isEmpty()) {
-        ofLookUps.pop().connection.close();
-      }
+      idle.closeAll();
     }
   }
 

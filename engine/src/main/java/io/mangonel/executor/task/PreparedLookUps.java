@@ -1,7 +1,6 @@
 package io.mangonel.executor.task;
 
 import io.mangonel.planner.database.LruCache;
-import io.mangonel.planner.stage.EngineSettings;
 import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.stage.StageOutput;
 import io.mangonel.planner.stage.StagePlan;
@@ -47,13 +46,9 @@ final class PreparedLookUps {
   /**
    * Returns whether a stage may be a look-up. Preparing opens its file once more, which a pipe of
    * text would not survive.
-   *
-   * @param settings those of its connection. A variable's value may be large or secret, so it is
-   *     not kept
    */
-  static boolean suits(StagePlan plan, List<String> settings) {
+  static boolean suits(StagePlan plan) {
     return plan.output() instanceof StageOutput.Result
-        && settings.stream().allMatch(EngineSettings::isSetStatement)
         && plan.inputs().size() == 1
         && plan.inputs().getFirst() instanceof StageInput.Scan scan
         && scan.function().equals(TaskSql.READ_PARQUET);

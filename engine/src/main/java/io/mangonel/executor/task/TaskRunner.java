@@ -354,11 +354,9 @@ public final class TaskRunner {
       throws IOException {
     try (var loan = engines.borrow(run.id.job(), TaskTerms.of(plan), run.stop)) {
       boolean leavesNothing = Traces.areNone(plan, places);
-      List<String> settings = settings(plan);
-      DuckDbEngine.Session session =
-          leavesNothing && PreparedLookUps.suits(plan, settings)
-              ? loan.engine().connectForLookUp(settings)
-              : loan.engine().connect(settings);
+      var setup =
+          new IdleConnections.Setup(settings(plan), leavesNothing && PreparedLookUps.suits(plan));
+      DuckDbEngine.Session session = loan.engine().connect(setup);
       try (session) {
         TaskOutput output = execute(session, run, plan, places, writer, nullable);
         if (run.stop.reason().isEmpty() && leavesNothing) {
@@ -385,8 +383,8 @@ public final class TaskRunner {
 
   /** Returns the statements of the prelude that change the connection. */
   private List<String> settings(StagePlan plan) {
-    return plan.prelude().stream()
-        .filter(prelude -> !engine.isGiven(prelude) && !TaskTerms.areIn(prelude))
+    return engine.withoutGiven(plan.prelude()).stream()
+        .filter(prelude -> !TaskTerms.areIn(prelude))
         .toList();
   }
 

@@ -3,7 +3,6 @@ package io.mangonel.executor.task;
 import io.mangonel.planner.stage.FilePlaces;
 import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.stage.StagePlan;
-import io.mangonel.planner.text.Tokens;
 import java.util.List;
 import java.util.Locale;
 
@@ -38,9 +37,7 @@ final class Traces {
     return OF_CHANCE.stream().anyMatch(sql.toLowerCase(Locale.ROOT)::contains);
   }
 
-  /** The options of a reader are the user's own text. */
   private static boolean hasCallInOptions(StageInput input) {
-    return input instanceof StageInput.Scan scan
-        && Tokens.of(scan.options()).stream().anyMatch(token -> token.isSymbol('('));
+    return input instanceof StageInput.Scan scan && scan.callsInOptions();
   }
 }

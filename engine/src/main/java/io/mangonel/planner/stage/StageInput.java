@@ -3,6 +3,7 @@ package io.mangonel.planner.stage;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.mangonel.core.graph.EdgeKind;
 import io.mangonel.input.FilePin;
+import io.mangonel.planner.text.Tokens;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -100,6 +101,11 @@ public sealed interface StageInput {
         List<FilePin> files,
         @Nullable KeyCut cut) {
       this(name, function, options, columns, splits, files, cut, null, null);
+    }
+
+    /** Returns whether the options, which are the user's own text, may call a function. */
+    public boolean callsInOptions() {
+      return Tokens.of(options).stream().anyMatch(token -> token.isSymbol('('));
     }
 
     /** Returns what the files stand for if they are slices of manifests, else null. */

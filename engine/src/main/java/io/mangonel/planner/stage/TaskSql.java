@@ -314,10 +314,9 @@ public final class TaskSql {
    * rows must not be kept in the clear.
    */
   private static boolean mayBeDecoded(Scan scan) {
-    String options = scan.options().toLowerCase(Locale.ROOT);
     return scan.function().equals(READ_PARQUET)
-        && !options.contains("(")
-        && !options.contains("encryption");
+        && !scan.callsInOptions()
+        && !scan.options().toLowerCase(Locale.ROOT).contains("encryption");
   }
 
   private static String ledCall(Scan scan, List<String> files, FilePlaces places) {

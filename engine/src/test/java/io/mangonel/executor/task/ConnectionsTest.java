@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mangonel.cluster.Rows;
 import io.mangonel.core.graph.EdgeKind;
-import io.mangonel.core.task.TaskOutput;
 import io.mangonel.core.task.TaskUsage;
+import io.mangonel.executor.task.IdleConnections.Setup;
 import io.mangonel.planner.stage.EngineSettings;
 import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.stage.StagePlan;
@@ -15,7 +15,6 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,7 +26,7 @@ final class ConnectionsTest {
   @TempDir Path directory;
 
   @Test
-  void aStageThatSetsSomethingOrFailsDoesNotPassItsConnectionOn() throws Exception {
+  void aStageThatSetsSomethingOrFailsLeavesNoPlainConnection() throws Exception {
     String zone = EngineSettings.setStatement("TimeZone", "Pacific/Chatham");
     try (var harness = new TaskHarness(directory, BYTES, BYTES)) {
       long first = nextConnection(harness);
@@ -45,6 +44,33 @@ final class ConnectionsTest {
         var _ = harness.run(plan, Plans.id("j", 1 + leaving.indexOf(plan), 0), new TaskStop());
         assertThat(nextConnection(harness)).as(plan.toString()).isNotEqualTo(used);
       }
+    }
+  }
+
+  @Test
+  void aConnectionWithSettingsServesOnlyStagesWithTheSame() throws Exception {
+    String sql = "SELECT hour(to_timestamp(43200)) AS c0, current_connection_id() AS c1";
+    String eastern = EngineSettings.setStatement("TimeZone", "Etc/GMT-3");
+    StagePlan east = stage(sql, List.of(eastern), true);
+    StagePlan west =
+        stage(sql, List.of(EngineSettings.setStatement("TimeZone", "Etc/GMT+5")), true);
+    StagePlan withVariable = stage(sql, List.of(eastern, "SET VARIABLE v = 1"), true);
+    try (var harness = new TaskHarness(directory, BYTES, BYTES)) {
+      String inEast = harness.answer(east, Plans.id("j", 0, 0));
+      String inWest = harness.answer(west, Plans.id("j", 1, 0));
+      String once = harness.answer(withVariable, Plans.id("j", 2, 0));
+
+      assertThat(inEast).startsWith("[[15, ");
+      assertThat(inWest).startsWith("[[7, ");
+      assertThat(harness.answer(east, Plans.id("j", 3, 0))).isEqualTo(inEast);
+      assertThat(harness.answer(west, Plans.id("j", 4, 0))).isEqualTo(inWest);
+      assertThat(harness.answer(withVariable, Plans.id("j", 5, 0)))
+          .startsWith("[[15, ")
+          .isNotIn(once, inEast);
+      assertThat(
+              harness.answer(
+                  Plans.result("SELECT current_setting('TimeZone')"), Plans.id("j", 6, 0)))
+          .doesNotContain("GMT-", "GMT+");
     }
   }
 
@@ -102,7 +128,7 @@ final class ConnectionsTest {
         """;
     List<String> found = new ArrayList<>();
     try (var harness = new TaskHarness(directory, BYTES, BYTES);
-        var session = harness.engine.connect();
+        var session = harness.engine.connect(Setup.PLAIN);
         Statement statement = session.connection().createStatement();
         ResultSet rows =
             statement.executeQuery(
@@ -125,23 +151,19 @@ final class ConnectionsTest {
   void aTaskIsNotChargedForTheOneAheadOfIt() throws Exception {
     try (var harness = new TaskHarness(directory, BYTES, BYTES)) {
       Path file = harness.data.resolve("wide.parquet");
-      try (var session = harness.engine.connect();
+      try (var session = harness.engine.connect(Setup.PLAIN);
           Statement statement = session.connection().createStatement()) {
         statement.execute("COPY (SELECT hash(i) AS h FROM range(2000000) t(i)) TO '" + file + "'");
       }
       String large = "SELECT count(DISTINCT h) AS c0 FROM '" + file + "'";
 
-      TaskUsage much = usage(harness.succeed(Plans.result(large), Plans.id("j", 0, 0)));
-      TaskUsage little = usage(harness.succeed(Plans.result(ONE), Plans.id("j", 1, 0)));
+      TaskUsage much = harness.usage(Plans.result(large), Plans.id("j", 0, 0));
+      TaskUsage little = harness.usage(Plans.result(ONE), Plans.id("j", 1, 0));
 
       assertThat(little.readBytes()).isZero();
       assertThat(little.peakMemoryBytes()).isLessThan(much.peakMemoryBytes() / 10);
       assertThat(little.cpuMicros()).isLessThan(much.cpuMicros());
     }
-  }
-
-  private static TaskUsage usage(TaskOutput output) {
-    return Objects.requireNonNull(output.usage());
   }
 
   private static StagePlan stage(String sql, List<String> prelude, boolean deterministic) {
@@ -150,7 +172,7 @@ final class ConnectionsTest {
   }
 
   private static long nextConnection(TaskHarness harness) throws SQLException {
-    try (var session = harness.engine.connect();
+    try (var session = harness.engine.connect(Setup.PLAIN);
         Statement statement = session.connection().createStatement();
         ResultSet row = statement.executeQuery("SELECT current_connection_id()")) {
       session.markUnchanged();

@@ -12,7 +12,6 @@ import io.mangonel.objectstore.StoreSettings;
 import io.mangonel.planner.stage.StagePlan;
 import io.mangonel.planner.stage.TaskSql;
 import io.mangonel.planner.table.TableCache;
-import java.io.ByteArrayInputStream;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -91,8 +90,7 @@ class DecodedCacheTest {
   }
 
   private String answer(TaskHarness executor, StagePlan plan) throws IOException {
-    byte[] arrow = executor.succeed(plan, nextJob()).inline().toByteArray();
-    return Rows.of(List.of(), new ByteArrayInputStream(arrow)).values().toString();
+    return executor.answer(plan, nextJob());
   }
 
   /** Reads a file until a table is ordered, and waits for what comes of that. */

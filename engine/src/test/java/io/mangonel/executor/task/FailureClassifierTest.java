@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mangonel.core.task.Failure;
+import io.mangonel.executor.task.IdleConnections.Setup;
 import io.mangonel.planner.database.DuckDbError;
 import io.mangonel.planner.database.Errors;
 import java.io.IOException;
@@ -91,9 +92,9 @@ final class FailureClassifierTest {
             "SELECT '%s'::INTEGER",
             "SELECT error('%s')", "FROM read_csv('{dir}/%s')", "SELECT strptime('1', '%s')")) {
       String sql = template.replace("%s", text);
-      try (var before = harness.engine.connect()) {
+      try (var before = harness.engine.connect(Setup.PLAIN)) {
         assertThat(fail(sql)).as(sql).isInstanceOf(Failure.UserError.class);
-        try (var after = harness.engine.connect()) {
+        try (var after = harness.engine.connect(Setup.PLAIN)) {
           assertThat(after.instance()).as(sql).isSameAs(before.instance());
         }
       }
@@ -108,7 +109,7 @@ final class FailureClassifierTest {
 
   @Test
   void anInterruptedStatementWasKilled() throws SQLException {
-    try (var session = harness.engine.connect();
+    try (var session = harness.engine.connect(Setup.PLAIN);
         var statement = session.connection().createStatement()) {
       statement.setQueryTimeout(1);
       assertThatThrownBy(

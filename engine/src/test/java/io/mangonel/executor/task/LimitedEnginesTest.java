@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.mangonel.core.task.Failure;
 import io.mangonel.core.task.JobId;
+import io.mangonel.executor.task.IdleConnections.Setup;
 import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.stage.TaskTerms;
 import java.nio.file.Path;
@@ -54,7 +55,7 @@ final class LimitedEnginesTest {
           engines.borrow(new JobId("small"), terms(100), new TaskStop()).close();
           assertThat(limitsMib(shared, large.engine(), small.engine())).isEqualTo("250 250 100");
         }
-        try (var session = shared.connect()) {
+        try (var session = shared.connect(Setup.PLAIN)) {
           shared.replace(session.instance());
         }
         assertThat(limitsMib(shared, large.engine())).isEqualTo("300 300");

@@ -7,19 +7,16 @@ import io.mangonel.cluster.Rows;
 import io.mangonel.core.task.Failure;
 import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.core.task.TaskOutcome;
-import io.mangonel.core.task.TaskOutput;
 import io.mangonel.core.task.TaskUsage;
 import io.mangonel.planner.stage.EngineSettings;
 import io.mangonel.planner.stage.StageOutput;
 import io.mangonel.planner.stage.StagePlan;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -64,8 +61,7 @@ final class PreparedLookUpsTest {
   }
 
   private String answer(StagePlan plan) throws IOException {
-    byte[] arrow = executor.succeed(plan, nextJob()).inline().toByteArray();
-    return Rows.of(List.of(), new ByteArrayInputStream(arrow)).values().toString();
+    return executor.answer(plan, nextJob());
   }
 
   private void prepare(String sql) throws IOException {
@@ -75,7 +71,7 @@ final class PreparedLookUpsTest {
   }
 
   private long preparedStatements() throws SQLException {
-    try (var session = executor.engine.connectForLookUp(List.of());
+    try (var session = executor.engine.connect(new IdleConnections.Setup(List.of(), true));
         Statement statement = session.connection().createStatement();
         ResultSet row = statement.executeQuery(LISTED)) {
       session.markUnchanged();
@@ -121,17 +117,13 @@ final class PreparedLookUpsTest {
 
   @Test
   void itsUsageIsMeasured() throws Exception {
-    TaskUsage ofText = usage(executor.succeed(stage(BY_ID + 42), nextJob()));
+    TaskUsage ofText = executor.usage(stage(BY_ID + 42), nextJob());
     prepare(BY_ID + 42);
 
-    TaskUsage prepared = usage(executor.succeed(stage(BY_ID + 42), nextJob()));
+    TaskUsage prepared = executor.usage(stage(BY_ID + 42), nextJob());
 
     assertThat(prepared.cpuMicros()).isPositive();
     assertThat(prepared.readBytes()).isPositive().isEqualTo(ofText.readBytes());
-  }
-
-  private static TaskUsage usage(TaskOutput output) {
-    return Objects.requireNonNull(output.usage());
   }
 
   @Test
@@ -191,7 +183,7 @@ final class PreparedLookUpsTest {
   void theConnectionThatWasIdleLongestIsClosed() throws Exception {
     List<String> oldest = hourAndConnection(-9);
     List<String> second = hourAndConnection(-8);
-    for (int zone = 2; zone <= DuckDbEngine.LOOK_UP_CONNECTIONS_MAX; zone++) {
+    for (int zone = 2; zone <= IdleConnections.SET_UP_MAX; zone++) {
       var _ = hourAndConnection(zone - 9);
     }
 

@@ -10,6 +10,7 @@ import io.mangonel.core.task.InputLocation;
 import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.core.task.TaskOutcome;
 import io.mangonel.core.task.TaskOutput;
+import io.mangonel.executor.task.IdleConnections.Setup;
 import io.mangonel.planner.database.Errors;
 import io.mangonel.planner.stage.StageOutput;
 import io.mangonel.planner.stage.StagePlan;
@@ -74,7 +75,7 @@ final class ResourcesTest {
   @Test
   void filesAreWrittenByTheThreadsOfTheQuery() throws Exception {
     try (var harness = new TaskHarness(directory, MEMORY_BYTES, ROOM_BYTES);
-        var session = harness.engine.connect();
+        var session = harness.engine.connect(Setup.PLAIN);
         Statement statement = session.connection().createStatement();
         ResultSet row = statement.executeQuery("SELECT current_setting('async_threads')")) {
       assertThat(row.next()).isTrue();
@@ -87,7 +88,7 @@ final class ResourcesTest {
   void aRecursiveQueryOverAFileEndsOnOneThread() throws Exception {
     try (var harness = new TaskHarness(directory, 1, MEMORY_BYTES, ROOM_BYTES)) {
       String file = harness.data.resolve("tree.parquet").toString();
-      try (var session = harness.engine.connect();
+      try (var session = harness.engine.connect(Setup.PLAIN);
           Statement statement = session.connection().createStatement()) {
         statement.execute(
             "COPY (SELECT i AS id, i // 2 AS parent FROM range(1, 64) t(i)) TO '" + file + "'");

@@ -2,11 +2,13 @@ package io.mangonel.executor.task;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mangonel.cluster.Rows;
 import io.mangonel.core.task.Failure;
 import io.mangonel.core.task.InputLocation;
 import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.core.task.TaskOutcome;
 import io.mangonel.core.task.TaskOutput;
+import io.mangonel.core.task.TaskUsage;
 import io.mangonel.executor.work.WorkDirectory;
 import io.mangonel.objectstore.StoreSettings;
 import io.mangonel.planner.source.DataDirectories;
@@ -17,12 +19,14 @@ import io.mangonel.shuffle.FetchCache;
 import io.mangonel.shuffle.ShuffleReader;
 import io.mangonel.wire.Channels;
 import io.mangonel.wire.executor.ExecutorClient;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import org.apache.arrow.memory.BufferAllocator;
@@ -115,6 +119,16 @@ final class TaskHarness implements AutoCloseable {
     TaskOutcome outcome = run(plan, id, new TaskStop(), inputs);
     assertThat(outcome).isInstanceOf(TaskOutcome.Succeeded.class);
     return ((TaskOutcome.Succeeded) outcome).output();
+  }
+
+  /** Returns the rows of a small result, as text. */
+  String answer(StagePlan plan, TaskAttemptId id) throws IOException {
+    byte[] arrow = succeed(plan, id).inline().toByteArray();
+    return Rows.of(List.of(), new ByteArrayInputStream(arrow)).values().toString();
+  }
+
+  TaskUsage usage(StagePlan plan, TaskAttemptId id) {
+    return Objects.requireNonNull(succeed(plan, id).usage());
   }
 
   Failure fail(StagePlan plan, TaskAttemptId id, InputLocation... inputs) {
