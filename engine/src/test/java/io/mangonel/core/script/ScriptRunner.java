@@ -4,7 +4,9 @@ import io.mangonel.state.MemoryStateBackend;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
@@ -64,11 +66,14 @@ public final class ScriptRunner {
   /**
    * Runs every script below a directory; says which failed first, and ends with 1 then.
    *
-   * @param arguments the directory
+   * @param arguments the directory, and the scripts below it that are to run first
    */
   public static void main(String[] arguments) throws IOException {
     Path directory = Path.of(arguments[0]);
-    for (Path script : scripts(directory)) {
+    List<Path> first = Arrays.stream(arguments).skip(1).map(directory::resolve).toList();
+    List<Path> all = new ArrayList<>(scripts(directory));
+    all.sort(Comparator.comparing(script -> !first.contains(script)));
+    for (Path script : all) {
       String difference = difference(script);
       if (!difference.isEmpty()) {
         System.out.println("failed " + directory.relativize(script) + ": " + difference);

@@ -25,6 +25,7 @@ final class Laboratory implements AutoCloseable {
   private final Sources sources;
   private final long seeds;
   private final long seedsAfterScript;
+  private final List<MutantTable.Row> table;
   private final Path directory;
   private final Path runner;
   private final String classPath = System.getProperty("java.class.path");
@@ -40,6 +41,7 @@ final class Laboratory implements AutoCloseable {
     this.sources = sources;
     this.seeds = seeds;
     this.seedsAfterScript = seedsAfterScript;
+    this.table = MutantTable.read(sources.table());
     this.directory = Files.createTempDirectory("mangonel-mutants");
     this.runner = Files.createDirectory(directory.resolve("script-runner"));
     Sources.compile(sources.scriptRunner(), runner, classPath);
@@ -52,11 +54,11 @@ final class Laboratory implements AutoCloseable {
    */
   Optional<String> control() throws IOException, InterruptedException {
     Path scratch = Files.createDirectory(directory.resolve("control"));
-    var failed = scripts(scratch);
+    var failed = scripts(scratch, Optional.empty());
     return failed.isPresent() ? failed : simulation(scratch, Math.min(seeds, 100));
   }
 
-  /** Whether it fits the sources and compiles. */
+  /** Returns why it does not fit the sources or does not compile. */
   Optional<String> misfit(Mutant mutant) throws IOException {
     try {
       compile(mutant, Files.createDirectories(directory.resolve(mutant.name())));
@@ -66,16 +68,25 @@ final class Laboratory implements AutoCloseable {
     }
   }
 
+  /** The table only decides what is tried first. A mutant survives only if all has been tried. */
   MutantVerdict tried(Mutant mutant) throws IOException, InterruptedException {
     var misfit = misfit(mutant);
     if (misfit.isPresent()) {
       return new MutantVerdict(mutant, Optional.empty(), Optional.empty(), misfit);
     }
     Path scratch = directory.resolve(mutant.name()).resolve("classes");
+    var known = table.stream().filter(row -> row.mutant().equals(mutant.name())).findFirst();
+    Optional<String> likely = known.flatMap(MutantTable.Row::script);
     try {
-      var script = scripts(scratch);
-      long most = script.isPresent() ? Math.min(seeds, seedsAfterScript) : seeds;
-      Optional<String> seed = most == 0 ? Optional.empty() : simulation(scratch, most);
+      Optional<String> script;
+      Optional<String> seed;
+      if (seedsAfterScript == 0 && known.isPresent() && likely.isEmpty()) {
+        seed = simulation(scratch, seeds);
+        script = seed.isPresent() ? Optional.empty() : scripts(scratch, likely);
+      } else {
+        script = scripts(scratch, likely);
+        seed = simulation(scratch, script.isPresent() ? Math.min(seeds, seedsAfterScript) : seeds);
+      }
       return new MutantVerdict(mutant, script, seed, Optional.empty());
     } catch (NoVerdictException slow) {
       var trouble = Optional.of(String.valueOf(slow.getMessage()));
@@ -114,13 +125,18 @@ final class Laboratory implements AutoCloseable {
     Sources.compile(sources.plant(mutant, scratch.resolve("sources")), classes, classPath);
   }
 
-  private Optional<String> scripts(Path classes) throws IOException, InterruptedException {
-    Ended ended = run(classes, List.of(SCRIPT_RUNNER, sources.scripts().toString()));
-    return failure(ended);
+  private Optional<String> scripts(Path classes, Optional<String> first)
+      throws IOException, InterruptedException {
+    var program = new ArrayList<>(List.of(SCRIPT_RUNNER, sources.scripts().toString()));
+    first.ifPresent(program::add);
+    return failure(run(classes, program));
   }
 
   private Optional<String> simulation(Path classes, long count)
       throws IOException, InterruptedException {
+    if (count == 0) {
+      return Optional.empty();
+    }
     Ended ended =
         run(
             classes,

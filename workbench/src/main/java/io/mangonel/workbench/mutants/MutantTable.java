@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -22,6 +23,7 @@ final class MutantTable {
           .toList();
 
   private static final Pattern ROW = Pattern.compile("\\| (\\S+) \\| `(\\S+)` \\| .* \\| (.*) \\|");
+  private static final Pattern SCRIPT = Pattern.compile("`([^`]+)`");
   private static final String HEAD =
       """
       # Planted bugs
@@ -37,7 +39,12 @@ final class MutantTable {
   private MutantTable() {}
 
   /** One row: a mutant of two rules has two. */
-  record Row(String rule, String mutant, String caughtBy) {}
+  record Row(String rule, String mutant, String caughtBy) {
+    /** Returns the script that caught the mutant, or empty if only a seed did. */
+    Optional<String> script() {
+      return SCRIPT.matcher(caughtBy).results().map(found -> found.group(1)).findFirst();
+    }
+  }
 
   static List<Row> read(Path file) throws IOException {
     if (!Files.exists(file)) {

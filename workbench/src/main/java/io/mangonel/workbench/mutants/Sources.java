@@ -35,6 +35,10 @@ final class Sources {
     return root.resolve("workbench/src/mutants");
   }
 
+  Path table() {
+    return root.resolve("workbench/MUTANTS.md");
+  }
+
   Path scripts() {
     return root.resolve("engine/src/test/resources/core");
   }

@@ -8,8 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,18 +17,47 @@ final class MutantsTest {
 
   private final Sources sources = new Sources(Path.of("").toAbsolutePath().resolveSibling(""));
 
+  /** Trying them tells whether they compile. */
   @Test
-  void everyMutantFitsTheSourcesAndCompiles() throws IOException {
+  void everyMutantFitsTheSources(@TempDir Path directory) throws IOException {
     var mutants = Mutant.all(sources.mutants());
     assertThat(mutants).hasSizeGreaterThan(MUTANTS_MIN);
-    Map<String, Optional<String>> misfits = new TreeMap<>();
+    assertThat(mutants)
+        .allSatisfy(mutant -> assertThat(sources.plant(mutant, directory)).isNotEmpty());
+  }
+
+  @Test
+  void aMutantThatDoesNotCompileIsNotCaught() throws IOException, InterruptedException {
+    Mutant real = planted("running-not-adopted");
+    SourceEdit edit = real.edits().getFirst();
+    var broken = new SourceEdit(edit.where(), edit.wanted(), "this is no Java");
     try (var laboratory = new Laboratory(sources, 0, 0)) {
-      for (Mutant mutant : mutants) {
-        misfits.put(mutant.name(), laboratory.misfit(mutant));
+      var verdict = laboratory.tried(new Mutant(real.name(), real.rules(), "s", List.of(broken)));
+      assertThat(verdict.caught()).isFalse();
+      assertThat(verdict.text()).startsWith("NO VERDICT").contains("error:");
+    }
+  }
+
+  @Test
+  void aWrongRowOfTheTableChangesNoVerdict() throws IOException, InterruptedException {
+    Mutant real = planted("running-not-adopted");
+    var rows = MutantTable.read(sources.table());
+    var ofSeed = rows.stream().filter(row -> row.script().isEmpty()).findFirst().orElseThrow();
+    var ofCatalog =
+        rows.stream().filter(row -> row.caughtBy().contains("catalog/")).findFirst().orElseThrow();
+    try (var laboratory = new Laboratory(sources, 0, 0)) {
+      for (String name : List.of(ofSeed.mutant(), ofCatalog.mutant())) {
+        var verdict = laboratory.tried(new Mutant(name, real.rules(), "s", real.edits()));
+        assertThat(verdict.caughtBy()).as(name).startsWith("`owner/");
       }
     }
-    misfits.values().removeIf(Optional::isEmpty);
-    assertThat(misfits).isEmpty();
+  }
+
+  private Mutant planted(String name) throws IOException {
+    return Mutant.all(sources.mutants()).stream()
+        .filter(mutant -> mutant.name().equals(name))
+        .findFirst()
+        .orElseThrow();
   }
 
   /** That each is caught only planting them tells. */
@@ -40,7 +67,7 @@ final class MutantsTest {
     var rules = new TreeSet<>(MutantTable.RULES);
     mutants.forEach(mutant -> rules.removeAll(mutant.rules()));
     assertThat(rules).as("rules without a mutant").isEmpty();
-    Path page = Path.of("MUTANTS.md");
+    Path page = sources.table();
     Path fresh = Files.copy(page, directory.resolve("page.md"));
     MutantTable.write(fresh, mutants, Map.of());
     assertThat(page).hasSameTextualContentAs(fresh);
@@ -50,11 +77,7 @@ final class MutantsTest {
 
   @Test
   void theExplorerFindsAPlantedBug() throws IOException, InterruptedException {
-    var planted =
-        Mutant.all(sources.mutants()).stream()
-            .filter(mutant -> mutant.name().equals("running-not-adopted"))
-            .findFirst()
-            .orElseThrow();
+    Mutant planted = planted("running-not-adopted");
     try (var laboratory = new Laboratory(sources, 0, 0)) {
       assertThat(laboratory.explored(planted, 1, 5).orElse("")).contains("runs again");
     }
