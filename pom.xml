@@ -45,9 +45,11 @@
     <mangonel.test.parallelism>2</mangonel.test.parallelism>
     <!-- Endpoints of an etcd that runs, for the tests of its store; without, they start their own. -->
     <mangonel.etcd></mangonel.etcd>
-    <!-- JVM options every process of ours needs: the launcher and the jar's manifest name the same. -->
     <!-- All tests of a module; by hand more, for the few that run for an hour when they are told to. -->
     <mangonel.tests.maxSeconds>3600</mangonel.tests.maxSeconds>
+    <!-- Tests run much code a few times, so the optimizing compiler would cost them more than it saves. -->
+    <test.compiler.options>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.compiler.options>
+    <!-- JVM options every process of ours needs: the launcher and the jar's manifest name the same. -->
     <mangonel.jvm.options>--add-opens=java.base/java.nio=ALL-UNNAMED --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</mangonel.jvm.options>
     <!-- google-java-format reads the compiler's trees in the format test. -->
     <format.jvm.options>--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</format.jvm.options>
@@ -126,7 +128,7 @@
           <version>3.5.5</version>
           <configuration>
             <!-- The tests' files stay out of Surefire's own directory: it fails if one vanishes while it cleans up. -->
-            <argLine>-Xmx3g ${mangonel.jvm.options} ${format.jvm.options} -Djava.io.tmpdir=${project.build.directory}/tmp</argLine>
+            <argLine>-Xmx3g ${test.compiler.options} ${mangonel.jvm.options} ${format.jvm.options} -Djava.io.tmpdir=${project.build.directory}/tmp</argLine>
             <forkedProcessTimeoutInSeconds>${mangonel.tests.maxSeconds}</forkedProcessTimeoutInSeconds>
             <forkedProcessExitTimeoutInSeconds>60</forkedProcessExitTimeoutInSeconds>
             <properties>

@@ -35,7 +35,7 @@ final class ExampleSite implements AutoCloseable {
             + " -C \"$0\"",
         directory.toString());
     String java =
-        MangonelProcess.command(List.of(), "io.mangonel.cli.Main", List.of()).stream()
+        Build.current().command(List.of()).stream()
             .map(word -> "'" + word.replace("'", "'\\''") + "'")
             .collect(Collectors.joining(" "));
     Path launcher =

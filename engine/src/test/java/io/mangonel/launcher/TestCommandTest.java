@@ -117,7 +117,7 @@ class TestCommandTest {
   @Test
   void aStepEndsWithItsTime() throws Exception {
     program("bin/mvn", "sleep 100");
-    assertThat(shell(1, "SECONDS=3899 PATH=$PWD/bin bash scripts/test verify"))
+    assertThat(shell(1, "SECONDS=4289 PATH=$PWD/bin bash scripts/test verify"))
         .contains("mangonel: stopped", "verify: FAILED");
   }
 

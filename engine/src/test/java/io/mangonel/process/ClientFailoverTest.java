@@ -130,7 +130,7 @@ class ClientFailoverTest {
     Path files = Files.createDirectory(directory.resolve("client-" + clients++));
     List<String> arguments = new ArrayList<>(List.of("sql", "-c", LARGE, "--format", "csv"));
     arguments.addAll(List.of("--url", cluster.addressesFrom(0)));
-    List<String> command = MangonelProcess.command(List.of(), "io.mangonel.cli.Main", arguments);
+    List<String> command = Build.current().command(arguments);
     // Takes some of the rows, then none until it may.
     String script = "\"$@\" | { head -c 100000; until [ -e go ]; do sleep 0.05; done; cat; }";
     List<String> shell = new ArrayList<>(List.of("bash", "-o", "pipefail", "-c", script, "sh"));

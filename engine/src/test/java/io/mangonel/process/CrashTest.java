@@ -55,6 +55,9 @@ class CrashTest {
   private static final int PAUSE_MIN_MS = 200;
   private static final int PAUSE_RANGE_MS = 2_500;
 
+  /** Once time is up, pauses are longer, or a slow machine would do little else than restart. */
+  private static final int LATE_PAUSE_FACTOR = 5;
+
   /** Of each role, in every run. */
   private static final int KILLS_MIN = 3;
 
@@ -139,7 +142,7 @@ class CrashTest {
       all.add(
           threads.submit(
               () -> {
-                kill(cluster, new Random(SEED), asked, kills);
+                kill(cluster, new Random(SEED), asked, kills, endNs);
                 return null;
               }));
       for (Future<?> one : all) {
@@ -181,9 +184,10 @@ class CrashTest {
   }
 
   /** Kills and starts again one process after another until nobody asks any more. */
-  private static void kill(ProcessCluster cluster, Random random, CountDownLatch asked, Kills kills)
+  private static void kill(
+      ProcessCluster cluster, Random random, CountDownLatch asked, Kills kills, long endNs)
       throws Exception {
-    while (!asked.await(PAUSE_MIN_MS + random.nextInt(PAUSE_RANGE_MS), TimeUnit.MILLISECONDS)) {
+    while (!asked.await(pauseMs(random, kills, endNs), TimeUnit.MILLISECONDS)) {
       int victim = random.nextInt(EXECUTORS);
       boolean both = random.nextInt(BOTH_ONE_OF) == 0;
       boolean scheduler = both || random.nextInt(SCHEDULER_ONE_OF) == 0;
@@ -204,6 +208,11 @@ class CrashTest {
         cluster.awaitExecutor(victim);
       }
     }
+  }
+
+  private static int pauseMs(Random random, Kills kills, long endNs) {
+    boolean late = System.nanoTime() > endNs && !kills.tooFew();
+    return (PAUSE_MIN_MS + random.nextInt(PAUSE_RANGE_MS)) * (late ? LATE_PAUSE_FACTOR : 1);
   }
 
   private static void report(

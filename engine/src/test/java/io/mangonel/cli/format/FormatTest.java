@@ -14,12 +14,20 @@ import org.apache.arrow.memory.RootAllocator;
 import org.apache.arrow.vector.ipc.ArrowReader;
 import org.duckdb.DuckDBConnection;
 import org.duckdb.DuckDBResultSet;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class FormatTest {
   private static final long ARROW_BYTES_MAX = 64L << 20;
+
+  /** Opening a DuckDB takes longer than most of these statements. */
+  @AutoClose
+  private final DuckDBConnection instance =
+      DriverManager.getConnection("jdbc:duckdb:").unwrap(DuckDBConnection.class);
+
+  FormatTest() throws SQLException {}
 
   @Test
   void csvTellsNullFromEmptyAndQuotesWhatItMust() throws Exception {
@@ -292,11 +300,11 @@ class FormatTest {
     }
   }
 
-  private static String cast(String expression) throws SQLException {
+  private String cast(String expression) throws SQLException {
     return cast("UTC", expression);
   }
 
-  private static String cast(String zone, String expression) throws SQLException {
+  private String cast(String zone, String expression) throws SQLException {
     try (DuckDBConnection connection = connect(zone);
         Statement statement = connection.createStatement();
         var rows = statement.executeQuery("SELECT CAST(" + expression + " AS VARCHAR)")) {
@@ -305,16 +313,16 @@ class FormatTest {
     }
   }
 
-  private static String formatted(Format format, String sql) throws SQLException, IOException {
+  private String formatted(Format format, String sql) throws SQLException, IOException {
     return formatted(format, TableLayout.WHOLE, sql);
   }
 
-  private static String formatted(Format format, TableLayout layout, String sql)
+  private String formatted(Format format, TableLayout layout, String sql)
       throws SQLException, IOException {
     return formatted("UTC", format, layout, sql);
   }
 
-  private static String formatted(String zone, Format format, TableLayout layout, String sql)
+  private String formatted(String zone, Format format, TableLayout layout, String sql)
       throws SQLException, IOException {
     try (DuckDBConnection connection = connect(zone);
         Statement statement = connection.createStatement();
@@ -331,11 +339,10 @@ class FormatTest {
     }
   }
 
-  private static DuckDBConnection connect(String zone) throws SQLException {
-    DuckDBConnection connection =
-        DriverManager.getConnection("jdbc:duckdb:").unwrap(DuckDBConnection.class);
+  private DuckDBConnection connect(String zone) throws SQLException {
+    DuckDBConnection connection = instance.duplicate();
     try (Statement statement = connection.createStatement()) {
-      statement.execute("SET TimeZone = '" + zone + "'");
+      statement.execute("SET SESSION TimeZone = '" + zone + "'");
     }
     return connection;
   }

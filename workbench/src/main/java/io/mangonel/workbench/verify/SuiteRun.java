@@ -22,7 +22,7 @@ final class SuiteRun {
   private final PlainDuckDb plain;
 
   /** Starts both; {@code resources} ends them. */
-  SuiteRun(Suite suite, Host host, Resources resources) {
+  SuiteRun(Suite suite, Resources resources) {
     this.suite = suite;
     this.resources = resources;
     this.plain =
@@ -31,7 +31,7 @@ final class SuiteRun {
         ContestCluster.start(
             new ContestCluster.Setup(
                 "cluster", resources.directory(), suite.data(), EXECUTORS, 1, MEMORY_MB),
-            host,
+            Host.LOCAL,
             List.of("--query-warm-up=off"),
             resources);
     ClusterClient client = connect(JoinMode.AUTO);

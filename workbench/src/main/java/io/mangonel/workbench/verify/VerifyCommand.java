@@ -1,6 +1,5 @@
 package io.mangonel.workbench.verify;
 
-import io.mangonel.cli.demo.Host;
 import io.mangonel.cli.options.CommandFailure;
 import io.mangonel.cli.options.DirectoryOptions;
 import io.mangonel.planner.distribute.JoinMode;
@@ -81,7 +80,7 @@ public final class VerifyCommand implements Callable<Integer> {
             case TPCDS ->
                 TpcdsSuite.make(resources.directory(), scaleFactor(TpcdsSuite.SCALE_FACTOR));
           };
-      SuiteRun run = new SuiteRun(loaded, Host.LOCAL, resources);
+      SuiteRun run = new SuiteRun(loaded, resources);
       for (JoinMode mode : joinModes) {
         out.println("join mode " + mode.name().toLowerCase(Locale.ROOT));
         Tally tally = run.verify(mode, out);

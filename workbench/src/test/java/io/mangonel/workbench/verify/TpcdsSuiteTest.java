@@ -2,15 +2,12 @@ package io.mangonel.workbench.verify;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mangonel.cli.demo.Host;
 import io.mangonel.planner.distribute.JoinMode;
 import io.mangonel.workbench.contest.Resources;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,14 +18,6 @@ class TpcdsSuiteTest {
   /** The others find nothing in so little data. */
   private static final int WITH_ROWS_MIN = 80;
 
-  /** The servers end before an optimizing compiler pays off. */
-  private static final Host QUICK_JVMS =
-      new Host(
-          "quick",
-          Host.LOCAL.address(),
-          List.of(),
-          Map.of("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1"));
-
   @Test
   void isAnsweredAsByPlainDuckDb(@TempDir Path directory) {
     var printed = new ByteArrayOutputStream();
@@ -37,7 +26,7 @@ class TpcdsSuiteTest {
         var out = new PrintStream(printed, true, StandardCharsets.UTF_8)) {
       Suite suite = TpcdsSuite.make(resources.directory(), TpcdsSuite.SCALE_FACTOR);
       assertThat(suite.statements()).hasSize(TpcdsSuite.QUERIES).doesNotHaveDuplicates();
-      tally = new SuiteRun(suite, QUICK_JVMS, resources).verify(JoinMode.HASH, out);
+      tally = new SuiteRun(suite, resources).verify(JoinMode.HASH, out);
     }
     assertThat(tally.isBad()).as(printed.toString(StandardCharsets.UTF_8)).isFalse();
     assertThat(tally.severalStages()).isGreaterThanOrEqualTo(DISTRIBUTED_MIN);
