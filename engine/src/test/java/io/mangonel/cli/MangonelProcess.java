@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** A program of ours as a process of its own, with its output in files. */
 public record MangonelProcess(Process process, Path out, Path err) implements AutoCloseable {
@@ -24,7 +25,7 @@ public record MangonelProcess(Process process, Path out, Path err) implements Au
           "-XX:+UnlockDiagnosticVMOptions",
           "-XX:-BytecodeVerificationRemote");
 
-  private static final List<String> INTERRUPTIBLE = interruptible();
+  private static final List<String> INTERRUPTIBLE = findInterruptible();
 
   /**
    * Starts {@code mangonel}.
@@ -48,10 +49,8 @@ public record MangonelProcess(Process process, Path out, Path err) implements Au
       throws IOException {
     Path out = files.resolve("out.txt");
     Path err = files.resolve("err.txt");
-    List<String> whole = new ArrayList<>(INTERRUPTIBLE);
-    whole.addAll(command);
     ProcessBuilder builder =
-        new ProcessBuilder(whole)
+        new ProcessBuilder(interruptible(command))
             .directory(current.toFile())
             .redirectOutput(out.toFile())
             .redirectError(err.toFile());
@@ -60,12 +59,17 @@ public record MangonelProcess(Process process, Path out, Path err) implements Au
     return new MangonelProcess(builder.start(), out, err);
   }
 
+  /** Returns a command that Ctrl-C reaches, however the tests were started. */
+  public static List<String> interruptible(List<String> command) {
+    return Stream.concat(INTERRUPTIBLE.stream(), command.stream()).toList();
+  }
+
   /**
    * What starts a command with SIGINT as it is by default, where {@code env} can do that; else
    * nothing. What a shell starts in the background ignores it, and so does all that a Maven starts
    * there.
    */
-  private static List<String> interruptible() {
+  private static List<String> findInterruptible() {
     List<String> prefix = List.of("env", "--default-signal=INT");
     List<String> attempt = new ArrayList<>(prefix);
     attempt.add("true");

@@ -1,5 +1,6 @@
 package io.mangonel.cli.shell;
 
+import io.mangonel.cli.MangonelProcess;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -53,7 +54,7 @@ final class PseudoTerminal implements AutoCloseable {
       Path directory, Map<String, String> environment, int columns, int rows, List<String> command)
       throws IOException {
     String quoted =
-        command.stream()
+        MangonelProcess.interruptible(command).stream()
             .map(word -> "'" + word.replace("'", "'\\''") + "'")
             .collect(Collectors.joining(" "));
     Path run =
@@ -67,8 +68,7 @@ final class PseudoTerminal implements AutoCloseable {
     builder.environment().keySet().removeIf(name -> name.startsWith("MANGONEL_"));
     builder.environment().remove("NO_COLOR");
     // What runs the line. One that stays there, as dash does without "exec", gets every Ctrl-C,
-    // too,
-    // and then ends with 130 whatever the program's code.
+    // too, and then ends with 130 whatever the program's code.
     builder.environment().put("SHELL", "/bin/sh");
     builder.environment().putAll(environment);
     PseudoTerminal terminal =
