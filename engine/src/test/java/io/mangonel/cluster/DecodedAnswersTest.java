@@ -68,6 +68,7 @@ class DecodedAnswersTest {
         "SELECT sum(a.n * b.k) FROM '{d}/t.parquet' a JOIN '{d}/t.parquet' b USING (id)",
         "SELECT id, text FROM '{d}/hive/*/*.parquet' WHERE n < 500 LIMIT 9 OFFSET 6660",
         "SELECT k, filename, sum(n) FROM read_parquet('{d}/hive/*/*', filename = true) GROUP BY ALL",
+        "SELECT sum(k * n) FROM read_parquet('{d}/hive/*/*', hive_types = {'k': 'DECIMAL(9,2)'})",
         "SELECT sum(id) FROM '{d}/differ*.parquet'"
       })
   void filesHaveTheirRows(String sql) {

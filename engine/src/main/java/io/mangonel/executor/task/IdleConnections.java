@@ -13,7 +13,10 @@ import org.duckdb.DuckDBConnection;
  * zone, takes as long as a small task, so it is done once for many. Not thread-safe.
  */
 final class IdleConnections {
-  /** Plain ones need no limit, because they are no more than the tasks that ran at once. */
+  /**
+   * So many are kept for look-ups, and so many with settings for other stages. Plain ones need no
+   * limit, because they are no more than the tasks that ran at once.
+   */
   static final int SET_UP_MAX = 16;
 
   /**
@@ -61,12 +64,14 @@ final class IdleConnections {
   /** Adds a connection, and closes the one that was idle longest if they are too many. */
   void add(Entry entry) throws SQLException {
     entries.push(entry);
-    if (entries.size() > SET_UP_MAX) {
-      List<Entry> setUp = entries.stream().filter(each -> !each.setup.equals(Setup.PLAIN)).toList();
-      if (setUp.size() > SET_UP_MAX) {
-        entries.remove(setUp.getLast());
-        setUp.getLast().connection.close();
-      }
+    List<Entry> rivals =
+        entries.stream()
+            .filter(each -> each.setup.forLookUps == entry.setup.forLookUps)
+            .filter(each -> !each.setup.equals(Setup.PLAIN))
+            .toList();
+    if (rivals.size() > SET_UP_MAX) {
+      entries.remove(rivals.getLast());
+      rivals.getLast().connection.close();
     }
   }
 

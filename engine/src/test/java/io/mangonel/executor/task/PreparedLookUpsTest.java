@@ -192,6 +192,21 @@ final class PreparedLookUpsTest {
   }
 
   @Test
+  void connectionsOfOtherStagesDoNotPushThoseOfLookUpsOut() throws Exception {
+    prepare(BY_ID + 42);
+
+    for (int zone = 0; zone <= IdleConnections.SET_UP_MAX; zone++) {
+      var settings =
+          List.of(EngineSettings.setStatement("TimeZone", "Etc/GMT%+d".formatted(zone - 9)));
+      try (var session = executor.engine.connect(new IdleConnections.Setup(settings, false))) {
+        session.markUnchanged();
+      }
+    }
+
+    assertThat(preparedStatements()).isOne();
+  }
+
+  @Test
   void theOldestAreClosed() throws Exception {
     for (int shape = 0; shape < PreparedLookUps.SHAPES_MAX + 3; shape++) {
       prepare("SELECT " + shape + FROM + "t0.c0 = 1");
