@@ -164,9 +164,10 @@ class RestApiTest {
 
     String slow = job(SLOW);
     get("/api/jobs/{id}/result", "/api/jobs/" + slow + "/result?wait_ms=1", 202);
-    // A cancel answers RUNNING if the task is slow to stop.
-    await().atMost(MAX).until(() -> cancel(slow).path("state").asText().equals("CANCELLED"));
-    detail(slow);
+    cancel(slow);
+    await().atMost(MAX).until(() -> detail(slow).path("state").asText().equals("CANCELLED"));
+    // The first cancel answers RUNNING if the task is slow to stop.
+    assertThat(cancel(slow).path("state").asText()).isEqualTo("CANCELLED");
     usage(grouped);
     detail(failing);
     get("/api/jobs");
@@ -199,11 +200,10 @@ class RestApiTest {
     assertThat(get("/api/user").path("name").asText()).isEqualTo("anonymous");
     post("/api/login", "/api/login", json.createObjectNode(), 400);
     post("/api/logout", "/api/logout", json.createObjectNode(), 200);
-    // Only one of several schedulers takes over: SeveralSchedulersTest. A cancelled job has a
-    // notice
-    // until its task has stopped, which this test may or may not see, and EndingJobTest always
-    // does.
+    // Only one of several schedulers takes over: SeveralSchedulersTest.
+    // This test may miss the notice of a job whose task is stopping; EndingJobTest sees it.
     assertThat(api.unseen())
+        .contains("#/components/schemas/Scheduler/takeover_ms")
         .isSubsetOf(
             "#/components/schemas/Job/notice",
             "#/components/schemas/JobDetail/notice",
