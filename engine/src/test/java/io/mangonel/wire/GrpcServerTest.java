@@ -1,6 +1,7 @@
 package io.mangonel.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.netty.NettyChannelBuilder;
 import io.mangonel.cli.demo.FreePorts;
@@ -56,8 +57,12 @@ import io.mangonel.wire.scheduler.SchedulerMessages.SchedulerDescription;
 import io.mangonel.wire.scheduler.SchedulerMessages.StatusAnswer;
 import io.mangonel.wire.scheduler.SchedulerPeerService;
 import io.mangonel.wire.server.Calls;
+import io.netty.util.internal.PlatformDependent;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.lang.management.BufferPoolMXBean;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -70,8 +75,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every message travels through a real server and arrives as it was sent. */
+@Isolated("one test measures the direct memory of the process")
 final class GrpcServerTest {
   private static final ExecutorId EXECUTOR = new ExecutorId("e1");
   private static final Incarnation RUN = new Incarnation("e1-run");
@@ -222,6 +231,46 @@ final class GrpcServerTest {
           .isEqualTo(new Reply.Answered<>((long) bytes - had));
       assertThat(rest.toByteArray()).isEqualTo(Arrays.copyOfRange(content, had, bytes));
     }
+  }
+
+  /** gRPC keeps a chunk that has arrived at a cancelled call until somebody reads the call. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void fetchesThatAreGivenUpKeepNoMemory(boolean interrupted) throws IOException {
+    Files.write(directory.resolve("file"), new byte[3 * WireLimits.CHUNK_BYTES]);
+    int fetches = 400;
+    giveUp(fetches / 4, interrupted);
+    long beforeBytes = directBytes();
+    giveUp(fetches, interrupted);
+    assertThat(directBytes() - beforeBytes).isLessThan(fetches / 4L * WireLimits.CHUNK_BYTES);
+  }
+
+  private void giveUp(int fetches, boolean interrupted) {
+    OutputStream full =
+        new OutputStream() {
+          @Override
+          public void write(int value) throws IOException {
+            executors.describeShuffle(peer); // The next chunk arrives meanwhile.
+            if (interrupted) {
+              Thread.currentThread().interrupt();
+            }
+            throw new IOException("no room");
+          }
+        };
+    for (int i = 0; i < fetches; i++) {
+      assertThatThrownBy(() -> executors.fetchPartition(peer, file("file"), full))
+          .hasMessage("no room");
+      assertThat(Thread.interrupted()).isEqualTo(interrupted);
+    }
+  }
+
+  /** Netty counts its buffers itself where it can allocate them without the JVM. */
+  private static long directBytes() {
+    return PlatformDependent.usedDirectMemory()
+        + ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
+            .filter(pool -> pool.getName().equals("direct"))
+            .mapToLong(BufferPoolMXBean::getMemoryUsed)
+            .sum();
   }
 
   @Test

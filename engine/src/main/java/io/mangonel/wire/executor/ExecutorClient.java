@@ -209,8 +209,11 @@ public final class ExecutorClient {
             CallOptions.DEFAULT.withDeadlineAfter(
                 WireLimits.FETCH_DEADLINE_MS, TimeUnit.MILLISECONDS),
             request.build());
+    boolean readToEnd = false;
     try {
-      return copy(peer, file, call, target);
+      Reply<Long> copied = copy(peer, file, call, target);
+      readToEnd = true;
+      return copied;
     } catch (StatusException ended) {
       return Reply.of(peer, ended);
     } catch (TimeoutException stalled) {
@@ -219,7 +222,26 @@ public final class ExecutorClient {
       Thread.currentThread().interrupt();
       return new Reply.Unreachable<>(peer + ": the fetch was interrupted");
     } finally {
-      call.cancel("no longer read", null);
+      if (!readToEnd) {
+        call.cancel("no longer read", null);
+        Thread.ofVirtual().name("fetch-discard").start(() -> discardRest(call));
+      }
+    }
+  }
+
+  /**
+   * Reads a cancelled call to its end, because gRPC frees a chunk's direct memory only when it is
+   * read. The fetch's own thread may be interrupted, and then cannot read.
+   */
+  private static void discardRest(BlockingClientCall<?, ?> call) {
+    try {
+      while (call.hasNext()) {
+        call.read();
+      }
+    } catch (StatusException cancelled) {
+      return;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
   }
 
