@@ -41,11 +41,16 @@ final class GuardedPlanning {
             access.isChecked() && !permit.question() ? user.limit(resource) : Quota.UNLIMITED;
     long rows = limit.applyAsLong(Quota.Resource.RESULT_ROWS);
     long bytes = limit.applyAsLong(Quota.Resource.RESULT_BYTES);
+    long memory = limit.applyAsLong(Quota.Resource.MEMORY);
     var secrets = new StatementSecrets(access, permit);
     PlanResult result;
     try (var _ = binder.directories().stores().finding(secrets::keys)) {
       // A limited result has one part, so that one task sees all of it before any row is sent.
-      result = planner.apply(request.restricted(permit, Math.min(rows, bytes) == Quota.UNLIMITED));
+      result =
+          planner.apply(
+              request
+                  .withinMemory(memory)
+                  .restricted(permit, Math.min(rows, bytes) == Quota.UNLIMITED));
     }
     return switch (result) {
       case PlanResult.Rejected(String message) -> new PlanResult.Rejected(permit.told(message));
@@ -57,7 +62,7 @@ final class GuardedPlanning {
       case PlanResult.Query(var plan) ->
           new PlanResult.Query(
               new TaskTerms(
-                      limit.applyAsLong(Quota.Resource.MEMORY),
+                      memory,
                       limit.applyAsLong(Quota.Resource.SPILL),
                       rows,
                       bytes,

@@ -84,6 +84,20 @@ public record PlanRequest(
     return settings.containsKey(SessionSettings.DIVIDED);
   }
 
+  /** Returns what a task can hold on the smallest executor, and within its user's limit. */
+  long taskMemoryBytes() {
+    String known = settings.get(SessionSettings.TASK_MEMORY);
+    return known == null ? Long.MAX_VALUE : Long.parseLong(known);
+  }
+
+  /** Returns the request of a user whose statement gets at most this much on each executor. */
+  PlanRequest withinMemory(long executorBytes) {
+    long bytes = executorBytes / Math.max(1, slots / executors);
+    return bytes < taskMemoryBytes()
+        ? withSetting(SessionSettings.TASK_MEMORY, Long.toString(bytes))
+        : this;
+  }
+
   /** Another statement in its place. */
   PlanRequest withSql(String other) {
     return new PlanRequest(

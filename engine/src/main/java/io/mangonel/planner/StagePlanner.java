@@ -206,7 +206,8 @@ final class StagePlanner {
         mode,
         request.isDivided() ? 0 : CostModel.oneStageBelowMs(request.slots(), request.executors()),
         root,
-        request.parted() ? DistributeRequest.PARTS_FROM_ROWS : Double.POSITIVE_INFINITY);
+        request.parted() ? DistributeRequest.PARTS_FROM_ROWS : Double.POSITIVE_INFINITY,
+        (double) request.taskMemoryBytes());
   }
 
   private QueryPlan whole(PlanRequest request, Bound bound, String reason, StageOutput root) {

@@ -163,6 +163,10 @@ final class TestCluster implements AutoCloseable {
   }
 
   ExecutorServer addExecutor(String name) throws IOException {
+    return addExecutor(name, MEMORY_BYTES);
+  }
+
+  ExecutorServer addExecutor(String name, long memoryBytes) throws IOException {
     Path work = directory.resolve(name);
     var config =
         new ExecutorConfig(
@@ -172,7 +176,7 @@ final class TestCluster implements AutoCloseable {
             work,
             2,
             1,
-            MEMORY_BYTES,
+            memoryBytes,
             kind == Kind.PULL,
             List.of(data),
             stores);

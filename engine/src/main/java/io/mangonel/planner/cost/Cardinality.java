@@ -33,15 +33,50 @@ public final class Cardinality {
 
   private static final double UNKNOWN_DISTINCT = 100;
 
+  /** So many groups are few, whether or not there are far fewer. */
+  private static final double HARMLESS_VALUES_MAX = 10_000;
+
+  /** A join that seems to multiply its rows by more mostly has keys of which nothing is known. */
+  private static final double TRUSTED_GROWTH_MAX = 4;
+
   private final Tables tables;
 
   /** The share of rows that each MARK join marks. */
   private final IdentityHashMap<Relation, Double> marked = new IdentityHashMap<>();
 
   private int scans;
+  private Trust trust = Trust.ESTIMATED;
 
   public Cardinality(Tables tables) {
     this.tables = tables;
+  }
+
+  /** How far numbers of rows may lie above the truth, from little to much. */
+  public enum Trust {
+    /** They come from samples and statistics. */
+    ESTIMATED,
+    /** The share that some condition keeps is not known. */
+    GUESSED,
+    /** Some are only upper bounds, which may be a thousand times too high. */
+    BOUNDED
+  }
+
+  /** Returns the least trust that any estimate so far deserves. */
+  public Trust trust() {
+    return trust;
+  }
+
+  private void doubtIf(boolean condition, Trust doubt) {
+    if (condition && doubt.compareTo(trust) > 0) {
+      trust = doubt;
+    }
+  }
+
+  /** A filter that seems to keep every row is mostly one that the sample could not answer. */
+  private double kept(Relation filtered) {
+    double share = tables.selectivity().applyAsDouble(filtered);
+    doubtIf(share == 1, Trust.GUESSED);
+    return share;
   }
 
   public Estimate scan(Relation.Scan scan) {
@@ -49,12 +84,15 @@ public final class Cardinality {
     if (source == null) {
       return unknown(1_000, scan.types().size());
     }
-    double kept = scan.filters().isEmpty() ? 1 : tables.selectivity().applyAsDouble(scan);
+    double kept = scan.filters().isEmpty() ? 1 : kept(scan);
     var origin = new Origin(++scans, source.statistics().rows() * kept);
     List<ColumnStatistics> columns = new ArrayList<>();
-    for (@Nullable String name : scan.columns()) {
+    for (int i = 0; i < scan.columns().size(); i++) {
+      String name = scan.columns().get(i);
       columns.add(
-          name == null ? new ColumnStatistics(1, 1) : source.statistics().of(name).from(origin));
+          name == null
+              ? new ColumnStatistics(1, 1)
+              : source.estimateOf(name, scan.types().get(i)).from(origin));
     }
     return filtered(
         new Estimate(source.statistics().rows(), columns), scan.filters(), origin.rows());
@@ -111,8 +149,9 @@ public final class Cardinality {
     Relation below = filter.unfiltered();
     if (below instanceof Relation.Scan scan && tables.sources().get(scan.table()) != null) {
       double all = tables.sources().get(scan.table()).statistics().rows();
-      return filtered(input, filter.conditions(), all * tables.selectivity().applyAsDouble(filter));
+      return filtered(input, filter.conditions(), all * kept(filter));
     }
+    doubtIf(!filter.conditions().isEmpty(), Trust.GUESSED);
     double rows = input.rows();
     for (Expression condition : filter.conditions()) {
       rows *= selectivity(condition, below);
@@ -149,6 +188,7 @@ public final class Cardinality {
     Map<Origin, Double> combinations = new LinkedHashMap<>();
     for (Expression group : groups) {
       ColumnStatistics column = ComputedValues.of(group, input);
+      doubtIf(column.atMost() && column.distinct() > HARMLESS_VALUES_MAX, Trust.BOUNDED);
       columns.add(column);
       double values = Math.max(1, Math.min(column.distinct(), input.rows()));
       if (column.origin() == null) {
@@ -188,6 +228,9 @@ public final class Cardinality {
   }
 
   public Estimate join(Relation.Join join, Estimate left, Estimate right) {
+    doubtIf(
+        join.residual() != null || !join.conditions().stream().allMatch(Cardinality::isEquality),
+        Trust.GUESSED);
     double inner = innerRows(join, left, right);
     double rows =
         switch (join.joinType()) {
@@ -201,6 +244,7 @@ public final class Cardinality {
           case RIGHT_ANTI -> right.rows() * unmatched(match(join, right, left, true));
           case MARK -> left.rows();
         };
+    doubtIf(rows > TRUSTED_GROWTH_MAX * (left.rows() + right.rows()), Trust.BOUNDED);
     List<ColumnStatistics> columns = new ArrayList<>();
     switch (join.joinType()) {
       case INNER, LEFT, RIGHT, FULL, SINGLE, ASOF, ASOF_LEFT, POSITIONAL -> {

@@ -1,5 +1,6 @@
 package io.mangonel.planner.cost;
 
+import io.mangonel.planner.cost.TableSource.ColumnStatistics;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.stage.EngineSettings;
 import io.mangonel.planner.stage.TaskSql;
@@ -12,18 +13,49 @@ import java.util.List;
  * files.
  *
  * @param tasks how many tasks a partitioned stage has
+ * @param taskMemoryBytes what a task can hold while all slots of its executor are busy
  */
-public record CostModel(int tasks) {
+public record CostModel(int tasks, double taskMemoryBytes) {
   /** Writing one value to one file. */
   private static final double WRITE_NS = 12;
 
   /** Writing one value to a file per partition. */
   private static final double WRITE_PARTITIONED_NS = 40;
 
+  /** The same for as many further bytes of a text as count for a value. */
+  private static final double WRITE_PARTITIONED_TEXT_NS = 25;
+
+  /** Sorting a row by its partition, which DuckDB does ahead of such a write. */
+  private static final double PARTITION_SORT_NS = 250;
+
+  /** Making, checking, recording and opening one such file. */
+  private static final double PARTITION_FILE_NS = 1.5e6;
+
   private static final double READ_NS = 5;
 
   /** One row into a join's hash table, in every task that builds it. */
   private static final double BUILD_NS = 80;
+
+  /** The costs of a value are for one of up to this size. */
+  private static final double VALUE_BYTES = 16;
+
+  /** This many further bytes of a text take as long to write and read as one more value. */
+  private static final double TEXT_BYTES_PER_VALUE = 3;
+
+  /** One byte of a task's rows to the disk and back. */
+  private static final double SPILL_BYTE_NS = 9;
+
+  /** The rest of a task's memory goes to the readers and writers of its files. */
+  private static final double HELD_SHARE_MAX = 0.6;
+
+  /** One byte into a hash table that is far larger than the processor's caches. */
+  private static final double HASHED_BYTE_NS = 3;
+
+  /** DuckDB spills groups of this many times a task's memory. It has failed on seven times. */
+  private static final double SAFE_GROUPS_FACTOR = 4;
+
+  /** The hash of a row in a hash table, and the pointers to it. */
+  private static final double HASHED_ROW_BYTES = 32;
 
   /** Hashing a row and telling its partition. */
   private static final double PARTITION_ROW_NS = 60;
@@ -129,15 +161,20 @@ public record CostModel(int tasks) {
   /** An alternative that is legal but the last resort. */
   private static final double PROHIBITIVE_NS = 1e15;
 
+  /** Makes the model for tasks whose memory is not known. */
+  public CostModel(int tasks) {
+    this(tasks, Double.POSITIVE_INFINITY);
+  }
+
   /** Every task gets all rows and builds a hash table of them. */
   public double broadcast(Estimate estimate) {
     if (estimate.rows() > BROADCAST_ROWS_MAX) {
       return PROHIBITIVE_NS;
     }
-    double columns = columns(estimate);
+    double values = moved(estimate);
     return tasks * TASK_NS
-        + estimate.rows() * columns * WRITE_NS
-        + tasks * estimate.rows() * (columns * READ_NS + BUILD_NS);
+        + estimate.rows() * values * WRITE_NS
+        + tasks * estimate.rows() * (values * READ_NS + BUILD_NS);
   }
 
   /** Every task computes the rows itself, in this time, instead of getting them from a stage. */
@@ -170,9 +207,11 @@ public record CostModel(int tasks) {
 
   /** Writing one value for its partition. In a shared file, all other tasks read it in vain. */
   private double partitionedNs() {
-    return tasks <= EngineSettings.PARTITIONS_IN_ONE_FILE_MAX
-        ? WRITE_NS + (tasks - 1) * READ_NS
-        : WRITE_PARTITIONED_NS;
+    return writesFileForEachPartition() ? WRITE_PARTITIONED_NS : WRITE_NS + (tasks - 1) * READ_NS;
+  }
+
+  private double partitionedTextNs() {
+    return writesFileForEachPartition() ? WRITE_PARTITIONED_TEXT_NS : partitionedNs();
   }
 
   /**
@@ -314,7 +353,89 @@ public record CostModel(int tasks) {
   public double hash(Estimate estimate) {
     return tasks * TASK_NS
         + estimate.rows()
-            * (columns(estimate) * (WRITE_PARTITIONED_NS + READ_NS) + PARTITION_ROW_NS);
+            * (columns(estimate) * (WRITE_PARTITIONED_NS + READ_NS)
+                + textValues(estimate) * (partitionedTextNs() + READ_NS)
+                + PARTITION_ROW_NS);
+  }
+
+  /** What a join spills if both sides are divided among the tasks. */
+  public double spillDivided(Estimate left, Estimate right) {
+    return tasks * spill(heldBytes(left) / tasks, heldBytes(right) / tasks);
+  }
+
+  /** What a join spills if each task has all of one side. */
+  public double spillBroadcast(Estimate divided, Estimate whole) {
+    return tasks * spill(heldBytes(divided) / tasks, heldBytes(whole));
+  }
+
+  /**
+   * What one task spills of a join. DuckDB builds from the smaller side. The share of it that does
+   * not fit goes to the disk, with the same share of the other side.
+   */
+  public double spill(double leftBytes, double rightBytes) {
+    double builtBytes = Math.min(leftBytes, rightBytes);
+    return builtBytes == 0 ? 0 : spill(builtBytes) * (leftBytes + rightBytes) / builtBytes;
+  }
+
+  /** What one task spills of rows that it must hold. */
+  public double spill(double bytes) {
+    return Math.max(0, bytes - taskMemoryBytes * HELD_SHARE_MAX) * SPILL_BYTE_NS;
+  }
+
+  /** What one task spills of its groups. Far too many count double, as DuckDB may fail on them. */
+  public double spillGroups(double bytes) {
+    return spill(bytes) * (bytes > taskMemoryBytes * SAFE_GROUPS_FACTOR ? 2 : 1);
+  }
+
+  /** Returns whether scans of this CPU time can give more rows than a task holds. */
+  public boolean maySpill(double scansMs) {
+    return spill(scansMs * 1e6 / SCAN_NS * (HASHED_ROW_BYTES + Long.BYTES)) > 0;
+  }
+
+  public static double start(int tasks) {
+    return tasks * TASK_NS;
+  }
+
+  /** Writing the output of a stage to one file for each of its tasks. */
+  public static double write(Estimate output) {
+    return output.rows() * moved(output) * WRITE_NS;
+  }
+
+  /** Writing the output of a stage of so many tasks for its partitions. */
+  public double writeByHash(Estimate output, int writers) {
+    return output.rows()
+            * (columns(output) * partitionedNs()
+                + textValues(output) * partitionedTextNs()
+                + PARTITION_ROW_NS)
+        + (writesFileForEachPartition()
+            ? output.rows() * PARTITION_SORT_NS + (double) writers * tasks * PARTITION_FILE_NS
+            : 0);
+  }
+
+  public boolean writesFileForEachPartition() {
+    return tasks > EngineSettings.PARTITIONS_IN_ONE_FILE_MAX;
+  }
+
+  /** Reading the output of a stage, with regard to the length of its texts. */
+  public static double readWithTexts(Estimate estimate) {
+    return estimate.rows() * moved(estimate) * READ_NS;
+  }
+
+  /** Returns whether more tasks, which take this much CPU time in all, promise enough. */
+  public static boolean paysForMoreTasks(double ns, double usualNs) {
+    return isClearlyQuicker(ns, usualNs);
+  }
+
+  /**
+   * Returns the memory for rows in DuckDB. A long text lies apart from its row, which points to it.
+   */
+  public static double heldBytes(Estimate estimate) {
+    return estimate.rows()
+        * (HASHED_ROW_BYTES
+            + estimate.columns().stream()
+                .mapToDouble(ColumnStatistics::bytes)
+                .map(bytes -> bytes > VALUE_BYTES ? bytes + VALUE_BYTES : bytes)
+                .sum());
   }
 
   /** The time for which all tasks wait while one joins the rows of a key with this share. */
@@ -335,6 +456,11 @@ public record CostModel(int tasks) {
   /** The hash table of a side that is in every task already. */
   public double buildEverywhere(Estimate estimate) {
     return tasks * estimate.rows() * BUILD_NS;
+  }
+
+  /** The same with regard to the size of the rows. */
+  public double fillEverywhere(Estimate estimate) {
+    return buildEverywhere(estimate) + tasks * heldBytes(estimate) * HASHED_BYTE_NS;
   }
 
   /** Few rows from all tasks of a stage to one task. */
@@ -359,8 +485,8 @@ public record CostModel(int tasks) {
    *
    * @param scannedRows rows that it reads for that, filtered or not
    */
-  public static double rebuild(double scannedRows, Estimate estimate) {
-    return estimate.rows() > BROADCAST_ROWS_MAX
+  public double rebuild(double scannedRows, Estimate estimate) {
+    return estimate.rows() > BROADCAST_ROWS_MAX || spill(heldBytes(estimate)) > 0
         ? PROHIBITIVE_NS
         : scan(scannedRows, estimate.columns().size()) + estimate.rows() * BUILD_NS;
   }
@@ -380,7 +506,8 @@ public record CostModel(int tasks) {
       if (name != null && scan.types().get(i).sql().equals("VARCHAR")) {
         var column = source.statistics().columns().get(name);
         if (column == null) {
-          textBytes += bytes / source.columns().size();
+          double width = source.statistics().textWidths().getOrDefault(name, 0.0);
+          textBytes += Math.max(bytes / source.columns().size(), rows * (width - VALUE_BYTES));
         } else if (column.distinct() > DICTIONARY_VALUES_MAX) {
           textBytes += rows * column.bytes();
         }
@@ -401,6 +528,19 @@ public record CostModel(int tasks) {
     return FOOTER_CHUNK_NS
         * source.columns().size()
         * source.files().stream().mapToDouble(file -> file.rowGroups().size()).sum();
+  }
+
+  /** Returns for how many values a row counts in an exchange. */
+  private static double moved(Estimate estimate) {
+    return columns(estimate) + textValues(estimate);
+  }
+
+  /** Texts with few values travel in a dictionary, whatever their length. */
+  private static double textValues(Estimate estimate) {
+    return estimate.columns().stream()
+        .filter(column -> column.distinct() >= TaskSql.DICTIONARY_VALUES_MAX)
+        .mapToDouble(column -> Math.max(0, column.bytes() - VALUE_BYTES) / TEXT_BYTES_PER_VALUE)
+        .sum();
   }
 
   private static double columns(Estimate estimate) {

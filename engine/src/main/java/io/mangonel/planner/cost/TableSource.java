@@ -1,6 +1,7 @@
 package io.mangonel.planner.cost;
 
 import io.mangonel.input.FilePin;
+import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.stage.StageInput.Column;
 import io.mangonel.planner.stage.TableRead;
 import io.mangonel.planner.stage.TableSlices;
@@ -74,6 +75,25 @@ public record TableSource(
         && pins().stream().noneMatch(FilePin::needsCopy);
   }
 
+  /**
+   * Returns the best estimate for a column. A text that neither a sample nor a footer describes
+   * gets an equal share of its row's bytes.
+   */
+  ColumnStatistics estimateOf(String column, DataType type) {
+    ColumnStatistics sampled = statistics.columns().get(column);
+    if (sampled != null) {
+      return sampled;
+    }
+    Double width = statistics.textWidths().get(column);
+    if (width == null && type.sql().equals("VARCHAR")) {
+      double bytes = files.stream().mapToDouble(SourceFile::bytes).sum();
+      width = bytes / Math.max(1, statistics.rows()) / columns.size();
+    }
+    return new ColumnStatistics(
+        statistics.fewValues().getOrDefault(column, Estimate.UNKNOWN.distinct()),
+        Math.max(Estimate.UNKNOWN.bytes(), width == null ? 0 : width));
+  }
+
   public List<FilePin> pins() {
     return files.stream().map(SourceFile::pin).toList();
   }
@@ -128,24 +148,30 @@ public record TableSource(
    * @param rows exact or estimated
    * @param columns by column name; a column that is missing was not sampled
    * @param fewValues the number of values of the columns that have few, as the footers suggest
+   * @param textWidths the mean bytes of a value in the columns of texts, as the footers suggest
    */
   public record TableStatistics(
-      double rows, SortedMap<String, ColumnStatistics> columns, Map<String, Double> fewValues) {
+      double rows,
+      SortedMap<String, ColumnStatistics> columns,
+      Map<String, Double> fewValues,
+      Map<String, Double> textWidths) {
     /** Nothing is known from footers. */
     public TableStatistics(double rows, SortedMap<String, ColumnStatistics> columns) {
-      this(rows, columns, Map.of());
+      this(rows, columns, Map.of(), Map.of());
     }
 
     public TableStatistics {
       columns = new TreeMap<>(columns);
     }
 
-    /** Returns the best estimate for a column. */
-    public ColumnStatistics of(String column) {
-      Double few = fewValues.get(column);
-      return columns.getOrDefault(
-          column,
-          few == null ? Estimate.UNKNOWN : new ColumnStatistics(few, Estimate.UNKNOWN.bytes()));
+    /** Returns these statistics with what a sample has shown. */
+    public TableStatistics sampled(double allRows, SortedMap<String, ColumnStatistics> measured) {
+      return new TableStatistics(allRows, measured, fewValues, textWidths);
+    }
+
+    /** Returns the statistics of some of the table's files, which have this many rows. */
+    public TableStatistics ofSomeFiles(double theirRows) {
+      return new TableStatistics(theirRows, columns, Map.of(), textWidths);
     }
   }
 

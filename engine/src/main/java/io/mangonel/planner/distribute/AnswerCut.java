@@ -37,7 +37,7 @@ record AnswerCut(List<StageDraft> stages, Located answer, List<GrowingParts.Part
 
   private static Optional<AnswerCut> of(
       DistributeRequest request, int tasks, StreamedScans streamed) {
-    var cost = new CostModel(tasks);
+    var cost = request.cost(tasks);
     var exchanges = new Exchanges(request.tables(), cost, false);
     var distributor =
         new Distributor(

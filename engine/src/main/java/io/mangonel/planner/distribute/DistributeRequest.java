@@ -1,7 +1,10 @@
 package io.mangonel.planner.distribute;
 
+import io.mangonel.planner.cost.CostModel;
+import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.cost.Tables;
 import io.mangonel.planner.ir.Relation;
+import io.mangonel.planner.split.ScanSplits;
 import io.mangonel.planner.stage.StageOutput;
 import java.util.List;
 
@@ -17,6 +20,7 @@ import java.util.List;
  *     StageOutput.Write}
  * @param partsFromRows an answer estimated at this many rows is made in several parts; infinite for
  *     none
+ * @param taskMemoryBytes what a task can hold before it spills
  */
 public record DistributeRequest(
     Relation relation,
@@ -27,7 +31,8 @@ public record DistributeRequest(
     JoinMode joinMode,
     double oneStageBelowMs,
     StageOutput root,
-    double partsFromRows) {
+    double partsFromRows,
+    double taskMemoryBytes) {
   /** A smaller answer is there soon enough as a whole. */
   public static final double PARTS_FROM_ROWS = 400_000;
 
@@ -49,13 +54,62 @@ public record DistributeRequest(
         joinMode,
         oneStageBelowMs,
         new StageOutput.Result(),
-        PARTS_FROM_ROWS);
+        PARTS_FROM_ROWS,
+        Double.POSITIVE_INFINITY);
   }
 
   /** Returns the request for another form of its statement. */
   DistributeRequest of(Relation other) {
     return new DistributeRequest(
-        other, columnNames, tables, prelude, slots, joinMode, oneStageBelowMs, root, partsFromRows);
+        other,
+        columnNames,
+        tables,
+        prelude,
+        slots,
+        joinMode,
+        oneStageBelowMs,
+        root,
+        partsFromRows,
+        taskMemoryBytes);
+  }
+
+  /**
+   * Returns the request by which one task with the memory of all slots is estimated. It saves no
+   * stages, because work that moves to its reader loses the estimates of its operators.
+   */
+  DistributeRequest withAllMemory() {
+    return new DistributeRequest(
+        relation,
+        columnNames,
+        tables,
+        prelude,
+        slots,
+        joinMode,
+        0,
+        root,
+        partsFromRows,
+        taskMemoryBytes * slots);
+  }
+
+  /** Returns whether stages would bring no further threads, however large the scans are. */
+  boolean hasOneExecutor() {
+    return Double.isInfinite(oneStageBelowMs);
+  }
+
+  /** Returns into how many parts the largest table can be divided. */
+  int largestParts() {
+    int parts = 1;
+    for (Relation.Scan scan : relation.scans()) {
+      TableSource source = tables.sources().get(scan.table());
+      if (source != null) {
+        parts = Math.max(parts, ScanSplits.parts(source));
+      }
+    }
+    return parts;
+  }
+
+  CostModel cost(int tasks) {
+    return new CostModel(tasks, taskMemoryBytes);
   }
 
   /** Whether cheap work stays in the stage that reads it. */

@@ -70,6 +70,10 @@ final class Exchanges {
     return work.of(rows);
   }
 
+  Optional<Located> located(Relation relation) {
+    return work.located(relation);
+  }
+
   /** Returns an id that no other common relation of the statement's stages has. */
   int newCommonId() {
     return ++commons;
@@ -293,7 +297,7 @@ final class Exchanges {
         rows.relation().source() instanceof Relation.Scan scan
             ? tables.sources().get(ReplicatedScans.table(scan.table()))
             : null;
-    return CostModel.rebuild(
+    return cost.rebuild(
         source == null ? rows.estimate().rows() : source.statistics().rows(), rows.estimate());
   }
 

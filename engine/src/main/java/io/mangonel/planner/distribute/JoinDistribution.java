@@ -181,9 +181,13 @@ final class JoinDistribution {
   }
 
   private double bothByHashNs(Located left, Located right) {
+    return dividedNs(left, right) + cost.hash(left.estimate()) + cost.hash(right.estimate());
+  }
+
+  /** The join itself, once each task has its part of both sides. */
+  private double dividedNs(Located left, Located right) {
     return cost.build(left.estimate(), right.estimate())
-        + cost.hash(left.estimate())
-        + cost.hash(right.estimate());
+        + cost.spillDivided(left.estimate(), right.estimate());
   }
 
   /** A join of few rows in one task spares the stages that would divide them by hash. */
@@ -214,14 +218,16 @@ final class JoinDistribution {
       candidates.add(
           new Candidate(
               false,
-              exchanges.broadcastCost(right),
+              exchanges.broadcastCost(right)
+                  + cost.spillBroadcast(left.estimate(), right.estimate()),
               () -> new Sides(left, exchanges.broadcast(right), Placement.AS_LEFT)));
     }
     if (mayBroadcastLeft(type) && right.isPartitioned()) {
       candidates.add(
           new Candidate(
               false,
-              exchanges.broadcastCost(left),
+              exchanges.broadcastCost(left)
+                  + cost.spillBroadcast(right.estimate(), left.estimate()),
               () -> new Sides(exchanges.broadcast(left), right, Placement.AS_RIGHT)));
     }
   }
@@ -233,7 +239,7 @@ final class JoinDistribution {
     }
     List<Expression> leftKeys = keys.stream().map(JoinCondition::left).toList();
     List<Expression> rightKeys = keys.stream().map(JoinCondition::right).toList();
-    double build = cost.build(left.estimate(), right.estimate());
+    double build = dividedNs(left, right);
     Optional<Alignment> leftAligned = aligned(left.distribution(), leftKeys);
     Optional<Alignment> rightAligned = aligned(right.distribution(), rightKeys);
     if (leftAligned.isPresent() && leftAligned.equals(rightAligned)) {

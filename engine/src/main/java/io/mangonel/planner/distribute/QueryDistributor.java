@@ -11,7 +11,6 @@ import io.mangonel.planner.ir.Expression.Column;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.split.Colocation;
 import io.mangonel.planner.split.ScanDemands;
-import io.mangonel.planner.split.ScanSplits;
 import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.stage.QueryPlan.ResultColumn;
 import io.mangonel.planner.stage.StageOutput;
@@ -42,14 +41,20 @@ public final class QueryDistributor {
       if (cut.isPresent()) {
         stages = inParts(request, cut.get(), tasks);
       } else if (tasks > 1) {
-        Distributed divided = cut(request, tasks);
+        Distributed usual = cut(request, tasks);
+        Distributed divided = TaskRounds.insteadOf(request, usual).orElse(usual);
         stages =
             joinsQuickerAlone(request, scans, divided)
                 ? oneStage(request, scans)
-                : stages(request, divided, tasks);
+                : stages(request, divided);
       } else {
         stages =
-            forItsOperators(request, scans, tasksMax).orElseGet(() -> oneStage(request, scans));
+            forItsOperators(request, scans, tasksMax)
+                .or(
+                    () ->
+                        TaskRounds.insteadOfOneTask(request, scans)
+                            .map(more -> stages(request, more)))
+                .orElseGet(() -> oneStage(request, scans));
       }
       return new DistributeOutcome.Stages(
           QueryPlan.of(stages, columns(request), null, stages.size() == 1 && scans.areSmall()));
@@ -71,6 +76,7 @@ public final class QueryDistributor {
         || request.relation().joins() > 1
         || request.joinMode() != JoinMode.AUTO
         || scans.areWorthEstimates(request)
+        || TaskRounds.mayOverflowAlone(request, scans)
         || OneStageGroups.arePossible(request, scans)
         || tasksToFetch(request) > 1
         || AnswerCut.isPossible(request);
@@ -105,7 +111,7 @@ public final class QueryDistributor {
                   cut.answer().distribution() instanceof Distribution.Ordered
                       || (works && cut.time().isWorthStages(request.oneStageBelowMs(), longTexts)))
           .filter(cut -> !joinsQuickerAlone(request, scans, cut))
-          .map(cut -> stages(request, cut, tasks));
+          .map(cut -> stages(request, TaskRounds.insteadOf(request, cut).orElse(cut)));
     } catch (Undistributable onlyInOneStage) {
       return Optional.empty();
     }
@@ -137,19 +143,12 @@ public final class QueryDistributor {
    * has parts.
    */
   private static int tasksMax(DistributeRequest request, int tasksToFetch) {
-    int parts = 1;
-    for (Relation.Scan scan : request.relation().scans()) {
-      TableSource source = request.tables().sources().get(scan.table());
-      if (source != null) {
-        parts = Math.max(parts, ScanSplits.parts(source));
-      }
-    }
     int rounds =
         Math.clamp(
             Math.ceilDiv(tasksToFetch, request.slots()),
             1,
             Math.max(1, AnswerCut.PARTS_MAX / request.slots()));
-    return Math.min(rounds * request.slots(), parts);
+    return Math.min(rounds * request.slots(), request.largestParts());
   }
 
   /**
@@ -217,9 +216,15 @@ public final class QueryDistributor {
    * @param stages the stages before the last, producers first
    * @param answer what the last stage computes
    * @param colocation how the tables that it reads are divided
+   * @param tasks of each stage whose rows are divided
    */
   record Distributed(
-      List<StageDraft> stages, Located answer, Colocation colocation, PlanTime time) {
+      List<StageDraft> stages,
+      Located answer,
+      Colocation colocation,
+      int tasks,
+      PlanTime time,
+      TotalWork work) {
     Distributed {
       stages = List.copyOf(stages);
     }
@@ -234,8 +239,8 @@ public final class QueryDistributor {
 
     /** Returns this cut with the usual one's work, by which the time of one stage is estimated. */
     Distributed insteadOf(Distributed usual) {
-      var work = new PlanTime(usual.time.scansNs(), usual.time.operatorsNs(), time.elapsedNs());
-      return new Distributed(stages, answer, colocation, work);
+      var times = new PlanTime(usual.time.scansNs(), usual.time.operatorsNs(), time.elapsedNs());
+      return new Distributed(stages, answer, colocation, tasks, times, work);
     }
   }
 
@@ -267,17 +272,12 @@ public final class QueryDistributor {
 
   private static Distributed cut(
       DistributeRequest request, int tasks, Colocation colocation, LaterKeys later) {
-    CostModel cost = new CostModel(tasks);
+    CostModel cost = request.cost(tasks);
     Exchanges exchanges = new Exchanges(request.tables(), cost, request.savesStages());
+    var cardinality = new Cardinality(request.tables());
     Distributor distributor =
         new Distributor(
-            exchanges,
-            new Cardinality(request.tables()),
-            cost,
-            request.joinMode(),
-            colocation,
-            later,
-            List.of());
+            exchanges, cardinality, cost, request.joinMode(), colocation, later, List.of());
     Located rows =
         distributor.statement(request.relation(), new SortDistribution(request, exchanges, cost));
     Located answer =
@@ -285,16 +285,24 @@ public final class QueryDistributor {
             ? rows
             : exchanges.gather(rows);
     return new Distributed(
-        exchanges.drafts(), answer, colocation, PlanTime.of(cost, exchanges, answer));
+        exchanges.drafts(),
+        answer,
+        colocation,
+        tasks,
+        PlanTime.of(cost, exchanges, answer),
+        TotalWork.of(cost, exchanges, answer, cardinality.trust()));
   }
 
-  private static List<StagePlan> stages(
-      DistributeRequest request, Distributed distributed, int tasks) {
+  private static List<StagePlan> stages(DistributeRequest request, Distributed distributed) {
     List<StageDraft> drafts = distributed.stages();
     Located answer = distributed.answer();
     StageWriter writer =
         new StageWriter(
-            request.tables(), distributed.colocation(), drafts, request.prelude(), tasks);
+            request.tables(),
+            distributed.colocation(),
+            drafts,
+            request.prelude(),
+            distributed.tasks());
     List<StagePlan> stages = new ArrayList<>();
     drafts.forEach(draft -> stages.add(writer.shuffle(draft)));
     stages.add(writer.root(drafts.size(), forRoot(request, answer), request.root()));

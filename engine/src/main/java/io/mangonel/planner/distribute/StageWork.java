@@ -12,6 +12,7 @@ import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalDouble;
 
 /** Estimates the CPU time of the relations that stages are made of. */
@@ -30,6 +31,7 @@ final class StageWork {
 
   private final Tables tables;
   private final IdentityHashMap<Relation, Effort> known = new IdentityHashMap<>();
+  private final IdentityHashMap<Relation, Located> located = new IdentityHashMap<>();
 
   StageWork(Tables tables) {
     this.tables = tables;
@@ -41,12 +43,19 @@ final class StageWork {
     if (effort == null) {
       effort = estimate(rows.relation(), OptionalDouble.of(rows.estimate().rows()));
       known.put(rows.relation(), effort);
+      located.put(rows.relation(), rows);
     }
     return effort;
   }
 
+  /** Returns the estimate and the place with which a relation was first noted. */
+  Optional<Located> located(Relation relation) {
+    return Optional.ofNullable(located.get(relation));
+  }
+
   /** Notes the output of a stage, of which a task may get all rows or only its share. */
   void input(Located rows, boolean all) {
+    located.put(rows.relation(), rows);
     known.put(
         rows.relation(),
         new Effort(rows.estimate().rows(), CostModel.read(rows.estimate()), 0, 0, all));
@@ -55,6 +64,7 @@ final class StageWork {
   /** Notes that each task that needs these rows computes all of them, as {@code whole}. */
   void undivided(Located rows, Relation whole) {
     Effort once = of(rows);
+    located.put(whole, new Located(whole, new Distribution.Single(), rows.estimate()));
     known.put(
         whole, new Effort(once.rows, once.scansNs, once.operatorsNs, once.ns(), once.movable));
   }

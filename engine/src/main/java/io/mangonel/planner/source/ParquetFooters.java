@@ -39,6 +39,7 @@ public final class ParquetFooters {
    * @param keys what is proven of each row group, in order; see {@link FooterKeys}
    * @param heavy the columns whose values are too large to be sampled
    * @param fewValues the columns that seem to have the same few values in every row group
+   * @param textBytes the uncompressed size of each column that has texts or other strings of bytes
    * @param signature as in {@link ParquetLayout}
    */
   public record Footer(
@@ -47,6 +48,7 @@ public final class ParquetFooters {
       SortedMap<String, List<KeyBounds>> keys,
       Set<String> heavy,
       Map<String, FewValues> fewValues,
+      Map<String, Long> textBytes,
       String writer,
       String signature) {
     long rows() {
@@ -120,6 +122,7 @@ public final class ParquetFooters {
         footer ->
             (long) footer.ranges().size()
                 + footer.fewValues().size()
+                + footer.textBytes().size()
                 + (footer.keys().size() + 1L) * footer.rowGroups().size());
   }
 
@@ -171,6 +174,7 @@ public final class ParquetFooters {
         new TreeMap<>(),
         Set.of(),
         Map.of(),
+        Map.of(),
         String.valueOf(row.get(1)),
         name);
   }
@@ -179,6 +183,7 @@ public final class ParquetFooters {
   public static Footer of(ParquetLayout layout) {
     Map<String, Range> ranges = new HashMap<>();
     Map<String, FewValues> few = new HashMap<>();
+    Map<String, Long> textBytes = new HashMap<>();
     Set<String> heavy = new HashSet<>();
     var keys = new FooterKeys();
     for (ParquetLayout.Group group : layout.groups()) {
@@ -193,6 +198,9 @@ public final class ParquetFooters {
         if (chunk.uncompressedBytes() > HEAVY_VALUE_BYTES * Math.max(2_048, group.rows())) {
           heavy.add(column.name());
         }
+        if (column.width() == 0) {
+          textBytes.merge(column.name(), chunk.uncompressedBytes(), Long::sum);
+        }
         few.merge(column.name(), FewValues.of(chunk), FewValues::and);
         keys.add(chunk);
       }
@@ -204,8 +212,19 @@ public final class ParquetFooters {
         keys.proven(layout.groups().size()),
         heavy,
         few,
+        Map.copyOf(textBytes),
         layout.writer(),
         layout.signature());
+  }
+
+  /** Returns the mean size of a value in each column of texts. */
+  static Map<String, Double> textWidths(List<Footer> files) {
+    double rows = Math.max(1, files.stream().mapToDouble(Footer::rows).sum());
+    Map<String, Double> widths = new HashMap<>();
+    for (Footer file : files) {
+      file.textBytes().forEach((column, bytes) -> widths.merge(column, bytes / rows, Double::sum));
+    }
+    return widths;
   }
 
   /** Returns the number of values of each column that seems to have the same few in all files. */

@@ -372,7 +372,8 @@ public final class ShadowTables {
               new TableStatistics(
                   rows,
                   new TreeMap<>(),
-                  read.size() == pins.size() ? ParquetFooters.fewValues(read) : Map.of()),
+                  read.size() == pins.size() ? ParquetFooters.fewValues(read) : Map.of(),
+                  ParquetFooters.textWidths(read)),
               irregular,
               columns.stream().map(Column::name).toList().containsAll(keys) ? keys : Set.of(),
               null);
@@ -435,7 +436,7 @@ public final class ShadowTables {
               columns.stream().filter(column -> !measured.containsKey(column.name())).toList(),
               read,
               rows));
-      var statistics = new TableStatistics(rows, measured, source.statistics().fewValues());
+      var statistics = source.statistics().sampled(rows, measured);
       double valueBytes =
           statistics.columns().values().stream()
               .mapToDouble(TableSource.ColumnStatistics::bytes)
@@ -480,7 +481,7 @@ public final class ShadowTables {
           table.options(),
           table.columns(),
           sourceFiles(kept, List.of(), table.options()),
-          new TableStatistics(rows, table.statistics().columns()));
+          table.statistics().ofSomeFiles(rows));
     }
     // The first of all files has given the columns their types.
     List<FilePin> compared =
@@ -500,8 +501,7 @@ public final class ShadowTables {
               .toList();
       List<Footer> read = footers.read(connection, stamps.subList(0, kept.size()));
       var statistics =
-          new TableStatistics(
-              read.stream().mapToDouble(Footer::rows).sum(), table.statistics().columns());
+          table.statistics().ofSomeFiles(read.stream().mapToDouble(Footer::rows).sum());
       return new TableSource(
           table.name(),
           table.function(),

@@ -355,6 +355,7 @@ public final class SnapshotShadows {
               new TreeMap<>(),
               new HashSet<>(),
               Map.of(),
+              Map.of(),
               stored.writer(),
               stored.signature());
       files

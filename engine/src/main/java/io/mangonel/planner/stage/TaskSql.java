@@ -25,6 +25,9 @@ import java.util.stream.IntStream;
 
 /** The SQL of one task: its stage's SQL behind a WITH clause that defines the stage's inputs. */
 public final class TaskSql {
+  /** A column of a shuffle file has a dictionary if it has at most this many values. */
+  public static final int DICTIONARY_VALUES_MAX = 1_000;
+
   /**
    * The directory of a partition below the target of {@link #copyPartitioned}, before its number.
    */
@@ -45,8 +48,9 @@ public final class TaskSql {
    * bloom filters, and dictionaries only for few values, which readers then hash once each.
    */
   private static final String FORMAT =
-      "FORMAT parquet, PARQUET_VERSION V2, COMPRESSION lz4_raw, DICTIONARY_SIZE_LIMIT 1000,"
-          + " WRITE_BLOOM_FILTER false";
+      "FORMAT parquet, PARQUET_VERSION V2, COMPRESSION lz4_raw, DICTIONARY_SIZE_LIMIT "
+          + DICTIONARY_VALUES_MAX
+          + ", WRITE_BLOOM_FILTER false";
 
   /** DuckDB parses and binds one long text much faster than a list of as many names. */
   private static final int LISTED_FILES_MAX = 256;

@@ -29,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,6 +51,7 @@ public final class Planning implements AutoCloseable {
   private final SchedulerMetrics metrics;
   private final BooleanSupplier parted;
   private final BooleanSupplier mixed;
+  private final ToLongFunction<List<ExecutorInfo.View>> slotBytes;
   private final PlannerThreads threads = new PlannerThreads(ShellLimits.PLANNING_DEADLINE_MS);
   private final LongQueries longQueries = new LongQueries();
   private volatile @Nullable Seen seen;
@@ -79,8 +81,17 @@ public final class Planning implements AutoCloseable {
     }
   }
 
-  /** Executors that take work, and their slots together. */
-  public record ClusterSize(int executors, int slots) {}
+  /**
+   * Executors that take work, and their slots together.
+   *
+   * @param slotBytes the least memory that any of them has for a slot
+   */
+  public record ClusterSize(int executors, int slots, long slotBytes) {
+    /** Makes the size of a cluster whose memory is not known. */
+    public ClusterSize(int executors, int slots) {
+      this(executors, slots, Long.MAX_VALUE);
+    }
+  }
 
   /**
    * @param planner closed after this
@@ -89,6 +100,7 @@ public final class Planning implements AutoCloseable {
    * @param parted whether all schedulers and executors know answers of several parts, and plans
    *     that replace others
    * @param mixed whether a living one has shown that it does not
+   * @param slotBytes the least memory for a slot among some executors
    */
   public Planning(
       Planner planner,
@@ -98,7 +110,9 @@ public final class Planning implements AutoCloseable {
       EventQueue events,
       SchedulerMetrics metrics,
       BooleanSupplier parted,
-      BooleanSupplier mixed) {
+      BooleanSupplier mixed,
+      ToLongFunction<List<ExecutorInfo.View>> slotBytes) {
+    this.slotBytes = slotBytes;
     this.mixed = mixed;
     this.parted = parted;
     this.metrics = metrics;
@@ -133,7 +147,9 @@ public final class Planning implements AutoCloseable {
           List<ExecutorInfo.View> alive =
               core.executors().stream().filter(ExecutorInfo.View::alive).toList();
           return new ClusterSize(
-              alive.size(), alive.stream().mapToInt(view -> view.info().slots()).sum());
+              alive.size(),
+              alive.stream().mapToInt(view -> view.info().slots()).sum(),
+              slotBytes.applyAsLong(alive));
         });
   }
 
@@ -222,6 +238,7 @@ public final class Planning implements AutoCloseable {
     int executors = Math.max(1, size.executors());
     var settings = new TreeMap<>(request.settings());
     settings.put(SessionSettings.STATEMENT_TIMEOUT, String.valueOf(request.timeoutMs()));
+    settings.put(SessionSettings.TASK_MEMORY, Long.toString(size.slotBytes()));
     if (executors > 1 && longQueries.has(request)) {
       settings.put(SessionSettings.DIVIDED, "");
     }

@@ -68,6 +68,18 @@ public final class ExecutorDirectory {
         .anyMatch(capacity -> !capacity.keepsOrder());
   }
 
+  /** Returns the least memory that one of these executors has for each slot, as far as is known. */
+  public long slotBytes(List<ExecutorInfo.View> executors) {
+    long least = Long.MAX_VALUE;
+    for (ExecutorInfo.View view : executors) {
+      Capacity capacity = capacities.get(view.info().id());
+      if (capacity != null && capacity.memoryBytes() > 0) {
+        least = Math.min(least, capacity.memoryBytes() / Math.max(1, view.info().slots()));
+      }
+    }
+    return least;
+  }
+
   public void learn(ExecutorInfo info) {
     infos.put(info.id(), info);
   }

@@ -192,8 +192,8 @@ public final class SchedulerRun implements AutoCloseable {
             () -> peers.allReadParts() && executors.allKeepOrder(),
             () ->
                 peers.anyIsOlder()
-                    || executors.anyIsOlder(
-                        events.ask(SchedulerCore::executors).orElse(List.of())));
+                    || executors.anyIsOlder(events.ask(SchedulerCore::executors).orElse(List.of())),
+            executors::slotBytes);
     this.audit = new StatementAudit(jobs, histories, planning);
     this.service = makeService();
     this.clientJobs =

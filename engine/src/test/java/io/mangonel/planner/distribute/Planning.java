@@ -196,7 +196,8 @@ final class Planning implements AutoCloseable {
         mode,
         0,
         new StageOutput.Result(),
-        inParts ? 0 : DistributeRequest.PARTS_FROM_ROWS);
+        inParts ? 0 : DistributeRequest.PARTS_FROM_ROWS,
+        Double.POSITIVE_INFINITY);
   }
 
   /** The rows of a statement as plain DuckDB has them. */

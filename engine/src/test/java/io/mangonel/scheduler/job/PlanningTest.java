@@ -33,7 +33,8 @@ class PlanningTest {
                 new EventQueue(),
                 new SchedulerMetrics(),
                 () -> true,
-                () -> false)) {
+                () -> false,
+                _ -> Long.MAX_VALUE)) {
       var statement = new Planning.Statement(REQUEST);
       return planning.planSuspect(statement, new Planning.ClusterSize(1, 1));
     }

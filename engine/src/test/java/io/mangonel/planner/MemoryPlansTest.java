@@ -1,0 +1,126 @@
+package io.mangonel.planner;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mangonel.planner.database.SessionSettings;
+import io.mangonel.planner.stage.PlanText;
+import io.mangonel.planner.stage.QueryPlan;
+import io.mangonel.planner.stage.StagePlan;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Plans depend on the memory of a task, and on the length of the texts that it must hold. */
+class MemoryPlansTest {
+  private static final long PLENTY = 64L << 30;
+  private static final long LITTLE = 32L << 20;
+  private static final String SORTED_JOIN =
+      "SELECT max(hash(a.%1$s, b.%1$s)) FROM 'events.parquet' a JOIN 'users.parquet' b ON a.i = b.i";
+
+  @TempDir static Path directory;
+  private static Planner planner;
+
+  /** Both tables are sorted by {@code i}. A text has some 160 bytes, and compresses to a few. */
+  @BeforeAll
+  static void write() throws SQLException {
+    String copy =
+        "COPY (SELECT i, (hash(i) %% 1000000 * 4)::BIGINT AS other, i %% 7 AS small,"
+            + " repeat('x', 150) || i AS text FROM range(0, 4000000, %s) r(i))"
+            + " TO '%s/%s.parquet' (ROW_GROUP_SIZE 8192)";
+    PlannerFiles.execute(copy.formatted(1, directory, "events"));
+    PlannerFiles.execute(copy.formatted(4, directory, "users"));
+    planner = Planner.open(List.of(directory));
+  }
+
+  @AfterAll
+  static void close() {
+    planner.close();
+  }
+
+  private static QueryPlan plan(String sql, int executors, int slots, long taskBytes) {
+    var settings = new TreeMap<>(Map.of(SessionSettings.TASK_MEMORY, Long.toString(taskBytes)));
+    var request = new PlanRequest(sql, settings, List.of(), directory.toString(), executors, slots);
+    return ((PlanResult.Query) planner.plan(request)).plan();
+  }
+
+  private static int tasks(QueryPlan plan) {
+    return plan.stages().stream().mapToInt(StagePlan::tasks).max().orElseThrow();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 1, 1", "1, 3, 1", "2, 2, 2", "3, 3, 3"})
+  void aJoinThatWouldSpillGetsSeveralTasksForEachSlot(int executors, int slots, int usualTasks) {
+    String sql = SORTED_JOIN.formatted("text");
+    assertThat(tasks(plan(sql, executors, slots, PLENTY))).isEqualTo(usualTasks);
+
+    QueryPlan plan = plan(sql, executors, slots, LITTLE);
+    assertThat(tasks(plan)).isBetween(8, 32);
+    assertThat(tasks(plan) % slots).isZero();
+    assertThat(plan.stages()).as(PlanText.of(plan)).hasSize(2);
+  }
+
+  @Test
+  void theSameRowsFitWithoutTheirTexts() {
+    assertThat(tasks(plan(SORTED_JOIN.formatted("small"), 2, 2, 2 * LITTLE))).isEqualTo(2);
+    assertThat(tasks(plan(SORTED_JOIN.formatted("text"), 2, 2, 2 * LITTLE))).isGreaterThan(2);
+  }
+
+  @Test
+  void theOneTaskOfASingleExecutorHasTheMemoryOfAllSlots() {
+    assertThat(tasks(plan(SORTED_JOIN.formatted("text"), 1, 16, LITTLE))).isOne();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {0, 1, 1 << 20})
+  void theTasksAreBoundedHoweverLittleTheMemoryIs(long taskBytes) {
+    assertThat(tasks(plan(SORTED_JOIN.formatted("text"), 2, 2, taskBytes))).isBetween(2, 128);
+  }
+
+  @Test
+  void manyGroupsGetMoreTasksAndFewDoNot() {
+    String sql = "SELECT max(n) FROM (SELECT count(*) AS n FROM 'events.parquet' GROUP BY %s)";
+    assertThat(tasks(plan(sql.formatted("text"), 8, 8, LITTLE))).isGreaterThan(8);
+    assertThat(tasks(plan(sql.formatted("small"), 8, 8, LITTLE))).isLessThanOrEqualTo(8);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"max(hash(a.i, b.text))", "a.i, b.text"})
+  void aSideThatNoTaskCanHoldIsNotGivenToEach(String columns) {
+    String sql =
+        "SELECT " + columns + " FROM 'events.parquet' a JOIN 'users.parquet' b ON a.other = b.i";
+    assertThat(PlanText.of(plan(sql, 2, 2, PLENTY))).doesNotContain("its partition of stage");
+    assertThat(PlanText.of(plan(sql, 2, 2, LITTLE)))
+        .contains("its partition of stage")
+        .doesNotContain("all in each task");
+  }
+
+  @Test
+  void aGuessBuysMoreTasksOnlyIfTheyCostLittle() {
+    String sql =
+        "SELECT max(hash(a.i, b.text)) FROM 'events.parquet' a JOIN 'users.parquet' b ON a.%s = b.i";
+    String unknown = " WHERE a.small + b.small > 0";
+    assertThat(tasks(plan(sql.formatted("other"), 2, 2, LITTLE))).isGreaterThan(2);
+    assertThat(tasks(plan(sql.formatted("other") + unknown, 2, 2, LITTLE))).isEqualTo(2);
+    assertThat(tasks(plan(sql.formatted("i") + unknown, 2, 2, LITTLE))).isGreaterThan(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "SELECT max(n) FROM (SELECT count(*) AS n FROM 'events.parquet' GROUP BY right(text, 2))",
+        "SELECT max(n) FROM (SELECT count(*) AS n FROM 'events.parquet' a JOIN 'users.parquet' b"
+            + " ON a.i // 2 = b.i // 2 GROUP BY a.other, b.other)"
+      })
+  void aMereBoundBuysNone(String sql) {
+    assertThat(tasks(plan(sql, 8, 8, LITTLE / 8))).isEqualTo(8);
+  }
+}
