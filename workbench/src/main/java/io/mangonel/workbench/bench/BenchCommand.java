@@ -14,6 +14,7 @@ import picocli.CommandLine.Command;
       TpchBenchCommand.class,
       LakeCommand.class,
       LatencyCommand.class,
+      SpillCommand.class,
       FilesBenchCommand.class,
       TablesBenchCommand.class,
       PostgresBenchCommand.class,

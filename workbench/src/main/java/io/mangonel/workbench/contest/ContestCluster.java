@@ -7,16 +7,20 @@ import io.mangonel.cli.demo.ChildProcess;
 import io.mangonel.cli.demo.Host;
 import io.mangonel.cli.options.ClientOptions.HostAndPort;
 import io.mangonel.flightsql.AdminActions;
+import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /** Schedulers and their executors, each a process of its own. */
@@ -234,6 +238,20 @@ public final class ContestCluster implements AutoCloseable {
         .flatMap(process -> process.info().totalCpuDuration().stream())
         .mapToLong(Duration::toMillis)
         .sum();
+  }
+
+  /** Returns the most resident memory that any executor has had. Only Linux tells it. */
+  public OptionalLong executorPeakBytes() throws IOException {
+    LongStream.Builder peaks = LongStream.builder();
+    for (ChildProcess executor : executors()) {
+      Path status = Path.of("/proc", Long.toString(executor.pid()), "status");
+      if (Files.exists(status)) {
+        Files.readAllLines(status).stream()
+            .filter(line -> line.startsWith("VmHWM:"))
+            .forEach(line -> peaks.add(1_024 * Long.parseLong(line.replaceAll("\\D", ""))));
+      }
+    }
+    return peaks.build().max();
   }
 
   /** Returns the process id of the first scheduler. */
