@@ -106,7 +106,7 @@ final class EmbeddedCluster implements AutoCloseable {
 
   /**
    * For the statements of one command: nothing is kept. One executor with all cores, so that each
-   * statement runs as plain DuckDB would.
+   * statement that fits into memory runs as plain DuckDB would.
    */
   static EmbeddedCluster forStatements(List<Path> dataDirectories, StoreSettings stores) {
     Path work = temporaryDirectory();

@@ -42,15 +42,14 @@ final class GuardedPlanning {
     long rows = limit.applyAsLong(Quota.Resource.RESULT_ROWS);
     long bytes = limit.applyAsLong(Quota.Resource.RESULT_BYTES);
     long memory = limit.applyAsLong(Quota.Resource.MEMORY);
+    long spill = limit.applyAsLong(Quota.Resource.SPILL);
+    PlanRequest sized =
+        Math.min(memory, spill) == Quota.UNLIMITED ? request : request.withinMemory(memory);
     var secrets = new StatementSecrets(access, permit);
     PlanResult result;
     try (var _ = binder.directories().stores().finding(secrets::keys)) {
       // A limited result has one part, so that one task sees all of it before any row is sent.
-      result =
-          planner.apply(
-              request
-                  .withinMemory(memory)
-                  .restricted(permit, Math.min(rows, bytes) == Quota.UNLIMITED));
+      result = planner.apply(sized.restricted(permit, Math.min(rows, bytes) == Quota.UNLIMITED));
     }
     return switch (result) {
       case PlanResult.Rejected(String message) -> new PlanResult.Rejected(permit.told(message));
@@ -61,13 +60,7 @@ final class GuardedPlanning {
               "EXPLAIN ANALYZE would count rows that a view hides from you");
       case PlanResult.Query(var plan) ->
           new PlanResult.Query(
-              new TaskTerms(
-                      memory,
-                      limit.applyAsLong(Quota.Resource.SPILL),
-                      rows,
-                      bytes,
-                      permit.concealed(),
-                      secrets.neededBy(plan))
+              new TaskTerms(memory, spill, rows, bytes, permit.concealed(), secrets.neededBy(plan))
                   .imposedOn(permit.concealed() ? plan.withNotices(List.of()) : plan));
       case PlanResult other -> other;
     };

@@ -90,12 +90,13 @@ public record PlanRequest(
     return known == null ? Long.MAX_VALUE : Long.parseLong(known);
   }
 
-  /** Returns the request of a user whose statement gets at most this much on each executor. */
+  /**
+   * Returns the request of a statement with a DuckDB of its own, which gets this much memory, and
+   * at most half of its executor's.
+   */
   PlanRequest withinMemory(long executorBytes) {
-    long bytes = executorBytes / Math.max(1, slots / executors);
-    return bytes < taskMemoryBytes()
-        ? withSetting(SessionSettings.TASK_MEMORY, Long.toString(bytes))
-        : this;
+    long bytes = Math.min(taskMemoryBytes() / 2, executorBytes / Math.max(1, slots / executors));
+    return withSetting(SessionSettings.TASK_MEMORY, Long.toString(bytes));
   }
 
   /** Another statement in its place. */

@@ -86,6 +86,20 @@ class MemoryPlansTest {
   }
 
   @Test
+  void aSmallExcessIsLeftToDuckDb() {
+    assertThat(tasks(plan(SORTED_JOIN.formatted("text"), 2, 2, 4 * LITTLE))).isEqualTo(2);
+  }
+
+  @Test
+  void aCopyByPartitionsGetsNoMoreFiles() {
+    String sql =
+        "COPY (SELECT a.small, a.text, b.text AS other FROM 'events.parquet' a"
+            + " JOIN 'users.parquet' b ON a.i = b.i) TO 'out/' (FORMAT parquet%s)";
+    assertThat(tasks(plan(sql.formatted(""), 2, 2, LITTLE))).isGreaterThan(2);
+    assertThat(tasks(plan(sql.formatted(", PARTITION_BY small"), 2, 2, LITTLE))).isEqualTo(2);
+  }
+
+  @Test
   void manyGroupsGetMoreTasksAndFewDoNot() {
     String sql = "SELECT max(n) FROM (SELECT count(*) AS n FROM 'events.parquet' GROUP BY %s)";
     assertThat(tasks(plan(sql.formatted("text"), 8, 8, LITTLE))).isGreaterThan(8);
@@ -116,11 +130,13 @@ class MemoryPlansTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
+        "SELECT DISTINCT small FROM 'events.parquet'",
+        "SELECT small FROM 'events.parquet' UNION SELECT small FROM 'users.parquet'",
         "SELECT max(n) FROM (SELECT count(*) AS n FROM 'events.parquet' GROUP BY right(text, 2))",
         "SELECT max(n) FROM (SELECT count(*) AS n FROM 'events.parquet' a JOIN 'users.parquet' b"
             + " ON a.i // 2 = b.i // 2 GROUP BY a.other, b.other)"
       })
   void aMereBoundBuysNone(String sql) {
-    assertThat(tasks(plan(sql, 8, 8, LITTLE / 8))).isEqualTo(8);
+    assertThat(tasks(plan(sql, 8, 8, LITTLE / 8))).isEqualTo(tasks(plan(sql, 8, 8, PLENTY)));
   }
 }

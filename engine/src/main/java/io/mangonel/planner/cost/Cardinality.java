@@ -66,6 +66,11 @@ public final class Cardinality {
     return trust;
   }
 
+  /** Notes that these rows lose their duplicates, of which their estimate knows nothing. */
+  public void noteDistinct(Estimate rows) {
+    doubtIf(rows.rows() > HARMLESS_VALUES_MAX, Trust.BOUNDED);
+  }
+
   private void doubtIf(boolean condition, Trust doubt) {
     if (condition && doubt.compareTo(trust) > 0) {
       trust = doubt;

@@ -471,6 +471,7 @@ public record CostModel(int tasks, double taskMemoryBytes) {
   /** Both sides to one task: always possible, but not wanted for many rows. */
   public double gather(Estimate left, Estimate right) {
     return PROHIBITIVE_NS
+        + tasks * spill(heldBytes(left), heldBytes(right))
         + left.rows() * columns(left) * WRITE_NS
         + right.rows() * columns(right) * WRITE_NS;
   }

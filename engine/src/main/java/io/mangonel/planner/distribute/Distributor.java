@@ -289,6 +289,7 @@ final class Distributor {
   }
 
   private Located distinct(Relation.Distinct distinct, Located input) {
+    cardinality.noteDistinct(input.estimate());
     if (!input.isPartitioned()) {
       return input.below(new Relation.Distinct(input.relation(), distinct.on(), distinct.order()));
     }
@@ -426,6 +427,9 @@ final class Distributor {
     boolean union = operation.kind() == Relation.SetKind.UNION;
     if (!sameTypes && !(union && operation.all())) {
       throw new Undistributable("set operation over different types");
+    }
+    if (!(union && operation.all())) {
+      inputs.forEach(input -> cardinality.noteDistinct(input.estimate()));
     }
     if (inputs.stream().noneMatch(Located::isPartitioned)) {
       return combined(

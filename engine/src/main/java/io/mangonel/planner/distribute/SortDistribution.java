@@ -10,7 +10,6 @@ import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.Column;
 import io.mangonel.planner.ir.Relation;
-import io.mangonel.planner.stage.StageOutput;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -39,7 +38,7 @@ final class SortDistribution {
     SortWay way =
         input.isPartitioned()
                 && request.mayStayApart(input.estimate().rows(), cost.tasks())
-                && !writesPartitions()
+                && !request.writesPartitions()
                 && SortRanges.canDivide(sort)
             ? quickest(input)
             : SortWay.ALONE;
@@ -50,11 +49,6 @@ final class SortDistribution {
       case SHUFFLED -> sorted(sort, shuffled(ranges.get(), input));
       case FILTERED -> sorted(sort, filtered(ranges.get(), input));
     };
-  }
-
-  /** Each partition would get a file of each task, instead of one with its sorted rows. */
-  private boolean writesPartitions() {
-    return request.root() instanceof StageOutput.Write write && !write.partitionBy().isEmpty();
   }
 
   private SortWay quickest(Located input) {
@@ -76,7 +70,8 @@ final class SortDistribution {
             way -> cost.sort(way, ns, input.estimate(), texts, request.oneStageBelowMs())));
   }
 
-  private static Located sorted(Relation.Sort sort, Located ranges) {
+  private Located sorted(Relation.Sort sort, Located ranges) {
+    var _ = exchanges.effort(ranges);
     return new Located(
         new Relation.Sort(ranges.relation(), sort.keys()),
         new Distribution.Ordered(),

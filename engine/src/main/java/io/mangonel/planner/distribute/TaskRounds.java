@@ -1,5 +1,6 @@
 package io.mangonel.planner.distribute;
 
+import io.mangonel.core.graph.EdgeKind;
 import io.mangonel.planner.distribute.QueryDistributor.Distributed;
 import java.util.Optional;
 
@@ -8,24 +9,38 @@ import java.util.Optional;
  * fit into memory, one after the other.
  */
 final class TaskRounds {
-  /** A shuffle between so many tasks has 16,384 files, all of which the job's log lists. */
   private static final int TASKS_MAX = 128;
+
+  /** The job's log lists all files of its shuffles, and so does an executor's inventory. */
+  private static final long FILES_MAX = 20_000;
+
+  /** DuckDB spills a small excess at little cost, which two tasks for each slot do not win back. */
+  private static final int ROUNDS_MIN = 4;
 
   private TaskRounds() {}
 
   /** Returns a cut with more tasks than the usual one, if that is clearly less work. */
   static Optional<Distributed> insteadOf(DistributeRequest request, Distributed usual) {
+    if (usual.work().spillNs() == 0 || request.writesPartitions()) {
+      return Optional.empty();
+    }
     int tasksMax = Math.min(TASKS_MAX, request.largestParts());
+    int oneRound = Math.max(usual.tasks(), request.slots());
     Distributed best = usual;
     TotalWork last = usual.work();
-    for (int tasks = Math.max(2 * usual.tasks(), request.slots());
-        tasks <= tasksMax && last.spillNs() > 0;
-        tasks *= 2) {
+    for (int tasks = 2 * oneRound; tasks <= tasksMax && last.spillNs() > 0; tasks *= 2) {
       Distributed more = QueryDistributor.cut(request, tasks);
       last = more.work();
-      best = last.ns() < best.work().ns() ? more : best;
+      best = last.ns() < best.work().ns() && files(more) <= FILES_MAX ? more : best;
     }
-    return best.work().paysBeside(usual.work()) ? Optional.of(best) : Optional.empty();
+    return best.tasks() >= ROUNDS_MIN * oneRound && best.work().paysBeside(usual.work())
+        ? Optional.of(best)
+        : Optional.empty();
+  }
+
+  private static long files(Distributed cut) {
+    long shuffles = cut.stages().stream().filter(stage -> stage.kind() == EdgeKind.HASH).count();
+    return shuffles * cut.tasks() * cut.tasks();
   }
 
   /** Returns whether the one task of a single executor may read more than it can hold. */

@@ -12,12 +12,14 @@ import java.util.Optional;
 /**
  * The estimated CPU time of all tasks of a plan, by which cuts into different numbers of tasks are
  * compared. More tasks spill less, but each repeats what is broadcast, and they write more files. A
- * cut into one task stands for a plan of one stage, so its exchanges are left out.
+ * cut into one task stands for a plan of one stage, so it writes no outputs.
  *
  * @param spillNs the part of it for rows that do not fit into their task's memory
  * @param trust in the numbers of rows, and so in the need to spill
  */
 record TotalWork(double ns, double spillNs, Trust trust) {
+  private static final double GUESS_MARGIN = 2;
+
   static TotalWork of(CostModel cost, Exchanges exchanges, Located answer, Trust trust) {
     var sum = new Sum(cost, exchanges);
     for (StageDraft draft : exchanges.drafts()) {
@@ -32,7 +34,7 @@ record TotalWork(double ns, double spillNs, Trust trust) {
 
   /**
    * Returns whether this cut is clearly less work than one with fewer tasks. After a guess it must
-   * gain a larger factor than it loses if the rows fit anyway.
+   * gain a far larger factor than it loses if the rows fit anyway.
    */
   boolean paysBeside(TotalWork usual) {
     double gain = usual.ns / ns;
@@ -40,7 +42,7 @@ record TotalWork(double ns, double spillNs, Trust trust) {
     return CostModel.paysForMoreTasks(ns, usual.ns)
         && switch (usual.trust) {
           case ESTIMATED -> true;
-          case GUESSED -> gain > loss;
+          case GUESSED -> gain > GUESS_MARGIN * loss;
           case BOUNDED -> false;
         };
   }
@@ -105,13 +107,14 @@ record TotalWork(double ns, double spillNs, Trust trust) {
       switch (relation) {
         case Relation.Input _ when cost.tasks() > 1 ->
             ns += (output.divided() ? 1 : tasks) * CostModel.readWithTexts(output.estimate());
-        case Relation.Join _ -> {
+        case Relation.Join join -> {
           spillNs += tasks * cost.spill(bytes(inputs.getFirst()), bytes(inputs.getLast()));
           for (Rows side : inputs) {
-            ns += side.divided() || tasks == 1 ? 0 : cost.fillEverywhere(side.estimate());
+            boolean built = !side.divided() && tasks > 1 && !join.conditions().isEmpty();
+            ns += built ? cost.fillEverywhere(side.estimate()) : 0;
           }
         }
-        case Relation.Aggregate _, Relation.Distinct _ -> {
+        case Relation.Aggregate _ -> {
           if (exchanges.located(relation).isPresent()) {
             spillNs += tasks * cost.spillGroups(bytes(output));
           }

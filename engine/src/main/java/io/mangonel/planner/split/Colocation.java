@@ -62,7 +62,7 @@ public final class Colocation {
   }
 
   /**
-   * @param tasks at least 2
+   * @param tasks at least 2, or 1 for an estimate
    */
   public static Colocation of(Relation statement, Tables tables, int tasks) {
     List<SortedSet<KeyColumn>> uses = KeyUses.of(statement);
