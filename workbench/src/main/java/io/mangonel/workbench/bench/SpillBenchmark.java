@@ -33,16 +33,6 @@ final class SpillBenchmark {
   /** A row has two keys of 8 bytes, and a text of 96. */
   private static final int ROW_BYTES = 112;
 
-  /** The keys are unique and in no order. Rows come in pairs, whose texts begin alike. */
-  private static final String ROWS =
-      "SELECT hash(i) AS key, hash(xor(i, 1)) AS partner,"
-          + " md5((i // 2)::VARCHAR) || repeat(md5(i::VARCHAR), 2) AS text FROM range(%s, %s) t(i)";
-
-  /** Sums up the files of a sort, with the number of rows that are out of order. */
-  private static final String WRITTEN =
-      "SELECT count(*), bit_xor(hash(key, partner, text)) >> 1, count(*) FILTER (key < previous)"
-          + " FROM (SELECT *, lag(key) OVER () AS previous FROM read_parquet(%s))";
-
   /** The names are those of the option. */
   @SuppressWarnings("IdentifierName")
   enum Kind {
@@ -121,7 +111,7 @@ final class SpillBenchmark {
     var benchmark = new SpillBenchmark(setup, data, resources, out);
     long rows = setup.fileRows();
     for (int file = 0; file < FILES; file++) {
-      benchmark.plain.write(ROWS.formatted(file * rows, (file + 1) * rows), benchmark.input(file));
+      benchmark.plain.write(rows(file * rows, (file + 1) * rows), benchmark.input(file));
     }
     return benchmark;
   }
@@ -204,10 +194,7 @@ final class SpillBenchmark {
         out.println("      plain DuckDB failed: " + why.lines().findFirst().orElse(""));
         return Double.NaN;
       }
-      ContestAnswer found =
-          kind == Kind.sort
-              ? byPlain(WRITTEN.formatted(Sql.literal(sorted + "/*.parquet")))
-              : answered.answer();
+      ContestAnswer found = kind == Kind.sort ? byPlain(written(sorted)) : answered.answer();
       Optional<String> difference = found.differenceTo(expected);
       if (difference.isPresent()) {
         throw CommandFailure.failed(
@@ -217,6 +204,20 @@ final class SpillBenchmark {
     } finally {
       MoreFiles.deleteRecursively(sorted);
     }
+  }
+
+  /** The keys are unique and in no order. Rows come in pairs, whose texts begin alike. */
+  private static String rows(long from, long to) {
+    return "SELECT hash(i) AS key, hash(xor(i, 1)) AS partner,"
+        + " md5((i // 2)::VARCHAR) || repeat(md5(i::VARCHAR), 2) AS text"
+        + " FROM range(%s, %s) t(i)".formatted(from, to);
+  }
+
+  /** Sums up the files of a sort, with the number of rows that are out of order. */
+  private static String written(Path folder) {
+    return "SELECT count(*), bit_xor(hash(key, partner, text)) >> 1, count(*) FILTER (key < previous)"
+        + " FROM (SELECT *, lag(key) OVER () AS previous FROM read_parquet(%s))"
+            .formatted(Sql.literal(folder + "/*.parquet"));
   }
 
   private ContestAnswer byPlain(String sql) {
