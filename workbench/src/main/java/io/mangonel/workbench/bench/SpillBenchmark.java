@@ -28,6 +28,10 @@ import java.util.stream.IntStream;
 /** Measures how the time of statements that spill grows with their input. */
 final class SpillBenchmark {
   private static final int EXECUTORS = 2;
+
+  /** The input, a shuffle and the sorted files together have taken 2.6 times the input. */
+  private static final long DISK_FACTOR = 3;
+
   private static final int FILES = 8;
 
   /** A row has two keys of 8 bytes, and a text of 96. */
@@ -102,7 +106,7 @@ final class SpillBenchmark {
   static SpillBenchmark start(Setup setup, Resources resources, PrintWriter out)
       throws IOException {
     Path data = Files.createDirectory(resources.directory().resolve("data"));
-    long neededMb = 2L * EXECUTORS * setup.memoryMb() * setup.times();
+    long neededMb = DISK_FACTOR * EXECUTORS * setup.memoryMb() * setup.times();
     if (Files.getFileStore(data).getUsableSpace() / 1_000_000 < neededMb) {
       throw CommandFailure.failed(
           "this run needs %s MB of disk: lower --times or --memory-mb, or choose another --dir"

@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
           + " Each statement reads an eighth, a quarter, half and all of the rows. Growth is the time"
           + " for a row, relative to that of the smallest input. All answers are checked.",
       "",
-      "The disk needs room for twice the largest input.",
+      "The disk needs room for three times the largest input.",
       ""
     })
 final class SpillCommand implements Callable<Integer> {
