@@ -3,6 +3,7 @@ package io.mangonel.executor;
 import io.mangonel.core.Bytes;
 import io.mangonel.core.agent.AgentEffect;
 import io.mangonel.core.agent.AgentEvent;
+import io.mangonel.core.agent.AgentLimits;
 import io.mangonel.core.message.TaskUpdate;
 import io.mangonel.core.message.ToExecutor.AcknowledgeStatuses;
 import io.mangonel.core.message.ToScheduler;
@@ -222,6 +223,10 @@ final class SchedulerLinks {
   }
 
   private void report(HostPort peer, List<TaskUpdate> reports) {
+    TaskUpdate.inMessages(reports, AgentLimits.MESSAGE_BYTES_MAX).forEach(some -> call(peer, some));
+  }
+
+  private void call(HostPort peer, List<TaskUpdate> reports) {
     var update =
         new TaskUpdates(self.id(), self.incarnation(), reports).shifted(-clockMs.getAsLong());
     if (client.updateTaskStatus(peer, update, smallOutputs(reports))

@@ -94,8 +94,14 @@ public final class AgentCore {
 
   private void recover(Recovered attempt) {
     var outcome = new TaskOutcome.Succeeded(attempt.output());
-    jobs.recover(
-        attempt, new TaskStatus(attempt.id(), executor, incarnation, attempt.inputs(), outcome));
+    jobs.recover(attempt, status(attempt.id(), attempt.inputs(), outcome));
+  }
+
+  /** A status that fits into no message would be repeated for ever. */
+  private TaskStatus status(TaskAttemptId id, List<TaskAttemptId> inputs, TaskOutcome outcome) {
+    var status = new TaskStatus(id, executor, incarnation, inputs, outcome);
+    long bytes = status.estimatedBytes();
+    return bytes > AgentLimits.MESSAGE_BYTES_MAX ? status.tooLarge(bytes) : status;
   }
 
   /**
@@ -298,8 +304,7 @@ public final class AgentCore {
     request.gone().forEach(slots::forget);
     var adopted = new ArrayList<JobId>();
     var refused = new ArrayList<JobEpoch>();
-    var running = new ArrayList<TaskAttemptId>();
-    var ended = new ArrayList<TaskStatus>();
+    var held = new ArrayList<AgentJob>();
     for (var asked : request.jobs()) {
       AgentJob job = jobs.heard(asked.job(), request.scheduler(), nowMs);
       if (asked.epoch() < job.epoch) {
@@ -313,23 +318,14 @@ public final class AgentCore {
       job.epoch = asked.epoch();
       job.owner = request.scheduler();
       adopted.add(asked.job());
-      job.attempts()
-          .forEach(
-              (id, attempt) -> {
-                switch (attempt) {
-                  case Attempt.Running _ -> running.add(id);
-                  case Attempt.Ended(var status, _, _) -> {
-                    if (!AgentJob.handedOver(status)) {
-                      ended.add(status);
-                    }
-                  }
-                  case Attempt.Refused _ -> {}
-                }
-              });
+      held.add(job);
     }
+    var inventory = Inventory.of(held, limits.inventoryBytes());
     effects.add(
         new AgentEffect.Respond(
-            call, new JobsAdopted(executor, incarnation, adopted, refused, running, ended)));
+            call,
+            new JobsAdopted(
+                executor, incarnation, adopted, refused, inventory.running(), inventory.ended())));
   }
 
   // The end of a task, and its report.
@@ -355,7 +351,7 @@ public final class AgentCore {
       heartbeatAtMs = nowMs; // Nothing else tells that the slot is free.
       return;
     }
-    var status = new TaskStatus(id, executor, incarnation, launch.decisiveInputs(), outcome);
+    TaskStatus status = status(id, launch.decisiveInputs(), outcome);
     jobs.ended(job, status, nowMs + AgentLimits.STATUS_RETRY_MS);
     Incarnation to = recipient(job, nowMs);
     if (to != null) {

@@ -1,5 +1,7 @@
 package io.mangonel.core.agent;
 
+import io.mangonel.core.task.TaskStatus;
+
 /**
  * The limits of the executor's core. The components are the limits that a setting or a test
  * changes; their defaults are the private constants of the same names.
@@ -8,6 +10,7 @@ public record AgentLimits(
     int goneSchedulersMax,
     int outboxMax,
     int outboxWindow,
+    long inventoryBytes,
     long drainMs,
     long drainReportMs,
     long sweepMs,
@@ -41,6 +44,12 @@ public record AgentLimits(
 
   /** The most statuses in one message to a scheduler. */
   private static final int OUTBOX_WINDOW = 100;
+
+  /** The most {@link TaskStatus#estimatedBytes} in one message. The wire takes four times that. */
+  public static final long MESSAGE_BYTES_MAX = 8 << 20;
+
+  /** The same for the statuses of an inventory (rule T5). */
+  private static final long INVENTORY_BYTES = MESSAGE_BYTES_MAX;
 
   /** Launches are refused while the unacknowledged statuses hold this many inline bytes. */
   public static final long OUTBOX_BYTES_MAX = 64 << 20;
@@ -80,6 +89,7 @@ public record AgentLimits(
           GONE_SCHEDULERS_MAX,
           OUTBOX_MAX,
           OUTBOX_WINDOW,
+          INVENTORY_BYTES,
           DRAIN_MS,
           DRAIN_REPORT_MS,
           SWEEP_MS,
@@ -87,22 +97,23 @@ public record AgentLimits(
 
   /** Returns a copy with another {@link #sweepMs} and {@link #sweepGraceMs}. */
   public AgentLimits withSweep(long everyMs, long graceMs) {
-    return with(outboxMax, outboxWindow, drainMs, everyMs, graceMs);
+    return with(outboxMax, outboxWindow, inventoryBytes, drainMs, everyMs, graceMs);
   }
 
-  /** Returns a copy with another {@link #outboxMax} and {@link #outboxWindow}. */
-  public AgentLimits withOutbox(int max, int window) {
-    return with(max, window, drainMs, sweepMs, sweepGraceMs);
+  /** Returns a copy with other limits on statuses. */
+  public AgentLimits withStatuses(int inOutbox, int window, long bytesInInventory) {
+    return with(inOutbox, window, bytesInInventory, drainMs, sweepMs, sweepGraceMs);
   }
 
   /** Returns a copy with another {@link #drainMs}. */
   public AgentLimits withDrainMs(long value) {
-    return with(outboxMax, outboxWindow, value, sweepMs, sweepGraceMs);
+    return with(outboxMax, outboxWindow, inventoryBytes, value, sweepMs, sweepGraceMs);
   }
 
   private AgentLimits with(
       int newOutboxMax,
       int newOutboxWindow,
+      long newInventoryBytes,
       long newDrainMs,
       long newSweepMs,
       long newSweepGraceMs) {
@@ -110,6 +121,7 @@ public record AgentLimits(
         goneSchedulersMax,
         newOutboxMax,
         newOutboxWindow,
+        newInventoryBytes,
         newDrainMs,
         drainReportMs,
         newSweepMs,

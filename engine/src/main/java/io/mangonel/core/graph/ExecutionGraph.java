@@ -51,6 +51,13 @@ public final class ExecutionGraph {
   /** The reason for the job's failure. */
   public record Failed(String message, boolean retryable) {}
 
+  /**
+   * A task has run out of a resource in its last attempt.
+   *
+   * @param message of that attempt
+   */
+  public record Exhaustion(int stage, String message) {}
+
   /** An attempt and where it runs. */
   public record RunningTask(TaskAttemptId id, ExecutorId executor, Incarnation incarnation) {
     private static RunningTask of(Task.Running task) {
@@ -74,6 +81,9 @@ public final class ExecutionGraph {
    * Whether a changed input file is the failure. No snapshot is taken of a graph that has failed.
    */
   private boolean inputChanged;
+
+  /** Is present if that is the failure. */
+  private Optional<Exhaustion> exhaustion = Optional.empty();
 
   /**
    * @param specs the stages, numbered from 0, with producers before consumers and the root last
@@ -103,9 +113,16 @@ public final class ExecutionGraph {
     return stages.root().attempt() / TaskAttemptId.STAGE_ATTEMPTS_PER_PLAN;
   }
 
-  /** Returns whether it failed by a changed input file before anybody saw a result of it. */
+  /**
+   * Returns whether it failed in a way that another plan may avoid (rules D13, D18), before anybody
+   * saw a result of it.
+   */
   public boolean replaceable() {
-    return inputChanged && !sent.any() && !publishing;
+    return (inputChanged || exhaustion.isPresent()) && !sent.any() && !publishing;
+  }
+
+  public Optional<Exhaustion> exhaustion() {
+    return exhaustion;
   }
 
   public JobId job() {
@@ -496,7 +513,10 @@ public final class ExecutionGraph {
           lose(stages.get(producer.stage()), lost, message);
         }
       }
-      case Failure.ResourceExhausted(var message) -> countFailure(stage, id, message);
+      case Failure.ResourceExhausted(var message) -> {
+        countFailure(stage, id, message);
+        exhaustion = failure.map(_ -> new Exhaustion(id.stage(), message));
+      }
       case Failure.Io(var message) -> countFailure(stage, id, message);
       case Failure.ExecutorLost(var message) -> countDeath(stage, id, message);
     }

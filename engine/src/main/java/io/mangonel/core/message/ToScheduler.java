@@ -141,12 +141,12 @@ public sealed interface ToScheduler {
   }
 
   /**
-   * Answers {@link ToExecutor.AdoptJobs} with the inventory: all that the executor has of the jobs.
+   * Answers {@link ToExecutor.AdoptJobs} with the inventory: what the executor has of the jobs.
    *
    * @param jobs the jobs that are adopted
    * @param refused the jobs for which the executor has seen a higher epoch, with that epoch
-   * @param running the running attempts of the adopted jobs
-   * @param ended their ended attempts whose output, if any, is still there, acknowledged or not
+   * @param running the running attempts of the adopted jobs, and those whose status follows
+   * @param ended their ended attempts whose output, if any, is still there, as far as they fit
    */
   record JobsAdopted(
       ExecutorId executor,

@@ -1,5 +1,6 @@
 package io.mangonel.core.owner;
 
+import io.mangonel.core.graph.ExecutionGraph;
 import io.mangonel.core.message.ToExecutor;
 import io.mangonel.core.record.JobRequest;
 import io.mangonel.core.record.TerminalRecord;
@@ -8,6 +9,7 @@ import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.Incarnation;
 import io.mangonel.core.task.JobId;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * An action that the scheduler's core asks of its shell. The core emits an effect only when it may
@@ -27,9 +29,21 @@ public sealed interface Effect {
    *
    * @param suspect whether schedulers have died before they had planned it; if so, it is planned in
    *     a separate process first (rule T14)
-   * @param plan the number of the plan. Above 0 it replaces one whose files have changed (rule D13)
+   * @param plan the number of the plan. Above 0 it replaces one that has failed
+   * @param exhaustion the failure of that plan (rule D18), unless its files have changed (rule D13)
    */
-  record PlanJob(JobId job, JobRequest request, boolean suspect, int plan) implements Effect {}
+  record PlanJob(
+      JobId job,
+      JobRequest request,
+      boolean suspect,
+      int plan,
+      Optional<ExecutionGraph.Exhaustion> exhaustion)
+      implements Effect {
+    /** Asks for a job's first plan. */
+    PlanJob(JobId job, JobRequest request, boolean suspect) {
+      this(job, request, suspect, 0, Optional.empty());
+    }
+  }
 
   /**
    * Plans a running job of one task in stages (rule D17). The outcome is {@code JobDivided}, or

@@ -52,7 +52,7 @@ final class Job {
   /** The number of stored pieces of all its plans. */
   int planChunks;
 
-  /** Whether it waits for a plan that replaces its graph (rule D13). */
+  /** Whether it waits for a plan that replaces its graph (rules D13, D18). */
   boolean replanning;
 
   /**
@@ -135,7 +135,7 @@ final class Job {
     return graph != null && (graph.finished() || graph.failure().isPresent()) && !needsNewPlan();
   }
 
-  /** Returns whether its graph has failed and another plan may still give the answer (rule D13). */
+  /** Returns whether its graph has failed and another plan may still give the answer. */
   boolean needsNewPlan() {
     return graph != null
         && graph.replaceable()

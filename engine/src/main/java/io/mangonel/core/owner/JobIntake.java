@@ -110,7 +110,7 @@ final class JobIntake {
       committer.answerAfterCommit(accepted, nowMs);
     }
     if (plan == null) {
-      effects.add(new Effect.PlanJob(id, request, false, 0));
+      effects.add(new Effect.PlanJob(id, request, false));
     } else {
       jobs.submit(job, plan, nowMs);
     }
@@ -184,7 +184,7 @@ final class JobIntake {
       jobs.end(job, new TerminalRecord.Failed(message, false, nowMs), nowMs);
     } else if (stored.plan() == null) {
       boolean suspect = epochBefore >= OwnerLimits.UNSUSPECTED_CLAIMS_MAX;
-      effects.add(new Effect.PlanJob(job.id, job.request, suspect, 0));
+      effects.add(new Effect.PlanJob(job.id, job.request, suspect));
     }
   }
 }

@@ -197,13 +197,14 @@ final class JobLifecycle {
     }
   }
 
-  /** Asks for a new plan once the old one's failure is durable (rule D13). */
+  /** Asks for a new plan once the old one's failure is durable (rules D13, D18). */
   private void planAgain(Job job, ExecutionGraph old, long nowMs) {
     if (!job.replanning) {
       job.replanning = true;
       boolean suspect = job.epoch - job.planEpoch >= OwnerLimits.UNSUSPECTED_CLAIMS_MAX;
       committer.answerAfterCommit(
-          new Effect.PlanJob(job.id, job.request, suspect, old.plan() + 1), nowMs);
+          new Effect.PlanJob(job.id, job.request, suspect, old.plan() + 1, old.exhaustion()),
+          nowMs);
     }
   }
 
@@ -222,17 +223,23 @@ final class JobLifecycle {
     }
   }
 
-  /** Ends a job that gets no plan. If it had one, the error begins with the file that changed. */
+  /** Ends a job that gets no plan. If it had one, the error begins with the failure of that. */
   void planningFailed(Job job, String message, boolean retryable, long nowMs) {
     var record =
         Optional.ofNullable(job.graph)
-            .flatMap(ExecutionGraph::failure)
-            .map(
-                changed ->
-                    changed.message() + ", and the statement cannot be planned again: " + message)
-            .map(both -> new TerminalRecord.Failed(both, true, nowMs))
+            .flatMap(old -> errorWithoutNewPlan(old, message))
+            .map(error -> new TerminalRecord.Failed(error, true, nowMs))
             .orElseGet(() -> new TerminalRecord.Failed(message, retryable, nowMs));
     end(job, record, nowMs);
+  }
+
+  /** What a task has run out of is the whole story: the user has not asked for smaller tasks. */
+  private static Optional<String> errorWithoutNewPlan(ExecutionGraph old, String reason) {
+    String more =
+        old.exhaustion().isPresent()
+            ? ""
+            : ", and the statement cannot be planned again: " + reason;
+    return old.failure().map(failed -> failed.message() + more);
   }
 
   /**

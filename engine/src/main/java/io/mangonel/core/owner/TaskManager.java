@@ -8,7 +8,6 @@ import io.mangonel.core.record.JobRequest;
 import io.mangonel.core.record.TerminalRecord;
 import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.ExecutorReservation;
-import io.mangonel.core.task.Failure;
 import io.mangonel.core.task.Incarnation;
 import io.mangonel.core.task.JobId;
 import io.mangonel.core.task.TaskAttemptId;
@@ -327,15 +326,7 @@ final class TaskManager {
     if (status.outcome() instanceof TaskOutcome.Succeeded(var output)) {
       int bytes = Committer.sizeOf(new GraphTransition.TaskSucceeded(status.id(), output));
       if (bytes > bytesMax) {
-        var failure =
-            new Failure.ResourceExhausted(
-                "the task's status has " + bytes + " bytes, which is too large to store");
-        return new TaskStatus(
-            status.id(),
-            status.executor(),
-            status.incarnation(),
-            status.inputs(),
-            new TaskOutcome.Failed(failure));
+        return status.tooLarge(bytes);
       }
     }
     return status;

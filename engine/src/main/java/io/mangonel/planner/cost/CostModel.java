@@ -382,6 +382,11 @@ public record CostModel(int tasks, double taskMemoryBytes) {
     return Math.max(0, bytes - taskMemoryBytes * HELD_SHARE_MAX) * SPILL_BYTE_NS;
   }
 
+  /** Returns whether these rows fit into one task. */
+  public boolean holds(Estimate estimate) {
+    return spill(heldBytes(estimate)) == 0;
+  }
+
   /** What one task spills of its groups. Far too many count double, as DuckDB may fail on them. */
   public double spillGroups(double bytes) {
     return spill(bytes) * (bytes > taskMemoryBytes * SAFE_GROUPS_FACTOR ? 2 : 1);
@@ -487,7 +492,7 @@ public record CostModel(int tasks, double taskMemoryBytes) {
    * @param scannedRows rows that it reads for that, filtered or not
    */
   public double rebuild(double scannedRows, Estimate estimate) {
-    return estimate.rows() > BROADCAST_ROWS_MAX || spill(heldBytes(estimate)) > 0
+    return estimate.rows() > BROADCAST_ROWS_MAX || !holds(estimate)
         ? PROHIBITIVE_NS
         : scan(scannedRows, estimate.columns().size()) + estimate.rows() * BUILD_NS;
   }

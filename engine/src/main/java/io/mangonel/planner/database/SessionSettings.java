@@ -40,7 +40,10 @@ public final class SessionSettings {
   /** Is set by the scheduler for a statement that has proved too long for one task (rule D17). */
   public static final String DIVIDED = "@divided";
 
-  /** Is set by the scheduler to the bytes that a task can hold before it spills. */
+  /**
+   * Is set by the scheduler to the bytes that a task can hold before it spills, or to 0 for a
+   * statement that has run out of memory (rule D18).
+   */
   public static final String TASK_MEMORY = "@task_memory";
 
   /** Before the name of a session variable, whose value is a literal as SQL. */

@@ -328,7 +328,7 @@ final class AggregateDistribution {
         return new Located(totals, new Distribution.Single(), estimate);
       }
       Optional<List<Expression>> keys = exchanges.advisedKeys(rows, advised);
-      if (keys.isEmpty() && partialRows < GATHER_ROWS_MAX) {
+      if (keys.isEmpty() && partialRows < GATHER_ROWS_MAX && cost.holds(carried)) {
         Relation all = combined(exchanges.gather(rows).relation(), keyCount);
         return new Located(all, new Distribution.Single(), estimate);
       }

@@ -20,7 +20,8 @@ import java.util.List;
  *     StageOutput.Write}
  * @param partsFromRows an answer estimated at this many rows is made in several parts; infinite for
  *     none
- * @param taskMemoryBytes what a task can hold before it spills
+ * @param taskMemoryBytes what a task can hold before it spills; with 0, each stage gets as many
+ *     tasks as there are slots, even if the tables have fewer parts
  */
 public record DistributeRequest(
     Relation relation,
@@ -60,17 +61,7 @@ public record DistributeRequest(
 
   /** Returns the request for another form of its statement. */
   DistributeRequest of(Relation other) {
-    return new DistributeRequest(
-        other,
-        columnNames,
-        tables,
-        prelude,
-        slots,
-        joinMode,
-        oneStageBelowMs,
-        root,
-        partsFromRows,
-        taskMemoryBytes);
+    return with(other, oneStageBelowMs, taskMemoryBytes);
   }
 
   /**
@@ -78,17 +69,28 @@ public record DistributeRequest(
    * stages, because work that moves to its reader loses the estimates of its operators.
    */
   DistributeRequest withAllMemory() {
+    return with(relation, 0, taskMemoryBytes * slots);
+  }
+
+  private DistributeRequest with(Relation rows, double belowMs, double memoryBytes) {
     return new DistributeRequest(
-        relation,
+        rows,
         columnNames,
         tables,
         prelude,
         slots,
         joinMode,
-        0,
+        belowMs,
         root,
         partsFromRows,
-        taskMemoryBytes * slots);
+        memoryBytes);
+  }
+
+  /**
+   * Returns whether an earlier plan has run out of memory, so that no estimate is trusted to fit.
+   */
+  boolean fitsNothing() {
+    return taskMemoryBytes == 0;
   }
 
   /** Returns whether stages would bring no further threads, however large the scans are. */

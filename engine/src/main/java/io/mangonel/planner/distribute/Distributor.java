@@ -424,18 +424,18 @@ final class Distributor {
   private Located setOperation(Relation.SetOperation operation) {
     List<Located> inputs = operation.inputs().stream().map(this::distribute).toList();
     boolean sameTypes = inputs.stream().allMatch(input -> input.types().equals(operation.types()));
-    boolean union = operation.kind() == Relation.SetKind.UNION;
-    if (!sameTypes && !(union && operation.all())) {
+    boolean unionAll = operation.kind() == Relation.SetKind.UNION && operation.all();
+    if (!sameTypes && !unionAll) {
       throw new Undistributable("set operation over different types");
     }
-    if (!(union && operation.all())) {
+    if (!unionAll) {
       inputs.forEach(input -> cardinality.noteDistinct(input.estimate()));
     }
     if (inputs.stream().noneMatch(Located::isPartitioned)) {
       return combined(
           operation, inputs.stream().map(exchanges::gather).toList(), new Distribution.Single());
     }
-    if (union && operation.all()) {
+    if (unionAll) {
       List<Located> divided =
           inputs.stream()
               .map(input -> input.isPartitioned() ? input : exchanges.hashOfAll(input))

@@ -38,7 +38,9 @@ public final class QueryDistributor {
       int tasks = cheap ? 1 : tasksMax;
       Optional<AnswerCut> cut = AnswerCut.of(request, tasks);
       List<StagePlan> stages;
-      if (cut.isPresent()) {
+      if (request.fitsNothing()) {
+        stages = stages(request, TaskRounds.smallest(request, Math.max(tasks, request.slots())));
+      } else if (cut.isPresent()) {
         stages = inParts(request, cut.get(), tasks);
       } else if (tasks > 1) {
         Distributed usual = cut(request, tasks);

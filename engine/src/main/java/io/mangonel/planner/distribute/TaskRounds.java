@@ -11,7 +11,7 @@ import java.util.Optional;
 final class TaskRounds {
   private static final int TASKS_MAX = 128;
 
-  /** The job's log lists all files of its shuffles, and so does an executor's inventory. */
+  /** The job's log and its snapshots list all files of its shuffles. */
   private static final long FILES_MAX = 20_000;
 
   /** DuckDB spills a small excess at little cost, which two tasks for each slot do not win back. */
@@ -36,6 +36,12 @@ final class TaskRounds {
     return best.tasks() >= ROUNDS_MIN * oneRound && best.work().paysBeside(usual.work())
         ? Optional.of(best)
         : Optional.empty();
+  }
+
+  /** Returns the cut into so many tasks, or into fewer if those would write too many files. */
+  static Distributed smallest(DistributeRequest request, int tasks) {
+    Distributed cut = QueryDistributor.cut(request, tasks);
+    return files(cut) > FILES_MAX && tasks > 2 ? smallest(request, tasks / 2) : cut;
   }
 
   private static long files(Distributed cut) {

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -101,6 +102,11 @@ public record QueryPlan(
     return stages.stream()
         .flatMap(stage -> stage.inputs().stream())
         .flatMap(input -> input.pins().stream());
+  }
+
+  /** Returns whether both plans have the same input files, in the same versions. */
+  public boolean readsTheFilesOf(QueryPlan other) {
+    return pins().collect(Collectors.toSet()).equals(other.pins().collect(Collectors.toSet()));
   }
 
   QueryPlan withoutStages() {

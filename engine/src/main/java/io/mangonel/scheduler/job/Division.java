@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 final class Division {
   private Division() {}
 
-  /** Returns whether the job was one task by its estimates, and not for lack of another way. */
+  /** Returns whether the job was planned by its estimates, and not for lack of another way. */
   static boolean isWorthTrying(QueryPlan running) {
     return running.fallback() == null && running.pins().findAny().isPresent();
   }
@@ -19,10 +19,7 @@ final class Division {
     return PlannedQuery.readsOnly(divided)
         && divided.stages().stream().anyMatch(stage -> stage.tasks() > 1)
         && divided.columns().equals(running.columns())
-        && divided
-            .pins()
-            .collect(Collectors.toSet())
-            .equals(running.pins().collect(Collectors.toSet()))
+        && divided.readsTheFilesOf(running)
         && snapshots(divided).equals(snapshots(running));
   }
 

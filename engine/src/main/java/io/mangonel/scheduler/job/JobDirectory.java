@@ -77,7 +77,7 @@ public final class JobDirectory {
       if (job.end().complete(record) && job.rejection().isEmpty()) {
         onEnd.accept(job);
       }
-      var _ = job.takeOrigin();
+      job.forgetOrigin();
       ended.add(id);
       while (ended.size() > ShellLimits.ENDED_IN_MEMORY_MAX) {
         JobId oldest = ended.poll();

@@ -1,7 +1,5 @@
 package io.mangonel.scheduler.job;
 
-import io.mangonel.core.owner.Effect;
-import io.mangonel.core.owner.Event;
 import io.mangonel.core.record.ExecutorInfo;
 import io.mangonel.core.record.JobRequest;
 import io.mangonel.planner.PlanRequest;
@@ -15,45 +13,35 @@ import io.mangonel.planner.names.Definitions;
 import io.mangonel.planner.stage.PlanCompression;
 import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.stage.StagePlanCodec;
-import io.mangonel.planner.stage.WriteTarget;
 import io.mangonel.rights.Access;
 import io.mangonel.scheduler.insight.SchedulerMetrics;
 import io.mangonel.scheduler.limits.ShellLimits;
 import io.mangonel.scheduler.loop.EventQueue;
-import io.mangonel.state.StateException;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Plans statements on a bounded pool of platform threads: the planner is native code. Thread-safe;
  * callers wait.
  */
 public final class Planning implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(Planning.class);
-
   private static final double NANOS_PER_SECOND = 1e9;
 
   private final Planner planner;
   private final PlanRehearsal rehearsal;
-  private final Function<JobRequest, Statement> statements;
-  private final JobDirectory jobs;
   private final EventQueue events;
   private final SchedulerMetrics metrics;
   private final BooleanSupplier parted;
   private final BooleanSupplier mixed;
   private final ToLongFunction<List<ExecutorInfo.View>> slotBytes;
   private final PlannerThreads threads = new PlannerThreads(ShellLimits.PLANNING_DEADLINE_MS);
-  private final LongQueries longQueries = new LongQueries();
+  private final QueryHints hints = new QueryHints();
   private volatile @Nullable Seen seen;
 
   /** The outcome of planning. */
@@ -91,12 +79,16 @@ public final class Planning implements AutoCloseable {
     public ClusterSize(int executors, int slots) {
       this(executors, slots, Long.MAX_VALUE);
     }
+
+    /** Returns the size that gives a statement so many tasks, whatever is estimated of it. */
+    ClusterSize forTasks(int tasks) {
+      return new ClusterSize(executors, Math.max(slots, tasks), 0);
+    }
   }
 
   /**
    * @param planner closed after this
    * @param rehearsal of statements that may have ended schedulers
-   * @param statements gives a stored request its present definitions and rights
    * @param parted whether all schedulers and executors know answers of several parts, and plans
    *     that replace others
    * @param mixed whether a living one has shown that it does not
@@ -105,8 +97,6 @@ public final class Planning implements AutoCloseable {
   public Planning(
       Planner planner,
       PlanRehearsal rehearsal,
-      Function<JobRequest, Statement> statements,
-      JobDirectory jobs,
       EventQueue events,
       SchedulerMetrics metrics,
       BooleanSupplier parted,
@@ -118,8 +108,6 @@ public final class Planning implements AutoCloseable {
     this.metrics = metrics;
     this.planner = planner;
     this.rehearsal = rehearsal;
-    this.statements = statements;
-    this.jobs = jobs;
     this.events = events;
   }
 
@@ -139,6 +127,11 @@ public final class Planning implements AutoCloseable {
     Optional<ClusterSize> size = askedSize();
     seen = size.filter(one -> one.executors() > 0).map(one -> new Seen(one, nowNs)).orElse(null);
     return size;
+  }
+
+  /** Returns the cluster's size, or the least if the loop does not answer. */
+  ClusterSize knownSize() {
+    return clusterSize().orElse(new ClusterSize(1, 1));
   }
 
   private Optional<ClusterSize> askedSize() {
@@ -233,13 +226,14 @@ public final class Planning implements AutoCloseable {
         () -> new Outcome.ParameterTypes(planner.parameterTypes(planRequest)));
   }
 
-  private PlanRequest planRequest(Statement statement, ClusterSize size) {
+  private PlanRequest planRequest(Statement statement, ClusterSize cluster) {
     JobRequest request = statement.request();
+    ClusterSize size = hints.neededTasks(request).map(cluster::forTasks).orElse(cluster);
     int executors = Math.max(1, size.executors());
     var settings = new TreeMap<>(request.settings());
     settings.put(SessionSettings.STATEMENT_TIMEOUT, String.valueOf(request.timeoutMs()));
     settings.put(SessionSettings.TASK_MEMORY, Long.toString(size.slotBytes()));
-    if (executors > 1 && longQueries.has(request)) {
+    if (size.slotBytes() == 0 || (executors > 1 && hints.runsLong(request))) {
       settings.put(SessionSettings.DIVIDED, "");
     }
     return new PlanRequest(
@@ -254,122 +248,18 @@ public final class Planning implements AutoCloseable {
         statement.access());
   }
 
-  /** Answers the effect with an event. A job that was just submitted has its plan already. */
-  public void planJob(Effect.PlanJob effect) {
-    Optional<String> rejected = jobs.inMemory(effect.job()).flatMap(TrackedJob::rejection);
-    if (rejected.isPresent()) {
-      events.put(new Event.PlanningFailed(effect.job(), rejected.get(), false));
-      return;
-    }
-    if (effect.plan() > 0) {
-      events.put(plannedAgain(effect));
-      return;
-    }
-    Optional<PlannedQuery> ready = jobs.inMemory(effect.job()).flatMap(TrackedJob::plan);
-    events.put(
-        ready.isPresent()
-            ? new Event.JobSubmitted(effect.job(), ready.get().jobPlan())
-            : planned(effect, null));
+  /** Plans a statement in stages, whatever is estimated of it (rule D17). */
+  Outcome planDivided(Statement statement) {
+    return measured(planRequest(statement, knownSize()).withSetting(SessionSettings.DIVIDED, ""));
   }
 
-  /**
-   * Plans a running job in stages (rule D17). Its names mean what they meant at its submit, because
-   * its client may have redefined them since.
-   */
-  public void divideJob(Effect.DivideJob effect) {
-    TrackedJob job = jobs.inMemory(effect.job()).orElse(null);
-    QueryPlan running = job == null ? null : job.plan().map(PlannedQuery::plan).orElse(null);
-    if (job == null
-        || running == null
-        || !Division.isWorthTrying(running)
-        || !parted.getAsBoolean()) {
-      return;
-    }
-    job.takeOrigin()
-        .flatMap(origin -> inStages(effect, origin.definitions()).map(origin.asWritten()))
-        .filter(divided -> Division.mayReplace(running, divided))
-        .map(this::encoded)
-        .filter(divided -> divided.refusal().isEmpty())
-        .ifPresent(
-            divided -> {
-              longQueries.add(effect.request());
-              events.put(new Event.JobDivided(effect.job(), divided.jobPlan()));
-            });
+  /** Returns whether all schedulers and executors know plans that replace others. */
+  boolean mayReplacePlans() {
+    return parted.getAsBoolean();
   }
 
-  private Optional<QueryPlan> inStages(Effect.DivideJob effect, List<Definition> definitions) {
-    try {
-      var statement =
-          new Statement(effect.request(), definitions, statements.apply(effect.request()).access());
-      PlanRequest divided =
-          planRequest(statement, clusterSize().orElse(new ClusterSize(1, 1)))
-              .withSetting(SessionSettings.DIVIDED, "");
-      return measured(divided) instanceof Outcome.Planned(PlanResult.Query(var plan))
-          ? Optional.of(plan)
-          : Optional.empty();
-    } catch (RuntimeException failed) {
-      // The message may quote the statement.
-      LOG.warn("job {} cannot be planned in stages, so its one task goes on", effect.job());
-      LOG.debug("the planning failed", failed);
-      return Optional.empty();
-    }
-  }
-
-  /** Plans a job whose input files have changed (rule D13). */
-  private Event plannedAgain(Effect.PlanJob effect) {
-    if (!parted.getAsBoolean()) {
-      return new Event.PlanningFailed(
-          effect.job(), "a part of the cluster runs an older version", true);
-    }
-    try {
-      return jobs.inMemory(effect.job())
-          .flatMap(jobs::plan)
-          .map(old -> planned(effect, old.plan()))
-          .orElseGet(() -> new Event.PlanningFailed(effect.job(), "its plan is gone", true));
-    } catch (StateException e) {
-      return new Event.PlanningFailed(effect.job(), "the state store does not answer", true);
-    }
-  }
-
-  /**
-   * @param old the plan whose columns the job's clients were told, or null
-   */
-  private Event planned(Effect.PlanJob effect, @Nullable QueryPlan old) {
-    ClusterSize size = clusterSize().orElse(new ClusterSize(1, 1));
-    Statement statement = statements.apply(effect.request());
-    Supplier<Outcome> planning =
-        () -> effect.suspect() ? planSuspect(statement, size) : plan(statement, size);
-    return switch (old == null ? planning.get() : QuietInputs.plan(old, planning)) {
-      case Outcome.Planned(PlanResult.Query(var plan)) -> {
-        if (old != null && !old.columns().equals(plan.columns())) {
-          yield new Event.PlanningFailed(
-              effect.job(), "its answer would have other columns; run it again", true);
-        }
-        PlannedQuery planned = encoded(plan).withNumber(effect.plan());
-        Optional<String> refusal = planned.refusal();
-        if (refusal.isPresent()) {
-          yield new Event.PlanningFailed(effect.job(), refusal.get(), false);
-        }
-        if (old != null && planned.names(WriteTarget.HIDDEN + effect.job())) {
-          yield new Event.PlanningFailed(
-              effect.job(),
-              "it would read the files that it has begun to write; run it again",
-              true);
-        }
-        jobs.inMemory(effect.job()).ifPresent(job -> job.plan(planned));
-        yield new Event.JobSubmitted(effect.job(), planned.jobPlan());
-      }
-      case Outcome.Planned(PlanResult.Rejected(String message)) ->
-          new Event.PlanningFailed(effect.job(), message, false);
-      case Outcome.Planned(PlanResult other) ->
-          new Event.PlanningFailed(
-              effect.job(),
-              "it is no longer a query, but " + other.getClass().getSimpleName(),
-              false);
-      case Outcome.ParameterTypes _ -> throw new IllegalStateException("asked for a plan");
-      case Outcome.Overloaded(String message) ->
-          new Event.PlanningFailed(effect.job(), message, true);
-    };
+  QueryHints hints() {
+    return hints;
   }
 
   @Override

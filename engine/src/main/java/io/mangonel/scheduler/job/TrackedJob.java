@@ -12,7 +12,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -36,16 +35,21 @@ public final class TrackedJob {
   private volatile @Nullable PlannedQuery plan;
   private volatile @Nullable String rejection;
 
-  /** It is kept for as long as the job may be divided. */
-  private final AtomicReference<@Nullable Origin> origin = new AtomicReference<>();
+  /** It is kept until the job ends. */
+  private volatile @Nullable Origin origin;
 
   /**
-   * What a second plan of a light job needs of its submit (rule D17).
+   * What a second plan in more tasks needs of the job's submit (rules D17, D18).
    *
-   * @param definitions what its names meant
+   * @param definitions what its names meant, which its client may have redefined since
    * @param asWritten makes a plan's errors quote the statement without its parameters' values
    */
-  public record Origin(List<Definition> definitions, UnaryOperator<QueryPlan> asWritten) {}
+  public record Origin(List<Definition> definitions, UnaryOperator<QueryPlan> asWritten) {
+    /** Returns the statement with these definitions, and with its present rights. */
+    Planning.Statement in(Planning.Statement present) {
+      return new Planning.Statement(present.request(), definitions, present.access());
+    }
+  }
 
   /** Whether the job was taken. */
   public sealed interface Acceptance {
@@ -72,12 +76,15 @@ public final class TrackedJob {
   }
 
   public void keepOrigin(Origin submitted) {
-    origin.set(submitted);
+    origin = submitted;
   }
 
-  /** Returns the kept origin, and lets go of it. */
-  Optional<Origin> takeOrigin() {
-    return Optional.ofNullable(origin.getAndSet(null));
+  Optional<Origin> origin() {
+    return Optional.ofNullable(origin);
+  }
+
+  void forgetOrigin() {
+    origin = null;
   }
 
   Optional<String> rejection() {

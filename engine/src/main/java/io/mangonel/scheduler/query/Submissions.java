@@ -573,10 +573,8 @@ public final class Submissions {
     JobPlan jobPlan = plan.jobPlan();
     JobId id = ids.next(request.submittedAtMs(), jobPlan.light());
     TrackedJob job = jobs.track(id, request, plan);
-    if (jobPlan.light()) {
-      job.keepOrigin(
-          new TrackedJob.Origin(asked.definitions(), divided -> asWritten(divided, statement)));
-    }
+    job.keepOrigin(
+        new TrackedJob.Origin(asked.definitions(), divided -> asWritten(divided, statement)));
     var queued = new Event.JobQueued(id, request, jobPlan, statement.firstSend());
     if (!events.offer(queued)) {
       jobs.forget(id);

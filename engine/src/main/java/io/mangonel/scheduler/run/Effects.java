@@ -9,7 +9,7 @@ import io.mangonel.scheduler.cluster.Claims;
 import io.mangonel.scheduler.cluster.Peers;
 import io.mangonel.scheduler.cluster.StoreUpkeep;
 import io.mangonel.scheduler.job.JobDirectory;
-import io.mangonel.scheduler.job.Planning;
+import io.mangonel.scheduler.job.JobPlanning;
 import io.mangonel.scheduler.job.TrackedJob;
 import io.mangonel.scheduler.limits.ShellLimits;
 import io.mangonel.scheduler.loop.CommitSender;
@@ -31,7 +31,7 @@ public final class Effects implements AutoCloseable {
   private final ExecutorDirectory executors;
   private final ExecutorCalls calls;
   private final StatusWaits statuses;
-  private final Planning planning;
+  private final JobPlanning planning;
   private final CommitSender committer;
   private final Claims claims;
   private final Peers peers;
@@ -47,7 +47,7 @@ public final class Effects implements AutoCloseable {
       ExecutorDirectory executors,
       ExecutorCalls calls,
       StatusWaits statuses,
-      Planning planning,
+      JobPlanning planning,
       CommitSender committer,
       Claims claims,
       Peers peers,

@@ -22,6 +22,7 @@ import io.mangonel.scheduler.exchange.ExchangeGarbage;
 import io.mangonel.scheduler.insight.JobHistories;
 import io.mangonel.scheduler.insight.SchedulerMetrics;
 import io.mangonel.scheduler.job.JobDirectory;
+import io.mangonel.scheduler.job.JobPlanning;
 import io.mangonel.scheduler.job.PlanRehearsal;
 import io.mangonel.scheduler.job.PlannedQuery;
 import io.mangonel.scheduler.job.Planning;
@@ -185,8 +186,6 @@ public final class SchedulerRun implements AutoCloseable {
         new Planning(
             setup.planner,
             setup.rehearsal,
-            setup.statements,
-            jobs,
             events,
             metrics,
             () -> peers.allReadParts() && executors.allKeepOrder(),
@@ -291,7 +290,7 @@ public final class SchedulerRun implements AutoCloseable {
             executors,
             calls,
             statuses,
-            planning,
+            new JobPlanning(planning, setup.statements, jobs, events),
             committer,
             claims,
             peers,

@@ -43,6 +43,7 @@ final class AgentScript {
           /* goneSchedulersMax= */ 2,
           /* outboxMax= */ 2,
           /* outboxWindow= */ 10,
+          /* inventoryBytes= */ 500,
           /* drainMs= */ 5_000,
           /* drainReportMs= */ 1_000,
           /* sweepMs= */ 60_000,
@@ -129,9 +130,10 @@ final class AgentScript {
       case "ack" -> new AgentEvent.Received(new AcknowledgeStatuses(SELF, w.attempts(1)));
       case "succeeded" -> {
         var id = Words.attempt(w.at(1));
+        int bytes = Integer.parseInt(w.named("bytes", "3"));
         var output =
             w.words().contains("inline")
-                ? new TaskOutput(List.of(), Bytes.of(new byte[3]), 1, 3)
+                ? new TaskOutput(List.of(), Bytes.of(new byte[bytes]), 1, bytes)
                 : Words.output(id);
         yield new AgentEvent.TaskEnded(id, new TaskOutcome.Succeeded(output));
       }

@@ -426,8 +426,12 @@ final class OwnerScript {
 
   private String text(Effect effect) {
     return switch (effect) {
-      case Effect.PlanJob(var job, _, boolean suspect, int plan) ->
-          "plan " + job + (plan > 0 ? " again" : "") + (suspect ? " suspect" : "");
+      case Effect.PlanJob(var job, _, boolean suspect, int plan, var exhaustion) ->
+          "plan "
+              + job
+              + (plan > 0 ? " again" : "")
+              + (suspect ? " suspect" : "")
+              + exhaustion.map(of -> " for stage " + of.stage() + ": " + of.message()).orElse("");
       case Effect.DivideJob(var job, _) -> "divide " + job;
       case Effect.Send(var to, var message) -> text(to, message);
       case Effect.ExecutorAccepted(_, var run) -> "executor-accepted " + run;

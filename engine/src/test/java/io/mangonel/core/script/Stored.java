@@ -64,6 +64,8 @@ final class Stored {
       case "changed" ->
           new GraphTransition.TaskFailed(
               id, new Failure.InputChanged("/f", "input file /f is gone"));
+      case "full" ->
+          new GraphTransition.TaskFailed(id, new Failure.ResourceExhausted("no space left"));
       case "succeeded" -> new GraphTransition.TaskSucceeded(id, Words.output(id));
       default -> throw new IllegalArgumentException("unknown transition: " + text);
     };

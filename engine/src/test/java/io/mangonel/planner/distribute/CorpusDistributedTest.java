@@ -27,6 +27,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -159,6 +160,40 @@ class CorpusDistributedTest {
     assertThat(joinsInParts >= JOINS_IN_PARTS_MIN)
         .as("%s joins in parts", joinsInParts)
         .isEqualTo(inParts);
+  }
+
+  /** The plan after a lack of memory has more tasks than the tables have files. */
+  @Test
+  void answersAsDuckDbInSmallerTasks() throws SQLException, IOException {
+    List<String> wrong = new ArrayList<>();
+    int divided = 0;
+    for (String file : FILES) {
+      for (String sql : statements("/sql/" + file + ".sql")) {
+        if (!sql.contains("POSITIONAL")
+            && planning.read(sql) instanceof ReadOutcome.Plan(var relation)) {
+          var plain =
+              Planning.request(relation, planning.tables(), PARTS + 1, JoinMode.AUTO, false);
+          var request =
+              new DistributeRequest(
+                  plain.relation(),
+                  plain.columnNames(),
+                  plain.tables(),
+                  plain.prelude(),
+                  PARTS + 1,
+                  JoinMode.AUTO,
+                  0,
+                  plain.root(),
+                  plain.partsFromRows(),
+                  0);
+          if (QueryDistributor.distribute(request) instanceof DistributeOutcome.Stages(var plan)) {
+            divided += plan.stages().stream().anyMatch(stage -> stage.tasks() > PARTS) ? 1 : 0;
+            compare(sql, plan, Files.createTempDirectory(directory, "work"), wrong);
+          }
+        }
+      }
+    }
+    assertThat(wrong).isEmpty();
+    assertThat(divided).isGreaterThanOrEqualTo(COMPARED_MIN);
   }
 
   /** With made-up sizes the planner keeps other parts of each statement in one stage. */

@@ -7,9 +7,6 @@ import io.mangonel.planner.PlanResult;
 import io.mangonel.planner.Planner;
 import io.mangonel.scheduler.insight.SchedulerMetrics;
 import io.mangonel.scheduler.loop.EventQueue;
-import io.mangonel.scheduler.store.StoredState;
-import io.mangonel.state.MemoryStateBackend;
-import io.mangonel.state.StateBackend;
 import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -23,18 +20,15 @@ class PlanningTest {
    * @param shell what the process does that plans it first
    */
   private static Planning.Outcome suspect(String shell) {
-    try (StateBackend store = MemoryStateBackend.open();
-        Planning planning =
-            new Planning(
-                Planner.open(List.of()),
-                new PlanRehearsal(List.of("sh", "-c", shell)),
-                Planning.Statement::new,
-                new JobDirectory(new StoredState(store)),
-                new EventQueue(),
-                new SchedulerMetrics(),
-                () -> true,
-                () -> false,
-                _ -> Long.MAX_VALUE)) {
+    try (Planning planning =
+        new Planning(
+            Planner.open(List.of()),
+            new PlanRehearsal(List.of("sh", "-c", shell)),
+            new EventQueue(),
+            new SchedulerMetrics(),
+            () -> true,
+            () -> false,
+            _ -> Long.MAX_VALUE)) {
       var statement = new Planning.Statement(REQUEST);
       return planning.planSuspect(statement, new Planning.ClusterSize(1, 1));
     }

@@ -18,8 +18,8 @@ final class MutantTable {
   /** Every rule of the design. */
   static final List<String> RULES =
       Stream.concat(
-              IntStream.rangeClosed(1, 16).mapToObj(i -> "D" + i),
-              IntStream.rangeClosed(1, 17).mapToObj(i -> "T" + i))
+              IntStream.rangeClosed(1, 18).mapToObj(i -> "D" + i),
+              IntStream.rangeClosed(1, 18).mapToObj(i -> "T" + i))
           .toList();
 
   private static final Pattern ROW = Pattern.compile("\\| (\\S+) \\| `(\\S+)` \\| .* \\| (.*) \\|");

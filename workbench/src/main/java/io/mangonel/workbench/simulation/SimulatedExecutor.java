@@ -29,6 +29,7 @@ import io.mangonel.workbench.simulation.world.Fault;
 import io.mangonel.workbench.simulation.world.World;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -302,11 +303,9 @@ final class SimulatedExecutor {
         return new TaskOutcome.Failed(new Failure.FetchFailed(input.producer(), "not there"));
       }
     }
-    if (world.happens(Fault.TASK_FAILED)) {
-      return new TaskOutcome.Failed(
-          world.random.nextBoolean()
-              ? new Failure.Io("disk")
-              : new Failure.ResourceExhausted("memory"));
+    Optional<Failure> failure = simulation.failures.of(launch.id());
+    if (failure.isPresent()) {
+      return new TaskOutcome.Failed(failure.get());
     }
     if (world.happens(Fault.INPUT_CHANGED)) {
       return new TaskOutcome.Failed(new Failure.InputChanged("/f", "input file /f changed"));

@@ -18,6 +18,7 @@ final class SimulatedLimits {
   private static final int CHUNK_BYTES_MIN = 2 << 10;
   private static final int OUTBOX_MAX = 20;
   private static final int WINDOW_MAX = 5;
+  private static final int INVENTORY_BYTES_MAX = 2_000;
   private static final int UNPLANNED_CLAIMS_MAX = 3;
   private static final int RUNNING_JOBS_MAX = 4;
   private static final int QUEUED_JOBS_MAX = 4;
@@ -41,7 +42,10 @@ final class SimulatedLimits {
   static AgentLimits agent(Random random, Scenario scenario) {
     var limits = AgentLimits.DEFAULTS.withSweep(SWEEP_MS, SWEEP_GRACE_MS).withDrainMs(DRAIN_MS);
     return scenario.wild()
-        ? limits.withOutbox(1 + random.nextInt(OUTBOX_MAX), 1 + random.nextInt(WINDOW_MAX))
+        ? limits.withStatuses(
+            1 + random.nextInt(OUTBOX_MAX),
+            1 + random.nextInt(WINDOW_MAX),
+            random.nextBoolean() ? random.nextInt(INVENTORY_BYTES_MAX) : limits.inventoryBytes())
         : limits;
   }
 }

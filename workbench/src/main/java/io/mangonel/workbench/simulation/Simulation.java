@@ -78,6 +78,7 @@ public final class Simulation {
   final SimulatedExchange exchange;
   final SimulatedSchedulers schedulers;
   final Scenario scenario;
+  final TaskFailures failures;
   private final AgentLimits agentLimits;
   private final Random bucketRandom;
   private final Map<JobId, SimulatedBucket> buckets = new TreeMap<>();
@@ -91,6 +92,7 @@ public final class Simulation {
   public Simulation(long seed, boolean verbose) {
     this.scenario = Scenario.of(seed);
     this.world = new World(seed, verbose, faultyMs());
+    this.failures = new TaskFailures(world);
     world.say("seed " + seed + ", " + scenario);
     this.network = new Network(world);
     this.bucketRandom = new Random(~seed);

@@ -9,6 +9,7 @@ import io.mangonel.core.record.StoredJob;
 import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.Failure;
 import io.mangonel.core.task.TaskAttemptId;
+import io.mangonel.workbench.simulation.world.Fault;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashSet;
@@ -39,6 +40,7 @@ final class DurableGraph {
   private int sentPartition = -1;
   private boolean publishing;
   private boolean inputChanged;
+  private boolean exhausted; // A task has run out of a resource in its last attempt.
 
   DurableGraph(StoredJob.Plan plan, RowOrigins lineage) {
     this.plan = plan.stages();
@@ -82,16 +84,19 @@ final class DurableGraph {
   }
 
   /**
-   * Returns whether the next plan divides the job, instead of answering a changed input.
+   * Returns why the job gets another plan.
    *
    * @param dividing whether its owner has asked for such a plan
    */
-  boolean checkReplaceable(boolean dividing) {
+  Fault checkReplaceable(boolean dividing) {
     boolean divisible = dividing && number == 0 && winners.isEmpty();
-    Oracle.check(inputChanged || divisible, "D13: planned again, though no input has changed");
+    Oracle.check(inputChanged || divisible || exhausted, "D13, D18: planned again without a cause");
     Oracle.check(sentPartition < 0, "D13: planned again after rows were sent");
     Oracle.check(!publishing, "D13: planned again after publishing began");
-    return !inputChanged;
+    if (exhausted) {
+      return Fault.TASKS_MADE_SMALLER;
+    }
+    return inputChanged ? Fault.PLAN_REPLACED : Fault.JOB_DIVIDED;
   }
 
   int runningTasks() {
@@ -196,6 +201,9 @@ final class DurableGraph {
           Failure.LaunchRejected _,
           Failure.HolderUnreachable _ -> {}
     }
+    exhausted |=
+        failure instanceof Failure.ResourceExhausted
+            && failures.getOrDefault(RowOrigins.place(id), 0) >= OwnerLimits.ATTEMPTS_MAX;
     if (failure instanceof Failure.FetchFailed(var producer, _) && !publishing) {
       Winner winner = winners.get(RowOrigins.place(producer));
       if (winner != null && winner.id.equals(producer)) {

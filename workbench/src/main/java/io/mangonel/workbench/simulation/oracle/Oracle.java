@@ -197,10 +197,10 @@ public final class Oracle {
       case Change.PlanWritten(var job, var plan) ->
           graphs.put(job, new DurableGraph(plan, lineage));
       case Change.PlanReplaced(var plan, var snapshot) -> {
-        boolean divided = graph(snapshot.job()).checkReplaceable(dividing.contains(snapshot.job()));
+        Fault cause = graph(snapshot.job()).checkReplaceable(dividing.contains(snapshot.job()));
         check(plan.number() < OwnerLimits.PLANS_MAX, "D13: too many plans: " + snapshot.job());
         graphs.put(snapshot.job(), new DurableGraph(plan, lineage));
-        world.count(divided ? Fault.JOB_DIVIDED : Fault.PLAN_REPLACED);
+        world.count(cause);
       }
       case Change.Transitions entry -> {
         entry.transitions().forEach(graph(entry.job())::apply);

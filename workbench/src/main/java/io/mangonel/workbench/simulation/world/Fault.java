@@ -50,12 +50,16 @@ public enum Fault {
   /** It never ends by itself; its client loses patience. */
   TASK_HANGS,
   TASK_FAILED,
+  /** All further attempts of a task fail as this one has. */
+  TASK_FAILS_ALWAYS,
   USER_ERROR,
   INPUT_CHANGED,
   /** A job whose input has changed gets another plan (rule D13). */
   PLAN_REPLACED,
   /** Stages replace the one task of a job, which has run long (rule D17). */
   JOB_DIVIDED,
+  /** A job whose task has run out of a resource gets another plan (rule D18). */
+  TASKS_MADE_SMALLER,
   FETCH_FAILED,
   HOLDER_UNREACHABLE,
   LAUNCH_REJECTED,

@@ -202,6 +202,7 @@ public enum Scenario {
       case ADDRESS_TAKEN -> 200;
       case STORE_FULL_FOR_A_WHILE -> 10;
       case TASK_SLOW, TASK_FAILED, PLANNING_SLOW -> 150;
+      case TASK_FAILS_ALWAYS -> 500;
       case TASK_HANGS -> 10;
       case OBJECT_LOST -> 150;
       case LIGHTS_OFF -> 3;
@@ -229,6 +230,7 @@ public enum Scenario {
           PLANNING_GIVEN_UP,
           PLAN_REPLACED,
           JOB_DIVIDED,
+          TASKS_MADE_SMALLER,
           SCHEDULER_FENCED,
           SUSPECTED_DEAD,
           SUSPECTED_LIVING,

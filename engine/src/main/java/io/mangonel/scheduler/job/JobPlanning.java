@@ -1,0 +1,207 @@
+package io.mangonel.scheduler.job;
+
+import io.mangonel.core.graph.ExecutionGraph.Exhaustion;
+import io.mangonel.core.owner.Effect;
+import io.mangonel.core.owner.Event;
+import io.mangonel.core.record.JobRequest;
+import io.mangonel.planner.PlanResult;
+import io.mangonel.planner.stage.QueryPlan;
+import io.mangonel.planner.stage.WriteTarget;
+import io.mangonel.scheduler.job.Planning.ClusterSize;
+import io.mangonel.scheduler.job.Planning.Outcome;
+import io.mangonel.scheduler.job.Planning.Statement;
+import io.mangonel.scheduler.loop.EventQueue;
+import io.mangonel.state.StateException;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Gives the core the plans that it asks for: a job's first one, and those that replace it. */
+public final class JobPlanning {
+  private static final Logger LOG = LoggerFactory.getLogger(JobPlanning.class);
+
+  private final Planning planning;
+  private final Function<JobRequest, Statement> statements;
+  private final JobDirectory jobs;
+  private final EventQueue events;
+
+  /**
+   * @param statements gives a stored request its present definitions and rights
+   */
+  public JobPlanning(
+      Planning planning,
+      Function<JobRequest, Statement> statements,
+      JobDirectory jobs,
+      EventQueue events) {
+    this.planning = planning;
+    this.statements = statements;
+    this.jobs = jobs;
+    this.events = events;
+  }
+
+  /** Answers the effect with an event. A job that was just submitted has its plan already. */
+  public void planJob(Effect.PlanJob effect) {
+    Optional<String> rejected = jobs.inMemory(effect.job()).flatMap(TrackedJob::rejection);
+    if (rejected.isPresent()) {
+      events.put(new Event.PlanningFailed(effect.job(), rejected.get(), false));
+      return;
+    }
+    if (effect.plan() > 0) {
+      events.put(plannedAgain(effect));
+      return;
+    }
+    Optional<PlannedQuery> ready = jobs.inMemory(effect.job()).flatMap(TrackedJob::plan);
+    events.put(
+        ready.isPresent()
+            ? new Event.JobSubmitted(effect.job(), ready.get().jobPlan())
+            : answer(effect, null, asUsual(effect).get()));
+  }
+
+  /** Plans a running job in stages (rule D17). */
+  public void divideJob(Effect.DivideJob effect) {
+    TrackedJob job = jobs.inMemory(effect.job()).orElse(null);
+    QueryPlan running = job == null ? null : job.plan().map(PlannedQuery::plan).orElse(null);
+    if (job == null
+        || running == null
+        || !Division.isWorthTrying(running)
+        || !planning.mayReplacePlans()) {
+      return;
+    }
+    job.origin()
+        .flatMap(origin -> inStages(effect, origin).map(origin.asWritten()))
+        .filter(divided -> Division.mayReplace(running, divided))
+        .map(planning::encoded)
+        .filter(divided -> divided.refusal().isEmpty())
+        .ifPresent(
+            divided -> {
+              planning.hints().ranLong(effect.request());
+              events.put(new Event.JobDivided(effect.job(), divided.jobPlan()));
+            });
+  }
+
+  private Optional<QueryPlan> inStages(Effect.DivideJob effect, TrackedJob.Origin origin) {
+    try {
+      return query(planning.planDivided(origin.in(statements.apply(effect.request()))));
+    } catch (RuntimeException failed) {
+      // The message may quote the statement.
+      LOG.warn("job {} cannot be planned in stages, so its one task goes on", effect.job());
+      LOG.debug("the planning failed", failed);
+      return Optional.empty();
+    }
+  }
+
+  private static Optional<QueryPlan> query(Outcome outcome) {
+    return outcome instanceof Outcome.Planned(PlanResult.Query(var plan))
+        ? Optional.of(plan)
+        : Optional.empty();
+  }
+
+  private Event plannedAgain(Effect.PlanJob effect) {
+    if (!planning.mayReplacePlans()) {
+      return failed(effect, "a part of the cluster runs an older version");
+    }
+    try {
+      return jobs.inMemory(effect.job())
+          .flatMap(jobs::plan)
+          .map(old -> insteadOf(old.plan(), effect))
+          .orElseGet(() -> failed(effect, "its plan is gone"));
+    } catch (StateException e) {
+      return failed(effect, "the state store does not answer");
+    }
+  }
+
+  /** Plans a job whose task was too large (rule D18), or whose files have changed (rule D13). */
+  private Event insteadOf(QueryPlan old, Effect.PlanJob effect) {
+    return effect
+        .exhaustion()
+        .map(cause -> inSmallerTasks(effect, old, cause))
+        .orElseGet(() -> answer(effect, old, QuietInputs.plan(old, asUsual(effect))));
+  }
+
+  private Event inSmallerTasks(Effect.PlanJob effect, QueryPlan old, Exhaustion cause) {
+    ClusterSize size = planning.knownSize();
+    SmallerTasks smaller = SmallerTasks.after(cause, old, size.slots()).orElse(null);
+    QueryPlan plan =
+        smaller == null ? null : planned(effect, old, size.forTasks(smaller.tasks())).orElse(null);
+    if (smaller == null || plan == null || !smaller.areIn(plan)) {
+      return failed(effect, "smaller tasks would not help");
+    }
+    Event outcome = submitted(effect, old, plan);
+    if (outcome instanceof Event.JobSubmitted) {
+      LOG.info("job {} has run out of memory, and starts again in smaller tasks", effect.job());
+      planning.hints().needed(effect.request(), smaller.tasks());
+    }
+    return outcome;
+  }
+
+  /**
+   * Plans a job for another size. Only the scheduler that took the submit knows what its names
+   * meant then. Files that differ from the old plan's may still be being written.
+   */
+  private Optional<QueryPlan> planned(Effect.PlanJob effect, QueryPlan old, ClusterSize size) {
+    Statement present = statements.apply(effect.request());
+    TrackedJob.Origin origin =
+        jobs.inMemory(effect.job())
+            .flatMap(TrackedJob::origin)
+            .orElseGet(() -> new TrackedJob.Origin(present.definitions(), plan -> plan));
+    Supplier<Outcome> planner = planner(effect, origin.in(present), size);
+    return query(planner.get())
+        .flatMap(
+            plan ->
+                plan.readsTheFilesOf(old)
+                    ? Optional.of(plan)
+                    : query(QuietInputs.plan(old, planner)))
+        .map(origin.asWritten());
+  }
+
+  private Supplier<Outcome> asUsual(Effect.PlanJob effect) {
+    return planner(effect, statements.apply(effect.request()), planning.knownSize());
+  }
+
+  private Supplier<Outcome> planner(Effect.PlanJob effect, Statement statement, ClusterSize size) {
+    return () ->
+        effect.suspect() ? planning.planSuspect(statement, size) : planning.plan(statement, size);
+  }
+
+  /**
+   * @param old the plan whose columns the job's clients were told, or null
+   */
+  private Event answer(Effect.PlanJob effect, @Nullable QueryPlan old, Outcome outcome) {
+    return switch (outcome) {
+      case Outcome.Planned(PlanResult.Query(var plan)) -> submitted(effect, old, plan);
+      case Outcome.Planned(PlanResult.Rejected(String message)) ->
+          new Event.PlanningFailed(effect.job(), message, false);
+      case Outcome.Planned(PlanResult other) ->
+          new Event.PlanningFailed(
+              effect.job(),
+              "it is no longer a query, but " + other.getClass().getSimpleName(),
+              false);
+      case Outcome.ParameterTypes _ -> throw new IllegalStateException("asked for a plan");
+      case Outcome.Overloaded(String message) -> failed(effect, message);
+    };
+  }
+
+  private Event submitted(Effect.PlanJob effect, @Nullable QueryPlan old, QueryPlan plan) {
+    if (old != null && !old.columns().equals(plan.columns())) {
+      return failed(effect, "its answer would have other columns; run it again");
+    }
+    PlannedQuery planned = planning.encoded(plan).withNumber(effect.plan());
+    Optional<String> refusal = planned.refusal();
+    if (refusal.isPresent()) {
+      return new Event.PlanningFailed(effect.job(), refusal.get(), false);
+    }
+    if (old != null && planned.names(WriteTarget.HIDDEN + effect.job())) {
+      return failed(effect, "it would read the files that it has begun to write; run it again");
+    }
+    jobs.inMemory(effect.job()).ifPresent(job -> job.plan(planned));
+    return new Event.JobSubmitted(effect.job(), planned.jobPlan());
+  }
+
+  /** Returns a failure after which the client may try again. */
+  private static Event failed(Effect.PlanJob effect, String reason) {
+    return new Event.PlanningFailed(effect.job(), reason, true);
+  }
+}

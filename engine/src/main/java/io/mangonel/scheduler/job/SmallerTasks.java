@@ -1,0 +1,48 @@
+package io.mangonel.scheduler.job;
+
+import io.mangonel.core.graph.ExecutionGraph.Exhaustion;
+import io.mangonel.planner.stage.QueryPlan;
+import io.mangonel.planner.stage.StageInput;
+import io.mangonel.planner.stage.StagePlan;
+import java.util.Optional;
+
+/**
+ * Decides how many tasks a statement gets after one of its tasks has run out of memory, and whether
+ * the new plan can help (rule D18).
+ *
+ * @param failed the stage of that task
+ * @param tasks for each stage of the new plan whose rows are divided
+ */
+record SmallerTasks(QueryPlan old, StagePlan failed, int tasks) {
+  /** Each plan that fails costs four attempts, so the steps are large. */
+  private static final int FACTOR = 8;
+
+  /** A shuffle has a file for each pair of tasks. */
+  private static final int TASKS_MAX = 128;
+
+  /** DuckDB's name for a lack of memory, or of room to spill. */
+  private static final String OUT_OF_MEMORY = "Out of Memory";
+
+  /** Returns nothing if the task lacked something else, or if it cannot get smaller. */
+  static Optional<SmallerTasks> after(Exhaustion exhaustion, QueryPlan old, int slots) {
+    StagePlan failed = old.stages().get(exhaustion.stage());
+    int tasks = Math.max(slots, Math.min(TASKS_MAX, FACTOR * Math.max(slots, widest(old))));
+    return Optional.of(new SmallerTasks(old, failed, tasks))
+        .filter(_ -> exhaustion.message().contains(OUT_OF_MEMORY))
+        .filter(_ -> Division.isWorthTrying(old))
+        .filter(_ -> tasks > failed.tasks());
+  }
+
+  /** A task that gathers the rows of other stages gets the same ones, unless the stages change. */
+  boolean areIn(QueryPlan plan) {
+    boolean gathers =
+        failed.tasks() == 1
+            && failed.inputs().stream().anyMatch(StageInput.Exchange.class::isInstance);
+    return widest(plan) > failed.tasks()
+        && !(gathers && plan.stages().size() == old.stages().size());
+  }
+
+  private static int widest(QueryPlan plan) {
+    return plan.stages().stream().mapToInt(StagePlan::tasks).max().orElseThrow();
+  }
+}
