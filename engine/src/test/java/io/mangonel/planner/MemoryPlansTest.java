@@ -69,6 +69,35 @@ class MemoryPlansTest {
   }
 
   @Test
+  void soDoRowsThatAreDistinctAlready() {
+    String sql =
+        "SELECT max(hash(other, text)) FROM (SELECT DISTINCT other, text FROM 'events.parquet')";
+    assertThat(tasks(plan(sql, 2, 2, PLENTY))).isEqualTo(2);
+
+    QueryPlan plan = plan(sql, 2, 2, 2 * LITTLE);
+    assertThat(tasks(plan)).isGreaterThanOrEqualTo(8);
+    assertThat(plan.stages().getFirst().sql()).doesNotContain("DISTINCT");
+  }
+
+  /** A task memory of 0 says that an earlier plan has run out of it. */
+  @ParameterizedTest
+  @CsvSource({
+    "SELECT max(m) FROM (SELECT median(i) AS m FROM 'events.parquet' GROUP BY other), 128",
+    "SELECT max(m) FROM (SELECT median(n) AS m FROM (SELECT median(i) AS n FROM 'events.parquet'"
+        + " GROUP BY other) GROUP BY n), 64"
+  })
+  void severalShufflesGetFewerTasksForTheSakeOfTheirFiles(String sql, int expected) {
+    assertThat(tasks(plan(sql, 2, 128, 0))).isEqualTo(expected);
+  }
+
+  @Test
+  void aFilteredSortIsPricedByTheRowsThatAreKept() {
+    String sql =
+        "COPY (FROM 'events.parquet' WHERE other < 4000 ORDER BY other) TO 'sorted' (FORMAT parquet)";
+    assertThat(tasks(plan(sql, 2, 2, LITTLE))).isEqualTo(tasks(plan(sql, 2, 2, PLENTY)));
+  }
+
+  @Test
   void theSameRowsFitWithoutTheirTexts() {
     assertThat(tasks(plan(SORTED_JOIN.formatted("small"), 2, 2, 2 * LITTLE))).isEqualTo(2);
     assertThat(tasks(plan(SORTED_JOIN.formatted("text"), 2, 2, 2 * LITTLE))).isGreaterThan(2);
@@ -131,6 +160,7 @@ class MemoryPlansTest {
   @ValueSource(
       strings = {
         "SELECT DISTINCT small FROM 'events.parquet'",
+        "SELECT count(*) FROM (SELECT DISTINCT other, other + small FROM 'events.parquet')",
         "SELECT small FROM 'events.parquet' UNION SELECT small FROM 'users.parquet'",
         "SELECT max(n) FROM (SELECT count(*) AS n FROM 'events.parquet' GROUP BY right(text, 2))",
         "SELECT max(n) FROM (SELECT count(*) AS n FROM 'events.parquet' a JOIN 'users.parquet' b"

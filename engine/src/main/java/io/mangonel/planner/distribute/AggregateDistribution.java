@@ -57,10 +57,8 @@ final class AggregateDistribution {
     }
     Optional<List<AggregateSplit>> splits = splits(aggregate);
     double partialRows = cardinality.groups(aggregate, input.estimate(), tasks);
-    double fewestRows = plain ? fewestInTasks(aggregate.groups(), input) : partialRows;
-    boolean pays =
-        fewestRows < PARTIAL_ROWS_MIN || fewestRows < PARTIAL_SHARE_MAX * input.estimate().rows();
-    if (splits.isPresent() && (pays || !plain) && areStatesSmall(aggregate, input, partialRows)) {
+    boolean pays = !plain || !leaveMostRows(aggregate.groups(), input, tasks);
+    if (splits.isPresent() && pays && areStatesSmall(aggregate, input, partialRows)) {
       return new TwoPhases(aggregate, splits.get())
           .distribute(input, estimate, partialRows, advised);
     }
@@ -82,12 +80,22 @@ final class AggregateDistribution {
   }
 
   /**
-   * Returns the groups of all tasks together, if keys with an unknown number of values have few. It
-   * costs less to group such rows in vain than to shuffle them in vain.
+   * Returns whether grouping in each task would leave most of many rows. Keys with an unknown
+   * number of values are taken to have few: it costs less to group in vain than to shuffle in vain.
    */
-  private double fewestInTasks(List<Expression> groups, Located input) {
+  private boolean leaveMostRows(List<Expression> groups, Located input, int inTasks) {
     Estimate rows = input.estimate();
-    return cardinality.inEachTask(Cardinality.counted(groups, rows), 0, rows, tasks).rows();
+    double left =
+        cardinality.inEachTask(Cardinality.counted(groups, rows), 0, rows, inTasks).rows();
+    return left >= PARTIAL_ROWS_MIN && left >= PARTIAL_SHARE_MAX * rows.rows();
+  }
+
+  /**
+   * Returns whether one of these keys alone tells most of many rows apart. A sample does not show
+   * that for a combination of keys, which may depend on each other.
+   */
+  boolean hasNearlyUniqueKey(List<Expression> keys, Located input) {
+    return keys.stream().anyMatch(key -> leaveMostRows(List.of(key), input, 1));
   }
 
   /** Returns whether it pays to form the groups in each task ahead of a shuffle. */

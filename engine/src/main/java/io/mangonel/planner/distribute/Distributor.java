@@ -289,7 +289,10 @@ final class Distributor {
   }
 
   private Located distinct(Relation.Distinct distinct, Located input) {
-    cardinality.noteDistinct(input.estimate());
+    List<Expression> keys = distinct.on().isEmpty() ? Columns.all(input.types()) : distinct.on();
+    if (!aggregates.hasNearlyUniqueKey(keys, input)) {
+      cardinality.noteDistinct(input.estimate());
+    }
     if (!input.isPartitioned()) {
       return input.below(new Relation.Distinct(input.relation(), distinct.on(), distinct.order()));
     }
@@ -317,12 +320,16 @@ final class Distributor {
     return noted(new Located(first, input.distribution(), kept));
   }
 
-  /** Each task removes its own duplicates. The rest meet in one task by the hash of the row. */
+  /**
+   * Each task removes its own duplicates, unless it has few. The rest meet in one task by the hash
+   * of the row.
+   */
   private Located distinctRows(Located input, List<Integer> advised) {
-    Located once = input.below(withoutDuplicates(input.relation()));
+    Located own = input.below(withoutDuplicates(input.relation()));
     if (!input.isPartitioned() || input.distribution() instanceof Distribution.Hash) {
-      return once;
+      return own;
     }
+    Located once = aggregates.hasNearlyUniqueKey(Columns.all(input.types()), input) ? input : own;
     Located together =
         exchanges.areFew(once)
             ? exchanges.gather(once)

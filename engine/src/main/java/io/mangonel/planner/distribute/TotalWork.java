@@ -114,7 +114,7 @@ record TotalWork(double ns, double spillNs, Trust trust) {
             ns += built ? cost.fillEverywhere(side.estimate()) : 0;
           }
         }
-        case Relation.Aggregate _ -> {
+        case Relation.Aggregate _, Relation.Distinct _ -> {
           if (exchanges.located(relation).isPresent()) {
             spillNs += tasks * cost.spillGroups(bytes(output));
           }
