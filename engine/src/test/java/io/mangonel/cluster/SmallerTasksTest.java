@@ -24,7 +24,7 @@ class SmallerTasksTest {
   private static final long GROUPS = 1_000;
 
   /** DuckDB cannot spill the 200 MB of texts that these medians hold, and no estimate knows it. */
-  private static final String MEDIANS =
+  static final String MEDIANS =
       "SELECT k, median(lpad(i::VARCHAR, 2000, '0'))::BIGINT AS middle FROM t GROUP BY k";
 
   private static final String TOTALS = "SELECT count(*), sum(middle)::BIGINT FROM (%s)";
@@ -96,6 +96,20 @@ class SmallerTasksTest {
   }
 
   @Test
+  void aWriteByPartitionsKeepsItsFewFiles() {
+    JobId job =
+        submitAsOneTask(
+            "COPY (SELECT *, k % 2 AS half FROM ("
+                + MEDIANS
+                + ")) TO 'halves' (FORMAT parquet, PARTITION_BY half)");
+
+    assertThat(cluster.queries().openResult(job, TestCluster.ANSWER_WAIT_MS))
+        .asString()
+        .contains("Out of Memory Error");
+    assertThat(widest(job)).isOne();
+  }
+
+  @Test
   void itsNamesKeepTheirMeaning() throws IOException {
     JobId job = submitAsOneTask(TOTALS.formatted(MEDIANS));
     cluster.execute("CREATE OR REPLACE VIEW t AS SELECT i + 1 AS i, k FROM 't.parquet'");
@@ -115,11 +129,13 @@ class SmallerTasksTest {
 
   @Test
   void oneGroupThatIsTooLargeFailsWithTheMessageOfDuckDb() {
-    JobId job = submitAsOneTask("SELECT median(lpad(i::VARCHAR, 2000, '0')) FROM t");
+    String sql = "SELECT median(lpad(i::VARCHAR, 2000, '0')) FROM t";
+    JobId job = submitAsOneTask(sql);
 
     assertThat(cluster.queries().openResult(job, TestCluster.ANSWER_WAIT_MS))
         .asString()
         .contains("failed in all 4 attempts", "Out of Memory Error")
         .doesNotContain("planned again");
+    submitAsOneTask(sql);
   }
 }

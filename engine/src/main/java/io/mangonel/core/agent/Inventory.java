@@ -4,9 +4,9 @@ import io.mangonel.core.agent.AgentJob.Attempt;
 import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.core.task.TaskStatus;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * The attempts that a new owner is told of, in one message (rule T5). A status without room in it
@@ -38,7 +38,7 @@ record Inventory(List<TaskAttemptId> running, List<TaskStatus> ended) {
 
   /** The statuses that no owner has stored come first. */
   private static Set<TaskAttemptId> fitting(List<Attempt> attempts, long bytesMax) {
-    var fitting = new HashSet<TaskAttemptId>();
+    var fitting = new TreeSet<TaskAttemptId>();
     long bytes = 0;
     for (boolean stored : List.of(false, true)) {
       for (Attempt attempt : attempts) {

@@ -82,7 +82,7 @@ public final class ExecutionGraph {
    */
   private boolean inputChanged;
 
-  /** Is present if that is the failure. */
+  /** Is present if the job has failed for that reason. */
   private Optional<Exhaustion> exhaustion = Optional.empty();
 
   /**

@@ -233,7 +233,7 @@ final class JobLifecycle {
     end(job, record, nowMs);
   }
 
-  /** What a task has run out of is the whole story: the user has not asked for smaller tasks. */
+  /** A task's lack of a resource is reported alone, because most such jobs have no other plan. */
   private static Optional<String> errorWithoutNewPlan(ExecutionGraph old, String reason) {
     String more =
         old.exhaustion().isPresent()

@@ -89,7 +89,7 @@ public record DistributeRequest(
   /**
    * Returns whether an earlier plan has run out of memory, so that no estimate is trusted to fit.
    */
-  boolean fitsNothing() {
+  boolean hasRunOutOfMemory() {
     return taskMemoryBytes == 0;
   }
 

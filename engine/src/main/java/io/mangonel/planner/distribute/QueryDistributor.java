@@ -38,7 +38,7 @@ public final class QueryDistributor {
       int tasks = cheap ? 1 : tasksMax;
       Optional<AnswerCut> cut = AnswerCut.of(request, tasks);
       List<StagePlan> stages;
-      if (request.fitsNothing()) {
+      if (request.hasRunOutOfMemory()) {
         stages = stages(request, TaskRounds.smallest(request, Math.max(tasks, request.slots())));
       } else if (cut.isPresent()) {
         stages = inParts(request, cut.get(), tasks);

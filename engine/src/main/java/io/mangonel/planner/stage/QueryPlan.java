@@ -104,6 +104,16 @@ public record QueryPlan(
         .flatMap(input -> input.pins().stream());
   }
 
+  /** Returns whether it reads files in as many tasks as its estimates asked for, and not whole. */
+  public boolean mayBeDivided() {
+    return fallback == null && pins().findAny().isPresent();
+  }
+
+  /** Returns the most tasks of any stage. */
+  public int width() {
+    return stages.stream().mapToInt(StagePlan::tasks).max().orElseThrow();
+  }
+
   /** Returns whether both plans have the same input files, in the same versions. */
   public boolean readsTheFilesOf(QueryPlan other) {
     return pins().collect(Collectors.toSet()).equals(other.pins().collect(Collectors.toSet()));

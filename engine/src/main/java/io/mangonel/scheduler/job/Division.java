@@ -9,11 +9,6 @@ import java.util.stream.Collectors;
 final class Division {
   private Division() {}
 
-  /** Returns whether the job was planned by its estimates, and not for lack of another way. */
-  static boolean isWorthTrying(QueryPlan running) {
-    return running.fallback() == null && running.pins().findAny().isPresent();
-  }
-
   /** The answer must be the one that the running task would give. */
   static boolean mayReplace(QueryPlan running, QueryPlan divided) {
     return PlannedQuery.readsOnly(divided)

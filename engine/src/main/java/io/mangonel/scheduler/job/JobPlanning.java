@@ -64,14 +64,11 @@ public final class JobPlanning {
   public void divideJob(Effect.DivideJob effect) {
     TrackedJob job = jobs.inMemory(effect.job()).orElse(null);
     QueryPlan running = job == null ? null : job.plan().map(PlannedQuery::plan).orElse(null);
-    if (job == null
-        || running == null
-        || !Division.isWorthTrying(running)
-        || !planning.mayReplacePlans()) {
+    if (job == null || running == null || !running.mayBeDivided() || !planning.mayReplacePlans()) {
       return;
     }
     job.origin()
-        .flatMap(origin -> inStages(effect, origin).map(origin.asWritten()))
+        .flatMap(origin -> inStages(effect, origin))
         .filter(divided -> Division.mayReplace(running, divided))
         .map(planning::encoded)
         .filter(divided -> divided.refusal().isEmpty())
@@ -82,9 +79,9 @@ public final class JobPlanning {
             });
   }
 
-  private Optional<QueryPlan> inStages(Effect.DivideJob effect, TrackedJob.Origin origin) {
+  private Optional<QueryPlan> inStages(Effect.DivideJob effect, Origin origin) {
     try {
-      return query(planning.planDivided(origin.in(statements.apply(effect.request()))));
+      return query(origin.plan(statements.apply(effect.request()), planning::planDivided));
     } catch (RuntimeException failed) {
       // The message may quote the statement.
       LOG.warn("job {} cannot be planned in stages, so its one task goes on", effect.job());
@@ -110,6 +107,11 @@ public final class JobPlanning {
           .orElseGet(() -> failed(effect, "its plan is gone"));
     } catch (StateException e) {
       return failed(effect, "the state store does not answer");
+    } catch (RuntimeException bug) {
+      // The message may quote the statement. Every later owner would meet the same.
+      LOG.warn("job {} cannot be planned again", effect.job());
+      LOG.debug("the planning failed", bug);
+      return failed(effect, "the planner has failed");
     }
   }
 
@@ -121,48 +123,58 @@ public final class JobPlanning {
         .orElseGet(() -> answer(effect, old, QuietInputs.plan(old, asUsual(effect))));
   }
 
+  /** The client gets the task's error whatever goes wrong here, so the log has the reason. */
   private Event inSmallerTasks(Effect.PlanJob effect, QueryPlan old, Exhaustion cause) {
     ClusterSize size = planning.knownSize();
-    SmallerTasks smaller = SmallerTasks.after(cause, old, size.slots()).orElse(null);
-    QueryPlan plan =
-        smaller == null ? null : planned(effect, old, size.forTasks(smaller.tasks())).orElse(null);
-    if (smaller == null || plan == null || !smaller.areIn(plan)) {
-      return failed(effect, "smaller tasks would not help");
-    }
-    Event outcome = submitted(effect, old, plan);
-    if (outcome instanceof Event.JobSubmitted) {
+    Event outcome =
+        SmallerTasks.after(cause, old, size.slots())
+            .map(smaller -> planned(effect, smaller, size.forTasks(smaller.tasks())))
+            .orElseGet(() -> failed(effect, "its failed task cannot be made smaller"));
+    if (outcome instanceof Event.PlanningFailed(_, var reason, _)) {
+      LOG.info("job {} does not start again in smaller tasks: {}", effect.job(), reason);
+    } else {
       LOG.info("job {} has run out of memory, and starts again in smaller tasks", effect.job());
-      planning.hints().needed(effect.request(), smaller.tasks());
     }
     return outcome;
   }
 
-  /**
-   * Plans a job for another size. Only the scheduler that took the submit knows what its names
-   * meant then. Files that differ from the old plan's may still be being written.
-   */
-  private Optional<QueryPlan> planned(Effect.PlanJob effect, QueryPlan old, ClusterSize size) {
+  private Event planned(Effect.PlanJob effect, SmallerTasks smaller, ClusterSize size) {
+    Optional<TrackedJob> job = jobs.inMemory(effect.job());
     Statement present = statements.apply(effect.request());
-    TrackedJob.Origin origin =
-        jobs.inMemory(effect.job())
-            .flatMap(TrackedJob::origin)
-            .orElseGet(() -> new TrackedJob.Origin(present.definitions(), plan -> plan));
-    Supplier<Outcome> planner = planner(effect, origin.in(present), size);
+    // Only the scheduler that took the submit knows what the job's names meant then.
+    Origin origin =
+        job.flatMap(TrackedJob::origin)
+            .orElseGet(() -> new Origin(present.definitions(), plan -> plan));
+    QueryPlan plan =
+        atRest(smaller.old(), () -> origin.plan(present, planner(effect, size))).orElse(null);
+    if (plan == null) {
+      return failed(effect, "its files, definitions or rights have changed, or planning failed");
+    }
+    if (!smaller.help(plan)) {
+      return failed(effect, "its failed task would get the same rows");
+    }
+    job.ifPresent(running -> planning.hints().neededIfItFinishes(running, smaller.tasks()));
+    return submitted(effect, smaller.old(), plan);
+  }
+
+  /** Files that differ from the old plan's may still be being written. */
+  private static Optional<QueryPlan> atRest(QueryPlan old, Supplier<Outcome> planner) {
     return query(planner.get())
         .flatMap(
             plan ->
                 plan.readsTheFilesOf(old)
                     ? Optional.of(plan)
-                    : query(QuietInputs.plan(old, planner)))
-        .map(origin.asWritten());
+                    : query(QuietInputs.plan(old, planner)));
   }
 
   private Supplier<Outcome> asUsual(Effect.PlanJob effect) {
-    return planner(effect, statements.apply(effect.request()), planning.knownSize());
+    Statement statement = statements.apply(effect.request());
+    Function<Statement, Outcome> planner = planner(effect, planning.knownSize());
+    return () -> planner.apply(statement);
   }
 
-  private Supplier<Outcome> planner(Effect.PlanJob effect, Statement statement, ClusterSize size) {
-    return () ->
+  private Function<Statement, Outcome> planner(Effect.PlanJob effect, ClusterSize size) {
+    return statement ->
         effect.suspect() ? planning.planSuspect(statement, size) : planning.plan(statement, size);
   }
 

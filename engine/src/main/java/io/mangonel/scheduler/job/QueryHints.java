@@ -1,6 +1,7 @@
 package io.mangonel.scheduler.job;
 
 import io.mangonel.core.record.JobRequest;
+import io.mangonel.core.record.TerminalRecord;
 import io.mangonel.planner.database.LruCache;
 import java.time.Duration;
 import java.util.Optional;
@@ -18,9 +19,9 @@ final class QueryHints {
   /** This counts from the submit, and the four failed attempts may have taken much of it. */
   static final long LARGE_MS_MAX = Duration.ofHours(2).toMillis();
 
-  private record Key(String principal, int sqlHash) {
+  private record Key(String principal, String directory, int sqlHash) {
     Key(JobRequest request) {
-      this(request.principal(), request.sql().hashCode());
+      this(request.principal(), request.workingDirectory(), request.sql().hashCode());
     }
   }
 
@@ -41,9 +42,22 @@ final class QueryHints {
         .isPresent();
   }
 
+  /** A plan that fails, too, is not worth starting with. */
+  void neededIfItFinishes(TrackedJob job, int tasks) {
+    var _ =
+        job.end()
+            .thenAccept(
+                end -> {
+                  if (end instanceof TerminalRecord.Finished) {
+                    needed(job.request(), tasks);
+                  }
+                });
+  }
+
   /** Notes a statement that ran out of memory, and was planned for so many tasks (rule D18). */
   void needed(JobRequest request, int tasks) {
-    var _ = large.put(new Key(request), new Large(request.submittedAtMs(), tasks));
+    int most = Math.max(tasks, neededTasks(request).orElse(0));
+    var _ = large.put(new Key(request), new Large(request.submittedAtMs(), most));
   }
 
   Optional<Integer> neededTasks(JobRequest request) {

@@ -3,7 +3,9 @@ package io.mangonel.scheduler.job;
 import io.mangonel.core.graph.ExecutionGraph.Exhaustion;
 import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.stage.StageInput;
+import io.mangonel.planner.stage.StageOutput;
 import io.mangonel.planner.stage.StagePlan;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -26,23 +28,35 @@ record SmallerTasks(QueryPlan old, StagePlan failed, int tasks) {
   /** Returns nothing if the task lacked something else, or if it cannot get smaller. */
   static Optional<SmallerTasks> after(Exhaustion exhaustion, QueryPlan old, int slots) {
     StagePlan failed = old.stages().get(exhaustion.stage());
-    int tasks = Math.max(slots, Math.min(TASKS_MAX, FACTOR * Math.max(slots, widest(old))));
-    return Optional.of(new SmallerTasks(old, failed, tasks))
-        .filter(_ -> exhaustion.message().contains(OUT_OF_MEMORY))
-        .filter(_ -> Division.isWorthTrying(old))
-        .filter(_ -> tasks > failed.tasks());
+    int tasks = Math.max(slots, Math.min(TASKS_MAX, FACTOR * Math.max(slots, old.width())));
+    boolean possible =
+        exhaustion.message().contains(OUT_OF_MEMORY)
+            && old.mayBeDivided()
+            && tasks > failed.tasks()
+            && !scansTooFewParts(failed)
+            && old.stages().stream().noneMatch(SmallerTasks::writesPartitions);
+    return possible ? Optional.of(new SmallerTasks(old, failed, tasks)) : Optional.empty();
+  }
+
+  /** Returns whether the stage only reads files, and has more tasks than these have parts. */
+  private static boolean scansTooFewParts(StagePlan stage) {
+    return stage.inputs().stream()
+        .allMatch(
+            input -> input instanceof StageInput.Scan scan && scan.splits().contains(List.of()));
+  }
+
+  /** Each task of such a stage adds a file to every partition of the target. */
+  private static boolean writesPartitions(StagePlan stage) {
+    return stage.output() instanceof StageOutput.Write write && !write.partitionBy().isEmpty();
   }
 
   /** A task that gathers the rows of other stages gets the same ones, unless the stages change. */
-  boolean areIn(QueryPlan plan) {
+  boolean help(QueryPlan plan) {
     boolean gathers =
         failed.tasks() == 1
             && failed.inputs().stream().anyMatch(StageInput.Exchange.class::isInstance);
-    return widest(plan) > failed.tasks()
-        && !(gathers && plan.stages().size() == old.stages().size());
-  }
-
-  private static int widest(QueryPlan plan) {
-    return plan.stages().stream().mapToInt(StagePlan::tasks).max().orElseThrow();
+    return plan.width() > failed.tasks()
+        && (!gathers
+            || (plan.width() >= old.width() && plan.stages().size() != old.stages().size()));
   }
 }

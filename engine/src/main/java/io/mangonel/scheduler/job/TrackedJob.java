@@ -4,16 +4,12 @@ import io.mangonel.core.record.JobRequest;
 import io.mangonel.core.record.TerminalRecord;
 import io.mangonel.core.record.TerminalRecord.ResultPart;
 import io.mangonel.core.task.JobId;
-import io.mangonel.planner.names.Definition;
-import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.wire.Waits;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** A job as its waiting clients see it: accepted, planned or ended. It is thread-safe. */
@@ -37,19 +33,6 @@ public final class TrackedJob {
 
   /** It is kept until the job ends. */
   private volatile @Nullable Origin origin;
-
-  /**
-   * What a second plan in more tasks needs of the job's submit (rules D17, D18).
-   *
-   * @param definitions what its names meant, which its client may have redefined since
-   * @param asWritten makes a plan's errors quote the statement without its parameters' values
-   */
-  public record Origin(List<Definition> definitions, UnaryOperator<QueryPlan> asWritten) {
-    /** Returns the statement with these definitions, and with its present rights. */
-    Planning.Statement in(Planning.Statement present) {
-      return new Planning.Statement(present.request(), definitions, present.access());
-    }
-  }
 
   /** Whether the job was taken. */
   public sealed interface Acceptance {

@@ -3,7 +3,6 @@ package io.mangonel.scheduler.query;
 import io.mangonel.planner.stage.PlanText;
 import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.stage.StageOutput;
-import io.mangonel.planner.stage.StagePlan;
 import io.mangonel.scheduler.insight.AttemptLine;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,15 +24,15 @@ final class AnalyzeText {
   private AnalyzeText() {}
 
   /** Many lines. */
-  static String of(QueryPlan plan, JobDetail job) {
+  static String of(QueryPlan plan, JobDetail job, int clusterSlots) {
     return PlanText.of(plan, stage -> stage(stage, job))
         + "\n"
         + times(job.summary())
-        + idle(plan, job);
+        + idle(plan, job, clusterSlots);
   }
 
-  /** The job's slots are as many as ran its tasks at once, or would have in its widest stage. */
-  private static String idle(QueryPlan plan, JobDetail job) {
+  /** The job's slots are as many as ran its tasks at once, or could have in its widest stage. */
+  private static String idle(QueryPlan plan, JobDetail job, int clusterSlots) {
     var changes = new TreeMap<Long, Integer>();
     long busyMs = 0;
     for (AttemptLine line : job.history().attempts()) {
@@ -46,7 +45,7 @@ final class AnalyzeText {
     int slots =
         plan.stages().stream()
             .filter(stage -> stage.output() instanceof StageOutput.Shuffle)
-            .mapToInt(StagePlan::tasks)
+            .mapToInt(stage -> Math.min(clusterSlots, stage.tasks()))
             .max()
             .orElse(1);
     int running = 0;

@@ -192,7 +192,11 @@ public final class Results {
     if (detail.isEmpty()) {
       return new Answer.Retryable<>("the scheduler is overloaded; try again later");
     }
-    List<String> lines = AnalyzeText.of(plan.plan(), detail.get()).lines().toList();
+    int slots =
+        events
+            .ask(core -> core.executors().stream().mapToInt(view -> view.info().slots()).sum())
+            .orElse(0);
+    List<String> lines = AnalyzeText.of(plan.plan(), detail.get(), slots).lines().toList();
     var arrow = new ByteArrayInputStream(TextRows.arrow(lines));
     return new Answer.Ok<>(read(job, plan.plan().columns(), lines.size(), arrow));
   }

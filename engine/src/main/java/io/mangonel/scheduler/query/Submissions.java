@@ -19,6 +19,7 @@ import io.mangonel.scheduler.access.JobTerms;
 import io.mangonel.scheduler.cluster.ClientJobs;
 import io.mangonel.scheduler.job.JobDirectory;
 import io.mangonel.scheduler.job.JobIds;
+import io.mangonel.scheduler.job.Origin;
 import io.mangonel.scheduler.job.PlannedQuery;
 import io.mangonel.scheduler.job.Planning;
 import io.mangonel.scheduler.job.Planning.ClusterSize;
@@ -573,8 +574,7 @@ public final class Submissions {
     JobPlan jobPlan = plan.jobPlan();
     JobId id = ids.next(request.submittedAtMs(), jobPlan.light());
     TrackedJob job = jobs.track(id, request, plan);
-    job.keepOrigin(
-        new TrackedJob.Origin(asked.definitions(), divided -> asWritten(divided, statement)));
+    job.keepOrigin(new Origin(asked.definitions(), divided -> asWritten(divided, statement)));
     var queued = new Event.JobQueued(id, request, jobPlan, statement.firstSend());
     if (!events.offer(queued)) {
       jobs.forget(id);

@@ -1,0 +1,44 @@
+package io.mangonel.scheduler.job;
+
+import io.mangonel.planner.PlanResult;
+import io.mangonel.planner.names.Definition;
+import io.mangonel.planner.stage.QueryPlan;
+import io.mangonel.scheduler.job.Planning.Outcome;
+import io.mangonel.scheduler.job.Planning.Statement;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+
+/**
+ * What a plan in more tasks needs of its job's submit (rules D17, D18).
+ *
+ * @param definitions what its names meant, which its client may have redefined since
+ * @param asWritten makes a plan's errors quote the statement without its parameters' values
+ */
+public record Origin(List<Definition> definitions, UnaryOperator<QueryPlan> asWritten) {
+  /** Plans the statement with these definitions, and with its present rights. */
+  Outcome plan(Statement present, Function<Statement, Outcome> planner) {
+    Outcome outcome =
+        planner.apply(new Statement(present.request(), definitions, present.access()));
+    if (!(outcome instanceof Outcome.Planned(PlanResult.Query(var plan)))) {
+      return outcome;
+    }
+    return new Outcome.Planned(
+        isGuarded(plan, present, planner)
+            ? new PlanResult.Query(asWritten.apply(plan))
+            : new PlanResult.Rejected("one of its definitions has changed"));
+  }
+
+  /**
+   * A view that is dropped loses its owner, row filters and masks, so the present rights do not
+   * guard its old definition. If the present definitions give the same plan, it uses no such view.
+   */
+  private boolean isGuarded(
+      QueryPlan plan, Statement present, Function<Statement, Outcome> planner) {
+    return !present.request().hasLogin()
+        || Set.copyOf(present.definitions()).containsAll(definitions)
+        || (planner.apply(present) instanceof Outcome.Planned(PlanResult.Query(var allowed))
+            && allowed.stages().equals(plan.stages()));
+  }
+}

@@ -1,0 +1,59 @@
+package io.mangonel.scheduler.job;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mangonel.core.graph.ExecutionGraph.Exhaustion;
+import io.mangonel.planner.PlanRequest;
+import io.mangonel.planner.PlanResult;
+import io.mangonel.planner.Planner;
+import io.mangonel.planner.PlannerFiles;
+import io.mangonel.planner.database.SessionSettings;
+import io.mangonel.planner.stage.QueryPlan;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Each plan that runs out of memory costs four attempts, so none is made without a prospect. */
+class SmallerTasksStepsTest {
+  private static final int SLOTS = 2;
+  private static final int SCAN = 0;
+  private static final int GROUPS = 1;
+  private static final int GATHER = 2;
+
+  @TempDir Path directory;
+
+  private QueryPlan inTasks(Planner planner, int tasks) {
+    var settings =
+        new TreeMap<>(Map.of(SessionSettings.TASK_MEMORY, "0", SessionSettings.DIVIDED, ""));
+    String sql = "SELECT median(m) FROM (SELECT median(i) AS m FROM 't.csv' GROUP BY k)";
+    var request = new PlanRequest(sql, settings, List.of(), directory.toString(), SLOTS, tasks);
+    return ((PlanResult.Query) planner.plan(request)).plan();
+  }
+
+  private static Optional<SmallerTasks> after(QueryPlan plan, int stage) {
+    return SmallerTasks.after(new Exhaustion(stage, "Out of Memory Error"), plan, SLOTS);
+  }
+
+  @Test
+  void onlyATaskThatWouldGetFewerRowsIsWorthANewPlan() throws SQLException {
+    PlannerFiles.execute(
+        "COPY (SELECT i, i // 2 AS k FROM range(99) r(i)) TO '%s/t.csv'".formatted(directory));
+    try (Planner planner = Planner.open(List.of(directory))) {
+      QueryPlan old = inTasks(planner, 16);
+      QueryPlan most = inTasks(planner, 128);
+
+      assertThat(after(old, GROUPS).filter(smaller -> smaller.help(most)).map(SmallerTasks::tasks))
+          .contains(128);
+      assertThat(after(most, GROUPS)).isEmpty();
+      assertThat(after(old, SCAN)).isEmpty();
+      assertThat(after(old, GATHER).map(smaller -> smaller.help(most))).contains(false);
+      assertThat(SmallerTasks.after(new Exhaustion(GROUPS, "No space left on device"), old, SLOTS))
+          .isEmpty();
+    }
+  }
+}
