@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A statement that runs out of memory starts again in smaller tasks (rule D18). */
 class SmallerTasksTest {
   private static final long GROUPS = 1_000;
+  private static final long MEMORY_BYTES = 128L << 20;
 
   /** DuckDB cannot spill the 200 MB of texts that these medians hold, and no estimate knows it. */
   static final String MEDIANS =
@@ -51,7 +52,7 @@ class SmallerTasksTest {
     cluster =
         new TestCluster(
             directory.resolve("work"), data, "rocksdb:" + directory.resolve("state"), 0);
-    cluster.addExecutor("small", 128L << 20);
+    cluster.addExecutor("small", MEMORY_BYTES);
     cluster.execute("CREATE VIEW t AS FROM 't.parquet'");
   }
 
@@ -117,10 +118,12 @@ class SmallerTasksTest {
     assertThat(cluster.rows(job).values()).containsExactly(EXPECTED);
   }
 
+  /** The first new owner does not know the version of an executor that has left meanwhile. */
   @Test
   void newOwnersGoOnAheadOfTheSecondPlanAndAfterIt() throws IOException {
     JobId job = submitAsOneTask(TOTALS.formatted(MEDIANS));
-    cluster.restartScheduler();
+    cluster.addExecutor("leaving", MEMORY_BYTES);
+    cluster.restartSchedulerAfter(() -> cluster.stopExecutor(1));
     await().atMost(Duration.ofSeconds(60)).until(() -> widest(job) > 1);
     cluster.restartScheduler();
 

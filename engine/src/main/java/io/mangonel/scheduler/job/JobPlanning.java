@@ -13,6 +13,7 @@ import io.mangonel.scheduler.job.Planning.Statement;
 import io.mangonel.scheduler.loop.EventQueue;
 import io.mangonel.state.StateException;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -27,15 +28,20 @@ public final class JobPlanning {
   private final Function<JobRequest, Statement> statements;
   private final JobDirectory jobs;
   private final EventQueue events;
+  private final BooleanSupplier replaceable;
 
   /**
    * @param statements gives a stored request its present definitions and rights
+   * @param replaceable whether all servers know plans that replace others. It waits until that is
+   *     known
    */
   public JobPlanning(
       Planning planning,
       Function<JobRequest, Statement> statements,
       JobDirectory jobs,
-      EventQueue events) {
+      EventQueue events,
+      BooleanSupplier replaceable) {
+    this.replaceable = replaceable;
     this.planning = planning;
     this.statements = statements;
     this.jobs = jobs;
@@ -64,7 +70,7 @@ public final class JobPlanning {
   public void divideJob(Effect.DivideJob effect) {
     TrackedJob job = jobs.inMemory(effect.job()).orElse(null);
     QueryPlan running = job == null ? null : job.plan().map(PlannedQuery::plan).orElse(null);
-    if (job == null || running == null || !running.mayBeDivided() || !planning.mayReplacePlans()) {
+    if (job == null || running == null || !running.mayBeDivided() || !replaceable.getAsBoolean()) {
       return;
     }
     job.origin()
@@ -97,7 +103,7 @@ public final class JobPlanning {
   }
 
   private Event plannedAgain(Effect.PlanJob effect) {
-    if (!planning.mayReplacePlans()) {
+    if (!replaceable.getAsBoolean()) {
       return failed(effect, "a part of the cluster runs an older version");
     }
     try {

@@ -253,11 +253,6 @@ public final class Planning implements AutoCloseable {
     return measured(planRequest(statement, knownSize()).withSetting(SessionSettings.DIVIDED, ""));
   }
 
-  /** Returns whether all schedulers and executors know plans that replace others. */
-  boolean mayReplacePlans() {
-    return parted.getAsBoolean();
-  }
-
   QueryHints hints() {
     return hints;
   }

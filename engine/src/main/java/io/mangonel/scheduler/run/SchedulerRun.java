@@ -98,6 +98,7 @@ public final class SchedulerRun implements AutoCloseable {
   private final SchedulerMetrics metrics = new SchedulerMetrics();
   private final JobHistories histories;
   private final JobDirectory jobs;
+  private final ClusterVersions versions;
   private final Planning planning;
   private final StatementAudit audit;
   private final ScheduledExecutorService timer =
@@ -182,16 +183,15 @@ public final class SchedulerRun implements AutoCloseable {
             metrics,
             setup.onFatal);
     this.members = new Members(setup.backend, stored, events, peers::listed, setup.onFatal);
+    this.versions = new ClusterVersions(peers, executors, events);
     this.planning =
         new Planning(
             setup.planner,
             setup.rehearsal,
             events,
             metrics,
-            () -> peers.allReadParts() && executors.allKeepOrder(),
-            () ->
-                peers.anyIsOlder()
-                    || executors.anyIsOlder(events.ask(SchedulerCore::executors).orElse(List.of())),
+            versions::allAreCurrent,
+            versions::anyIsOlder,
             executors::slotBytes);
     this.audit = new StatementAudit(jobs, histories, planning);
     this.service = makeService();
@@ -290,7 +290,7 @@ public final class SchedulerRun implements AutoCloseable {
             executors,
             calls,
             statuses,
-            new JobPlanning(planning, setup.statements, jobs, events),
+            new JobPlanning(planning, setup.statements, jobs, events, versions::awaitAllCurrent),
             committer,
             claims,
             peers,
