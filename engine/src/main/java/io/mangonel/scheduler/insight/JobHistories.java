@@ -70,7 +70,7 @@ public final class JobHistories {
           of(replaced.job()).forgetAttempts();
           log(
               replaced.job(),
-              "was planned again, because an input file changed or its one task ran long");
+              "was planned again, because a file changed, or a task ran long or out of memory");
         }
         case Change.JobForgotten(var job) -> histories.remove(job);
         case Change.PlanChunkWritten _,
