@@ -39,13 +39,15 @@ final class SimulatedLimits {
         RETENTION_MS);
   }
 
-  static AgentLimits agent(Random random, Scenario scenario) {
+  static AgentLimits agent(Random random, Scenario scenario, boolean highSeed) {
     var limits = AgentLimits.DEFAULTS.withSweep(SWEEP_MS, SWEEP_GRACE_MS).withDrainMs(DRAIN_MS);
     return scenario.wild()
         ? limits.withStatuses(
             1 + random.nextInt(OUTBOX_MAX),
             1 + random.nextInt(WINDOW_MAX),
-            random.nextBoolean() ? random.nextInt(INVENTORY_BYTES_MAX) : limits.inventoryBytes())
+            highSeed && random.nextBoolean()
+                ? random.nextInt(INVENTORY_BYTES_MAX)
+                : limits.inventoryBytes())
         : limits;
   }
 }

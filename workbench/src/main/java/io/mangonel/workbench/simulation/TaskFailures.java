@@ -11,13 +11,17 @@ import java.util.Optional;
 
 /** The failures that cost a task an attempt. Some of them come again on every executor. */
 final class TaskFailures {
+  private static final int LASTING_EVERY = 4;
+
   private record Task(JobId job, int plan, int stage, int partition) {}
 
   private final World world;
+  private final boolean mayLast;
   private final Map<Task, Failure> lasting = new HashMap<>();
 
-  TaskFailures(World world) {
+  TaskFailures(World world, boolean mayLast) {
     this.world = world;
+    this.mayLast = mayLast;
   }
 
   /** Decides whether an attempt fails. */
@@ -30,7 +34,8 @@ final class TaskFailures {
         world.random.nextBoolean()
             ? new Failure.Io("disk")
             : new Failure.ResourceExhausted("memory");
-    if (world.happens(Fault.TASK_FAILS_ALWAYS)) {
+    if (mayLast && world.random.nextInt(LASTING_EVERY) == 0) {
+      world.count(Fault.TASK_FAILS_ALWAYS);
       lasting.put(task, failure);
     }
     return Optional.of(failure);

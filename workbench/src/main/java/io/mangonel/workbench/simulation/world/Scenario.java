@@ -161,6 +161,9 @@ public enum Scenario {
       case SEVERAL_BLIND -> world.rate(Fault.SCHEDULER_BLINDED, 2);
       case WILD, SEVERAL_WILD -> {
         for (Fault fault : Fault.values()) {
+          if (fault == Fault.TASK_FAILS_ALWAYS || fault == Fault.TASKS_MADE_SMALLER) {
+            continue; // They belong to the high seeds, and take no numbers from the low ones.
+          }
           boolean spared = world.random.nextInt(3) == 0;
           int rate = spared ? 0 : world.random.nextInt(most(fault) + 1);
           world.rate(fault, several() || !OF_SEVERAL.contains(fault) ? rate : 0);
@@ -202,7 +205,6 @@ public enum Scenario {
       case ADDRESS_TAKEN -> 200;
       case STORE_FULL_FOR_A_WHILE -> 10;
       case TASK_SLOW, TASK_FAILED, PLANNING_SLOW -> 150;
-      case TASK_FAILS_ALWAYS -> 500;
       case TASK_HANGS -> 10;
       case OBJECT_LOST -> 150;
       case LIGHTS_OFF -> 3;
@@ -230,6 +232,7 @@ public enum Scenario {
           PLANNING_GIVEN_UP,
           PLAN_REPLACED,
           JOB_DIVIDED,
+          TASK_FAILS_ALWAYS,
           TASKS_MADE_SMALLER,
           SCHEDULER_FENCED,
           SUSPECTED_DEAD,
