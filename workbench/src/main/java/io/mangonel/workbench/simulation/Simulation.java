@@ -74,7 +74,7 @@ public final class Simulation {
    * Only these seeds have lasting failures and full inventories. The lower ones are recorded as
    * those that catch mutants, and so keep their runs.
    */
-  private static final long HIGH_SEEDS_FROM = 1_000;
+  private static final long HIGH_SEEDS_FROM = 1_800;
 
   private final boolean highSeed;
   final World world;
