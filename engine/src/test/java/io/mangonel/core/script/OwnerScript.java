@@ -495,6 +495,8 @@ final class OwnerScript {
     return launch.id()
         + " on "
         + launch.reservation()
-        + launch.inputs().stream().map(i -> " < " + i.producer()).collect(Collectors.joining());
+        + launch.inputs().stream()
+            .map(i -> " < " + i.producer() + (i.reproducible() ? "" : "!"))
+            .collect(Collectors.joining());
   }
 }

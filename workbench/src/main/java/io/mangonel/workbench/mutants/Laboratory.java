@@ -19,6 +19,10 @@ final class Laboratory implements AutoCloseable {
   /** A mutant that hangs has no verdict: the simulation bounds its own runs. */
   private static final long PROCESS_MAX_S = 300;
 
+  /** A process ends before the optimizing compiler pays off, unless it runs more seeds. */
+  private static final long FEW_SEEDS = 100;
+
+  private static final List<String> QUICK_COMPILER = List.of("-XX:TieredStopAtLevel=1");
   private static final String SCRIPT_RUNNER = "io.mangonel.core.script.ScriptRunner";
   private static final String PROGRAM = "io.mangonel.workbench.Workbench";
 
@@ -55,7 +59,7 @@ final class Laboratory implements AutoCloseable {
   Optional<String> control() throws IOException, InterruptedException {
     Path scratch = Files.createDirectory(directory.resolve("control"));
     var failed = scripts(scratch, Optional.empty());
-    return failed.isPresent() ? failed : simulation(scratch, Math.min(seeds, 100));
+    return failed.isPresent() ? failed : simulation(scratch, 0, Math.min(seeds, FEW_SEEDS));
   }
 
   /** Returns why it does not fit the sources or does not compile. */
@@ -77,15 +81,17 @@ final class Laboratory implements AutoCloseable {
     Path scratch = directory.resolve(mutant.name()).resolve("classes");
     var known = table.stream().filter(row -> row.mutant().equals(mutant.name())).findFirst();
     Optional<String> likely = known.flatMap(MutantTable.Row::script);
+    Optional<Long> likelySeed = known.flatMap(MutantTable.Row::seed);
     try {
       Optional<String> script;
       Optional<String> seed;
       if (seedsAfterScript == 0 && known.isPresent() && likely.isEmpty()) {
-        seed = simulation(scratch, seeds);
+        seed = simulation(scratch, likelySeed, seeds);
         script = seed.isPresent() ? Optional.empty() : scripts(scratch, likely);
       } else {
         script = scripts(scratch, likely);
-        seed = simulation(scratch, script.isPresent() ? Math.min(seeds, seedsAfterScript) : seeds);
+        long count = script.isPresent() ? Math.min(seeds, seedsAfterScript) : seeds;
+        seed = simulation(scratch, likelySeed, count);
       }
       return new MutantVerdict(mutant, script, seed, Optional.empty());
     } catch (NoVerdictException slow) {
@@ -101,6 +107,7 @@ final class Laboratory implements AutoCloseable {
     return failure(
         run(
             directory.resolve(mutant.name()).resolve("classes"),
+            QUICK_COMPILER,
             List.of(
                 PROGRAM,
                 "explore",
@@ -129,10 +136,22 @@ final class Laboratory implements AutoCloseable {
       throws IOException, InterruptedException {
     var program = new ArrayList<>(List.of(SCRIPT_RUNNER, sources.scripts().toString()));
     first.ifPresent(program::add);
-    return failure(run(classes, program));
+    return failure(run(classes, QUICK_COMPILER, program));
   }
 
-  private Optional<String> simulation(Path classes, long count)
+  /** Runs the seeds below {@code count} until one fails, beginning with the likely one. */
+  private Optional<String> simulation(Path classes, Optional<Long> likely, long count)
+      throws IOException, InterruptedException {
+    if (likely.isPresent() && likely.get() < count) {
+      var failed = simulation(classes, likely.get(), 1);
+      if (failed.isPresent()) {
+        return failed;
+      }
+    }
+    return simulation(classes, 0, count);
+  }
+
+  private Optional<String> simulation(Path classes, long first, long count)
       throws IOException, InterruptedException {
     if (count == 0) {
       return Optional.empty();
@@ -140,7 +159,9 @@ final class Laboratory implements AutoCloseable {
     Ended ended =
         run(
             classes,
-            List.of(PROGRAM, "simulate", "--first", "0", "--seeds", "" + count, "--until-failure"));
+            count > FEW_SEEDS ? List.of() : QUICK_COMPILER,
+            List.of(
+                PROGRAM, "simulate", "--first=" + first, "--seeds=" + count, "--until-failure"));
     return failure(ended);
   }
 
@@ -164,12 +185,12 @@ final class Laboratory implements AutoCloseable {
                         + ended.lines.stream().findFirst().orElse("no word")));
   }
 
-  private Ended run(Path classes, List<String> program) throws IOException, InterruptedException {
+  private Ended run(Path classes, List<String> jvmOptions, List<String> program)
+      throws IOException, InterruptedException {
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     String path = String.join(File.pathSeparator, classes.toString(), runner.toString(), classPath);
-    var command =
-        new ArrayList<>(
-            List.of(java, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx512m", "-cp", path));
+    var command = new ArrayList<>(List.of(java, "-XX:+UseSerialGC", "-Xmx512m", "-cp", path));
+    command.addAll(jvmOptions);
     command.addAll(program);
     Path output = Files.createTempFile(directory, "output", ".txt");
     Process process =

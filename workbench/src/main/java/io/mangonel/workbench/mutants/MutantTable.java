@@ -24,12 +24,13 @@ final class MutantTable {
 
   private static final Pattern ROW = Pattern.compile("\\| (\\S+) \\| `(\\S+)` \\| .* \\| (.*) \\|");
   private static final Pattern SCRIPT = Pattern.compile("`([^`]+)`");
+  private static final Pattern SEED = Pattern.compile("seed (\\d+)$");
   private static final String HEAD =
       """
       # Planted bugs
 
       This table lists the bugs in `workbench/src/mutants` by the rule that they break, and the core
-      script or the first seed that caught each. `./mangonel mutants --table workbench/MUTANTS.md`
+      script or the seed that caught each. `./mangonel mutants --table workbench/MUTANTS.md`
       writes it; with names it replaces only their rows. A test keeps it equal to the mutants.
 
       | rule | mutant | what is wrong | caught by |
@@ -43,6 +44,14 @@ final class MutantTable {
     /** Returns the script that caught the mutant, or empty if only a seed did. */
     Optional<String> script() {
       return SCRIPT.matcher(caughtBy).results().map(found -> found.group(1)).findFirst();
+    }
+
+    /** Returns the seed that caught the mutant, or empty if only a script did. */
+    Optional<Long> seed() {
+      return SEED.matcher(caughtBy)
+          .results()
+          .map(found -> Long.valueOf(found.group(1)))
+          .findFirst();
     }
   }
 

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
  * What the checks said to a mutant.
  *
  * @param script the first script that came out otherwise, and the line
- * @param seed the first seed that failed, and why
+ * @param seed a seed that failed, and why
  * @param trouble why there is no verdict: it does not fit, does not compile, or did not end
  */
 record MutantVerdict(

@@ -39,15 +39,13 @@ final class SimulatedLimits {
         RETENTION_MS);
   }
 
-  static AgentLimits agent(Random random, Scenario scenario, boolean highSeed) {
+  static AgentLimits agent(Random random, Scenario scenario) {
     var limits = AgentLimits.DEFAULTS.withSweep(SWEEP_MS, SWEEP_GRACE_MS).withDrainMs(DRAIN_MS);
     return scenario.wild()
         ? limits.withStatuses(
             1 + random.nextInt(OUTBOX_MAX),
             1 + random.nextInt(WINDOW_MAX),
-            highSeed && random.nextBoolean()
-                ? random.nextInt(INVENTORY_BYTES_MAX)
-                : limits.inventoryBytes())
+            random.nextBoolean() ? random.nextInt(INVENTORY_BYTES_MAX) : limits.inventoryBytes())
         : limits;
   }
 }

@@ -70,13 +70,6 @@ public final class Simulation {
   /** Shorter than what anybody takes for a death. */
   private static final int PAUSE_MAX_MS = (int) OwnerLimits.EXECUTOR_LOST_MS - 4_000;
 
-  /**
-   * Only these seeds have lasting failures and full inventories. The lower ones are recorded as
-   * those that catch mutants, and so keep their runs.
-   */
-  private static final long HIGH_SEEDS_FROM = 1_800;
-
-  private final boolean highSeed;
   final World world;
   final Network network;
   final Oracle oracle;
@@ -99,8 +92,7 @@ public final class Simulation {
   public Simulation(long seed, boolean verbose) {
     this.scenario = Scenario.of(seed);
     this.world = new World(seed, verbose, faultyMs());
-    this.highSeed = seed >= HIGH_SEEDS_FROM;
-    this.failures = new TaskFailures(world, highSeed);
+    this.failures = new TaskFailures(world);
     world.say("seed " + seed + ", " + scenario);
     this.network = new Network(world);
     this.bucketRandom = new Random(~seed);
@@ -109,7 +101,7 @@ public final class Simulation {
     this.oracle = new Oracle(world, store, limits, scenario);
     this.exchange = new SimulatedExchange(this, seed % EXCHANGE_EVERY == 0);
     this.clients = new SimulatedClients(this);
-    this.agentLimits = SimulatedLimits.agent(world.random, scenario, highSeed);
+    this.agentLimits = SimulatedLimits.agent(world.random, scenario);
     scenario.chooseRates(world);
     this.schedulers = new SimulatedSchedulers(this, limits);
   }

@@ -16,12 +16,10 @@ final class TaskFailures {
   private record Task(JobId job, int plan, int stage, int partition) {}
 
   private final World world;
-  private final boolean mayLast;
   private final Map<Task, Failure> lasting = new HashMap<>();
 
-  TaskFailures(World world, boolean mayLast) {
+  TaskFailures(World world) {
     this.world = world;
-    this.mayLast = mayLast;
   }
 
   /** Decides whether an attempt fails. */
@@ -34,7 +32,7 @@ final class TaskFailures {
         world.random.nextBoolean()
             ? new Failure.Io("disk")
             : new Failure.ResourceExhausted("memory");
-    if (mayLast && world.random.nextInt(LASTING_EVERY) == 0) {
+    if (world.random.nextInt(LASTING_EVERY) == 0) {
       world.count(Fault.TASK_FAILS_ALWAYS);
       lasting.put(task, failure);
     }

@@ -161,9 +161,6 @@ public enum Scenario {
       case SEVERAL_BLIND -> world.rate(Fault.SCHEDULER_BLINDED, 2);
       case WILD, SEVERAL_WILD -> {
         for (Fault fault : Fault.values()) {
-          if (fault == Fault.TASK_FAILS_ALWAYS || fault == Fault.TASKS_MADE_SMALLER) {
-            continue; // They belong to the high seeds, and take no numbers from the low ones.
-          }
           boolean spared = world.random.nextInt(3) == 0;
           int rate = spared ? 0 : world.random.nextInt(most(fault) + 1);
           world.rate(fault, several() || !OF_SEVERAL.contains(fault) ? rate : 0);
