@@ -49,6 +49,7 @@
     <mangonel.tests.maxSeconds>3600</mangonel.tests.maxSeconds>
     <!-- Tests run much code a few times, so the optimizing compiler would cost them more than it saves. -->
     <test.compiler.options>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.compiler.options>
+    <test.archive.options></test.archive.options>
     <!-- JVM options every process of ours needs: the launcher and the jar's manifest name the same. -->
     <mangonel.jvm.options>--add-opens=java.base/java.nio=ALL-UNNAMED --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</mangonel.jvm.options>
     <!-- google-java-format reads the compiler's trees in the format test. -->
@@ -128,7 +129,7 @@
           <version>3.5.5</version>
           <configuration>
             <!-- The tests' files stay out of Surefire's own directory: it fails if one vanishes while it cleans up. -->
-            <argLine>-Xmx3g ${test.compiler.options} ${mangonel.jvm.options} ${format.jvm.options} -Djava.io.tmpdir=${project.build.directory}/tmp</argLine>
+            <argLine>-Xmx3g ${test.compiler.options} ${test.archive.options} ${mangonel.jvm.options} ${format.jvm.options} -Djava.io.tmpdir=${project.build.directory}/tmp</argLine>
             <forkedProcessTimeoutInSeconds>${mangonel.tests.maxSeconds}</forkedProcessTimeoutInSeconds>
             <forkedProcessExitTimeoutInSeconds>60</forkedProcessExitTimeoutInSeconds>
             <properties>

@@ -10,6 +10,11 @@
   <artifactId>mangonel-workbench</artifactId>
   <name>Mangonel workbench</name>
 
+  <properties>
+    <!-- Servers inherit these options from the tests' JVM. QuickServers makes the archive. -->
+    <test.archive.options>-XX:SharedArchiveFile=${project.build.directory}/servers.jsa -Xlog:cds*=off,aot*=off</test.archive.options>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.mangonel</groupId><artifactId>mangonel-engine</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><scope>runtime</scope></dependency>

@@ -52,11 +52,10 @@ public record Build(String classPath, List<String> jvmOptions) {
           "--projects=engine",
           "process-classes");
     }
-    return new Build(
+    return QuickStart.prepare(
         sources.resolve("engine/target/classes")
             + File.pathSeparator
-            + Files.readString(libraries).strip(),
-        List.of());
+            + Files.readString(libraries).strip());
   }
 
   /** The command that runs {@code mangonel} of this build. */

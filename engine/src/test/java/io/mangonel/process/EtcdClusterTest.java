@@ -47,6 +47,14 @@ class EtcdClusterTest {
       JOIN 'supplier/*.parquet' ON s_suppkey = a.l_suppkey
       GROUP BY s_name ORDER BY pairs DESC, s_name LIMIT 5""";
 
+  /** The same answer, from the sizes of groups. */
+  private static final String WITHOUT_PAIRS =
+      """
+      SELECT s_name, ((sum(n) * sum(n) - sum(n * n)) // 2)::BIGINT AS pairs
+      FROM (SELECT l_suppkey, count(*) AS n FROM 'lineitem/*.parquet' GROUP BY l_suppkey, l_orderkey)
+      JOIN 'supplier/*.parquet' ON s_suppkey = l_suppkey
+      GROUP BY s_name ORDER BY pairs DESC, s_name LIMIT 5""";
+
   @TempDir private Path directory;
   private @Nullable LocalEtcd etcd;
   private final List<ServerProcess> schedulers = new ArrayList<>();
@@ -160,9 +168,10 @@ class EtcdClusterTest {
 
   @Test
   void aQuerySurvivesKillMinus9OfItsOwnerWithItsRunningTasks() throws Exception {
-    try (MangonelProcess undisturbed = sql(QUERY);
+    try (MangonelProcess undisturbed = sql(WITHOUT_PAIRS);
         MangonelProcess client = secondAfter(undisturbed)) {
       String expected = undisturbed.output();
+      assertThat(expected).hasLineCount(6);
       int tasks = runs().runs().size();
       await().atMost(BOUND).until(() -> inTheMiddle(tasks));
       int owner = owner();

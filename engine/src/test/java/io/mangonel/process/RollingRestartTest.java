@@ -38,6 +38,7 @@ class RollingRestartTest {
       SELECT a.l_linenumber AS n, count(*) AS pairs, sum(b.l_orderkey %% 7)::BIGINT AS weight
       FROM '%1$slineitem/*.parquet' a JOIN '%1$slineitem/*.parquet' b
         ON a.l_suppkey = b.l_suppkey AND a.l_orderkey < b.l_orderkey
+      WHERE a.l_linenumber < 3
       GROUP BY n ORDER BY n""";
 
   /** One stage, ahead of the store (rule D12). */

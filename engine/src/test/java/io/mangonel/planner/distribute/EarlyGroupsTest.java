@@ -207,7 +207,7 @@ class EarlyGroupsTest {
     QueryPlan plan = MadeTables.plan(LARGE.request(sql, JoinMode.AUTO, 1));
     assertThat(plan.stages()).hasSize(1);
     assertThat(plan.stages().getFirst().sql()).containsPattern("(?s)GROUP BY.*GROUP BY");
-    assertThat(LARGE.answer(plan)).containsExactlyInAnyOrderElementsOf(LARGE.plain(sql));
+    assertThat(LARGE.answer(plan)).satisfies(SameRows.as(LARGE.plain(sql)));
   }
 
   static Stream<String> leftAloneInOneStage() {
@@ -237,10 +237,10 @@ class EarlyGroupsTest {
       List<List<String>> expected = LARGE.plain(sql);
       assertThat(LARGE.answer(MadeTables.plan(LARGE.request(sql, JoinMode.AUTO, 1))))
           .as(sql)
-          .containsExactlyInAnyOrderElementsOf(expected);
+          .satisfies(SameRows.as(expected));
       assertThat(LARGE.answer(MadeTables.plan(LARGE.request(sql, JoinMode.HASH, 2))))
           .as(sql)
-          .containsExactlyInAnyOrderElementsOf(expected);
+          .satisfies(SameRows.as(expected));
       divided += groupsSalesAlone(sql) ? 1 : 0;
       inOneStage += groupsSalesAloneInOneStage(LARGE, sql) ? 1 : 0;
     }

@@ -65,7 +65,7 @@ final class MadeTables implements BeforeAllCallback, AfterAllCallback {
       for (int tasks : taskCounts) {
         assertThat(run(plan(request(sql, mode, tasks)), tasks > 2))
             .as("%s in %s tasks", mode, tasks)
-            .containsExactlyInAnyOrderElementsOf(expected);
+            .satisfies(SameRows.as(expected));
       }
     }
   }
@@ -85,9 +85,7 @@ final class MadeTables implements BeforeAllCallback, AfterAllCallback {
                 2,
                 JoinMode.AUTO,
                 Double.MIN_VALUE));
-    assertThat(run(plan, true))
-        .isNotEmpty()
-        .containsExactlyInAnyOrderElementsOf(planning.plain(sql));
+    assertThat(run(plan, true)).isNotEmpty().satisfies(SameRows.as(planning.plain(sql)));
     return plan;
   }
 

@@ -76,7 +76,7 @@ class OddFilesTest {
     QueryPlan plan = plan(sql);
     assertThat(new StageRunner(plain, Files.createTempDirectory(work, "job"), false).run(plan))
         .as(sql)
-        .containsExactlyInAnyOrderElementsOf(plain.rows(here(sql)));
+        .satisfies(SameRows.as(plain.rows(here(sql))));
     assertThat(String.valueOf(plan.fallback())).doesNotContain("defect");
     return plan.stages().size() > 1;
   }

@@ -80,7 +80,7 @@ class SharedScansTest {
       assertThat(MADE.answer(MadeTables.plan(rewritten.map(inMode::of).orElse(inMode))))
           .as("%s", mode)
           .isNotEmpty()
-          .containsExactlyInAnyOrderElementsOf(expected);
+          .satisfies(SameRows.as(expected));
     }
     assertThat(rewritten.orElse(request.relation()).scans())
         .filteredOn(scan -> scan.table().equals("sales"))
@@ -106,7 +106,7 @@ class SharedScansTest {
         .extracting(StagePlan::sql)
         .asString()
         .containsOnlyOnce("\"sales\"");
-    assertThat(MADE.answer(plan)).containsExactlyInAnyOrderElementsOf(MADE.plain(sql));
+    assertThat(MADE.answer(plan)).satisfies(SameRows.as(MADE.plain(sql)));
   }
 
   @Test
@@ -124,7 +124,7 @@ class SharedScansTest {
 
     assertThat(MADE.answer(MadeTables.plan(request.of(shared))))
         .isNotEmpty()
-        .containsExactlyInAnyOrderElementsOf(MADE.plain(sql.toString()));
+        .satisfies(SameRows.as(MADE.plain(sql.toString())));
   }
 
   private static long scansOfSales(QueryPlan plan) {

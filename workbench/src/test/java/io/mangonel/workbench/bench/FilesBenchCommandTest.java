@@ -2,14 +2,17 @@ package io.mangonel.workbench.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mangonel.workbench.QuickServers;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** The benchmark compares every answer with plain DuckDB's. */
+@ExtendWith(QuickServers.class)
 class FilesBenchCommandTest {
   @Test
   void aSmallRunHasEveryFigure(@TempDir Path directory) {

@@ -4,14 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.mangonel.workbench.QuickServers;
 import io.mangonel.workbench.Workbench;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Both forms of the benchmark run, find their answers right, and report their figures. */
+@ExtendWith(QuickServers.class)
 class LakeCommandTest {
   @TempDir static Path directory;
 

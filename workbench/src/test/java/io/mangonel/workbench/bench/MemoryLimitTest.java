@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.mangonel.cli.demo.ChildProcess;
 import io.mangonel.cli.demo.Host;
+import io.mangonel.workbench.QuickServers;
 import io.mangonel.workbench.contest.ClusterClient;
 import io.mangonel.workbench.contest.ContestCluster;
 import io.mangonel.workbench.contest.Resources;
@@ -17,9 +18,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An executor without settings, in a cgroup of 2 GB. */
+@ExtendWith(QuickServers.class)
 class MemoryLimitTest {
   private static final long LIMIT_BYTES = 2_000_000_000L;
   private static final long ROWS = 2_400_000;

@@ -5,13 +5,16 @@ import static org.assertj.core.api.Assertions.within;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.mangonel.cli.demo.LocalEtcd;
+import io.mangonel.workbench.QuickServers;
 import io.mangonel.workbench.contest.Resources;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
+@ExtendWith(QuickServers.class)
 final class SharedLatencyTest {
   @TempDir private Path directory;
 

@@ -3,15 +3,18 @@ package io.mangonel.workbench.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.mangonel.workbench.QuickServers;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Executors join, group and sort rows that fill their memory, and answer as plain DuckDB does. */
+@ExtendWith(QuickServers.class)
 class SpillCommandTest {
   @Test
   void aSmallRunHasEveryFigure(@TempDir Path directory) throws IOException {

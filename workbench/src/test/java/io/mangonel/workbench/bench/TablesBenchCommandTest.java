@@ -2,15 +2,18 @@ package io.mangonel.workbench.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mangonel.workbench.QuickServers;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /** The benchmark makes tables of both formats, and its statements prune what they are meant to. */
+@ExtendWith(QuickServers.class)
 class TablesBenchCommandTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})

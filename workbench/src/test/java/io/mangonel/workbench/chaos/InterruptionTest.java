@@ -4,18 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.mangonel.cli.demo.LocalEtcd;
+import io.mangonel.workbench.QuickServers;
 import io.mangonel.workbench.Workbench;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
+@ExtendWith(QuickServers.class)
 final class InterruptionTest {
   private static final Duration BOUND = Duration.ofMinutes(2);
 
@@ -56,12 +57,7 @@ final class InterruptionTest {
   }
 
   private List<String> command() {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
-    command.addAll(List.of("-cp", System.getProperty("java.class.path")));
-    command.addAll(List.of(Workbench.class.getName(), "chaos", "--loopback", "--seed", "1"));
-    command.addAll(List.of("--dir", directory.toString()));
-    return command;
+    return QuickServers.command(
+        Workbench.class, "chaos", "--loopback", "--seed", "1", "--dir", directory.toString());
   }
 }

@@ -13,6 +13,7 @@ import io.mangonel.cli.demo.LocalEtcd;
 import io.mangonel.cli.options.ClientOptions.HostAndPort;
 import io.mangonel.cli.options.CommandFailure;
 import io.mangonel.flightsql.AdminActions;
+import io.mangonel.workbench.QuickServers;
 import io.mangonel.workbench.etcd.EtcdMembers;
 import java.io.IOException;
 import java.net.URI;
@@ -30,11 +31,13 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** An etcd that wants certificates, a user and a password, and schedulers as processes. */
+@ExtendWith(QuickServers.class)
 class EtcdAccessTest {
   private static final Duration BOUND = Duration.ofMinutes(2);
   private static final List<String> QUICK_START =

@@ -16,6 +16,7 @@ import io.mangonel.cli.options.ClientOptions.HostAndPort;
 import io.mangonel.client.MangonelClient;
 import io.mangonel.client.QueryResult;
 import io.mangonel.flightsql.AdminActions;
+import io.mangonel.workbench.QuickServers;
 import io.mangonel.workbench.chaos.network.LinkFault;
 import io.mangonel.workbench.chaos.network.Namespaces;
 import java.nio.file.Files;
@@ -29,12 +30,14 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Two healthy schedulers whose ports reject one another (rule T1): each in a network namespace of
  * its own, and a firewall between them. Only for root.
  */
+@ExtendWith(QuickServers.class)
 class RejectedPortsTest {
   private static final Duration BOUND = Duration.ofMinutes(2);
 

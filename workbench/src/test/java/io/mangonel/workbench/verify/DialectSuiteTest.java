@@ -2,12 +2,15 @@ package io.mangonel.workbench.verify;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mangonel.workbench.QuickServers;
 import io.mangonel.workbench.contest.ContestAnswer;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
+@ExtendWith(QuickServers.class)
 class DialectSuiteTest {
   private static final int STATEMENTS_MIN = 400;
 

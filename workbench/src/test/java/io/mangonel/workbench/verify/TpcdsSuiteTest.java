@@ -3,15 +3,18 @@ package io.mangonel.workbench.verify;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mangonel.planner.distribute.JoinMode;
+import io.mangonel.workbench.QuickServers;
 import io.mangonel.workbench.contest.Resources;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The 99 queries of TPC-DS over a little data, distributed, and as plain DuckDB answers them. */
+@ExtendWith(QuickServers.class)
 class TpcdsSuiteTest {
   private static final int DISTRIBUTED_MIN = 90;
 
