@@ -31,6 +31,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -68,7 +69,9 @@ class CrashTest {
 
   private static final Map<Integer, Rows> EXPECTED = new TreeMap<>();
 
-  @TempDir static Path temporary;
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  static Path temporary;
+
   private static Path directory = Path.of("");
 
   @BeforeAll
@@ -114,7 +117,7 @@ class CrashTest {
       assertThat(
               TaskRuns.read(cluster.executorLogs())
                   .finishedRerunWithoutReason(TaskRuns.givenUp(cluster.schedulerLogs())))
-          .as("finished tasks that ran again (rule T12), seed " + SEED)
+          .as("finished tasks that ran again (rule T12), seed %s, logs in %s", SEED, directory)
           .isEmpty();
     }
   }

@@ -1,5 +1,6 @@
 package io.mangonel.cli.demo;
 
+import io.mangonel.core.task.TaskAttemptId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -32,7 +33,7 @@ public final class TaskRuns {
 
   private static final Pattern LINE =
       Pattern.compile(
-          "^(\\S+) INFO .* TaskThreads: task ((.+)/(\\d+)\\.\\d+/(\\d+)\\.\\d+@\\d+:(\\S+))"
+          "^(\\S+) INFO .* TaskThreads: task ((.+)/(\\d+)\\.(\\d+)/(\\d+)\\.\\d+@\\d+:(\\S+))"
               + " (starts|succeeded|failed).*$");
 
   private static final Pattern ADOPTION =
@@ -64,12 +65,14 @@ public final class TaskRuns {
   /**
    * One attempt on one executor.
    *
+   * @param plan the number of the job's plan, each of which has its own stages
    * @param attempt its id
    * @param launcher the scheduler incarnation that launched it
    * @param endedAt null while it runs, and for ever when its process was killed
    */
   public record Run(
       String job,
+      int plan,
       int stage,
       int partition,
       String attempt,
@@ -81,12 +84,16 @@ public final class TaskRuns {
       return succeeded && endedAt != null && !endedAt.isAfter(time);
     }
 
+    private boolean isSamePlan(Run other) {
+      return job.equals(other.job) && plan == other.plan;
+    }
+
     private boolean isSameTask(Run other) {
-      return job.equals(other.job) && stage == other.stage && partition == other.partition;
+      return isSamePlan(other) && stage == other.stage && partition == other.partition;
     }
 
     private Run ended(Instant time, boolean success) {
-      return new Run(job, stage, partition, attempt, launcher, startedAt, time, success);
+      return new Run(job, plan, stage, partition, attempt, launcher, startedAt, time, success);
     }
   }
 
@@ -113,14 +120,15 @@ public final class TaskRuns {
     }
     Instant time = time(matcher.group(1));
     String attempt = matcher.group(2);
-    String what = matcher.group(7);
+    String what = matcher.group(8);
     if (what.equals("starts")) {
       int stage = Integer.parseInt(matcher.group(4));
-      int partition = Integer.parseInt(matcher.group(5));
-      String launcher = matcher.group(6);
+      int plan = Integer.parseInt(matcher.group(5)) / TaskAttemptId.STAGE_ATTEMPTS_PER_PLAN;
+      int partition = Integer.parseInt(matcher.group(6));
+      String launcher = matcher.group(7);
       runs.put(
           attempt,
-          new Run(matcher.group(3), stage, partition, attempt, launcher, time, null, false));
+          new Run(matcher.group(3), plan, stage, partition, attempt, launcher, time, null, false));
     } else {
       runs.computeIfPresent(attempt, (_, run) -> run.ended(time, what.equals("succeeded")));
     }
@@ -217,7 +225,10 @@ public final class TaskRuns {
                 earlier(run)
                     .filter(other -> other.launcher().equals(run.launcher()))
                     .anyMatch(other -> other.succeededBefore(run.startedAt())))
-        .filter(run -> of(run.job()).runs.stream().anyMatch(other -> other.stage() > run.stage()))
+        .filter(
+            run ->
+                runs.stream()
+                    .anyMatch(other -> other.isSamePlan(run) && other.stage() > run.stage()))
         .filter(run -> reasons.stream().noneMatch(reason -> reason.isFor(run)))
         .toList();
   }

@@ -39,6 +39,25 @@ class TaskRunsTest {
   }
 
   @Test
+  void theTasksOfASecondPlanAreOthers() throws IOException {
+    Path log =
+        Files.writeString(
+            directory.resolve("executor.log"),
+            """
+            2026-11-30T00:00:01.000 INFO  [task] TaskThreads: task j/0.0/0.0@1:s starts [job=j]
+            2026-11-30T00:00:02.000 INFO  [task] TaskThreads: task j/0.0/0.0@1:s succeeded with 3 rows
+            2026-11-30T00:00:03.000 INFO  [task] TaskThreads: task j/0.100/0.0@1:s starts [job=j]
+            2026-11-30T00:00:04.000 INFO  [task] TaskThreads: task j/0.100/0.0@1:s succeeded with 3 rows
+            2026-11-30T00:00:05.000 INFO  [task] TaskThreads: task j/0.101/0.1@1:s starts [job=j]
+            2026-11-30T00:00:06.000 INFO  [task] TaskThreads: task j/1.100/0.0@1:s starts [job=j]
+            """);
+
+    assertThat(TaskRuns.read(List.of(log)).finishedRerunWithoutReason(List.of()))
+        .map(TaskRuns.Run::attempt)
+        .containsExactly("j/0.101/0.1@1:s");
+  }
+
+  @Test
   void finishedWorkMayBeDoneAgainOnlyForAReason() throws IOException {
     String had = "what e-1 had, except 0 outputs: executor e-1 ";
 
