@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mangonel.planner.database.SessionSettings;
 import io.mangonel.planner.stage.PlanText;
 import io.mangonel.planner.stage.QueryPlan;
-import io.mangonel.planner.stage.StagePlan;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
@@ -52,19 +51,15 @@ class MemoryPlansTest {
     return ((PlanResult.Query) planner.plan(request)).plan();
   }
 
-  private static int tasks(QueryPlan plan) {
-    return plan.stages().stream().mapToInt(StagePlan::tasks).max().orElseThrow();
-  }
-
   @ParameterizedTest
   @CsvSource({"1, 1, 1", "1, 3, 1", "2, 2, 2", "3, 3, 3"})
   void aJoinThatWouldSpillGetsSeveralTasksForEachSlot(int executors, int slots, int usualTasks) {
     String sql = SORTED_JOIN.formatted("text");
-    assertThat(tasks(plan(sql, executors, slots, PLENTY))).isEqualTo(usualTasks);
+    assertThat(plan(sql, executors, slots, PLENTY).width()).isEqualTo(usualTasks);
 
     QueryPlan plan = plan(sql, executors, slots, LITTLE);
-    assertThat(tasks(plan)).isBetween(8, 32);
-    assertThat(tasks(plan) % slots).isZero();
+    assertThat(plan.width()).isBetween(8, 32);
+    assertThat(plan.width() % slots).isZero();
     assertThat(plan.stages()).as(PlanText.of(plan)).hasSize(2);
   }
 
@@ -72,10 +67,10 @@ class MemoryPlansTest {
   void soDoRowsThatAreDistinctAlready() {
     String sql =
         "SELECT max(hash(other, text)) FROM (SELECT DISTINCT other, text FROM 'events.parquet')";
-    assertThat(tasks(plan(sql, 2, 2, PLENTY))).isEqualTo(2);
+    assertThat(plan(sql, 2, 2, PLENTY).width()).isEqualTo(2);
 
     QueryPlan plan = plan(sql, 2, 2, 2 * LITTLE);
-    assertThat(tasks(plan)).isGreaterThanOrEqualTo(8);
+    assertThat(plan.width()).isGreaterThanOrEqualTo(8);
     assertThat(plan.stages().getFirst().sql()).doesNotContain("DISTINCT");
   }
 
@@ -87,36 +82,36 @@ class MemoryPlansTest {
         + " GROUP BY other) GROUP BY n), 64"
   })
   void severalShufflesGetFewerTasksForTheSakeOfTheirFiles(String sql, int expected) {
-    assertThat(tasks(plan(sql, 2, 128, 0))).isEqualTo(expected);
+    assertThat(plan(sql, 2, 128, 0).width()).isEqualTo(expected);
   }
 
   @Test
   void aFilteredSortIsPricedByTheRowsThatAreKept() {
     String sql =
         "COPY (FROM 'events.parquet' WHERE other < 4000 ORDER BY other) TO 'sorted' (FORMAT parquet)";
-    assertThat(tasks(plan(sql, 2, 2, LITTLE))).isEqualTo(tasks(plan(sql, 2, 2, PLENTY)));
+    assertThat(plan(sql, 2, 2, LITTLE).width()).isEqualTo(plan(sql, 2, 2, PLENTY).width());
   }
 
   @Test
   void theSameRowsFitWithoutTheirTexts() {
-    assertThat(tasks(plan(SORTED_JOIN.formatted("small"), 2, 2, 2 * LITTLE))).isEqualTo(2);
-    assertThat(tasks(plan(SORTED_JOIN.formatted("text"), 2, 2, 2 * LITTLE))).isGreaterThan(2);
+    assertThat(plan(SORTED_JOIN.formatted("small"), 2, 2, 2 * LITTLE).width()).isEqualTo(2);
+    assertThat(plan(SORTED_JOIN.formatted("text"), 2, 2, 2 * LITTLE).width()).isGreaterThan(2);
   }
 
   @Test
   void theOneTaskOfASingleExecutorHasTheMemoryOfAllSlots() {
-    assertThat(tasks(plan(SORTED_JOIN.formatted("text"), 1, 16, LITTLE))).isOne();
+    assertThat(plan(SORTED_JOIN.formatted("text"), 1, 16, LITTLE).width()).isOne();
   }
 
   @ParameterizedTest
   @ValueSource(longs = {0, 1, 1 << 20})
   void theTasksAreBoundedHoweverLittleTheMemoryIs(long taskBytes) {
-    assertThat(tasks(plan(SORTED_JOIN.formatted("text"), 2, 2, taskBytes))).isBetween(2, 128);
+    assertThat(plan(SORTED_JOIN.formatted("text"), 2, 2, taskBytes).width()).isBetween(2, 128);
   }
 
   @Test
   void aSmallExcessIsLeftToDuckDb() {
-    assertThat(tasks(plan(SORTED_JOIN.formatted("text"), 2, 2, 4 * LITTLE))).isEqualTo(2);
+    assertThat(plan(SORTED_JOIN.formatted("text"), 2, 2, 4 * LITTLE).width()).isEqualTo(2);
   }
 
   @Test
@@ -124,15 +119,15 @@ class MemoryPlansTest {
     String sql =
         "COPY (SELECT a.small, a.text, b.text AS other FROM 'events.parquet' a"
             + " JOIN 'users.parquet' b ON a.i = b.i) TO 'out/' (FORMAT parquet%s)";
-    assertThat(tasks(plan(sql.formatted(""), 2, 2, LITTLE))).isGreaterThan(2);
-    assertThat(tasks(plan(sql.formatted(", PARTITION_BY small"), 2, 2, LITTLE))).isEqualTo(2);
+    assertThat(plan(sql.formatted(""), 2, 2, LITTLE).width()).isGreaterThan(2);
+    assertThat(plan(sql.formatted(", PARTITION_BY small"), 2, 2, LITTLE).width()).isEqualTo(2);
   }
 
   @Test
   void manyGroupsGetMoreTasksAndFewDoNot() {
     String sql = "SELECT max(n) FROM (SELECT count(*) AS n FROM 'events.parquet' GROUP BY %s)";
-    assertThat(tasks(plan(sql.formatted("text"), 8, 8, LITTLE))).isGreaterThan(8);
-    assertThat(tasks(plan(sql.formatted("small"), 8, 8, LITTLE))).isLessThanOrEqualTo(8);
+    assertThat(plan(sql.formatted("text"), 8, 8, LITTLE).width()).isGreaterThan(8);
+    assertThat(plan(sql.formatted("small"), 8, 8, LITTLE).width()).isLessThanOrEqualTo(8);
   }
 
   @ParameterizedTest
@@ -151,9 +146,9 @@ class MemoryPlansTest {
     String sql =
         "SELECT max(hash(a.i, b.text)) FROM 'events.parquet' a JOIN 'users.parquet' b ON a.%s = b.i";
     String unknown = " WHERE a.small + b.small > 0";
-    assertThat(tasks(plan(sql.formatted("other"), 2, 2, LITTLE))).isGreaterThan(2);
-    assertThat(tasks(plan(sql.formatted("other") + unknown, 2, 2, LITTLE))).isEqualTo(2);
-    assertThat(tasks(plan(sql.formatted("i") + unknown, 2, 2, LITTLE))).isGreaterThan(2);
+    assertThat(plan(sql.formatted("other"), 2, 2, LITTLE).width()).isGreaterThan(2);
+    assertThat(plan(sql.formatted("other") + unknown, 2, 2, LITTLE).width()).isEqualTo(2);
+    assertThat(plan(sql.formatted("i") + unknown, 2, 2, LITTLE).width()).isGreaterThan(2);
   }
 
   @ParameterizedTest
@@ -167,6 +162,6 @@ class MemoryPlansTest {
             + " ON a.i // 2 = b.i // 2 GROUP BY a.other, b.other)"
       })
   void aMereBoundBuysNone(String sql) {
-    assertThat(tasks(plan(sql, 8, 8, LITTLE / 8))).isEqualTo(tasks(plan(sql, 8, 8, PLENTY)));
+    assertThat(plan(sql, 8, 8, LITTLE / 8).width()).isEqualTo(plan(sql, 8, 8, PLENTY).width());
   }
 }

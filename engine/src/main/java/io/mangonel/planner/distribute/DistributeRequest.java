@@ -114,11 +114,6 @@ public record DistributeRequest(
     return new CostModel(tasks, taskMemoryBytes);
   }
 
-  /** Returns whether each task that writes adds a file to every partition of the target. */
-  boolean writesPartitions() {
-    return root instanceof StageOutput.Write write && !write.partitionBy().isEmpty();
-  }
-
   /** Whether cheap work stays in the stage that reads it. */
   boolean savesStages() {
     return joinMode == JoinMode.AUTO && oneStageBelowMs > 0;

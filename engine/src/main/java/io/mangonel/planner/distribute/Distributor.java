@@ -290,14 +290,15 @@ final class Distributor {
 
   private Located distinct(Relation.Distinct distinct, Located input) {
     List<Expression> keys = distinct.on().isEmpty() ? Columns.all(input.types()) : distinct.on();
-    if (!aggregates.hasNearlyUniqueKey(keys, input)) {
+    boolean nearlyUnique = aggregates.hasNearlyUniqueKey(keys, input);
+    if (!nearlyUnique) {
       cardinality.noteDistinct(input.estimate());
     }
     if (!input.isPartitioned()) {
       return input.below(new Relation.Distinct(input.relation(), distinct.on(), distinct.order()));
     }
     if (distinct.on().isEmpty()) {
-      return distinctRows(input, later.advisedFor(distinct));
+      return distinctRows(input, nearlyUnique, later.advisedFor(distinct));
     }
     Located together =
         Determinism.areStable(distinct.on())
@@ -324,12 +325,12 @@ final class Distributor {
    * Each task removes its own duplicates, unless it has few. The rest meet in one task by the hash
    * of the row.
    */
-  private Located distinctRows(Located input, List<Integer> advised) {
+  private Located distinctRows(Located input, boolean nearlyUnique, List<Integer> advised) {
     Located own = input.below(withoutDuplicates(input.relation()));
     if (!input.isPartitioned() || input.distribution() instanceof Distribution.Hash) {
       return own;
     }
-    Located once = aggregates.hasNearlyUniqueKey(Columns.all(input.types()), input) ? input : own;
+    Located once = nearlyUnique ? input : own;
     Located together =
         exchanges.areFew(once)
             ? exchanges.gather(once)

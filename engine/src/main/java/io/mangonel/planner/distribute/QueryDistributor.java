@@ -36,33 +36,38 @@ public final class QueryDistributor {
               && scans.ms() < request.oneStageBelowMs()
               && tasksToFetch <= 1;
       int tasks = cheap ? 1 : tasksMax;
-      Optional<AnswerCut> cut = AnswerCut.of(request, tasks);
-      List<StagePlan> stages;
-      if (request.hasRunOutOfMemory()) {
-        stages = stages(request, TaskRounds.smallest(request, Math.max(tasks, request.slots())));
-      } else if (cut.isPresent()) {
-        stages = inParts(request, cut.get(), tasks);
-      } else if (tasks > 1) {
-        Distributed usual = cut(request, tasks);
-        Distributed divided = TaskRounds.insteadOf(request, usual).orElse(usual);
-        stages =
-            joinsQuickerAlone(request, scans, divided)
-                ? oneStage(request, scans)
-                : stages(request, divided);
-      } else {
-        stages =
-            forItsOperators(request, scans, tasksMax)
-                .or(
-                    () ->
-                        TaskRounds.insteadOfOneTask(request, scans)
-                            .map(more -> stages(request, more)))
-                .orElseGet(() -> oneStage(request, scans));
-      }
+      List<StagePlan> stages =
+          request.hasRunOutOfMemory()
+              ? stages(request, TaskRounds.smallest(request, Math.max(tasks, request.slots())))
+              : byEstimates(request, scans, tasks, tasksMax);
       return new DistributeOutcome.Stages(
           QueryPlan.of(stages, columns(request), null, stages.size() == 1 && scans.areSmall()));
     } catch (Undistributable e) {
       return new DistributeOutcome.Unsupported(e.reason());
     }
+  }
+
+  /**
+   * Returns the stages that are estimated to be quickest.
+   *
+   * @param tasks as many as its scans are worth
+   */
+  private static List<StagePlan> byEstimates(
+      DistributeRequest request, ScanTimes scans, int tasks, int tasksMax) {
+    Optional<AnswerCut> cut = AnswerCut.of(request, tasks);
+    if (cut.isPresent()) {
+      return inParts(request, cut.get(), tasks);
+    }
+    if (tasks > 1) {
+      Distributed usual = cut(request, tasks);
+      Distributed divided = TaskRounds.insteadOf(request, usual).orElse(usual);
+      return joinsQuickerAlone(request, scans, divided)
+          ? oneStage(request, scans)
+          : stages(request, divided);
+    }
+    return forItsOperators(request, scans, tasksMax)
+        .or(() -> TaskRounds.insteadOfOneTask(request, scans).map(more -> stages(request, more)))
+        .orElseGet(() -> oneStage(request, scans));
   }
 
   /**

@@ -38,7 +38,7 @@ final class SortDistribution {
     SortWay way =
         input.isPartitioned()
                 && request.mayStayApart(input.estimate().rows(), cost.tasks())
-                && !request.writesPartitions()
+                && !request.root().writesPartitions()
                 && SortRanges.canDivide(sort)
             ? quickest(input)
             : SortWay.ALONE;

@@ -2,6 +2,7 @@ package io.mangonel.planner.distribute;
 
 import io.mangonel.core.graph.EdgeKind;
 import io.mangonel.planner.distribute.QueryDistributor.Distributed;
+import io.mangonel.planner.stage.QueryPlan;
 import java.util.Optional;
 
 /**
@@ -9,8 +10,6 @@ import java.util.Optional;
  * fit into memory, one after the other.
  */
 final class TaskRounds {
-  private static final int TASKS_MAX = 128;
-
   /** The job's log and its snapshots list all files of its shuffles. */
   private static final long FILES_MAX = 20_000;
 
@@ -21,10 +20,10 @@ final class TaskRounds {
 
   /** Returns a cut with more tasks than the usual one, if that is clearly less work. */
   static Optional<Distributed> insteadOf(DistributeRequest request, Distributed usual) {
-    if (usual.work().spillNs() == 0 || request.writesPartitions()) {
+    if (usual.work().spillNs() == 0 || request.root().writesPartitions()) {
       return Optional.empty();
     }
-    int tasksMax = Math.min(TASKS_MAX, request.largestParts());
+    int tasksMax = Math.min(QueryPlan.SMALL_TASKS_MAX, request.largestParts());
     int oneRound = Math.max(usual.tasks(), request.slots());
     Distributed best = usual;
     TotalWork last = usual.work();

@@ -32,6 +32,11 @@ public record QueryPlan(
     boolean analyze,
     boolean small,
     List<String> notices) {
+  /**
+   * The most tasks that a stage gets to save memory. A shuffle has a file for each pair of them.
+   */
+  public static final int SMALL_TASKS_MAX = 128;
+
   public QueryPlan {
     // The stored JSON of a plan has no notices: they follow it.
     notices = notices == null ? List.of() : List.copyOf(notices);

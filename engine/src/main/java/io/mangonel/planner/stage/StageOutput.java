@@ -5,6 +5,11 @@ import java.util.Locale;
 
 /** The destination of a stage's rows. */
 public sealed interface StageOutput {
+  /** Returns whether each task adds a file to every partition of a target. */
+  default boolean writesPartitions() {
+    return this instanceof Write write && !write.partitionBy().isEmpty();
+  }
+
   /**
    * Files for other stages.
    *

@@ -12,7 +12,7 @@ final class Division {
   /** The answer must be the one that the running task would give. */
   static boolean mayReplace(QueryPlan running, QueryPlan divided) {
     return PlannedQuery.readsOnly(divided)
-        && divided.stages().stream().anyMatch(stage -> stage.tasks() > 1)
+        && divided.width() > 1
         && divided.columns().equals(running.columns())
         && divided.readsTheFilesOf(running)
         && snapshots(divided).equals(snapshots(running));

@@ -3,7 +3,6 @@ package io.mangonel.scheduler.job;
 import io.mangonel.core.graph.ExecutionGraph.Exhaustion;
 import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.stage.StageInput;
-import io.mangonel.planner.stage.StageOutput;
 import io.mangonel.planner.stage.StagePlan;
 import java.util.List;
 import java.util.Optional;
@@ -19,22 +18,20 @@ record SmallerTasks(QueryPlan old, StagePlan failed, int tasks) {
   /** Each plan that fails costs four attempts, so the steps are large. */
   private static final int FACTOR = 8;
 
-  /** A shuffle has a file for each pair of tasks. */
-  private static final int TASKS_MAX = 128;
-
   /** DuckDB's name for a lack of memory, or of room to spill. */
   private static final String OUT_OF_MEMORY = "Out of Memory";
 
   /** Returns nothing if the task lacked something else, or if it cannot get smaller. */
   static Optional<SmallerTasks> after(Exhaustion exhaustion, QueryPlan old, int slots) {
     StagePlan failed = old.stages().get(exhaustion.stage());
-    int tasks = Math.max(slots, Math.min(TASKS_MAX, FACTOR * Math.max(slots, old.width())));
+    int wanted = FACTOR * Math.max(slots, old.width());
+    int tasks = Math.max(slots, Math.min(QueryPlan.SMALL_TASKS_MAX, wanted));
     boolean possible =
         exhaustion.message().contains(OUT_OF_MEMORY)
             && old.mayBeDivided()
             && tasks > failed.tasks()
             && !scansTooFewParts(failed)
-            && old.stages().stream().noneMatch(SmallerTasks::writesPartitions);
+            && old.stages().stream().noneMatch(stage -> stage.output().writesPartitions());
     return possible ? Optional.of(new SmallerTasks(old, failed, tasks)) : Optional.empty();
   }
 
@@ -43,11 +40,6 @@ record SmallerTasks(QueryPlan old, StagePlan failed, int tasks) {
     return stage.inputs().stream()
         .allMatch(
             input -> input instanceof StageInput.Scan scan && scan.splits().contains(List.of()));
-  }
-
-  /** Each task of such a stage adds a file to every partition of the target. */
-  private static boolean writesPartitions(StagePlan stage) {
-    return stage.output() instanceof StageOutput.Write write && !write.partitionBy().isEmpty();
   }
 
   /** A task that gathers the rows of other stages gets the same ones, unless the stages change. */
