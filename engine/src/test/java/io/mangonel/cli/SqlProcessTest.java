@@ -3,6 +3,7 @@ package io.mangonel.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.mangonel.process.Build;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -147,10 +148,8 @@ class SqlProcessTest {
     Path files = Files.createTempDirectory(directory, "process");
     Path out = files.resolve("out.txt");
     String sql =
-        MangonelProcess.command(
-                List.of(),
-                "io.mangonel.cli.Main",
-                List.of("sql", "--format", "csv", "-c", "FROM range(50000000)"))
+        Build.current()
+            .command(List.of("sql", "--format", "csv", "-c", "FROM range(50000000)"))
             .stream()
             .map(word -> "'" + word + "'")
             .collect(Collectors.joining(" "));
@@ -172,10 +171,9 @@ class SqlProcessTest {
         MangonelProcess.startCommand(
             directory,
             files,
-            MangonelProcess.command(
-                List.of("-Xmx40m"),
-                "io.mangonel.cli.Main",
-                List.of("sql", "--format", "csv", "-c", "FROM range(10000000)")));
+            Build.current()
+                .with("-Xmx40m")
+                .command(List.of("sql", "--format", "csv", "-c", "FROM range(10000000)")));
     started.add(sql);
     assertThat(sql.process().waitFor(MAX.toSeconds(), TimeUnit.SECONDS)).isTrue();
     assertThat(sql.process().exitValue()).as(sql.errors()).isZero();

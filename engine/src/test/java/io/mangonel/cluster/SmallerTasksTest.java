@@ -75,11 +75,13 @@ class SmallerTasksTest {
   }
 
   @Test
-  void itFinishesAndItsNextRunStartsSo() throws IOException {
+  void itFinishesWithTheViewsOfItsSubmitAndItsNextRunStartsSo() throws IOException {
     JobId first = submitAsOneTask(TOTALS.formatted(MEDIANS));
+    cluster.execute("CREATE OR REPLACE VIEW t AS SELECT i + 1 AS i, k FROM 't.parquet'");
     assertThat(cluster.rows(first).values()).containsExactly(EXPECTED);
     assertThat(widest(first)).isEqualTo(16);
 
+    cluster.execute("CREATE OR REPLACE VIEW t AS FROM 't.parquet'");
     JobId next = cluster.submit(TOTALS.formatted(MEDIANS), Map.of());
     assertThat(widest(next)).isEqualTo(16);
     assertThat(cluster.rows(next).values()).containsExactly(EXPECTED);
@@ -108,14 +110,6 @@ class SmallerTasksTest {
         .asString()
         .contains("Out of Memory Error");
     assertThat(widest(job)).isOne();
-  }
-
-  @Test
-  void itsNamesKeepTheirMeaning() throws IOException {
-    JobId job = submitAsOneTask(TOTALS.formatted(MEDIANS));
-    cluster.execute("CREATE OR REPLACE VIEW t AS SELECT i + 1 AS i, k FROM 't.parquet'");
-
-    assertThat(cluster.rows(job).values()).containsExactly(EXPECTED);
   }
 
   /** The first new owner does not know the version of an executor that has left meanwhile. */

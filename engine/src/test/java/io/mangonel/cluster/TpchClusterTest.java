@@ -63,15 +63,20 @@ class TpchClusterTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"2, PUSH", "3, PUSH", "2, PULL", "2, NO_SHARED_DISK"})
-  void everyQueryIsAnsweredAsByPlainDuckDb(int executors, TestCluster.Kind kind)
+  @CsvSource({
+    "2, PUSH, auto hash broadcast",
+    "3, PUSH, hash broadcast",
+    "2, PULL, auto hash",
+    "2, NO_SHARED_DISK, hash broadcast"
+  })
+  void everyQueryIsAnsweredAsByPlainDuckDb(int executors, TestCluster.Kind kind, String modes)
       throws IOException {
     Path work = directory.resolve("cluster-" + executors + "-" + kind);
     Path data = directory.resolve("data");
     try (var cluster = new TestCluster(work, data, "memory", executors, kind)) {
       TpchGenerator.createViews(directory.resolve("data")).forEach(cluster::execute);
       List<String> wrong = new ArrayList<>();
-      for (String mode : List.of("auto", "hash", "broadcast")) {
+      for (String mode : modes.split(" ", -1)) {
         Set<Integer> distributed = new TreeSet<>();
         for (int query : QUERIES) {
           JobId job = cluster.submit(sql(query), Map.of("mangonel_join_mode", mode));

@@ -10,6 +10,7 @@ import io.mangonel.core.task.TaskLaunch;
 import io.mangonel.core.task.TaskOutcome;
 import io.mangonel.executor.task.Plans;
 import io.mangonel.planner.stage.StageOutput;
+import io.mangonel.process.Build;
 import io.mangonel.wire.Reply;
 import io.mangonel.wire.scheduler.SchedulerMessages.Registration;
 import java.io.IOException;
@@ -40,22 +41,16 @@ final class ExecutorProcessTest {
   void start() throws IOException {
     process =
         new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "--add-opens=java.base/java.nio=ALL-UNNAMED",
-                "--enable-native-access=ALL-UNNAMED",
-                "--sun-misc-unsafe-memory-access=allow",
-                "-Djava.io.tmpdir=" + System.getProperty("java.io.tmpdir"),
-                "-cp",
-                System.getProperty(
-                    "surefire.test.class.path", System.getProperty("java.class.path")),
-                "io.mangonel.cli.Main",
-                "executor",
-                "--schedulers=" + scheduler.address(),
-                "--work-dir=" + directory.resolve("work"),
-                "--dir=" + directory.resolve("dir"),
-                "--slots=1",
-                "--threads=1",
-                "--memory=128MB")
+                Build.current()
+                    .command(
+                        List.of(
+                            "executor",
+                            "--schedulers=" + scheduler.address(),
+                            "--work-dir=" + directory.resolve("work"),
+                            "--dir=" + directory.resolve("dir"),
+                            "--slots=1",
+                            "--threads=1",
+                            "--memory=128MB")))
             .redirectErrorStream(true)
             .redirectOutput(directory.resolve("out.txt").toFile())
             .start();

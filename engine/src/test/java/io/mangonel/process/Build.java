@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A compiled version of Mangonel with its own libraries. */
@@ -56,6 +57,11 @@ public record Build(String classPath, List<String> jvmOptions) {
         sources.resolve("engine/target/classes")
             + File.pathSeparator
             + Files.readString(libraries).strip());
+  }
+
+  /** Returns this build with one more option of the JVM. */
+  public Build with(String jvmOption) {
+    return new Build(classPath, Stream.concat(jvmOptions.stream(), Stream.of(jvmOption)).toList());
   }
 
   /** The command that runs {@code mangonel} of this build. */

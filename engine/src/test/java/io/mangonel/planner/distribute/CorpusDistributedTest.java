@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.cost.Tables;
+import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.read.ReadOutcome;
 import io.mangonel.planner.stage.QueryPlan;
@@ -18,13 +19,14 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -68,6 +70,11 @@ class CorpusDistributedTest {
           "TIME WITH TIME ZONE",
           "TIMESTAMP_S",
           "TIMESTAMP_MS");
+
+  private record Case(String sql, QueryPlan plan) {}
+
+  /** Many statements get the same plan in several tests, and only the first one runs it. */
+  private final Set<Case> tried = new HashSet<>();
 
   @TempDir static Path directory;
   private Planning planning;
@@ -136,27 +143,15 @@ class CorpusDistributedTest {
     "HASH,2,true"
   })
   void answersAsDuckDb(JoinMode mode, int slots, boolean inParts) throws SQLException, IOException {
-    List<String> wrong = new ArrayList<>();
-    int compared = 0;
-    int joinsInParts = 0;
-    for (String file : FILES) {
-      for (String sql : statements("/sql/" + file + ".sql")) {
-        // The files have the rows in another order than the tables.
-        if (!sql.contains("POSITIONAL")
-            && planning.read(sql) instanceof ReadOutcome.Plan(var relation)
-            && QueryDistributor.distribute(
-                    Planning.request(relation, planning.tables(), slots, mode, inParts))
-                instanceof DistributeOutcome.Stages(var plan)) {
-          Path files = Files.createTempDirectory(directory, "work");
-          compared++;
-          joinsInParts +=
-              plan.parts() > 1 && plan.stages().getLast().sql().contains("JOIN") ? 1 : 0;
-          compare(sql, plan, files, wrong);
-        }
-      }
-    }
-    assertThat(wrong).isEmpty();
-    assertThat(compared).isGreaterThanOrEqualTo(COMPARED_MIN);
+    List<QueryPlan> plans =
+        compared(
+            FILES, relation -> Planning.request(relation, planning.tables(), slots, mode, inParts));
+
+    assertThat(plans.size()).isGreaterThanOrEqualTo(COMPARED_MIN);
+    long joinsInParts =
+        plans.stream()
+            .filter(plan -> plan.parts() > 1 && plan.stages().getLast().sql().contains("JOIN"))
+            .count();
     assertThat(joinsInParts >= JOINS_IN_PARTS_MIN)
         .as("%s joins in parts", joinsInParts)
         .isEqualTo(inParts);
@@ -165,35 +160,25 @@ class CorpusDistributedTest {
   /** The plan after a lack of memory has more tasks than the tables have files. */
   @Test
   void answersAsDuckDbInSmallerTasks() throws SQLException, IOException {
-    List<String> wrong = new ArrayList<>();
-    int divided = 0;
-    for (String file : FILES) {
-      for (String sql : statements("/sql/" + file + ".sql")) {
-        if (!sql.contains("POSITIONAL")
-            && planning.read(sql) instanceof ReadOutcome.Plan(var relation)) {
-          var plain =
-              Planning.request(relation, planning.tables(), PARTS + 1, JoinMode.AUTO, false);
-          var request =
-              new DistributeRequest(
-                  plain.relation(),
-                  plain.columnNames(),
-                  plain.tables(),
-                  plain.prelude(),
-                  PARTS + 1,
-                  JoinMode.AUTO,
-                  0,
-                  plain.root(),
-                  plain.partsFromRows(),
-                  0);
-          if (QueryDistributor.distribute(request) instanceof DistributeOutcome.Stages(var plan)) {
-            divided += plan.stages().stream().anyMatch(stage -> stage.tasks() > PARTS) ? 1 : 0;
-            compare(sql, plan, Files.createTempDirectory(directory, "work"), wrong);
-          }
-        }
-      }
-    }
-    assertThat(wrong).isEmpty();
-    assertThat(divided).isGreaterThanOrEqualTo(COMPARED_MIN);
+    List<QueryPlan> plans = compared(FILES, this::withoutMemory);
+
+    assertThat(plans.stream().filter(plan -> plan.width() > PARTS).count())
+        .isGreaterThanOrEqualTo(COMPARED_MIN);
+  }
+
+  private DistributeRequest withoutMemory(Relation relation) {
+    var plain = Planning.request(relation, planning.tables(), PARTS + 1, JoinMode.AUTO, false);
+    return new DistributeRequest(
+        plain.relation(),
+        plain.columnNames(),
+        plain.tables(),
+        plain.prelude(),
+        PARTS + 1,
+        JoinMode.AUTO,
+        0,
+        plain.root(),
+        plain.partsFromRows(),
+        0);
   }
 
   /** With made-up sizes the planner keeps other parts of each statement in one stage. */
@@ -201,31 +186,48 @@ class CorpusDistributedTest {
   @ValueSource(longs = {1, 2, 3})
   void answersAsDuckDbWhateverTheEstimates(long seed) throws SQLException, IOException {
     var random = new Random(seed);
+    List<QueryPlan> plans =
+        compared(
+            List.of("aggregate", "cte", "join", "setop", "subquery", "window"),
+            relation -> inFewStages(relation, resized(random)));
+
+    assertThat(plans.stream().map(plan -> plan.stages().size())).contains(1, 2, 3);
+  }
+
+  private static DistributeRequest inFewStages(Relation relation, Tables tables) {
+    var plain = Planning.request(relation, tables, 2, JoinMode.AUTO, false);
+    return new DistributeRequest(
+        plain.relation(),
+        plain.columnNames(),
+        plain.tables(),
+        plain.prelude(),
+        2,
+        JoinMode.AUTO,
+        Double.MIN_VALUE);
+  }
+
+  /** Checks the answers of all statements that are distributed, and returns their plans. */
+  private List<QueryPlan> compared(
+      List<String> files, Function<Relation, DistributeRequest> request)
+      throws SQLException, IOException {
     List<String> wrong = new ArrayList<>();
-    Set<Integer> stageCounts = new TreeSet<>();
-    for (String file : List.of("aggregate", "cte", "join", "setop", "subquery", "window")) {
+    List<QueryPlan> plans = new ArrayList<>();
+    for (String file : files) {
       for (String sql : statements("/sql/" + file + ".sql")) {
+        // The files have the rows in another order than the tables.
         if (!sql.contains("POSITIONAL")
-            && planning.read(sql) instanceof ReadOutcome.Plan(var relation)) {
-          var plain = Planning.request(relation, resized(random), 2, JoinMode.AUTO, false);
-          var request =
-              new DistributeRequest(
-                  plain.relation(),
-                  plain.columnNames(),
-                  plain.tables(),
-                  plain.prelude(),
-                  2,
-                  JoinMode.AUTO,
-                  Double.MIN_VALUE);
-          if (QueryDistributor.distribute(request) instanceof DistributeOutcome.Stages(var plan)) {
-            stageCounts.add(plan.stages().size());
+            && planning.read(sql) instanceof ReadOutcome.Plan(var relation)
+            && QueryDistributor.distribute(request.apply(relation))
+                instanceof DistributeOutcome.Stages(var plan)) {
+          plans.add(plan);
+          if (tried.add(new Case(sql, plan))) {
             compare(sql, plan, Files.createTempDirectory(directory, "work"), wrong);
           }
         }
       }
     }
     assertThat(wrong).isEmpty();
-    assertThat(stageCounts).contains(1, 2, 3);
+    return plans;
   }
 
   private Tables resized(Random random) {

@@ -11,8 +11,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
@@ -61,11 +63,16 @@ final class MadeTables implements BeforeAllCallback, AfterAllCallback {
   void answerAsDuckDb(String sql, int... taskCounts) throws SQLException, IOException {
     List<List<String>> expected = planning.plain(sql);
     assertThat(expected).isNotEmpty();
-    for (JoinMode mode : JoinMode.values()) {
-      for (int tasks : taskCounts) {
-        assertThat(run(plan(request(sql, mode, tasks)), tasks > 2))
-            .as("%s in %s tasks", mode, tasks)
-            .satisfies(SameRows.as(expected));
+    for (int tasks : taskCounts) {
+      // Several modes often give the same plan.
+      Set<QueryPlan> tried = new HashSet<>();
+      for (JoinMode mode : JoinMode.values()) {
+        QueryPlan plan = plan(request(sql, mode, tasks));
+        if (tried.add(plan)) {
+          assertThat(run(plan, tasks > 2))
+              .as("%s in %s tasks", mode, tasks)
+              .satisfies(SameRows.as(expected));
+        }
       }
     }
   }
