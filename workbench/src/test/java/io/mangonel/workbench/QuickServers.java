@@ -9,8 +9,8 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
@@ -53,17 +53,27 @@ public final class QuickServers implements BeforeAllCallback {
       return;
     }
     prepared = true;
-    // No directory may come ahead of an archived jar.
-    System.setProperty(
-        CLASS_PATH,
+    Map<Boolean, String> byJar =
         Stream.of(System.getProperty(CLASS_PATH).split(File.pathSeparator))
-            .sorted(Comparator.comparing(entry -> !entry.endsWith(".jar")))
-            .collect(Collectors.joining(File.pathSeparator)));
+            .collect(
+                Collectors.partitioningBy(
+                    entry -> entry.endsWith(".jar"), Collectors.joining(File.pathSeparator)));
+    // An archive has only jars, and fits each class path that begins with them.
     List<String> training = command(Main.class, "sql", "-c", "SELECT count(*) FROM range(9)");
+    training.set(training.indexOf("-cp") + 1, byJar.get(true));
     training.replaceAll(word -> word.replace(ARCHIVE_OPTION, "-XX:ArchiveClassesAtExit="));
-    Path log = Files.createTempFile("training", ".log");
+    run(training);
+    System.setProperty(CLASS_PATH, byJar.get(true) + File.pathSeparator + byJar.get(false));
+    // Without this option a JVM ignores an archive that does not fit.
+    List<String> check = command(Main.class, "--help");
+    check.add(1, "-Xshare:on");
+    run(check);
+  }
+
+  private static void run(List<String> command) throws IOException, InterruptedException {
+    Path log = Files.createTempFile("quick-servers", ".log");
     Process process =
-        new ProcessBuilder(training).redirectErrorStream(true).redirectOutput(log.toFile()).start();
+        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
     try {
       assertThat(process.waitFor()).as(Files.readString(log)).isZero();
     } finally {
