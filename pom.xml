@@ -45,8 +45,8 @@
     <mangonel.test.parallelism>2</mangonel.test.parallelism>
     <!-- Endpoints of an etcd that runs, for the tests of its store; without, they start their own. -->
     <mangonel.etcd></mangonel.etcd>
-    <!-- All tests of a module; by hand more, for the few that run for an hour when they are told to. -->
-    <mangonel.tests.maxSeconds>3600</mangonel.tests.maxSeconds>
+    <!-- All tests of a module; by hand more, for the few that run for hours when they are told to. -->
+    <mangonel.tests.maxSeconds>4500</mangonel.tests.maxSeconds>
     <!-- Tests run much code a few times, so the optimizing compiler would cost them more than it saves. -->
     <test.compiler.options>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.compiler.options>
     <test.archive.options></test.archive.options>

@@ -82,7 +82,7 @@ class TestCommandTest {
   @Test
   void theLauncherNamesTheSteps() throws Exception {
     assertThat(shell(2, "'" + ROOT + "/mangonel' test lnit"))
-        .contains("no step 'lnit'", "install lint verify stores mutants chaos");
+        .contains("no step 'lnit'", "install lint verify stores mutants chaos long");
   }
 
   @Test
@@ -102,6 +102,14 @@ class TestCommandTest {
   }
 
   @Test
+  void theLongTestsRunOnlyWhenTheyAreNamed() throws Exception {
+    assertThat(test(0, "")).doesNotContain("long");
+    assertThat(directory.resolve("target/ci.log")).content().contains(" -DexcludedGroups=long");
+    assertThat(test(0, "long")).contains(TOTAL, "long: passed").doesNotContain("verify");
+    assertThat(directory.resolve("target/long.log")).content().contains(" -Dgroups=long");
+  }
+
+  @Test
   void aFailureOfAnyStepFailsTheRun() throws Exception {
     program("bin/shellcheck", "exit 1");
     assertThat(test(1, "")).contains("lint: FAILED", "verify: passed");
@@ -117,7 +125,7 @@ class TestCommandTest {
   @Test
   void aStepEndsWithItsTime() throws Exception {
     program("bin/mvn", "sleep 100");
-    assertThat(shell(1, "SECONDS=4289 PATH=$PWD/bin bash scripts/test verify"))
+    assertThat(shell(1, "SECONDS=4499 PATH=$PWD/bin bash scripts/test verify"))
         .contains("mangonel: stopped", "verify: FAILED");
   }
 

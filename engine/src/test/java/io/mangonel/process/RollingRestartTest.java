@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Every scheduler and every executor is replaced, one after another, with SIGTERM, as for a new
  * version, while clients ask for one statement after another.
  */
+@Tag("long")
 class RollingRestartTest {
   private static final Duration BOUND = Duration.ofMinutes(2);
   private static final int SCHEDULERS = 3;

@@ -25,6 +25,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -380,6 +381,7 @@ class OddFilesTest {
 
   /** The chunk of the last column lies beyond the offsets that an int holds. */
   @Test
+  @Tag("long")
   void aRowGroupOfTwoGigabytesIsEstimatedAndRead() throws Exception {
     plain.execute(
         here(

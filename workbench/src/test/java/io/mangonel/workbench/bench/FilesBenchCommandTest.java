@@ -6,6 +6,7 @@ import io.mangonel.workbench.QuickServers;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -13,6 +14,7 @@ import picocli.CommandLine;
 
 /** The benchmark compares every answer with plain DuckDB's. */
 @ExtendWith(QuickServers.class)
+@Tag("long")
 class FilesBenchCommandTest {
   @Test
   void aSmallRunHasEveryFigure(@TempDir Path directory) {

@@ -8,6 +8,7 @@ import io.mangonel.workbench.QuickServers;
 import io.mangonel.workbench.Workbench;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Both forms of the benchmark run, find their answers right, and report their figures. */
 @ExtendWith(QuickServers.class)
+@Tag("long")
 class LakeCommandTest {
   @TempDir static Path directory;
 

@@ -10,11 +10,13 @@ import io.mangonel.workbench.contest.Resources;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 @ExtendWith(QuickServers.class)
+@Tag("long")
 final class SharedLatencyTest {
   @TempDir private Path directory;
 

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -15,6 +16,7 @@ import picocli.CommandLine;
 
 /** Executors join, group and sort rows that fill their memory, and answer as plain DuckDB does. */
 @ExtendWith(QuickServers.class)
+@Tag("long")
 class SpillCommandTest {
   @Test
   void aSmallRunHasEveryFigure(@TempDir Path directory) throws IOException {

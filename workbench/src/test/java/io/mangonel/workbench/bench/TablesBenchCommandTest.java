@@ -6,6 +6,7 @@ import io.mangonel.workbench.QuickServers;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,6 +15,7 @@ import picocli.CommandLine;
 
 /** The benchmark makes tables of both formats, and its statements prune what they are meant to. */
 @ExtendWith(QuickServers.class)
+@Tag("long")
 class TablesBenchCommandTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})

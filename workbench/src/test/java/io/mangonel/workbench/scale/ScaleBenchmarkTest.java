@@ -6,9 +6,11 @@ import io.mangonel.workbench.contest.Resources;
 import io.mangonel.workbench.scale.ScaleBenchmark.Scenario;
 import java.nio.file.Path;
 import java.util.EnumSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("long")
 final class ScaleBenchmarkTest {
   @TempDir private Path directory;
 
