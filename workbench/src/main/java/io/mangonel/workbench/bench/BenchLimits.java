@@ -8,6 +8,8 @@ final class BenchLimits {
   /** Executors of one cluster on this machine. */
   static final int EXECUTORS_MAX = 16;
 
+  static final int SLOTS_MAX = 64;
+
   static final int RUNS_MAX = 100;
 
   static final int LATENCY_QUERIES_MAX = 1_000_000;

@@ -102,7 +102,8 @@ final class SharedLatencyBenchmark {
             sizes.memoryMb / sizes.executors,
             sizes.schedulers,
             "etcd:" + etcd.endpoint(),
-            true);
+            true,
+            1);
     return ContestCluster.start(setup, resources);
   }
 

@@ -91,6 +91,15 @@ final class TpchBenchCommand implements Callable<Integer> {
   @Option(names = "--no-decoding", description = "Executors read the Parquet files in every run.")
   private boolean noDecoding;
 
+  @Option(
+      names = "--slots",
+      paramLabel = "N",
+      defaultValue = "1",
+      description =
+          "Slots of each of the several executors. More slots than cores show the processor time"
+              + " that a wide cluster would need, but not its speed. Default: ${DEFAULT-VALUE}.")
+  private int slots;
+
   /** Made by picocli. */
   TpchBenchCommand() {}
 
@@ -127,7 +136,8 @@ final class TpchBenchCommand implements Callable<Integer> {
             times,
             joinMode.name(),
             stores.exchange() != null,
-            !noDecoding);
+            !noDecoding,
+            ClusterOptions.between("--slots", slots, BenchLimits.SLOTS_MAX));
     TpchReport report;
     try (Resources resources = Resources.in(cluster.root())) {
       List<String> flags =

@@ -48,8 +48,9 @@ final class TpchBenchmark {
         resources.add(
             PlainDuckDb.open(threads, setup.memoryMb(), resources.directory().resolve("spill")));
     suite.views().forEach(plain::execute);
-    ClusterClient one = startCluster("one", 1, threads, setup.memoryMb(), out);
-    ClusterClient several = startCluster("several", threads, 1, setup.memoryMb() / threads, out);
+    ClusterClient one = startCluster(cluster("one", 1, threads), out);
+    ClusterClient several =
+        startCluster(cluster("several", threads, 1).withSlots(setup.slots()), out);
     for (Contestant contestant : List.of(plain, one, several)) {
       warmUp(contestant);
     }
@@ -70,16 +71,16 @@ final class TpchBenchmark {
     return report;
   }
 
-  private ClusterClient startCluster(
-      String name, int executors, int threads, long memoryMb, PrintStream out) {
-    ContestCluster cluster =
-        ContestCluster.start(
-            new ContestCluster.Setup(
-                    name, resources.directory(), suite.data(), executors, threads, memoryMb)
-                .withDecoding(setup.decodes()),
-            Host.LOCAL,
-            serverFlags,
-            resources);
+  private ContestCluster.Setup cluster(String name, int executors, int threads) {
+    long memoryMb = setup.memoryMb() / executors;
+    return new ContestCluster.Setup(
+            name, resources.directory(), suite.data(), executors, threads, memoryMb)
+        .withDecoding(setup.decodes());
+  }
+
+  private ClusterClient startCluster(ContestCluster.Setup servers, PrintStream out) {
+    String name = servers.name();
+    ContestCluster cluster = ContestCluster.start(servers, Host.LOCAL, serverFlags, resources);
     cluster
         .warmUp()
         .ifPresent(

@@ -37,6 +37,7 @@ record TpchReport(Setup setup, List<Line> lines) {
   /**
    * @param executors of one thread each; plain DuckDB and the one executor have as many threads
    * @param memoryMb of each contestant, all executors together
+   * @param slots of each of the several executors
    */
   record Setup(
       String suite,
@@ -46,7 +47,8 @@ record TpchReport(Setup setup, List<Line> lines) {
       int runs,
       String joinMode,
       boolean exchange,
-      boolean decodes) {
+      boolean decodes,
+      int slots) {
     /** What the columns are. */
     String describe() {
       return String.format(
@@ -54,7 +56,7 @@ record TpchReport(Setup setup, List<Line> lines) {
           "%s scale factor %s, %s, join mode %s, %d MB each%s%s%n"
               + "plain    one DuckDB with %d threads, in this process%n"
               + "one      a scheduler and one executor with %d threads%n"
-              + "several  a scheduler and %d executors with 1 thread each%n"
+              + "several  a scheduler and %d executors with 1 thread%s each%n"
               + "cpu      of plain DuckDB, and of the executors and the scheduler of several%n",
           suite,
           number(scaleFactor),
@@ -65,7 +67,8 @@ record TpchReport(Setup setup, List<Line> lines) {
           decodes ? ", with decoded tables" : "",
           executors,
           executors,
-          executors);
+          executors,
+          slots == 1 ? "" : " and " + slots + " slots");
     }
 
     private static String number(double value) {
@@ -261,6 +264,7 @@ record TpchReport(Setup setup, List<Line> lines) {
             .put("suite", setup.suite())
             .put("scale_factor", setup.scaleFactor())
             .put("executors", setup.executors())
+            .put("slots", setup.slots())
             .put("memory_mb", setup.memoryMb())
             .put("runs", setup.runs())
             .put("exchange", setup.exchange())

@@ -38,11 +38,11 @@ public final class ContestCluster implements AutoCloseable {
    * @param name of the directory
    * @param work where state, shuffle files and logs go
    * @param data what may be read
-   * @param executors each with one task slot
    * @param threads of each executor's DuckDB
    * @param memoryMb limit of each executor's DuckDB
    * @param state as the command's option has it
    * @param decodes whether executors decode the files that they read often
+   * @param slots of each executor
    */
   public record Setup(
       String name,
@@ -53,8 +53,9 @@ public final class ContestCluster implements AutoCloseable {
       long memoryMb,
       int schedulers,
       String state,
-      boolean decodes) {
-    /** One scheduler, on RocksDB. */
+      boolean decodes,
+      int slots) {
+    /** One scheduler, on RocksDB, and one slot for each executor. */
     public Setup(String name, Path work, Path data, int executors, int threads, long memoryMb) {
       this(
           name,
@@ -65,11 +66,18 @@ public final class ContestCluster implements AutoCloseable {
           memoryMb,
           1,
           "rocksdb:" + work.resolve(name).resolve("state"),
-          true);
+          true,
+          1);
+    }
+
+    public Setup withSlots(int count) {
+      return new Setup(
+          name, work, data, executors, threads, memoryMb, schedulers, state, decodes, count);
     }
 
     public Setup withDecoding(boolean on) {
-      return new Setup(name, work, data, executors, threads, memoryMb, schedulers, state, on);
+      return new Setup(
+          name, work, data, executors, threads, memoryMb, schedulers, state, on, slots);
     }
 
     private Path directory() {
@@ -118,7 +126,7 @@ public final class ContestCluster implements AutoCloseable {
     for (int i = 1; i <= setup.executors(); i++) {
       String name = "executor-" + i;
       List<String> arguments = new ArrayList<>(List.of("executor", "--schedulers", schedulers));
-      arguments.addAll(List.of("--slots", "1"));
+      arguments.addAll(List.of("--slots", String.valueOf(setup.slots())));
       arguments.addAll(List.of("--threads", String.valueOf(setup.threads())));
       arguments.addAll(List.of("--memory", setup.memoryMb() + "MB"));
       arguments.addAll(List.of("--work-dir", setup.directory().resolve(name).toString()));

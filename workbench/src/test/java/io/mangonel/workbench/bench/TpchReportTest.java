@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /** The arithmetic and the text of the reports; nothing is timed here. */
 class TpchReportTest {
   private static final TpchReport.Setup SETUP =
-      new TpchReport.Setup("TPC-H", 0.1, 2, 12_000, 1, "AUTO", false, true);
+      new TpchReport.Setup("TPC-H", 0.1, 2, 12_000, 1, "AUTO", false, true, 1);
   private static final ContestAnswer ANSWER =
       new ContestAnswer(List.of(List.of("a", new BigDecimal("1.50")), List.of("b", 2.0)));
 
