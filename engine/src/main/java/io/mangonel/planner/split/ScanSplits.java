@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /**
  * Divides the files of a table among tasks, balanced by bytes: whole files, or runs of row groups
@@ -18,10 +19,36 @@ import java.util.Locale;
 public final class ScanSplits {
   private static final double UNEVEN_MAX = 1.02;
 
+  /** Each range of a file has its footer parsed, which takes as long as reading this much of it. */
+  private static final double FOOTER_SHARE = 0.01;
+
   private ScanSplits() {}
 
-  /** Part of a file, as big as {@code bytes}; {@code order} is its place among all parts. */
-  private record Part(int order, FileSlice slice, double bytes) {}
+  /**
+   * A file, or a part of one.
+   *
+   * @param order its place among all parts
+   * @param footerBytes what it costs beside its bytes, unless it continues another part of its task
+   */
+  private record Part(int order, FileSlice slice, double bytes, double footerBytes) {
+    Part(int order, FileSlice slice, double bytes) {
+      this(order, slice, bytes, 0);
+    }
+
+    /** Returns one part for both, if the next one begins where this one ends. */
+    Optional<Part> with(Part next) {
+      RowRange mine = slice.range();
+      RowRange other = next.slice.range();
+      if (mine == null
+          || other == null
+          || !slice.path().equals(next.slice.path())
+          || mine.last() + 1 != other.first()) {
+        return Optional.empty();
+      }
+      var both = new FileSlice(slice.path(), new RowRange(mine.first(), other.last()));
+      return Optional.of(new Part(order, both, bytes + next.bytes, footerBytes));
+    }
+  }
 
   /** Every task reads everything. */
   public static List<List<FileSlice>> replicated(TableSource source, int tasks) {
@@ -62,25 +89,31 @@ public final class ScanSplits {
       assigned.get(least).add(part);
       bytes[least] += part.bytes();
     }
-    return assigned;
+    return assigned.stream().map(ScanSplits::joined).toList();
+  }
+
+  /** Returns the parts of a task in the order of the files, with neighbouring ranges as one. */
+  private static List<Part> joined(List<Part> ofTask) {
+    List<Part> joined = new ArrayList<>();
+    for (Part part : ofTask.stream().sorted(Comparator.comparingInt(Part::order)).toList()) {
+      Optional<Part> both = joined.isEmpty() ? Optional.empty() : joined.getLast().with(part);
+      if (both.isPresent()) {
+        joined.removeLast();
+      }
+      joined.add(both.orElse(part));
+    }
+    return joined;
   }
 
   private static double largestBytes(List<List<Part>> assigned) {
     return assigned.stream()
-        .mapToDouble(each -> each.stream().mapToDouble(Part::bytes).sum())
+        .mapToDouble(each -> each.stream().mapToDouble(part -> part.bytes + part.footerBytes).sum())
         .max()
         .orElse(0);
   }
 
   private static List<List<FileSlice>> slices(List<List<Part>> assigned) {
-    return assigned.stream()
-        .map(
-            each ->
-                each.stream()
-                    .sorted(Comparator.comparingInt(Part::order))
-                    .map(Part::slice)
-                    .toList())
-        .toList();
+    return assigned.stream().map(each -> each.stream().map(Part::slice).toList()).toList();
   }
 
   /**
@@ -104,7 +137,7 @@ public final class ScanSplits {
       assigned.get(task).add(part);
       bytes += part.bytes();
     }
-    return assigned;
+    return assigned.stream().map(ScanSplits::joined).toList();
   }
 
   /** Into how many parts at most the table can be divided. */
@@ -160,7 +193,7 @@ public final class ScanSplits {
         if (end > first) {
           double bytes = (double) file.bytes() * (end - first) / rows;
           FileSlice slice = new FileSlice(file.path(), new RowRange(first, end - 1));
-          parts.add(new Part(parts.size(), slice, bytes));
+          parts.add(new Part(parts.size(), slice, bytes, FOOTER_SHARE * (double) file.bytes()));
         }
         first = end;
         piece = (int) Math.max(piece + 1, end * pieces / Math.max(1, rows) + 1);

@@ -61,6 +61,28 @@ class ScanSplitsTest {
         .containsExactly(List.of(whole("a"), whole("b")), List.of());
   }
 
+  /** DuckDB parses the file's footer again for each range. */
+  @Test
+  void aTaskReadsItsPartOfAFewLargeFilesInFewRanges() {
+    Long[] groups = Collections.nCopies(123, 122_880L).toArray(Long[]::new);
+    groups[122] = 9_000L;
+    TableSource source =
+        source(
+            "",
+            IntStream.range(0, 4)
+                .mapToObj(number -> file("f" + number, 553_000_000 + 90_000L * number, groups))
+                .toArray(SourceFile[]::new));
+    for (int tasks = 5; tasks <= 64; tasks++) {
+      for (var splits :
+          List.of(ScanSplits.inOrder(source, tasks), ScanSplits.divided(source, tasks))) {
+        assertThat(splits).allSatisfy(slices -> assertThat(slices).isNotEmpty());
+        assertThat(splits.stream().mapToInt(List::size).sum())
+            .as("ranges of %s tasks", tasks)
+            .isLessThanOrEqualTo(tasks + 3);
+      }
+    }
+  }
+
   @Test
   void everyRowIsInExactlyOneTask() {
     for (int tasks = 1; tasks <= 7; tasks++) {
