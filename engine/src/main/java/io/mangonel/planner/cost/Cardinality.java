@@ -39,6 +39,8 @@ public final class Cardinality {
   /** A join that seems to multiply its rows by more mostly has keys of which nothing is known. */
   private static final double TRUSTED_GROWTH_MAX = 4;
 
+  private static final Set<String> COUNTS = Set.of("count", "count_star");
+
   private final Tables tables;
 
   /** The share of rows that each MARK join marks. */
@@ -213,9 +215,19 @@ public final class Cardinality {
   /** Estimates a grouping with all its sets and columns. */
   public Estimate aggregate(Relation.Aggregate aggregate, Estimate input) {
     var number = new ColumnStatistics(aggregate.groupingSets().size(), 8);
-    return aggregate(aggregate.groups(), aggregate.aggregates().size(), input)
+    Estimate groups = aggregate(aggregate.groups(), 0, input);
+    return groups
+        .append(
+            aggregate.aggregates().stream()
+                .map(call -> new ColumnStatistics(values(call, groups.rows(), input.rows()), 8))
+                .toList())
         .append(Collections.nCopies(aggregate.groupingFunctions().size(), number))
         .withRows(groups(aggregate, input, 1));
+  }
+
+  /** Groups with n different counts have at least 1 + 2 + ... + n rows. */
+  private static double values(Expression.AggregateCall call, double groups, double rows) {
+    return COUNTS.contains(call.name()) ? Math.min(groups, 1 + Math.sqrt(2 * rows)) : groups;
   }
 
   /** Returns the rows of all grouping sets together, if each of so many tasks forms its own. */

@@ -95,6 +95,16 @@ class EstimatesTest {
         .isBetween(2_000.0, 8_000.0);
   }
 
+  /** A million rows cannot make more than 1,414 different counts. */
+  @Test
+  void manyGroupsHaveFewDifferentCounts() {
+    assertThat(
+            rows(
+                "SELECT n, count(*) FROM (SELECT count(*) AS n FROM 'sales.parquet' GROUP BY day, id)"
+                    + " GROUP BY n"))
+        .isBetween(2.0, 2 * 1_416.0);
+  }
+
   @Test
   void nullsDoNotHideHowManyDaysASortedTableHas() {
     assertThat(
