@@ -31,10 +31,19 @@ public record CostModel(int tasks, double taskMemoryBytes) {
   /** Making, checking, recording and opening one such file. */
   private static final double PARTITION_FILE_NS = 1.5e6;
 
+  /** Finding, checking and opening the file that one task of an earlier stage has written. */
+  private static final double EXCHANGED_FILE_NS = 0.5e6;
+
   private static final double READ_NS = 5;
 
   /** One row into a join's hash table, in every task that builds it. */
   private static final double BUILD_NS = 80;
+
+  /**
+   * Rows are shuffled for joins, groups and windows that are too large for the processor's caches.
+   * Such stages of TPC-H and TPC-DS take 150 to 900 ns for a row.
+   */
+  private static final double SHUFFLED_ROW_NS = 300;
 
   /** The costs of a value are for one of up to this size. */
   private static final double VALUE_BYTES = 16;
@@ -399,6 +408,26 @@ public record CostModel(int tasks, double taskMemoryBytes) {
 
   public static double start(int tasks) {
     return tasks * TASK_NS;
+  }
+
+  /** One task opens a file of each of so many tasks. */
+  public static double openOutputs(int writers) {
+    return writers * EXCHANGED_FILE_NS;
+  }
+
+  /** One task reads all rows of an earlier stage, and builds a hash table of them. */
+  public static double takeAll(Estimate estimate) {
+    return readWithTexts(estimate) + estimate.rows() * BUILD_NS;
+  }
+
+  /** What the tasks behind a shuffle need for its rows, beyond the estimates of their operators. */
+  public static double takeShuffled(Estimate estimate) {
+    return readWithTexts(estimate) + estimate.rows() * SHUFFLED_ROW_NS;
+  }
+
+  /** One task reads the rows of all partitions, to find those of its own. */
+  public static double findPartition(Estimate estimate) {
+    return readWithTexts(estimate) + estimate.rows() * PROBE_NS;
   }
 
   /** Writing the output of a stage to one file for each of its tasks. */

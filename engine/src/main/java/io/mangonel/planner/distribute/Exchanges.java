@@ -43,7 +43,6 @@ final class Exchanges {
   private final boolean savesStages;
   private int commons;
 
-  /** Whether lists were unnested, after which no estimate bounds the rows. */
   private boolean unnests;
 
   /**
@@ -68,6 +67,11 @@ final class Exchanges {
   StageWork.Effort effort(Located rows) {
     unnests |= rows.relation() instanceof Relation.Unnest;
     return work.of(rows);
+  }
+
+  /** Returns whether lists were unnested, after which no estimate bounds the rows. */
+  boolean unnests() {
+    return unnests;
   }
 
   Optional<Located> located(Relation relation) {

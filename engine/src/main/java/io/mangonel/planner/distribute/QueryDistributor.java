@@ -187,7 +187,8 @@ public final class QueryDistributor {
             new Distribution.Single(),
             Cardinality.unknown(scans.largestRows(), request.relation().types().size()));
     StageWriter writer =
-        new StageWriter(request.tables(), Colocation.none(), List.of(), request.prelude(), 1);
+        new StageWriter(
+            request.tables(), Colocation.none(), List.of(), request.prelude(), StageWidths.all(1));
     return List.of(writer.root(0, forRoot(request, all), request.root()));
   }
 
@@ -211,7 +212,11 @@ public final class QueryDistributor {
   private static List<StagePlan> inParts(DistributeRequest request, AnswerCut cut, int tasks) {
     StageWriter writer =
         new StageWriter(
-            request.tables(), Colocation.none(), cut.stages(), request.prelude(), tasks);
+            request.tables(),
+            Colocation.none(),
+            cut.stages(),
+            request.prelude(),
+            StageWidths.all(tasks));
     List<StagePlan> stages = new ArrayList<>(cut.stages().stream().map(writer::shuffle).toList());
     stages.add(writer.parts(stages.size(), forRoot(request, cut.answer()), cut.parts()));
     return stages;
@@ -220,20 +225,25 @@ public final class QueryDistributor {
   /**
    * A relation distributed and cut, and not yet written.
    *
-   * @param stages the stages before the last, producers first
+   * @param exchanges have the stages before the last
    * @param answer what the last stage computes
    * @param colocation how the tables that it reads are divided
    * @param tasks of each stage whose rows are divided
    */
   record Distributed(
-      List<StageDraft> stages,
+      Exchanges exchanges,
       Located answer,
       Colocation colocation,
       int tasks,
       PlanTime time,
       TotalWork work) {
-    Distributed {
-      stages = List.copyOf(stages);
+    /** Returns the stages before the last, producers first. */
+    List<StageDraft> stages() {
+      return exchanges.drafts();
+    }
+
+    List<StageShape> shapes() {
+      return StageShape.all(exchanges, answer, colocation);
     }
 
     /** Returns whether this cut, which has one more join, is clearly quicker than another. */
@@ -241,13 +251,13 @@ public final class QueryDistributor {
       return CostModel.paysForOneMoreJoin(
           time.elapsedNs(),
           usual.time.elapsedNs(),
-          Math.max(0, stages.size() - usual.stages.size()));
+          Math.max(0, stages().size() - usual.stages().size()));
     }
 
     /** Returns this cut with the usual one's work, by which the time of one stage is estimated. */
     Distributed insteadOf(Distributed usual) {
       var times = new PlanTime(usual.time.scansNs(), usual.time.operatorsNs(), time.elapsedNs());
-      return new Distributed(stages, answer, colocation, tasks, times, work);
+      return new Distributed(exchanges, answer, colocation, tasks, times, work);
     }
   }
 
@@ -292,7 +302,7 @@ public final class QueryDistributor {
             ? rows
             : exchanges.gather(rows);
     return new Distributed(
-        exchanges.drafts(),
+        exchanges,
         answer,
         colocation,
         tasks,
@@ -300,16 +310,14 @@ public final class QueryDistributor {
         TotalWork.of(cost, exchanges, answer, cardinality.trust()));
   }
 
-  private static List<StagePlan> stages(DistributeRequest request, Distributed distributed) {
+  private static List<StagePlan> stages(DistributeRequest request, Distributed usual) {
+    FewerTasks.Sized sized = FewerTasks.of(request, usual);
+    Distributed distributed = sized.cut();
     List<StageDraft> drafts = distributed.stages();
     Located answer = distributed.answer();
     StageWriter writer =
         new StageWriter(
-            request.tables(),
-            distributed.colocation(),
-            drafts,
-            request.prelude(),
-            distributed.tasks());
+            request.tables(), distributed.colocation(), drafts, request.prelude(), sized.widths());
     List<StagePlan> stages = new ArrayList<>();
     drafts.forEach(draft -> stages.add(writer.shuffle(draft)));
     stages.add(writer.root(drafts.size(), forRoot(request, answer), request.root()));

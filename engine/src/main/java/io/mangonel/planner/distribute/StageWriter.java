@@ -49,7 +49,7 @@ final class StageWriter {
   private final ScanNames names;
   private final List<StageDraft> drafts;
   private final List<String> prelude;
-  private final int tasks;
+  private final StageWidths widths;
 
   /** The casts that were printed for the stage that is being written. */
   private final Map<Integer, Expression.Origin> casts = new TreeMap<>();
@@ -59,13 +59,13 @@ final class StageWriter {
       Colocation colocation,
       List<StageDraft> drafts,
       List<String> prelude,
-      int tasks) {
+      StageWidths widths) {
     this.tables = tables;
     this.colocation = colocation;
     this.names = new ScanNames(tables.sources().keySet());
     this.drafts = drafts;
     this.prelude = prelude;
-    this.tasks = tasks;
+    this.widths = widths;
   }
 
   StagePlan shuffle(StageDraft draft) {
@@ -73,9 +73,11 @@ final class StageWriter {
     for (ColumnCarrier column : carriers(carried(draft))) {
       column.columns().forEach(file -> carrier.add(new Carrier(file.name(), file.write())));
     }
+    int partitions = widths.of(draft.id()).partitions();
     Partitioning partitioning =
         draft.kind() == EdgeKind.HASH
-            ? new Partitioning.ByExpression(partition(draft.readings().getFirst()), tasks)
+            ? new Partitioning.ByExpression(
+                partition(draft.readings().getFirst(), partitions), partitions)
             : new Partitioning.None();
     return stage(draft.id(), draft.rows(), new StageOutput.Shuffle(carrier, partitioning));
   }
@@ -105,7 +107,7 @@ final class StageWriter {
         id,
         rows,
         output,
-        rows.isPartitioned() ? tasks : 1,
+        rows.isPartitioned() ? widths.of(id).tasks() : 1,
         (table, count) ->
             EvenRuns.orUsual(
                 table,
@@ -136,7 +138,7 @@ final class StageWriter {
     for (StageDraft producer : drafts) {
       producer.readings().stream()
           .filter(reading -> read.contains(producer.name(reading)))
-          .forEach(reading -> inputs.add(exchange(producer, reading)));
+          .forEach(reading -> inputs.add(exchange(producer, reading, stageTasks)));
     }
     var plan =
         new StagePlan(
@@ -245,7 +247,7 @@ final class StageWriter {
     return source;
   }
 
-  private StageInput exchange(StageDraft producer, Reading reading) {
+  private StageInput exchange(StageDraft producer, Reading reading, int tasks) {
     List<Column> columns = new ArrayList<>();
     List<String> read = new ArrayList<>();
     for (ColumnCarrier carrier : carriers(carried(producer))) {
@@ -259,7 +261,7 @@ final class StageWriter {
         columns,
         read,
         carried(producer).stream().map(DataType::sql).toList(),
-        reading.kind() == EdgeKind.HASH ? partition(reading) : null);
+        reading.kind() == EdgeKind.HASH ? partition(reading, tasks) : null);
   }
 
   /** A file needs a column even where only the number of its rows counts. */
@@ -268,7 +270,7 @@ final class StageWriter {
     return types.isEmpty() ? List.of(new DataType.Simple("NULL")) : types;
   }
 
-  private String partition(Reading reading) {
+  private String partition(Reading reading, int tasks) {
     if (reading.keys().isEmpty()) {
       return "0";
     }

@@ -2,12 +2,11 @@ package io.mangonel.planner.distribute;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mangonel.planner.cost.TableSource;
-import io.mangonel.planner.cost.Tables;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.read.ReadOutcome;
 import io.mangonel.planner.stage.QueryPlan;
+import io.mangonel.planner.stage.StagePlan;
 import java.io.IOException;
 import java.io.InputStream;
 import java.math.BigDecimal;
@@ -181,7 +180,7 @@ class CorpusDistributedTest {
         0);
   }
 
-  /** With made-up sizes the planner keeps other parts of each statement in one stage. */
+  /** With made-up sizes the planner chooses other stages, and other numbers of tasks for them. */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
   void answersAsDuckDbWhateverTheEstimates(long seed) throws SQLException, IOException {
@@ -189,21 +188,12 @@ class CorpusDistributedTest {
     List<QueryPlan> plans =
         compared(
             List.of("aggregate", "cte", "join", "setop", "subquery", "window"),
-            relation -> inFewStages(relation, resized(random)));
-
+            relation ->
+                Planning.frugal(
+                    relation, planning.resized(_ -> Math.pow(10, random.nextDouble(2, 8))), PARTS));
     assertThat(plans.stream().map(plan -> plan.stages().size())).contains(1, 2, 3);
-  }
-
-  private static DistributeRequest inFewStages(Relation relation, Tables tables) {
-    var plain = Planning.request(relation, tables, 2, JoinMode.AUTO, false);
-    return new DistributeRequest(
-        plain.relation(),
-        plain.columnNames(),
-        plain.tables(),
-        plain.prelude(),
-        2,
-        JoinMode.AUTO,
-        Double.MIN_VALUE);
+    assertThat(plans.stream().map(plan -> plan.stages().stream().map(StagePlan::tasks).toList()))
+        .anyMatch(tasks -> tasks.containsAll(List.of(2, PARTS)));
   }
 
   /** Checks the answers of all statements that are distributed, and returns their plans. */
@@ -228,21 +218,6 @@ class CorpusDistributedTest {
     }
     assertThat(wrong).isEmpty();
     return plans;
-  }
-
-  private Tables resized(Random random) {
-    Map<String, TableSource> sources = new TreeMap<>(planning.tables().sources());
-    sources.replaceAll(
-        (name, old) ->
-            new TableSource(
-                name,
-                old.function(),
-                old.options(),
-                old.columns(),
-                old.files(),
-                new TableSource.TableStatistics(
-                    Math.pow(10, random.nextInt(2, 8)), old.statistics().columns())));
-    return new Tables(sources, planning.tables().selectivity());
   }
 
   private void compare(String sql, QueryPlan plan, Path files, List<String> wrong)

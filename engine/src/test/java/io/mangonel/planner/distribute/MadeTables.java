@@ -2,6 +2,7 @@ package io.mangonel.planner.distribute;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mangonel.planner.cost.Tables;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.read.ReadOutcome;
 import io.mangonel.planner.stage.QueryPlan;
@@ -55,8 +56,11 @@ final class MadeTables implements BeforeAllCallback, AfterAllCallback {
   }
 
   DistributeRequest request(String sql, JoinMode mode, int tasks) throws SQLException {
-    Relation relation = ((ReadOutcome.Plan) planning.read(sql)).relation();
-    return Planning.request(relation, planning.tables(), tasks, mode);
+    return Planning.request(relation(sql), planning.tables(), tasks, mode);
+  }
+
+  private Relation relation(String sql) throws SQLException {
+    return ((ReadOutcome.Plan) planning.read(sql)).relation();
   }
 
   /** Runs the statement in every join mode, with shared files or a file for each partition. */
@@ -81,25 +85,30 @@ final class MadeTables implements BeforeAllCallback, AfterAllCallback {
    * Runs a statement in two tasks as a cluster would, with cheap work in the stage that reads it.
    */
   QueryPlan answerInFewStages(String sql) throws SQLException, IOException {
-    DistributeRequest usual = request(sql, JoinMode.AUTO, 2);
-    QueryPlan plan =
-        plan(
-            new DistributeRequest(
-                usual.relation(),
-                usual.columnNames(),
-                usual.tables(),
-                List.of(),
-                2,
-                JoinMode.AUTO,
-                Double.MIN_VALUE));
+    return answered(sql, plan(Planning.frugal(relation(sql), planning.tables(), 2)));
+  }
+
+  /** Runs a statement as a cluster of so many slots would, if its tables had so many rows. */
+  QueryPlan answerAsIf(String sql, int slots, Map<String, Double> rows)
+      throws SQLException, IOException {
+    return answered(sql, plan(requestAsIf(sql, slots, rows)));
+  }
+
+  DistributeRequest requestAsIf(String sql, int slots, Map<String, Double> rows)
+      throws SQLException {
+    Tables resized =
+        planning.resized(table -> rows.getOrDefault(table.name(), table.statistics().rows()));
+    return Planning.frugal(relation(sql), resized, slots);
+  }
+
+  private QueryPlan answered(String sql, QueryPlan plan) throws SQLException, IOException {
     assertThat(run(plan, true)).isNotEmpty().satisfies(SameRows.as(planning.plain(sql)));
     return plan;
   }
 
   /** Returns a plan whose answer is in parts, however small it is. */
   QueryPlan planInParts(String sql, JoinMode mode, int tasks) throws SQLException {
-    Relation relation = request(sql, mode, tasks).relation();
-    return plan(Planning.request(relation, planning.tables(), tasks, mode, true));
+    return plan(Planning.request(relation(sql), planning.tables(), tasks, mode, true));
   }
 
   List<List<String>> plain(String sql) throws SQLException {

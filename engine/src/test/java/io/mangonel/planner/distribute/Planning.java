@@ -32,10 +32,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 
 /** Plans statements over Parquet files, with a copy of the rows in the planning database. */
 final class Planning implements AutoCloseable {
+  /** A column counts as a key if its values have fewer rows than this. */
+  private static final double KEY_ROWS_MAX = 50;
+
   private static final Set<String> OPTIMIZERS =
       Set.of(
           "expression_rewriter",
@@ -198,6 +202,43 @@ final class Planning implements AutoCloseable {
         new StageOutput.Result(),
         inParts ? 0 : DistributeRequest.PARTS_FROM_ROWS,
         Double.POSITIVE_INFINITY);
+  }
+
+  /** Returns the request of a cluster: cheap work gets few stages and tasks, but never just one. */
+  static DistributeRequest frugal(Relation relation, Tables tables, int slots) {
+    return new DistributeRequest(
+        relation,
+        Collections.nCopies(relation.types().size(), "x"),
+        tables,
+        List.of(),
+        slots,
+        JoinMode.AUTO,
+        Double.MIN_VALUE);
+  }
+
+  /** Returns the tables with made-up numbers of rows, and as many more values in their keys. */
+  Tables resized(ToDoubleFunction<TableSource> rows) {
+    Map<String, TableSource> sources = new TreeMap<>(tables().sources());
+    sources.replaceAll(
+        (name, old) -> {
+          double newRows = rows.applyAsDouble(old);
+          double factor = newRows / Math.max(1, old.statistics().rows());
+          var columns = new TreeMap<>(old.statistics().columns());
+          columns.replaceAll(
+              (_, column) ->
+                  column.distinct() * KEY_ROWS_MAX > old.statistics().rows()
+                      ? new TableSource.ColumnStatistics(
+                          Math.max(1, column.distinct() * factor), column.bytes())
+                      : column);
+          return new TableSource(
+              name,
+              old.function(),
+              old.options(),
+              old.columns(),
+              old.files(),
+              new TableSource.TableStatistics(newRows, columns));
+        });
+    return new Tables(sources, tables().selectivity());
   }
 
   /** The rows of a statement as plain DuckDB has them. */

@@ -1,5 +1,7 @@
 package io.mangonel.planner.distribute;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.mangonel.core.graph.EdgeKind;
 import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.stage.StageInput;
@@ -49,6 +51,7 @@ final class StageRunner {
       for (String statement : stage.prelude()) {
         executor.execute(statement);
       }
+      checkWidths(received, stage);
       for (int task = 0; task < stage.tasks(); task++) {
         String select = TaskSql.select(stage, task, inputs(stage, task));
         switch (stage.output()) {
@@ -60,6 +63,24 @@ final class StageRunner {
       }
     }
     return answer;
+  }
+
+  /** Few rows may give the right answer although two stages divide them differently. */
+  static void checkWidths(QueryPlan plan, StagePlan stage) {
+    for (StageInput input : stage.inputs()) {
+      if (input instanceof StageInput.Scan scan) {
+        assertThat(scan.splits()).hasSize(stage.tasks());
+      } else if (input instanceof StageInput.Exchange exchange) {
+        StagePlan producer = plan.stages().get(exchange.stage());
+        if (exchange.kind() == EdgeKind.SAME) {
+          assertThat(producer.tasks()).isEqualTo(stage.tasks());
+        } else if (producer.output()
+            instanceof StageOutput.Shuffle(var _, Partitioning.ByExpression by)) {
+          assertThat(by.partitions()).isEqualTo(stage.tasks());
+          assertThat(by.expression()).isEqualTo(exchange.partition());
+        }
+      }
+    }
   }
 
   private Map<Integer, List<LocalFile>> inputs(StagePlan stage, int task) {

@@ -2,6 +2,9 @@ package io.mangonel.planner.distribute;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mangonel.planner.cost.TableSource;
+import io.mangonel.planner.cost.Tables;
+import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.read.ReadOutcome;
 import io.mangonel.planner.stage.QueryPlan;
@@ -16,7 +19,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -24,12 +29,14 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The 22 queries, stage by stage, in every join mode: exactly DuckDB's own answers. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class TpchDistributedTest {
   private static final double SCALE_FACTOR = 0.01;
   private static final int QUERIES = 22;
+  private static final int WIDE_SLOTS = 12;
   private static final int MULTI_STAGE_MIN = 20;
 
   @TempDir static Path directory;
@@ -118,6 +125,30 @@ class TpchDistributedTest {
     if (mode == JoinMode.HASH) {
       assertThat(multiStage).isGreaterThanOrEqualTo(MULTI_STAGE_MIN);
     }
+  }
+
+  /** The stages of a wide cluster differ in their numbers of tasks. */
+  @ParameterizedTest
+  @ValueSource(doubles = {1, 10})
+  void answersAsDuckDbInPlansForMoreRows(double scaleFactor) throws SQLException, IOException {
+    Tables tables = planning.resized(table -> rowsAt(scaleFactor, table));
+    Set<Integer> widths = new TreeSet<>();
+    for (int number = 1; number <= QUERIES; number++) {
+      String sql = query(number);
+      Relation relation = ((ReadOutcome.Plan) planning.read(sql)).relation();
+      QueryPlan plan = MadeTables.plan(Planning.frugal(relation, tables, WIDE_SLOTS));
+      plan.stages().forEach(stage -> widths.add(stage.tasks()));
+      Path files = Files.createTempDirectory(directory, "wide");
+      assertThat(new StageRunner(executor, files, false).run(plan))
+          .as("query %s", number)
+          .isEqualTo(planning.plain(sql));
+    }
+    assertThat(widths).contains(3, 6, WIDE_SLOTS);
+  }
+
+  private static double rowsAt(double scaleFactor, TableSource table) {
+    boolean grows = !Set.of("nation", "region").contains(table.name());
+    return table.statistics().rows() * (grows ? scaleFactor / SCALE_FACTOR : 1);
   }
 
   static String query(int number) throws IOException {

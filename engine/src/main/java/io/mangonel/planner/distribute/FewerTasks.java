@@ -1,0 +1,46 @@
+package io.mangonel.planner.distribute;
+
+import io.mangonel.planner.distribute.QueryDistributor.Distributed;
+
+/**
+ * Leaves slots of a wide cluster unused where further tasks would cost more than they save. A cut
+ * into fewer tasks may also need fewer shuffles, because small tables can then be divided by keys.
+ */
+final class FewerTasks {
+  private FewerTasks() {}
+
+  /** A cut, and the tasks of its stages. */
+  record Sized(Distributed cut, StageWidths widths) {
+    static Sized usual(Distributed cut) {
+      return new Sized(cut, StageWidths.all(cut.tasks()));
+    }
+  }
+
+  static Sized of(DistributeRequest request, Distributed usual) {
+    if (usual.tasks() <= 2
+        || !request.savesStages()
+        || request.hasRunOutOfMemory()
+        || usual.work().spillNs() > 0
+        || usual.tasks() > request.slots()
+        || usual.exchanges().unnests()) {
+      return Sized.usual(usual);
+    }
+    Distributed best = usual;
+    NarrowStages.Priced cheapest = NarrowStages.of(request, usual);
+    if (usual.shapes().stream().allMatch(StageShape::isEstimated)) {
+      for (int tasks : NarrowStages.halves(request.slots(), usual.tasks())) {
+        double scansNs = usual.time().scansNs();
+        if (scansNs / tasks + scansNs / request.slots() >= cheapest.priceNs()) {
+          break;
+        }
+        Distributed fewer = QueryDistributor.cut(request, tasks);
+        NarrowStages.Priced priced = NarrowStages.of(request, fewer);
+        if (fewer.work().spillNs() == 0 && priced.priceNs() < cheapest.priceNs()) {
+          best = fewer;
+          cheapest = priced;
+        }
+      }
+    }
+    return new Sized(best, cheapest.widths());
+  }
+}

@@ -1,0 +1,142 @@
+package io.mangonel.planner.distribute;
+
+import io.mangonel.core.graph.EdgeKind;
+import io.mangonel.planner.cost.CostModel;
+import io.mangonel.planner.cost.Estimate;
+import io.mangonel.planner.cost.TableSource;
+import io.mangonel.planner.distribute.StageDraft.Reading;
+import io.mangonel.planner.ir.Relation;
+import io.mangonel.planner.split.Colocation;
+import io.mangonel.planner.split.ReplicatedScans;
+import io.mangonel.planner.split.ScanSplits;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What the number of a stage's tasks depends on.
+ *
+ * @param divided the tables of which each task reads a part
+ * @param byRanges whether one of them is divided by the ranges of a key
+ */
+record StageShape(
+    Located rows,
+    boolean writesPartitions,
+    List<Input> inputs,
+    List<TableSource> divided,
+    boolean byRanges,
+    StageWork.Effort effort) {
+  /** The output of an earlier stage, and how this one reads it. */
+  record Input(StageDraft producer, Reading reading) {
+    Estimate estimate() {
+      return producer.rows().estimate();
+    }
+
+    boolean isDivided() {
+      return reading.kind() != EdgeKind.ALL;
+    }
+
+    /** Returns whether its function is made for the number of tasks that the plan was cut for. */
+    boolean namesTasks() {
+      return switch (reading.function()) {
+        case PartitionFunction.HashOfKeys _ -> false;
+        case PartitionFunction.NamedTask _, PartitionFunction.RangesOfKey _ -> true;
+      };
+    }
+  }
+
+  StageShape {
+    inputs = List.copyOf(inputs);
+    divided = List.copyOf(divided);
+  }
+
+  /** Returns the shapes of a plan's stages, in their order. */
+  static List<StageShape> all(Exchanges exchanges, Located answer, Colocation colocation) {
+    List<StageShape> shapes = new ArrayList<>();
+    for (StageDraft draft : exchanges.drafts()) {
+      shapes.add(of(draft.rows(), draft.kind() == EdgeKind.HASH, exchanges, colocation));
+    }
+    shapes.add(of(answer, false, exchanges, colocation));
+    return List.copyOf(shapes);
+  }
+
+  private static StageShape of(
+      Located rows, boolean writesPartitions, Exchanges exchanges, Colocation colocation) {
+    Set<String> names = inputNames(rows.relation()).collect(Collectors.toSet());
+    List<Input> inputs = new ArrayList<>();
+    for (StageDraft producer : exchanges.drafts()) {
+      producer.readings().stream()
+          .filter(reading -> names.contains(producer.name(reading)))
+          .forEach(reading -> inputs.add(new Input(producer, reading)));
+    }
+    List<String> tables =
+        rows.relation().scans().stream()
+            .map(Relation.Scan::table)
+            .filter(table -> !ReplicatedScans.isReplicated(table))
+            .toList();
+    return new StageShape(
+        rows,
+        writesPartitions,
+        inputs,
+        tables.stream().map(exchanges.tables().sources()::get).filter(Objects::nonNull).toList(),
+        tables.stream().anyMatch(table -> colocation.of(table).isPresent()),
+        exchanges.effort(rows));
+  }
+
+  private static Stream<String> inputNames(Relation relation) {
+    return relation instanceof Relation.Input input
+        ? Stream.of(input.name())
+        : relation.inputs().stream().flatMap(StageShape::inputNames);
+  }
+
+  /** Returns whether it is right only for the number of tasks that the plan was cut for. */
+  boolean needsUsualTasks() {
+    return byRanges || inputs.stream().anyMatch(Input::namesTasks);
+  }
+
+  /** Returns how many tasks can have rows. */
+  int parts() {
+    return byRanges || inputs.stream().anyMatch(Input::isDivided)
+        ? Integer.MAX_VALUE
+        : divided.stream().mapToInt(ScanSplits::parts).max().orElse(Integer.MAX_VALUE);
+  }
+
+  /** Returns whether the estimates know its time. They know nothing of fetching objects. */
+  boolean isEstimated() {
+    return divided.stream().allMatch(TableSource::isLocalParquet);
+  }
+
+  /** Returns the work that each task does in full, however many there are. */
+  double repeatedNs() {
+    return effort.repeatedNs()
+        + divided.stream()
+            .mapToDouble(table -> CostModel.footers(table) / Math.max(1, table.fileCount()))
+            .sum()
+        + inputs.stream()
+            .filter(input -> !input.isDivided() && rows.isPartitioned())
+            .mapToDouble(input -> CostModel.takeAll(input.estimate()))
+            .sum();
+  }
+
+  /** Returns the work that its tasks share out. */
+  double dividedNs() {
+    return effort.ns()
+        - effort.repeatedNs()
+        + inputs.stream()
+            .filter(Input::isDivided)
+            .mapToDouble(input -> CostModel.takeShuffled(input.estimate()))
+            .sum();
+  }
+
+  /** Returns the memory for the rows that its tasks share out. */
+  double heldBytes() {
+    return (writesPartitions ? CostModel.heldBytes(rows.estimate()) : 0)
+        + inputs.stream()
+            .filter(Input::isDivided)
+            .mapToDouble(input -> CostModel.heldBytes(input.estimate()))
+            .sum();
+  }
+}
