@@ -1,5 +1,6 @@
 package io.mangonel.planner.cost;
 
+import io.mangonel.input.FilePin;
 import io.mangonel.planner.cost.TableSource.ColumnStatistics;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.stage.EngineSettings;
@@ -73,6 +74,12 @@ public record CostModel(int tasks, double taskMemoryBytes) {
   private static final double SCAN_NS = 9;
 
   private static final double OPEN_NS = 200_000;
+
+  /** One byte of an object from a store nearby to the executor's disk. */
+  private static final double FETCH_BYTE_NS = 15;
+
+  /** The round trip to a store that each object takes. */
+  private static final double FETCH_OBJECT_NS = 15e6;
 
   /** What a Parquet footer says of one column in one row group. */
   private static final double FOOTER_CHUNK_NS = 2_500;
@@ -556,6 +563,12 @@ public record CostModel(int tasks, double taskMemoryBytes) {
   /** Opening the files of a table beyond the first, and reading their footers. */
   public static double open(int files) {
     return Math.max(0, files - 1) * OPEN_NS;
+  }
+
+  /** Fetching so many bytes of a table's objects, none of which is cached. */
+  public static double fetch(TableSource source, double bytes) {
+    return bytes * FETCH_BYTE_NS
+        + FETCH_OBJECT_NS * (double) source.pins().stream().filter(FilePin::needsCopy).count();
   }
 
   /** Parsing the footers of a table, which a task does even for the row groups that it skips. */

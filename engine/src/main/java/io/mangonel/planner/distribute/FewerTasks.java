@@ -17,12 +17,7 @@ final class FewerTasks {
   }
 
   static Sized of(DistributeRequest request, Distributed usual) {
-    if (usual.tasks() <= 2
-        || !request.savesStages()
-        || request.hasRunOutOfMemory()
-        || usual.work().spillNs() > 0
-        || usual.tasks() > request.slots()
-        || usual.exchanges().unnests()) {
+    if (usual.tasks() <= 2 || !request.savesStages() || mayNeedAllTasks(request, usual)) {
       return Sized.usual(usual);
     }
     Distributed best = usual;
@@ -42,5 +37,17 @@ final class FewerTasks {
       }
     }
     return new Sized(best, cheapest.widths());
+  }
+
+  /**
+   * Returns whether memory is short, or no estimate tells. A write by partitions cannot spill, and
+   * gets no second plan if the estimates are wrong.
+   */
+  private static boolean mayNeedAllTasks(DistributeRequest request, Distributed usual) {
+    return request.hasRunOutOfMemory()
+        || usual.work().spillNs() > 0
+        || usual.tasks() > request.slots()
+        || usual.exchanges().unnests()
+        || request.root().writesPartitions();
   }
 }

@@ -8,7 +8,9 @@ import io.mangonel.planner.distribute.StageDraft.Reading;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.split.Colocation;
 import io.mangonel.planner.split.ReplicatedScans;
+import io.mangonel.planner.split.ScanDemands;
 import io.mangonel.planner.split.ScanSplits;
+import io.mangonel.planner.stage.TaskSql;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -101,12 +103,16 @@ record StageShape(
   int parts() {
     return byRanges || inputs.stream().anyMatch(Input::isDivided)
         ? Integer.MAX_VALUE
-        : divided.stream().mapToInt(ScanSplits::parts).max().orElse(Integer.MAX_VALUE);
+        : divided.stream()
+            .mapToInt(table -> Math.max(1, ScanSplits.parts(table)))
+            .max()
+            .orElse(Integer.MAX_VALUE);
   }
 
-  /** Returns whether the estimates know its time. They know nothing of fetching objects. */
+  /** Returns whether its time is known. That of text files and unlisted manifests is a guess. */
   boolean isEstimated() {
-    return divided.stream().allMatch(TableSource::isLocalParquet);
+    return divided.stream()
+        .allMatch(table -> table.function().equals(TaskSql.READ_PARQUET) && table.slices() == null);
   }
 
   /** Returns the work that each task does in full, however many there are. */
@@ -125,6 +131,10 @@ record StageShape(
   double dividedNs() {
     return effort.ns()
         - effort.repeatedNs()
+        + divided.stream()
+            .mapToDouble(
+                table -> CostModel.fetch(table, ScanDemands.fetchedBytes(rows.relation(), table)))
+            .sum()
         + inputs.stream()
             .filter(Input::isDivided)
             .mapToDouble(input -> CostModel.takeShuffled(input.estimate()))

@@ -3,14 +3,23 @@ package io.mangonel.planner.distribute;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mangonel.core.graph.EdgeKind;
+import io.mangonel.input.FilePin;
+import io.mangonel.planner.cost.TableSource;
+import io.mangonel.planner.cost.TableSource.SourceFile;
+import io.mangonel.planner.cost.Tables;
 import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.stage.StageInput;
+import io.mangonel.planner.stage.StageOutput;
 import io.mangonel.planner.stage.StagePlan;
+import io.mangonel.planner.stage.WriteTarget;
 import java.io.IOException;
 import java.sql.SQLException;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -89,6 +98,63 @@ class FewerTasksTest {
             SLOTS,
             Map.of("orders", 1e6));
     assertThat(tasks(plan).getFirst()).isEqualTo(SLOTS);
+  }
+
+  @Test
+  void theTimeToFetchObjectsCountsAndTextFilesKeepAllTasks() throws SQLException {
+    assertThat(widthOverObjects("read_parquet", 1_000)).isLessThan(SLOTS);
+    assertThat(widthOverObjects("read_parquet", 800_000_000)).isEqualTo(SLOTS);
+    assertThat(widthOverObjects("read_csv", 1_000)).isEqualTo(SLOTS);
+  }
+
+  private static int widthOverObjects(String function, long bytes) throws SQLException {
+    DistributeRequest local =
+        TABLES.requestAsIf(
+            "SELECT buyer, median(day) FROM orders GROUP BY buyer", SLOTS, Map.of("orders", 2e5));
+    TableSource orders = Objects.requireNonNull(local.tables().sources().get("orders"));
+    var object = new FilePin.Remote("s3://bucket/orders", bytes, "1", 0);
+    var objects = List.of(new SourceFile(object, Collections.nCopies(SLOTS, 100L)));
+    var remote =
+        new TableSource("orders", function, "", orders.columns(), objects, orders.statistics());
+    var tables = new Tables(new TreeMap<>(Map.of("orders", remote)), local.tables().selectivity());
+    return MadeTables.plan(Planning.frugal(local.relation(), tables, SLOTS)).width();
+  }
+
+  @Test
+  void fewerTasksAreNotChosenIfTheyWouldSpill() throws SQLException {
+    DistributeRequest roomy =
+        TABLES.requestAsIf(
+            "SELECT buyer, median(day) FROM orders GROUP BY buyer", SLOTS, Map.of("orders", 2e5));
+    assertThat(MadeTables.plan(roomy).width()).isLessThan(SLOTS);
+    assertThat(MadeTables.plan(changed(roomy, roomy.root(), 1.5e6)).width()).isEqualTo(SLOTS);
+  }
+
+  /** Such a write cannot spill, and does not start again in smaller tasks. */
+  @Test
+  void aWriteByPartitionsKeepsAllTasks() throws SQLException {
+    DistributeRequest read = TABLES.requestAsIf("FROM orders", SLOTS, Map.of("orders", 1e5));
+    assertThat(MadeTables.plan(changed(read, write(""), 1e12)).width()).isLessThan(SLOTS);
+    assertThat(MadeTables.plan(changed(read, write("day"), 1e12)).width()).isEqualTo(SLOTS);
+  }
+
+  private static StageOutput write(String partitionBy) {
+    var target = new WriteTarget("/out", true, WriteTarget.IfExists.OVERWRITE, "/", "csv");
+    return new StageOutput.Write(target, List.of("id", "buyer", "day"), "FORMAT csv", partitionBy);
+  }
+
+  private static DistributeRequest changed(
+      DistributeRequest request, StageOutput root, double taskMemoryBytes) {
+    return new DistributeRequest(
+        request.relation(),
+        request.columnNames(),
+        request.tables(),
+        request.prelude(),
+        request.slots(),
+        request.joinMode(),
+        request.oneStageBelowMs(),
+        root,
+        request.partsFromRows(),
+        taskMemoryBytes);
   }
 
   /**
