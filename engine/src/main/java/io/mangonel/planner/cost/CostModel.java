@@ -42,7 +42,7 @@ public record CostModel(int tasks, double taskMemoryBytes) {
 
   /**
    * Rows are shuffled for joins, groups and windows that are too large for the processor's caches.
-   * Such stages of TPC-H and TPC-DS take 150 to 900 ns for a row.
+   * On a Xeon at 2.0 GHz such stages of TPC-H and TPC-DS take about 300 to 1,800 ns for a row.
    */
   private static final double SHUFFLED_ROW_NS = 300;
 

@@ -1,6 +1,7 @@
 package io.mangonel.planner.distribute;
 
 import io.mangonel.planner.distribute.QueryDistributor.Distributed;
+import java.util.List;
 
 /**
  * Leaves slots of a wide cluster unused where further tasks would cost more than they save. A cut
@@ -21,15 +22,16 @@ final class FewerTasks {
       return Sized.usual(usual);
     }
     Distributed best = usual;
-    NarrowStages.Priced cheapest = NarrowStages.of(request, usual);
-    if (usual.shapes().stream().allMatch(StageShape::isEstimated)) {
+    List<StageShape> shapes = usual.shapes();
+    NarrowStages.Priced cheapest = NarrowStages.of(request, shapes, usual.tasks());
+    if (shapes.stream().allMatch(StageShape::isEstimated)) {
       for (int tasks : NarrowStages.halves(request.slots(), usual.tasks())) {
         double scansNs = usual.time().scansNs();
         if (scansNs / tasks + scansNs / request.slots() >= cheapest.priceNs()) {
           break;
         }
         Distributed fewer = QueryDistributor.cut(request, tasks);
-        NarrowStages.Priced priced = NarrowStages.of(request, fewer);
+        NarrowStages.Priced priced = NarrowStages.of(request, fewer.shapes(), tasks);
         if (fewer.work().spillNs() == 0 && priced.priceNs() < cheapest.priceNs()) {
           best = fewer;
           cheapest = priced;

@@ -3,7 +3,6 @@ package io.mangonel.planner.distribute;
 import io.mangonel.core.graph.EdgeKind;
 import io.mangonel.planner.cost.CostModel;
 import io.mangonel.planner.cost.Estimate;
-import io.mangonel.planner.distribute.QueryDistributor.Distributed;
 import io.mangonel.planner.distribute.StageWidths.Width;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -47,10 +46,10 @@ final class NarrowStages {
    */
   record Priced(StageWidths widths, double priceNs) {}
 
-  private NarrowStages(DistributeRequest request, Distributed cut) {
+  private NarrowStages(DistributeRequest request, List<StageShape> stages, int usual) {
     this.request = request;
-    stages = cut.shapes();
-    usual = cut.tasks();
+    this.stages = stages;
+    this.usual = usual;
     group = IntStream.range(0, stages.size()).toArray();
     reader = IntStream.range(0, stages.size()).map(_ -> -1).toArray();
     tasks = IntStream.range(0, stages.size()).map(_ -> usual).toArray();
@@ -60,7 +59,7 @@ final class NarrowStages {
     double[] aheadNs = new double[stages.size()];
     for (int id = 0; id < stages.size(); id++) {
       StageShape stage = stages.get(id);
-      for (StageShape.Input input : stage.inputs()) {
+      for (ReadOutput input : stage.inputs()) {
         int producer = input.producer().id();
         aheadNs[id] = Math.max(aheadNs[id], Math.max(aheadNs[producer], dividedNs[producer]));
         connect(id, input);
@@ -70,8 +69,8 @@ final class NarrowStages {
   }
 
   /** Chooses from the last stage to the first, because a stage's files depend on its readers. */
-  static Priced of(DistributeRequest request, Distributed cut) {
-    var plan = new NarrowStages(request, cut);
+  static Priced of(DistributeRequest request, List<StageShape> stages, int usual) {
+    var plan = new NarrowStages(request, stages, usual);
     for (int id = plan.stages.size() - 1; id >= 0; id--) {
       if (plan.group[id] == id && plan.isFree(id)) {
         plan.choose(id);
@@ -92,7 +91,7 @@ final class NarrowStages {
         .toList();
   }
 
-  private void connect(int id, StageShape.Input input) {
+  private void connect(int id, ReadOutput input) {
     int producer = input.producer().id();
     if (input.reading().kind() == EdgeKind.SAME) {
       unite(id, producer);
@@ -159,14 +158,14 @@ final class NarrowStages {
     StageShape stage = stages.get(id);
     Width width = width(id);
     double eachNs = CostModel.start(1) + repeatedNs[id];
-    for (StageShape.Input input : stage.inputs()) {
+    for (ReadOutput input : stage.inputs()) {
       eachNs += openNs(input, width.tasks());
     }
     Estimate output = stage.rows().estimate();
     CostModel readers = request.cost(width.partitions());
     double sharedNs =
         dividedNs[id]
-            + (stage.writesPartitions() && readers.writesFileForEachPartition()
+            + (stage.writesByHash() && readers.writesFileForEachPartition()
                 ? readers.writeByHash(output, width.tasks())
                 : CostModel.write(output));
     double largestShare = (double) Math.ceilDiv(parts[id], width.tasks()) / parts[id];
@@ -174,7 +173,7 @@ final class NarrowStages {
   }
 
   /** Returns what one of so many tasks needs to get at its rows of an input. */
-  private double openNs(StageShape.Input input, int readers) {
+  private double openNs(ReadOutput input, int readers) {
     double filesNs = CostModel.openOutputs(width(input.producer().id()).tasks());
     return switch (input.reading().kind()) {
       case SAME -> CostModel.openOutputs(1);

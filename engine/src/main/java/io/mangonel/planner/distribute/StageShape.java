@@ -2,9 +2,7 @@ package io.mangonel.planner.distribute;
 
 import io.mangonel.core.graph.EdgeKind;
 import io.mangonel.planner.cost.CostModel;
-import io.mangonel.planner.cost.Estimate;
 import io.mangonel.planner.cost.TableSource;
-import io.mangonel.planner.distribute.StageDraft.Reading;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.split.Colocation;
 import io.mangonel.planner.split.ReplicatedScans;
@@ -14,9 +12,6 @@ import io.mangonel.planner.stage.TaskSql;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * What the number of a stage's tasks depends on.
@@ -26,30 +21,11 @@ import java.util.stream.Stream;
  */
 record StageShape(
     Located rows,
-    boolean writesPartitions,
-    List<Input> inputs,
+    boolean writesByHash,
+    List<ReadOutput> inputs,
     List<TableSource> divided,
     boolean byRanges,
     StageWork.Effort effort) {
-  /** The output of an earlier stage, and how this one reads it. */
-  record Input(StageDraft producer, Reading reading) {
-    Estimate estimate() {
-      return producer.rows().estimate();
-    }
-
-    boolean isDivided() {
-      return reading.kind() != EdgeKind.ALL;
-    }
-
-    /** Returns whether its function is made for the number of tasks that the plan was cut for. */
-    boolean namesTasks() {
-      return switch (reading.function()) {
-        case PartitionFunction.HashOfKeys _ -> false;
-        case PartitionFunction.NamedTask _, PartitionFunction.RangesOfKey _ -> true;
-      };
-    }
-  }
-
   StageShape {
     inputs = List.copyOf(inputs);
     divided = List.copyOf(divided);
@@ -66,14 +42,7 @@ record StageShape(
   }
 
   private static StageShape of(
-      Located rows, boolean writesPartitions, Exchanges exchanges, Colocation colocation) {
-    Set<String> names = inputNames(rows.relation()).collect(Collectors.toSet());
-    List<Input> inputs = new ArrayList<>();
-    for (StageDraft producer : exchanges.drafts()) {
-      producer.readings().stream()
-          .filter(reading -> names.contains(producer.name(reading)))
-          .forEach(reading -> inputs.add(new Input(producer, reading)));
-    }
+      Located rows, boolean writesByHash, Exchanges exchanges, Colocation colocation) {
     List<String> tables =
         rows.relation().scans().stream()
             .map(Relation.Scan::table)
@@ -81,27 +50,21 @@ record StageShape(
             .toList();
     return new StageShape(
         rows,
-        writesPartitions,
-        inputs,
+        writesByHash,
+        ReadOutput.in(rows.relation(), exchanges.drafts()),
         tables.stream().map(exchanges.tables().sources()::get).filter(Objects::nonNull).toList(),
         tables.stream().anyMatch(table -> colocation.of(table).isPresent()),
         exchanges.effort(rows));
   }
 
-  private static Stream<String> inputNames(Relation relation) {
-    return relation instanceof Relation.Input input
-        ? Stream.of(input.name())
-        : relation.inputs().stream().flatMap(StageShape::inputNames);
-  }
-
   /** Returns whether it is right only for the number of tasks that the plan was cut for. */
   boolean needsUsualTasks() {
-    return byRanges || inputs.stream().anyMatch(Input::namesTasks);
+    return byRanges || inputs.stream().anyMatch(ReadOutput::namesTasks);
   }
 
   /** Returns how many tasks can have rows. */
   int parts() {
-    return byRanges || inputs.stream().anyMatch(Input::isDivided)
+    return byRanges || inputs.stream().anyMatch(ReadOutput::isDivided)
         ? Integer.MAX_VALUE
         : divided.stream()
             .mapToInt(table -> Math.max(1, ScanSplits.parts(table)))
@@ -136,16 +99,16 @@ record StageShape(
                 table -> CostModel.fetch(table, ScanDemands.fetchedBytes(rows.relation(), table)))
             .sum()
         + inputs.stream()
-            .filter(Input::isDivided)
+            .filter(ReadOutput::isDivided)
             .mapToDouble(input -> CostModel.takeShuffled(input.estimate()))
             .sum();
   }
 
   /** Returns the memory for the rows that its tasks share out. */
   double heldBytes() {
-    return (writesPartitions ? CostModel.heldBytes(rows.estimate()) : 0)
+    return (writesByHash ? CostModel.heldBytes(rows.estimate()) : 0)
         + inputs.stream()
-            .filter(Input::isDivided)
+            .filter(ReadOutput::isDivided)
             .mapToDouble(input -> CostModel.heldBytes(input.estimate()))
             .sum();
   }

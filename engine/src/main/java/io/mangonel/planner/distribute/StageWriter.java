@@ -30,11 +30,9 @@ import io.mangonel.planner.stage.StageOutput.Partitioning;
 import io.mangonel.planner.stage.StagePlan;
 import io.mangonel.planner.stage.TableSlices;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -124,8 +122,7 @@ final class StageWriter {
       BiFunction<TableSource, Integer, List<List<FileSlice>>> divided) {
     boolean inParts = output instanceof StageOutput.Result && stageTasks > 1;
     SortedMap<String, SortedSet<String>> scanned = new TreeMap<>();
-    Set<String> read = new HashSet<>();
-    collect(rows.relation(), scanned, read);
+    collect(rows.relation(), scanned);
     List<StageInput> inputs = new ArrayList<>();
     scanned.forEach(
         (table, columns) -> {
@@ -135,10 +132,8 @@ final class StageWriter {
                   ? scan.withDemand(ScanDemands.of(rows.relation(), table))
                   : scan);
         });
-    for (StageDraft producer : drafts) {
-      producer.readings().stream()
-          .filter(reading -> read.contains(producer.name(reading)))
-          .forEach(reading -> inputs.add(exchange(producer, reading, stageTasks)));
+    for (ReadOutput read : ReadOutput.in(rows.relation(), drafts)) {
+      inputs.add(exchange(read.producer(), read.reading(), stageTasks));
     }
     var plan =
         new StagePlan(
@@ -177,9 +172,8 @@ final class StageWriter {
             || output instanceof StageOutput.Shuffle(var _, Partitioning.None _));
   }
 
-  /** Collects the columns of tables, and the stages, that a relation reads. */
-  private void collect(
-      Relation relation, SortedMap<String, SortedSet<String>> scanned, Set<String> read) {
+  /** Collects the columns of tables that a relation reads. */
+  private void collect(Relation relation, SortedMap<String, SortedSet<String>> scanned) {
     if (relation instanceof Relation.Scan scan) {
       SortedSet<String> columns = scanned.computeIfAbsent(scan.table(), _ -> new TreeSet<>());
       for (@Nullable String column : scan.columns()) {
@@ -187,10 +181,8 @@ final class StageWriter {
           columns.add(column);
         }
       }
-    } else if (relation instanceof Relation.Input input) {
-      read.add(input.name());
     }
-    relation.inputs().forEach(below -> collect(below, scanned, read));
+    relation.inputs().forEach(below -> collect(below, scanned));
   }
 
   private StageInput.Scan scan(
