@@ -1,6 +1,7 @@
 package io.mangonel.cli;
 
 import io.mangonel.cli.logs.QuietThreads;
+import io.mangonel.cli.process.OptimizingCompiler;
 import io.mangonel.files.ScratchDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -8,6 +9,7 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,17 +38,20 @@ final class QueryWarmUp {
   /** A JVM that runs out of heap ends. */
   private static final long HEAP_BYTES_MIN = 192L << 20;
 
+  private static final long COMPILER_LOOK_MS = 200;
   private static final Duration STOP_MAX = Duration.ofSeconds(5);
 
   private final Supplier<Duration> idle;
+  private final BooleanSupplier compiling;
   private final boolean secured;
   private final CountDownLatch stopped = new CountDownLatch(1);
   private final CountDownLatch ended = new CountDownLatch(1);
   private final AtomicReference<@Nullable Throwable> fatal = new AtomicReference<>();
   private int asked;
 
-  QueryWarmUp(Supplier<Duration> idle, boolean secured) {
+  QueryWarmUp(Supplier<Duration> idle, BooleanSupplier compiling, boolean secured) {
     this.idle = idle;
+    this.compiling = compiling;
     this.secured = secured;
   }
 
@@ -62,14 +67,14 @@ final class QueryWarmUp {
       return;
     }
     LOG.info("warm-up begins when there is no work; --query-warm-up off leaves it out");
-    var warmUp = new QueryWarmUp(idle, secured);
+    var warmUp = new QueryWarmUp(idle, OptimizingCompiler::isBusy, secured);
     ScratchDirectory.beforeDeletion(warmUp::stop);
     Thread.ofPlatform().daemon().name("warm-up").start(warmUp::run);
   }
 
   /** Asks all queries at once, in an empty directory, for the start-up archive to record. */
   static void rehearse(Path directory) throws IOException {
-    new QueryWarmUp(() -> PAUSE_MIN, false).practiseIn(directory);
+    new QueryWarmUp(() -> PAUSE_MIN, () -> false, false).practiseIn(directory);
   }
 
   /** Blocks until it has ended. */
@@ -79,6 +84,7 @@ final class QueryWarmUp {
       for (int i = 0; i < CLUSTERS_MAX && asked < QUERIES && awaitPause(); i++) {
         practise();
       }
+      awaitCompiler();
       if (!isStopped()) {
         LOG.info(
             "warm-up ended after {} of {} queries, in {} ms",
@@ -114,6 +120,17 @@ final class QueryWarmUp {
       }
     }
     return true;
+  }
+
+  /**
+   * The optimizing compiler has the lowest priority, so on a busy machine it does its part after
+   * the queries. Work that begins meanwhile takes up to half again as long.
+   */
+  private void awaitCompiler() throws InterruptedException {
+    long untilNs = System.nanoTime() + WAIT_MAX.toNanos();
+    while (compiling.getAsBoolean() && hasPause() && System.nanoTime() - untilNs < 0) {
+      var _ = stopped.await(COMPILER_LOOK_MS, TimeUnit.MILLISECONDS);
+    }
   }
 
   private boolean hasPause() {

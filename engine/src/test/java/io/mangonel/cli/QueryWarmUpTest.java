@@ -109,8 +109,9 @@ class QueryWarmUpTest {
   }
 
   @Test
-  void workEndsThePracticeClusterAndAnotherGoesOnInTheNextPause() {
+  void workEndsThePracticeClusterAndTheWarmUpEndsWithTheCompiler() {
     Set<Path> seen = new HashSet<>();
+    var busyLooks = new AtomicInteger(3);
     var looks = new AtomicInteger();
     int midway = PracticeStatements.tables(directory).size() + 5;
     var warmUp =
@@ -123,26 +124,34 @@ class QueryWarmUpTest {
                   ? Duration.ZERO
                   : LONG_IDLE;
             },
+            () -> busyLooks.decrementAndGet() > 0,
             false);
 
     warmUp.run();
 
     assertThat(warmUp.asked()).isEqualTo(QueryWarmUp.QUERIES);
     assertThat(seen).hasSize(2).noneMatch(Files::exists);
+    assertThat(busyLooks).hasValue(0);
   }
 
   @Test
   void aServerThatIsInterruptedAgainAndAgainGivesUp() {
     Set<Path> seen = new HashSet<>();
+    var busyLooks = new AtomicInteger();
     var warmUp =
         new QueryWarmUp(
-            () -> seen.addAll(practiceDirectories(OWN_TEMPORARY)) ? Duration.ZERO : LONG_IDLE,
+            () ->
+                seen.addAll(practiceDirectories(OWN_TEMPORARY)) || busyLooks.get() > 0
+                    ? Duration.ZERO
+                    : LONG_IDLE,
+            () -> busyLooks.incrementAndGet() > 0,
             false);
 
     warmUp.run();
 
     assertThat(warmUp.asked()).isZero();
     assertThat(seen).hasSize(3);
+    assertThat(busyLooks).as("work ends the wait for the compiler").hasValue(1);
   }
 
   @Test

@@ -44,13 +44,37 @@ class OptimizingCompilerTest {
     }
   }
 
+  /** Asks until the compiler is busy with the code that asks, and then until it rests. */
+  static final class Watcher {
+    public static void main(String[] arguments) {
+      while (!OptimizingCompiler.isBusy()) {
+        Thread.onSpinWait();
+      }
+      while (OptimizingCompiler.isBusy()) {
+        Thread.onSpinWait();
+      }
+    }
+  }
+
+  @Test
+  void itIsSeenAtWorkAndAtRest() throws Exception {
+    assumeTrue(Files.exists(THREADS), "no /proc/self/task: not Linux");
+    try (var program = start(Watcher.class)) {
+      assertThat(program.process().waitFor(1, TimeUnit.MINUTES)).isTrue();
+      assertThat(program.process().exitValue()).as(program.errors()).isZero();
+    }
+  }
+
+  private MangonelProcess start(Class<?> program) throws IOException {
+    List<String> command =
+        MangonelProcess.command(List.of("-XX:TieredStopAtLevel=4"), program.getName(), List.of());
+    return MangonelProcess.startCommand(directory, directory, command);
+  }
+
   @Test
   void itsThreadHasLowerPriorityThanTheOthers() throws Exception {
     assumeTrue(Files.exists(THREADS), "no /proc/self/task: not Linux");
-    List<String> command =
-        MangonelProcess.command(
-            List.of("-XX:TieredStopAtLevel=4"), Program.class.getName(), List.of());
-    try (var program = MangonelProcess.startCommand(directory, directory, command)) {
+    try (var program = start(Program.class)) {
       assertThat(program.process().waitFor(1, TimeUnit.MINUTES)).isTrue();
       int here =
           Integer.parseInt(program.output().lines().findFirst().orElseThrow().split(" ", -1)[1]);
