@@ -111,11 +111,7 @@ final class TpchBenchCommand implements Callable<Integer> {
         queries.isEmpty() ? IntStream.rangeClosed(1, count).boxed().toList() : queries;
     chosen.forEach(query -> ClusterOptions.between("--queries", query, count));
     int times = ClusterOptions.between("--runs", runs, BenchLimits.RUNS_MAX);
-    // Making the data takes minutes, so all flags are checked first.
-    int slotsEach = ClusterOptions.between("--slots", slots, BenchLimits.SLOTS_MAX);
-    int executors = cluster.executors();
-    long memoryMb = cluster.memoryMb();
-    long limitMs = cluster.timeLimitMs();
+    ClusterOptions.between("--slots", slots, BenchLimits.SLOTS_MAX);
     StoreSettings stores = exchange.addTo(store.settings(List.of()));
     double scale = scaleFactor == null ? 1 : scaleFactor;
     Path directory =
@@ -136,18 +132,18 @@ final class TpchBenchCommand implements Callable<Integer> {
         new TpchReport.Setup(
             tpcds ? "TPC-DS" : "TPC-H",
             scale,
-            executors,
-            memoryMb,
+            cluster.executors(),
+            cluster.memoryMb(),
             times,
             joinMode.name(),
             stores.exchange() != null,
             !noDecoding,
-            slotsEach);
+            slots);
     TpchReport report;
     try (Resources resources = Resources.in(cluster.root())) {
       List<String> flags =
           setup.exchange() ? resources.add(new BenchExchange(stores)).flags() : List.of();
-      var benchmark = new TpchBenchmark(setup, suite, limitMs, resources, flags);
+      var benchmark = new TpchBenchmark(setup, suite, cluster.timeLimitMs(), resources, flags);
       report = benchmark.run(chosen, why, out);
     }
     if (json != null) {

@@ -1,0 +1,47 @@
+package io.mangonel.workbench.bench;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
+
+/** A wrong flag of a benchmark is refused before any data is made. */
+class BenchFlagsTest {
+  @TempDir Path directory;
+
+  @ParameterizedTest
+  @CsvSource({
+    "tpch, --slots --runs --queries --executors --memory-gb --time-limit",
+    "lake, --runs --queries --executors --memory-gb --time-limit",
+    "latency, --queries --warm-up --executors --memory-gb --time-limit",
+    "files, --glob-files --series-files --runs --executors --memory-gb --time-limit",
+    "tables, --files --columns --runs --executors --memory-gb --time-limit",
+    "spill, --memory-mb --times --runs --time-limit"
+  })
+  void zeroIsRefusedAtOnce(String benchmark, String flags) {
+    for (String flag : flags.split(" ", -1)) {
+      var command = new CommandLine(new BenchCommand()).setCaseInsensitiveEnumValuesAllowed(true);
+
+      assertThatThrownBy(
+              () ->
+                  new CommandLine.RunLast()
+                      .execute(command.parseArgs(benchmark, flag + "=0", "--dir=" + directory)))
+          .hasMessageContaining(flag + " must be from 1");
+      assertThat(directory).isEmptyDirectory();
+    }
+  }
+
+  @Test
+  void defaultsReachTheSetters() {
+    var options = CommandLine.populateCommand(new ClusterOptions());
+
+    assertThat(options.executors()).isEqualTo(2);
+    assertThat(options.memoryMb()).isEqualTo(12_000);
+    assertThat(options.timeLimitMs()).isEqualTo(300_000);
+  }
+}
