@@ -126,7 +126,7 @@ final class QueryWarmUp {
    * The optimizing compiler has the lowest priority, so on a busy machine it does its part after
    * the queries. Work that begins meanwhile takes up to half again as long.
    */
-  private void awaitCompiler() throws InterruptedException {
+  void awaitCompiler() throws InterruptedException {
     long untilNs = System.nanoTime() + WAIT_MAX.toNanos();
     while (compiling.getAsBoolean() && hasPause() && System.nanoTime() - untilNs < 0) {
       var _ = stopped.await(COMPILER_LOOK_MS, TimeUnit.MILLISECONDS);
@@ -167,7 +167,7 @@ final class QueryWarmUp {
   }
 
   /** The process must not exit below a running DuckDB, or delete files that are still written. */
-  private void stop() {
+  void stop() {
     stopped.countDown();
     try {
       var _ = ended.await(STOP_MAX.toNanos(), TimeUnit.NANOSECONDS);

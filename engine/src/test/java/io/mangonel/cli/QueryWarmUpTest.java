@@ -21,7 +21,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -109,9 +111,8 @@ class QueryWarmUpTest {
   }
 
   @Test
-  void workEndsThePracticeClusterAndTheWarmUpEndsWithTheCompiler() {
+  void workEndsThePracticeClusterAndAnotherGoesOn() {
     Set<Path> seen = new HashSet<>();
-    var busyLooks = new AtomicInteger(3);
     var looks = new AtomicInteger();
     int midway = PracticeStatements.tables(directory).size() + 5;
     var warmUp =
@@ -124,14 +125,44 @@ class QueryWarmUpTest {
                   ? Duration.ZERO
                   : LONG_IDLE;
             },
-            () -> busyLooks.decrementAndGet() > 0,
+            () -> false,
             false);
 
     warmUp.run();
 
     assertThat(warmUp.asked()).isEqualTo(QueryWarmUp.QUERIES);
     assertThat(seen).hasSize(2).noneMatch(Files::exists);
+  }
+
+  @Test
+  void theWaitForTheCompilerEndsWhenItRests() throws InterruptedException {
+    var busyLooks = new AtomicInteger(3);
+
+    new QueryWarmUp(() -> LONG_IDLE, () -> busyLooks.decrementAndGet() > 0, false).awaitCompiler();
+
     assertThat(busyLooks).hasValue(0);
+  }
+
+  @Test
+  void aStopEndsTheWaitForTheCompiler() throws InterruptedException {
+    var looked = new Semaphore(0);
+    BooleanSupplier alwaysBusy =
+        () -> {
+          looked.release();
+          return true;
+        };
+    var warmUp = new QueryWarmUp(() -> LONG_IDLE, alwaysBusy, false);
+    Thread.ofPlatform()
+        .daemon()
+        .start(
+            () -> {
+              looked.acquireUninterruptibly(2);
+              warmUp.stop();
+            });
+
+    warmUp.awaitCompiler();
+
+    assertThat(looked.availablePermits()).as("looks after the second").isLessThan(100);
   }
 
   @Test
