@@ -69,6 +69,8 @@ class DecodedAnswersTest {
         "SELECT id, text FROM '{d}/hive/*/*.parquet' WHERE n < 500 LIMIT 9 OFFSET 6660",
         "SELECT k, filename, sum(n) FROM read_parquet('{d}/hive/*/*', filename = true) GROUP BY ALL",
         "SELECT sum(k * n) FROM read_parquet('{d}/hive/*/*', hive_types = {'k': 'DECIMAL(9,2)'})",
+        "SELECT sum(id * r) FROM (SELECT id, row_number(ORDER BY -id) OVER () AS r FROM '{d}/t.parquet')",
+        "SELECT id, k FROM '{d}/hive/*/*.parquet' LIMIT 9 OFFSET 26660",
         "SELECT sum(id) FROM '{d}/differ*.parquet'"
       })
   void filesHaveTheirRows(String sql) {
@@ -90,6 +92,22 @@ class DecodedAnswersTest {
     assertThat(decoding.readsDecoded(() -> assertAnswer(sql, "auto"))).isFalse();
   }
 
+  /** A whole row group has NULL as its first key, and so have some rows ahead of it. */
+  @Test
+  void aSortWithALimitGetsAllRowGroups() throws Exception {
+    lake.duckDb.execute(
+        here(
+            "COPY (SELECT i, if(i < 122880 AND i % 1000 > 0, i, NULL) AS k FROM range(250000) r(i))"
+                + " TO '{d}/nulls.parquet'"));
+
+    for (String sql :
+        List.of(
+            "FROM '{d}/nulls.parquet' ORDER BY k NULLS FIRST, i LIMIT 3 OFFSET 123000",
+            "FROM (SELECT i, unnest(range(i // 249000)) FROM '{d}/nulls.parquet') ORDER BY i LIMIT 2")) {
+      decoding.repeatUntilDecoded(() -> assertAnswer(sql, "auto"));
+    }
+  }
+
   /** The first statement leaves holes in a column, and the last needs one more column. */
   @Test
   void objectsAreDecodedAsFarAsTheyAreFetched() throws Exception {
@@ -99,6 +117,11 @@ class DecodedAnswersTest {
     decoding.repeatUntilDecoded(() -> assertOverObject("SELECT sum(n) FROM '{d}/t.parquet'"));
     decoding.repeatUntilDecoded(
         () -> assertOverObject("SELECT sum(hash(n, text)) FROM '{d}/t.parquet'"));
+  }
+
+  @Test
+  void aPageMayLieInTwoObjects() throws Exception {
+    assertOverObject("SELECT id, k, text FROM '{d}/hive/*/*.parquet' LIMIT 9 OFFSET 26660");
   }
 
   private static void assertOverObject(String sql) throws Exception {

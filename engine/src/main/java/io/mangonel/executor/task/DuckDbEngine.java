@@ -34,6 +34,16 @@ import org.slf4j.LoggerFactory;
 public final class DuckDbEngine implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DuckDbEngine.class);
 
+  /** The last two give wrong rows in DuckDB 2.0.0.1, over decoded tables only. */
+  private static final List<String> DISABLED_OPTIMIZERS =
+      List.of(
+          // It groups a large table ahead of its join, whose filter then misses the scan.
+          "partial_aggregate_pushdown",
+          // It ignores the order in row_number(ORDER BY x) OVER ().
+          "window_rewriter",
+          // It skips row groups that a sort needs after an unnest, or for an OFFSET among NULLs.
+          "row_group_pruner");
+
   private final Config config;
   private final String version;
   private Instance instance;
@@ -107,8 +117,8 @@ public final class DuckDbEngine implements AutoCloseable {
       // Without async threads, a pipeline that cannot be suspended, as in a recursive CTE, would
       // wait for ever for a read-ahead.
       statement.execute("SET disable_parquet_prefetching = true");
-      // It groups a large table ahead of its join, whose filter then no longer reaches the scan.
-      statement.execute("SET disabled_optimizers = 'partial_aggregate_pushdown'");
+      statement.execute(
+          "SET disabled_optimizers = " + Sql.literal(String.join(",", DISABLED_OPTIMIZERS)));
       if (config.threads() > 1) {
         startThreads(instance, config.threads());
       }
