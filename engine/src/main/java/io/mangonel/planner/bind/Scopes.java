@@ -104,6 +104,11 @@ final class Scopes {
     }
   }
 
+  /** Returns the statement that drops a retired scope. */
+  static String drop(String database) {
+    return "DETACH DATABASE IF EXISTS " + database;
+  }
+
   /** Schema names have no quotes and no commas in them. */
   private static String path(String database, String searchPath) {
     return Arrays.stream(searchPath.split(",", -1))

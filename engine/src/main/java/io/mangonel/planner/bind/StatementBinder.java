@@ -140,7 +140,12 @@ public final class StatementBinder implements AutoCloseable {
                 ? new Rows(List.of(), List.of(), invalid)
                 : new Rows(
                     ((Bound) files).columns(),
-                    namedByUsers(connection.rows(prepared.executable().edited())),
+                    namedByUsers(
+                        here.pivots.ask(
+                            prepared,
+                            context,
+                            connection,
+                            on -> on.rows(prepared.executable().edited()))),
                     null,
                     prepared.notices());
           });
@@ -544,7 +549,9 @@ public final class StatementBinder implements AutoCloseable {
       throws RejectedException, SQLException {
     if (prepared.viewed().isEmpty() && !prepared.hasGrownLog()) {
       try {
-        List<Column> columns = columns(connection, prepared.executable().edited());
+        List<Column> columns =
+            here.pivots.ask(
+                prepared, context, connection, on -> columns(on, prepared.executable().edited()));
         if (!prepared.hasGrownLog()) {
           return columns;
         }

@@ -26,6 +26,7 @@ final class Workspace implements AutoCloseable {
   final ShadowTables tables;
   final CopyCache copies;
   final Scopes scopes;
+  final PivotDatabase pivots;
   final Supplier<TableOpener> opener;
   final StatementParser parser = new StatementParser();
   final LruCache<DescribeKey, List<Column>> columns =
@@ -40,6 +41,7 @@ final class Workspace implements AutoCloseable {
     this.database = database;
     this.tables = new ShadowTables(database, copies, directories);
     this.scopes = new Scopes(database);
+    this.pivots = new PivotDatabase(directories.all());
     this.opener = Suppliers.memoize(() -> new TableOpener(this, directories));
   }
 
@@ -55,7 +57,7 @@ final class Workspace implements AutoCloseable {
   }
 
   void retireScopes(List<String> names) {
-    names.forEach(scope -> retired.add("DETACH DATABASE IF EXISTS " + scope));
+    names.stream().map(Scopes::drop).forEach(retired::add);
   }
 
   /**
@@ -73,6 +75,7 @@ final class Workspace implements AutoCloseable {
 
   @Override
   public void close() {
+    pivots.close();
     database.close();
     copies.discard();
   }

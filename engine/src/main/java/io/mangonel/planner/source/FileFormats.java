@@ -10,7 +10,7 @@ import java.util.Optional;
 public final class FileFormats {
   public static final String PARQUET = "read_parquet";
   public static final String GLOB = "glob";
-  static final String CSV = "read_csv";
+  public static final String CSV = "read_csv";
   static final String JSON = "read_json";
 
   /** DuckDB has no such function here. A workbook is converted, and read as CSV. */
