@@ -22,6 +22,10 @@ import java.util.List;
  */
 final class JoinGuard {
   private static final double SHARE_MAX = 0.01;
+
+  /** Without its day, a join by customer and day would first pair all rows of each customer. */
+  private static final double PARTNERS_MAX = 2;
+
   private static final DataType BOOLEAN = new DataType.Simple("BOOLEAN");
 
   private JoinGuard() {}
@@ -48,7 +52,7 @@ final class JoinGuard {
         kept.add(condition);
       }
     }
-    if (residuals.isEmpty()) {
+    if (residuals.isEmpty() || partners(kept, left, right) > PARTNERS_MAX) {
       return join;
     }
     if (join.residual() != null) {
@@ -64,6 +68,18 @@ final class JoinGuard {
         join.types());
   }
 
+  /** Returns how many rows of the smaller side these keys find for a row of the larger one. */
+  private static double partners(List<JoinCondition> keys, Estimate left, Estimate right) {
+    return keys.stream()
+        .filter(JoinGuard::isColumnEquality)
+        .mapToDouble(key -> Math.max(values(key.left(), left), values(key.right(), right)))
+        .reduce(Math.min(left.rows(), right.rows()), (rows, values) -> rows / values);
+  }
+
+  private static double values(Expression column, Estimate side) {
+    return side.distinct(((Column) column).index());
+  }
+
   private static boolean isColumnEquality(JoinCondition condition) {
     return condition.operator() == ComparisonOperator.EQUAL
         && condition.left() instanceof Column
@@ -71,9 +87,7 @@ final class JoinGuard {
   }
 
   private static double distinct(JoinCondition condition, Estimate left, Estimate right) {
-    return Math.min(
-        left.distinct(((Column) condition.left()).index()),
-        right.distinct(((Column) condition.right()).index()));
+    return Math.min(values(condition.left(), left), values(condition.right(), right));
   }
 
   private static Expression residual(JoinCondition condition, int leftWidth) {
