@@ -55,4 +55,9 @@ public record ColumnCarrier(List<FileColumn> columns, String read) {
                 "CASE WHEN " + narrow + " IS NULL THEN CAST(" + name + " AS VARCHAR) END")),
         "COALESCE(CAST(" + name + " AS HUGEINT), CAST(" + wide + " AS HUGEINT))");
   }
+
+  /** Returns whether rows of these types can pass from one stage to another. */
+  public static boolean existsForAll(List<DataType> types) {
+    return types.stream().allMatch(type -> of("c0", type).isPresent());
+  }
 }

@@ -353,9 +353,9 @@ public final class Cardinality {
     if (expression instanceof Expression.Cast cast) {
       return distinct(cast.operand(), estimate); // Keys of two types are compared in the wider one.
     }
-    return expression instanceof Column(int index, var _)
-        ? estimate.distinct(index)
-        : Math.max(1, Math.min(UNKNOWN_DISTINCT, estimate.rows()));
+    ColumnStatistics key = ComputedValues.of(expression, estimate);
+    boolean known = expression instanceof Column || !key.atMost();
+    return Math.max(1, Math.min(known ? key.distinct() : UNKNOWN_DISTINCT, estimate.rows()));
   }
 
   static boolean isEquality(JoinCondition condition) {

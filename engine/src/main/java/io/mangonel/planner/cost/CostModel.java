@@ -159,6 +159,9 @@ public record CostModel(int tasks, double taskMemoryBytes) {
   /** A division that is in doubt must promise to leave no more than this share of the time. */
   private static final double DIVIDED_SHARE_MAX = 0.85;
 
+  /** At worst, a choice may lose this many times what it is expected to save. */
+  private static final double RISK_FACTOR_MAX = 10;
+
   /** A task that takes this long gains little from doing more, and loses more to a failure. */
   private static final double SHARED_TASK_NS_MAX = 100 * TASK_NS;
 
@@ -170,6 +173,9 @@ public record CostModel(int tasks, double taskMemoryBytes) {
 
   /** Grouping rows ahead of their use must leave no more than this share of them. */
   private static final double REDUCED_SHARE_MAX = 0.5;
+
+  /** The keys of a join's side must leave no more than this share of the other side. */
+  private static final double FILTERED_SHARE_MAX = 0.25;
 
   /** The tasks' numbers of key values then differ by about a tenth. */
   private static final double EVEN_VALUES_PER_TASK = 100;
@@ -204,6 +210,35 @@ public record CostModel(int tasks, double taskMemoryBytes) {
    */
   public boolean isQuickerAlone(double ns, Estimate estimate) {
     return ns < elapsed(ns, estimate, true);
+  }
+
+  /**
+   * Returns whether one task finds the first rows of a scan sooner than all tasks, each of which
+   * looks for as many in its part.
+   *
+   * @param share of the whole scan, which takes {@code ns}, in which they are found
+   * @param shareMax the same at worst
+   * @param sent the rows that all tasks would send
+   */
+  public boolean stopsSoonerAlone(double ns, double share, double shareMax, Estimate sent) {
+    double savedNs = TASK_NS + (write(sent) + readWithTexts(sent)) / tasks;
+    return ns * (share - 1.0 / tasks) < savedNs
+        && ns * (shareMax - 1.0 / tasks) < savedNs * RISK_FACTOR_MAX;
+  }
+
+  /**
+   * Returns whether a task had better scan all rows, in this time, than get them from a stage. With
+   * few tasks, each reads all rows of a shuffle's files, too.
+   */
+  public boolean isQuickerToScan(double ns, Estimate rows) {
+    double shuffleNs = (ns + write(rows)) / tasks + readWithTexts(rows);
+    return tasks > 1 && !writesFileForEachPartition() && isClearlyQuicker(ns + TASK_NS, shuffleNs);
+  }
+
+  /** Returns whether one task reads a part of a table sooner than all slots read all of it. */
+  public static boolean paysToReadPartAlone(double partNs, double allNs, int slots) {
+    return partNs < ONE_STAGE_BELOW_MS * 1e6 * ALWAYS_DIVIDED_FACTOR
+        && partNs + TASK_NS < allNs / Math.max(2, slots);
   }
 
   /** Returns whether so many independent parts, of this much work together, can be one stage. */
@@ -278,6 +313,17 @@ public record CostModel(int tasks, double taskMemoryBytes) {
   /** Returns whether a statement with joins saves enough time to have so many stages. */
   public static boolean paysForJoinStages(double savedNs, int stages, int joins) {
     return savedNs > stages * JOIN_STAGE_NS + joins * DIVIDED_JOIN_NS;
+  }
+
+  /**
+   * Returns whether it is worth an estimate to give the keys of a few rows to a scan.
+   *
+   * @param keptShare of the scanned rows, by those keys
+   */
+  public static boolean mayPayToFilter(Estimate few, double scannedRows, double keptShare) {
+    return keptShare <= FILTERED_SHARE_MAX
+        && few.rows() <= scannedRows * FILTERED_SHARE_MAX
+        && scannedRows * BUILD_NS > DIVIDED_JOIN_NS;
   }
 
   /** Returns whether the groups are so much fewer than their rows that it pays to form them. */

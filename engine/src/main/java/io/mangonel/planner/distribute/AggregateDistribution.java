@@ -129,9 +129,9 @@ final class AggregateDistribution {
         LaterKeys.indexes(advised.stream().map(aggregate.groups()::get).toList());
     Optional<List<Expression>> fewer = exchanges.advisedKeys(input, advisedInputs);
     if (fewer.isPresent()) {
-      return inPlace(aggregate, exchanges.hash(input, fewer.get()), estimate);
+      return inPlace(aggregate, exchanges.together(input, fewer.get()), estimate);
     }
-    Located together = exchanges.hash(input, aggregate.groups());
+    Located together = exchanges.together(input, aggregate.groups());
     Located result = inPlace(aggregate, together, estimate);
     // The keys are the groups whatever expressions they are.
     return new Located(
@@ -172,7 +172,7 @@ final class AggregateDistribution {
             aggregate.types());
     return inPlace(
         overKeys,
-        exchanges.hash(rows, exchanges.advisedKeys(rows, advised).orElse(keys)),
+        exchanges.together(rows, exchanges.advisedKeys(rows, advised).orElse(keys)),
         estimate);
   }
 

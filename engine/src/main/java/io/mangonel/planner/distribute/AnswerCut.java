@@ -38,7 +38,7 @@ record AnswerCut(List<StageDraft> stages, Located answer, List<GrowingParts.Part
   private static Optional<AnswerCut> of(
       DistributeRequest request, int tasks, StreamedScans streamed) {
     var cost = request.cost(tasks);
-    var exchanges = new Exchanges(request.tables(), cost, false);
+    var exchanges = new Exchanges(request, cost, false);
     var distributor =
         new Distributor(
             exchanges,

@@ -110,6 +110,15 @@ public record DistributeRequest(
     return parts;
   }
 
+  /** Returns the rows of the largest table that a part of the statement reads. */
+  double largestRows(Relation part) {
+    return part.scans().stream()
+        .map(scan -> tables.sources().get(scan.table()))
+        .mapToDouble(source -> source == null ? 0 : source.statistics().rows())
+        .max()
+        .orElse(0);
+  }
+
   CostModel cost(int tasks) {
     return new CostModel(tasks, taskMemoryBytes);
   }

@@ -42,6 +42,7 @@ final class Distributor {
 
   private final IdentityHashMap<Relation.Join, StreamedScans.Passage> passages =
       new IdentityHashMap<>();
+  private final IdentityHashMap<Relation, Estimate> estimates = new IdentityHashMap<>();
   private final List<Located> sidesInEachTask = new ArrayList<>();
 
   /**
@@ -63,7 +64,7 @@ final class Distributor {
     this.joins = new JoinDistribution(exchanges, cardinality, cost, mode);
     this.aggregates = new AggregateDistribution(exchanges, cardinality, cost);
     this.early = new EarlyAggregation(exchanges, cardinality, cost);
-    this.limits = new LimitDistribution(exchanges, cost.tasks());
+    this.limits = new LimitDistribution(exchanges, cost);
     this.tasks = cost.tasks();
   }
 
@@ -92,7 +93,14 @@ final class Distributor {
   }
 
   Located distribute(Relation relation) {
-    return noted(locate(relation));
+    Located rows = noted(locate(relation));
+    estimates.put(relation, rows.estimate());
+    return rows;
+  }
+
+  /** Returns what was estimated of the request's statement, once that is distributed. */
+  StatementEstimates estimates(DistributeRequest request) {
+    return new StatementEstimates(request, estimates);
   }
 
   private Located noted(Located rows) {
@@ -281,11 +289,26 @@ final class Distributor {
   }
 
   private Located limit(Relation.Limit limit) {
-    if (!(limit.input().unprojected() instanceof Relation.Sort sort)) {
-      return limits.limit(limit, distribute(limit.input()));
+    Relation below = limit.input().unprojected();
+    Located rows =
+        limit.needed().isPresent()
+            ? firstRows(below, limit.needed().getAsLong())
+            : distribute(below);
+    return limits.limit(limit, projected(limit.input(), noted(rows)));
+  }
+
+  /** Returns so many of an operator's first rows, or more. */
+  private Located firstRows(Relation operator, long needed) {
+    if (operator instanceof Relation.Sort sort) {
+      return limits.sort(sort, OptionalLong.of(needed), distribute(sort.input()));
     }
-    Located sorted = noted(limits.sort(sort, limit.needed(), distribute(sort.input())));
-    return limits.limit(limit, projected(limit.input(), sorted));
+    if (operator instanceof Relation.Window window) {
+      return distribute(EarlyStops.overFirstRows(window, needed));
+    }
+    return EarlyStops.withDuplicates(operator)
+        .filter(_ -> limits.areFewInAllTasks(needed, operator.types().size()))
+        .map(rows -> limits.someDistinct(needed, distribute(rows)))
+        .orElseGet(() -> distribute(operator));
   }
 
   private Located distinct(Relation.Distinct distinct, Located input) {
@@ -302,7 +325,7 @@ final class Distributor {
     }
     Located together =
         Determinism.areStable(distinct.on())
-            ? exchanges.hash(firstInEachTask(distinct, input), distinct.on())
+            ? exchanges.together(firstInEachTask(distinct, input), distinct.on())
             : exchanges.gather(input);
     return together.below(
         new Relation.Distinct(together.relation(), distinct.on(), distinct.order()));
@@ -334,7 +357,7 @@ final class Distributor {
     Located together =
         exchanges.areFew(once)
             ? exchanges.gather(once)
-            : exchanges.hash(
+            : exchanges.together(
                 once, exchanges.advisedKeys(once, advised).orElse(Columns.all(once.types())));
     return together.below(withoutDuplicates(together.relation()));
   }
@@ -395,7 +418,7 @@ final class Distributor {
         List<Integer> advised =
             later.advisedFor(window).stream().filter(columns::contains).toList();
         together =
-            exchanges.hash(
+            exchanges.together(
                 input, exchanges.advisedKeys(input, advised).orElse(List.copyOf(common)));
       }
     }
@@ -461,10 +484,13 @@ final class Distributor {
     for (Located input : inputs) {
       boolean stays = input.distribution().isBy(new PartitionFunction.HashOfKeys(), keys);
       Located once =
-          operation.all() || !input.isPartitioned() || stays
+          operation.all()
+                  || !input.isPartitioned()
+                  || stays
+                  || aggregates.hasNearlyUniqueKey(Columns.all(input.types()), input)
               ? input
               : input.below(withoutDuplicates(input.relation()));
-      together.add(exchanges.hash(once, keys));
+      together.add(exchanges.together(once, keys));
     }
     return combined(operation, together, Distribution.by(new PartitionFunction.HashOfKeys(), keys));
   }

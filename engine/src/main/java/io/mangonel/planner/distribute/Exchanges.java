@@ -41,6 +41,7 @@ final class Exchanges {
   private int totalsInStage;
   private final StageWork work;
   private final boolean savesStages;
+  private final boolean hasAllSlots;
   private int commons;
 
   private boolean unnests;
@@ -48,10 +49,11 @@ final class Exchanges {
   /**
    * @param savesStages whether cheap work stays in the stage that reads it
    */
-  Exchanges(Tables tables, CostModel cost, boolean savesStages) {
+  Exchanges(DistributeRequest request, CostModel cost, boolean savesStages) {
+    this.tables = request.tables();
     this.work = new StageWork(tables);
     this.savesStages = savesStages;
-    this.tables = tables;
+    this.hasAllSlots = cost.tasks() == request.slots();
     this.cost = cost;
   }
 
@@ -90,7 +92,7 @@ final class Exchanges {
       case Distribution.Broadcast _ -> single(rows);
       case Distribution.Ordered _ -> throw new IllegalStateException("rows would lose their order");
       case Distribution.Random _, Distribution.Hash _ ->
-          isQuickerAlone(rows)
+          isQuickerAlone(rows) || isQuickerToScan(rows)
               ? undivided(rows, new Distribution.Single())
               : read(cut(rows, EdgeKind.ALL), new Distribution.Single());
     };
@@ -191,8 +193,58 @@ final class Exchanges {
       work.input(own, false);
       return own;
     }
+
     Located source = rows.distribution() instanceof Distribution.Broadcast ? single(rows) : rows;
     return read(cut(source, reading), Distribution.by(function, keys));
+  }
+
+  /**
+   * Works like {@link #hash}, but each task may scan all rows and keep its {@link OwnPartition}.
+   * Groups and windows gain by that, and joins do not.
+   */
+  Located together(Located rows, List<Expression> keys) {
+    return rows.isPartitioned() && !keys.isEmpty() && isQuickerToScan(rows)
+        ? scannedByEachTask(rows, keys)
+        : hash(rows, keys);
+  }
+
+  /**
+   * Returns whether a task has these rows sooner from their table than from a stage. A cut for some
+   * of the slots keeps its stages, because {@link NarrowStages} knows the price of large groups
+   * only behind a shuffle.
+   */
+  private boolean isQuickerToScan(Located rows) {
+    return hasAllSlots
+        && mayBeScannedWhole(rows)
+        && cost.isQuickerToScan(work.of(rows).ns(), rows.estimate());
+  }
+
+  /**
+   * Returns whether one task may read a whole table for these rows. Their number must be no guess,
+   * and a filter that seems to keep every row is mostly one that no sample has answered.
+   */
+  boolean mayBeScannedWhole(Located rows) {
+    if (!savesStages || !areScannedCheaply(rows)) {
+      return false;
+    }
+    TableSource table = tables.sources().get(rows.relation().scans().getFirst().table());
+    return table != null
+        && (rows.relation().isWholeTable()
+            || (rows.relation().unprojected().unfiltered() instanceof Relation.Scan
+                && rows.estimate().rows() < table.statistics().rows()));
+  }
+
+  private Located scannedByEachTask(Located rows, List<Expression> keys) {
+    Located numbers = OwnPartition.numbers(cost.tasks());
+    Located own =
+        partition(numbers, new PartitionFunction.NamedTask(), Columns.all(numbers.types()));
+    var kept =
+        new Located(
+            OwnPartition.of(inEachTask(rows).relation(), keys, cost.tasks(), own.relation()),
+            Distribution.by(new PartitionFunction.HashOfKeys(), keys),
+            rows.estimate());
+    var _ = work.of(kept);
+    return kept;
   }
 
   /**

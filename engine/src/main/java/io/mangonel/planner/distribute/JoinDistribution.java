@@ -103,14 +103,9 @@ final class JoinDistribution {
     Located right = sides.right();
     Estimate estimate = cardinality.join(join, left.estimate(), right.estimate());
     Join relation =
-        new Join(
+        join.over(
             SelectiveBroadcast.left(join, left, right, estimate),
-            SelectiveBroadcast.right(join, left, right, estimate),
-            join.joinType(),
-            join.conditions(),
-            join.correlated(),
-            join.residual(),
-            join.types());
+            SelectiveBroadcast.right(join, left, right, estimate));
     Join guarded = JoinGuard.guarded(relation, left.estimate(), right.estimate());
     Relation reduced =
         SemiJoinReduction.reduced(

@@ -1,6 +1,7 @@
 package io.mangonel.planner.distribute;
 
 import com.google.common.primitives.Longs;
+import io.mangonel.planner.cost.Cardinality;
 import io.mangonel.planner.cost.CostModel;
 import io.mangonel.planner.cost.Estimate;
 import io.mangonel.planner.cost.TableSource.ColumnStatistics;
@@ -18,11 +19,13 @@ final class LimitDistribution {
   private static final DataType DOUBLE = new DataType.Simple("DOUBLE");
 
   private final Exchanges exchanges;
+  private final CostModel cost;
   private final int tasks;
 
-  LimitDistribution(Exchanges exchanges, int tasks) {
+  LimitDistribution(Exchanges exchanges, CostModel cost) {
     this.exchanges = exchanges;
-    this.tasks = tasks;
+    this.cost = cost;
+    this.tasks = cost.tasks();
   }
 
   Located topN(Relation.TopN top, Located input) {
@@ -68,13 +71,52 @@ final class LimitDistribution {
     if (input.isPartitioned() && limit.needed().isPresent()) {
       long needed = limit.needed().getAsLong();
       rows =
-          new Located(
-              new Relation.Limit(input.relation(), Long.toString(needed), null),
-              new Distribution.Random(),
-              atMost(input, (double) needed * tasks));
+          isQuickerAlone(needed, input)
+              ? exchanges.inEachTask(input)
+              : firstOfEachTask(needed, input);
     }
     Located all = exchanges.gather(rows);
-    return all.below(new Relation.Limit(all.relation(), limit.limit(), limit.offset()));
+    return new Located(
+        new Relation.Limit(all.relation(), limit.limit(), limit.offset()),
+        all.distribution(),
+        atMost(all, (double) limit.needed().orElse(Long.MAX_VALUE)));
+  }
+
+  private Located firstOfEachTask(long needed, Located input) {
+    return new Located(
+        new Relation.Limit(input.relation(), Long.toString(needed), null),
+        new Distribution.Random(),
+        atMost(input, (double) needed * tasks));
+  }
+
+  /** For a deep page, each task would write as many rows as lie ahead of it. */
+  private boolean isQuickerAlone(long needed, Located input) {
+    if (!exchanges.mayBeScannedWhole(input) || areFewInAllTasks(needed, input.width())) {
+      return false;
+    }
+    double share = Math.min(1, (double) needed / input.estimate().rows());
+    // All rows that a filter keeps may be in the last files.
+    double shareMax = input.relation().isWholeTable() ? share : 1;
+    return cost.stopsSoonerAlone(
+        exchanges.effort(input).ns(), share, shareMax, atMost(input, (double) needed * tasks));
+  }
+
+  /** Returns whether one task can take so many rows from each. */
+  boolean areFewInAllTasks(long inEachTask, int columns) {
+    return CostModel.isSmall(Cardinality.unknown((double) inEachTask * tasks, columns));
+  }
+
+  /**
+   * Returns at least so many different rows, if there are as many. DuckDB stops a task that has
+   * found them, and a task that finds fewer sends all of its own.
+   */
+  Located someDistinct(long needed, Located input) {
+    Located all = input.isPartitioned() ? firstOfEachTask(needed, distinct(input)) : input;
+    return distinct(exchanges.gather(all));
+  }
+
+  private static Located distinct(Located rows) {
+    return rows.below(new Relation.Distinct(rows.relation(), List.of(), List.of()));
   }
 
   /** A seed promises the same rows each time, which only one task gives. */

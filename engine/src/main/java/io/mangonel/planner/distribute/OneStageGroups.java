@@ -23,7 +23,7 @@ final class OneStageGroups {
   private OneStageGroups(DistributeRequest request) {
     var cost = new CostModel(1);
     var cardinality = new Cardinality(request.tables());
-    var exchanges = new Exchanges(request.tables(), cost, false);
+    var exchanges = new Exchanges(request, cost, false);
     this.early = new EarlyAggregation(exchanges, cardinality, cost);
     this.estimates =
         new Distributor(

@@ -31,6 +31,14 @@ public final class QueryDistributor {
       ScanTimes scans = ScanTimes.of(request);
       int tasksToFetch = tasksToFetch(request);
       int tasksMax = tasksMax(request, tasksToFetch);
+      Optional<QueryPlan> ofPart =
+          TablePage.of(request)
+              .filter(page -> page.suitsOneOf(tasksMax))
+              .map(page -> ofPage(request, page))
+              .or(() -> EndFirst.of(request).map(end -> ofEnd(request, end)));
+      if (ofPart.isPresent()) {
+        return new DistributeOutcome.Stages(ofPart.get());
+      }
       boolean cheap =
           request.joinMode() == JoinMode.AUTO
               && scans.ms() < request.oneStageBelowMs()
@@ -181,15 +189,37 @@ public final class QueryDistributor {
    * time of a look-up, for a figure that only EXPLAIN shows.
    */
   private static List<StagePlan> oneStage(DistributeRequest request, ScanTimes scans) {
-    var all =
+    Located all =
+        inOneTask(request, OneStageGroups.of(withSharedScans(request), scans), scans.largestRows());
+    return List.of(writerOfOneTask(request).root(0, all, request.root()));
+  }
+
+  private static QueryPlan ofPage(DistributeRequest request, TablePage page) {
+    Located rows = inOneTask(request, page.unlimited(), (double) page.rows());
+    StagePlan stage = writerOfOneTask(request).only(page.slices(), rows, request.root());
+    return QueryPlan.of(List.of(stage), columns(request), null, page.isSmall());
+  }
+
+  /** It counts as small, so that rule D17 divides it if the end has too few rows. */
+  private static QueryPlan ofEnd(DistributeRequest request, EndFirst end) {
+    StagePlan stage =
+        writerOfOneTask(request)
+            .root(0, inOneTask(request, end.statement(), (double) end.rows()), request.root());
+    return QueryPlan.of(List.of(stage), columns(request), null, true);
+  }
+
+  private static Located inOneTask(DistributeRequest request, Relation statement, double rows) {
+    return forRoot(
+        request,
         new Located(
-            OneStageGroups.of(withSharedScans(request), scans),
+            statement,
             new Distribution.Single(),
-            Cardinality.unknown(scans.largestRows(), request.relation().types().size()));
-    StageWriter writer =
-        new StageWriter(
-            request.tables(), Colocation.none(), List.of(), request.prelude(), StageWidths.all(1));
-    return List.of(writer.root(0, forRoot(request, all), request.root()));
+            Cardinality.unknown(rows, statement.types().size())));
+  }
+
+  private static StageWriter writerOfOneTask(DistributeRequest request) {
+    return new StageWriter(
+        request.tables(), Colocation.none(), List.of(), request.prelude(), StageWidths.all(1));
   }
 
   /** Returns a statement of one stage with {@link SharedScans}, if they clearly save work. */
@@ -236,7 +266,8 @@ public final class QueryDistributor {
       Colocation colocation,
       int tasks,
       PlanTime time,
-      TotalWork work) {
+      TotalWork work,
+      StatementEstimates estimates) {
     /** Returns the stages before the last, producers first. */
     List<StageDraft> stages() {
       return exchanges.drafts();
@@ -246,33 +277,63 @@ public final class QueryDistributor {
       return StageShape.all(exchanges, answer, colocation);
     }
 
-    /** Returns whether this cut, which has one more join, is clearly quicker than another. */
-    boolean paysBeside(Distributed usual) {
+    /**
+     * Returns a cut with {@link KeyFilters} if it pays, and otherwise this one. Both read the same
+     * files, so the time of the scans says nothing about the choice.
+     */
+    Distributed orQuicker(Optional<Distributed> filtered) {
+      double scansNs = time.scansNs() / tasks;
+      return filtered
+          .filter(cut -> cut.paysBeside(this, scansNs))
+          .map(cut -> cut.insteadOf(this))
+          .orElse(this);
+    }
+
+    /**
+     * Returns whether this cut, which has one more join, is clearly quicker than another.
+     *
+     * @param commonNs a time that both take, which does not count
+     */
+    boolean paysBeside(Distributed usual, double commonNs) {
       return CostModel.paysForOneMoreJoin(
-          time.elapsedNs(),
-          usual.time.elapsedNs(),
+          time.elapsedNs() - commonNs,
+          usual.time.elapsedNs() - commonNs,
           Math.max(0, stages().size() - usual.stages().size()));
     }
 
     /** Returns this cut with the usual one's work, by which the time of one stage is estimated. */
     Distributed insteadOf(Distributed usual) {
       var times = new PlanTime(usual.time.scansNs(), usual.time.operatorsNs(), time.elapsedNs());
-      return new Distributed(exchanges, answer, colocation, tasks, times, work);
+      return new Distributed(exchanges, answer, colocation, tasks, times, work, estimates);
     }
   }
 
   /**
-   * Cuts the relation, with {@link SharedScans} if that is estimated to be clearly quicker.
+   * Cuts the relation, with those of {@link SharedScans}, {@link KeyFilters} and {@link
+   * LimitedJoins} that are estimated to be clearly quicker.
    *
    * @throws Undistributable when it has to run whole
    */
   static Distributed cut(DistributeRequest request, int tasks) {
     Distributed usual = cutByKeys(request, tasks);
-    return SharedScans.in(request.relation())
-        .map(shared -> cutByKeys(request.of(shared), tasks))
-        .filter(shared -> shared.paysBeside(usual))
-        .map(shared -> shared.insteadOf(usual))
-        .orElse(usual);
+    Distributed best =
+        SharedScans.in(request.relation())
+            .map(shared -> cutByKeys(request.of(shared), tasks))
+            .filter(shared -> shared.paysBeside(usual, 0))
+            .map(shared -> shared.insteadOf(usual))
+            .orElse(usual);
+    // The keys are broadcast, so their number must be known.
+    if (request.hasRunOutOfMemory() || usual.exchanges().unnests() || tasks == 1) {
+      return best;
+    }
+    return best.orQuicker(withKeyFilters(best))
+        .orQuicker(
+            LimitedJoins.in(request.relation())
+                .flatMap(limited -> withKeyFilters(cutByKeys(request.of(limited), tasks))));
+  }
+
+  private static Optional<Distributed> withKeyFilters(Distributed cut) {
+    return cut.estimates().withKeyFilters().map(filtered -> cutByKeys(filtered, cut.tasks()));
   }
 
   /** Cuts with and without regard to the keys of later operators, and returns the quicker cut. */
@@ -290,7 +351,7 @@ public final class QueryDistributor {
   private static Distributed cut(
       DistributeRequest request, int tasks, Colocation colocation, LaterKeys later) {
     CostModel cost = request.cost(tasks);
-    Exchanges exchanges = new Exchanges(request.tables(), cost, request.savesStages());
+    Exchanges exchanges = new Exchanges(request, cost, request.savesStages());
     var cardinality = new Cardinality(request.tables());
     Distributor distributor =
         new Distributor(
@@ -307,7 +368,8 @@ public final class QueryDistributor {
         colocation,
         tasks,
         PlanTime.of(cost, exchanges, answer),
-        TotalWork.of(cost, exchanges, answer, cardinality.trust()));
+        TotalWork.of(cost, exchanges, answer, cardinality.trust()),
+        distributor.estimates(request));
   }
 
   private static List<StagePlan> stages(DistributeRequest request, Distributed usual) {

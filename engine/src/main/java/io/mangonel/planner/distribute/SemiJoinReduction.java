@@ -61,15 +61,7 @@ final class SemiJoinReduction {
             0,
             null,
             searched.types());
-    Join among =
-        new Join(
-            leftIsKept ? reference : partners,
-            leftIsKept ? partners : reference,
-            join.joinType(),
-            join.conditions(),
-            join.correlated(),
-            join.residual(),
-            join.types());
+    Join among = join.over(leftIsKept ? reference : partners, leftIsKept ? partners : reference);
     return new Common(id, kept, among);
   }
 

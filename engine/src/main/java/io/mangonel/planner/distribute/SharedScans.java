@@ -55,14 +55,9 @@ final class SharedScans {
 
     /** Returns the join with other rows in the places of the scan and of the other side. */
     Join over(Relation rows, Relation other) {
-      return new Join(
+      return join.over(
           scanIsLeft ? replaced(join.left(), scan, rows) : other,
-          scanIsLeft ? other : replaced(join.right(), scan, rows),
-          join.joinType(),
-          join.conditions(),
-          join.correlated(),
-          join.residual(),
-          join.types());
+          scanIsLeft ? other : replaced(join.right(), scan, rows));
     }
   }
 
@@ -113,11 +108,7 @@ final class SharedScans {
   private boolean changed;
 
   private SharedScans(Relation statement) {
-    for (Relation relation : operators(statement)) {
-      if (relation instanceof Common common) {
-        lastId = Math.max(lastId, common.id());
-      }
-    }
+    lastId = statement.lastCommonId();
   }
 
   /**
@@ -256,8 +247,8 @@ final class SharedScans {
     List<Expression> ofOuter = filters(outer.scan, names);
     List<Expression> ofInner = filters(inner.scan, names);
     if (!(ofOuter.containsAll(ofInner) || ofInner.containsAll(ofOuter))
-        || !areCarried(types)
-        || !areCarried(outer.other().types())) {
+        || !ColumnCarrier.existsForAll(types)
+        || !ColumnCarrier.existsForAll(outer.other().types())) {
       return Optional.empty();
     }
     var scan =
@@ -289,10 +280,6 @@ final class SharedScans {
             others.id(),
             outer.other(),
             new Common(rows.id(), partnered, new Common(common.id(), query, rest))));
-  }
-
-  private static boolean areCarried(List<DataType> types) {
-    return types.stream().allMatch(type -> ColumnCarrier.of("c0", type).isPresent());
   }
 
   private static List<Expression> filters(Scan scan, List<@Nullable String> names) {

@@ -44,9 +44,8 @@ record SkewedJoin(Join join, boolean leftIsSkewed, List<HotKey> hot, int tasks) 
           "TIMESTAMP_MS",
           "TIMESTAMP_S");
 
-  private static final DataType UBIGINT = new DataType.Simple("UBIGINT");
   private static final DataType BOOLEAN = new DataType.Simple("BOOLEAN");
-  private static final DataType TASKS = new DataType.ListOf(UBIGINT);
+  private static final DataType TASKS = new DataType.ListOf(Unsigned.TYPE);
 
   SkewedJoin {
     hot = List.copyOf(hot);
@@ -78,7 +77,7 @@ record SkewedJoin(Join join, boolean leftIsSkewed, List<HotKey> hot, int tasks) 
   }
 
   /** Returns the values of a key in the filtered scan that it comes from, if there is one. */
-  private static Optional<Relation.Project> inScan(Expression key, Relation relation) {
+  static Optional<Relation.Project> inScan(Expression key, Relation relation) {
     Relation unfiltered = relation.unfiltered();
     var read = Columns.read(key);
     return switch (unfiltered) {
@@ -115,9 +114,9 @@ record SkewedJoin(Join join, boolean leftIsSkewed, List<HotKey> hot, int tasks) 
   /** Brings the rows of one side to their tasks. */
   Located divided(Exchanges exchanges, Located side, boolean isLeft) {
     Expression key = key(join, isLeft);
-    Expression byKey = hashModulo(List.of(key), tasks);
+    Expression byKey = Unsigned.hashModulo(List.of(key), tasks);
     if (isLeft == leftIsSkewed) {
-      Expression task = either(isHot(key), hashModulo(spreading(side, key), tasks), byKey);
+      Expression task = either(isHot(key), Unsigned.hashModulo(spreading(side, key), tasks), byKey);
       return exchanges.partition(side, new PartitionFunction.NamedTask(), List.of(task));
     }
     // NULL has no partner, and may be as frequent on this side.
@@ -129,7 +128,7 @@ record SkewedJoin(Join join, boolean leftIsSkewed, List<HotKey> hot, int tasks) 
             new Expression.Call("list_value", List.of(byKey), List.of(), true, TASKS));
     var copies =
         new Relation.Unnest(
-            side.relation(), List.of(new Expression.UnnestCall(receivers, UBIGINT)));
+            side.relation(), List.of(new Expression.UnnestCall(receivers, Unsigned.TYPE)));
     Located sent =
         exchanges.partition(
             new Located(
@@ -137,7 +136,7 @@ record SkewedJoin(Join join, boolean leftIsSkewed, List<HotKey> hot, int tasks) 
                 side.distribution(),
                 side.estimate().append(List.of(new ColumnStatistics(tasks, 1)))),
             new PartitionFunction.NamedTask(),
-            List.of(new Column(side.width(), UBIGINT)));
+            List.of(new Column(side.width(), Unsigned.TYPE)));
     return new Located(
         new Relation.Project(sent.relation(), Columns.all(side.types())),
         new Distribution.Random(),
@@ -146,18 +145,9 @@ record SkewedJoin(Join join, boolean leftIsSkewed, List<HotKey> hot, int tasks) 
 
   private Expression isHot(Expression key) {
     List<Expression> operands = new ArrayList<>();
-    operands.add(hashModulo(List.of(key), HotKey.FINGERPRINTS));
-    hot.forEach(each -> operands.add(unsigned(each.fingerprint())));
+    operands.add(Unsigned.hashModulo(List.of(key), HotKey.FINGERPRINTS));
+    hot.forEach(each -> operands.add(Unsigned.of(each.fingerprint())));
     return new Operation(Operator.IN, operands, BOOLEAN);
-  }
-
-  private static Expression hashModulo(List<Expression> values, long modulus) {
-    var hash = new Expression.Call("hash", values, List.of(), true, UBIGINT);
-    return new Expression.Call("%", List.of(hash, unsigned(modulus)), List.of(), true, UBIGINT);
-  }
-
-  private static Constant unsigned(long number) {
-    return new Constant("CAST('" + number + "' AS UBIGINT)", UBIGINT);
   }
 
   private static Expression either(Expression condition, Expression then, Expression otherwise) {

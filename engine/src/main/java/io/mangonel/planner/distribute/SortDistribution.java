@@ -31,7 +31,7 @@ final class SortDistribution {
     this.request = request;
     this.exchanges = exchanges;
     this.cost = cost;
-    this.limits = new LimitDistribution(exchanges, cost.tasks());
+    this.limits = new LimitDistribution(exchanges, cost);
   }
 
   Located sort(Relation.Sort sort, Located input) {

@@ -99,6 +99,11 @@ final class StageWriter {
         (table, _) -> parts.stream().map(part -> part.of(table)).toList());
   }
 
+  /** The only stage, whose one task reads these slices of its table. */
+  StagePlan only(List<FileSlice> slices, Located rows, StageOutput output) {
+    return stage(0, rows, output, 1, (_, _) -> List.of(slices));
+  }
+
   private StagePlan stage(int id, Located rows, StageOutput output) {
     boolean inOrder = hasOrderOfFiles(rows.relation(), output);
     return stage(

@@ -6,6 +6,13 @@ import java.util.function.UnaryOperator;
 public final class Inputs {
   private Inputs() {}
 
+  /** Returns the projections at the top of a relation over other rows, with the same columns. */
+  public static Relation underProjections(Relation relation, Relation rows) {
+    return relation instanceof Relation.Project
+        ? replaced(relation, input -> underProjections(input, rows))
+        : rows;
+  }
+
   /** Returns the same operator over replaced inputs, which must have the same columns. */
   public static Relation replaced(Relation relation, UnaryOperator<Relation> by) {
     return switch (relation) {
@@ -27,15 +34,7 @@ public final class Inputs {
               a.aggregates(),
               a.groupingFunctions(),
               a.types());
-      case Relation.Join j ->
-          new Relation.Join(
-              by.apply(j.left()),
-              by.apply(j.right()),
-              j.joinType(),
-              j.conditions(),
-              j.correlated(),
-              j.residual(),
-              j.types());
+      case Relation.Join j -> j.over(by.apply(j.left()), by.apply(j.right()));
       case Relation.Sort sort -> new Relation.Sort(by.apply(sort.input()), sort.keys());
       case Relation.TopN top ->
           new Relation.TopN(by.apply(top.input()), top.keys(), top.limit(), top.offset());

@@ -145,6 +145,11 @@ public sealed interface Relation {
     public List<Relation> inputs() {
       return List.of(left, right);
     }
+
+    /** Returns the same join of other sides, which must have the same columns. */
+    public Join over(Relation newLeft, Relation newRight) {
+      return new Join(newLeft, newRight, joinType, conditions, correlated, residual, types);
+    }
   }
 
   /**
@@ -360,9 +365,21 @@ public sealed interface Relation {
     return this instanceof Project project ? project.input().unprojected() : this;
   }
 
+  /** Returns whether it only projects all rows of a table. */
+  default boolean isWholeTable() {
+    return unprojected() instanceof Scan scan && scan.filters().isEmpty();
+  }
+
   /** Returns the number of joins in it. */
   default int joins() {
     return (this instanceof Join ? 1 : 0) + inputs().stream().mapToInt(Relation::joins).sum();
+  }
+
+  /** Returns the highest id of its common relations, or 0. */
+  default int lastCommonId() {
+    return inputs().stream()
+        .mapToInt(Relation::lastCommonId)
+        .reduce(this instanceof Common common ? common.id() : 0, Math::max);
   }
 
   /** Returns whether it has a sort. */

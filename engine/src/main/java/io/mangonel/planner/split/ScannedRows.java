@@ -52,8 +52,7 @@ public final class ScannedRows {
   private static double firstRows(Relation statement) {
     return statement.unprojected() instanceof Relation.Limit limit
             && limit.needed().isPresent()
-            && limit.input().unprojected() instanceof Relation.Scan scan
-            && scan.filters().isEmpty()
+            && limit.input().isWholeTable()
         ? (double) limit.needed().getAsLong()
         : Double.POSITIVE_INFINITY;
   }
@@ -63,7 +62,6 @@ public final class ScannedRows {
         && aggregate.groups().isEmpty()
         && aggregate.aggregates().stream()
             .allMatch(call -> call.name().equals("count_star") && call.filter() == null)
-        && aggregate.input().unprojected() instanceof Relation.Scan scan
-        && scan.filters().isEmpty();
+        && aggregate.input().isWholeTable();
   }
 }

@@ -22,6 +22,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
@@ -178,6 +179,24 @@ class CorpusDistributedTest {
         plain.root(),
         plain.partsFromRows(),
         0);
+  }
+
+  /** No table of the corpus is large enough to get such filters by its estimates. */
+  @Test
+  void answersAsDuckDbWithAllKeyFilters() throws SQLException, IOException {
+    List<Relation> changed = new ArrayList<>();
+    var _ =
+        compared(
+            List.of("cte", "join", "subquery"),
+            relation -> {
+              Optional<Relation> filtered =
+                  KeyFilters.in(LimitedJoins.in(relation).orElse(relation), _ -> true);
+              filtered.ifPresent(changed::add);
+              return Planning.request(
+                  filtered.orElse(relation), planning.tables(), 2, JoinMode.AUTO);
+            });
+
+    assertThat(changed).hasSizeGreaterThan(30);
   }
 
   /** With made-up sizes the planner chooses other stages, and other numbers of tasks for them. */

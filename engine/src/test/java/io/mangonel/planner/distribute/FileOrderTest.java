@@ -6,6 +6,7 @@ import io.mangonel.planner.PlanRequest;
 import io.mangonel.planner.PlanResult;
 import io.mangonel.planner.Planner;
 import io.mangonel.planner.stage.QueryPlan;
+import io.mangonel.planner.stage.StageInput;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What several tasks read and hand on as it is comes together in the order of the files. */
@@ -80,6 +82,33 @@ class FileOrderTest {
             .as("%s tasks", slots)
             .isEqualTo(expected);
       }
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "LIMIT 1 OFFSET 9, 1",
+    "LIMIT 1 OFFSET 10, 1",
+    "LIMIT 2 OFFSET 9, 2",
+    "LIMIT 7000 OFFSET 17000, 1",
+    "LIMIT 30 OFFSET 40010, 1",
+    "LIMIT 5000 OFFSET 39000, 3",
+    "OFFSET 49000, 2",
+    "LIMIT 99 OFFSET 49059, 1",
+    "LIMIT 5 OFFSET 49060, 0"
+  })
+  void aPageIsOneTaskThatReadsOnlyItsFiles(String page, int files)
+      throws SQLException, IOException {
+    String sql = "SELECT line + 1, text FROM '" + directory + "/*.parquet' " + page;
+    var request = new PlanRequest(sql, new TreeMap<>(), List.of(), "/", 2, 2);
+    QueryPlan plan = ((PlanResult.Query) planner.plan(request)).plan();
+
+    assertThat(plan.stages()).hasSize(1);
+    var scan = (StageInput.Scan) plan.stages().getFirst().inputs().getFirst();
+    assertThat(scan.splits().getFirst()).hasSize(files);
+    try (Database database = new Database()) {
+      assertThat(new StageRunner(database, directory, true).run(plan))
+          .isEqualTo(database.rows(sql));
     }
   }
 }

@@ -78,6 +78,12 @@ class SortedTablesTest {
         "FROM 'sales.parquet' JOIN 'orders.parquet' USING (id) WHERE id = 5 ORDER BY ALL",
         "SELECT count(*) FROM 'sales.parquet'",
         "FROM 'sales.parquet' LIMIT 10",
+        "FROM 'sales.parquet' ORDER BY id DESC, f LIMIT 10",
+        "FROM 'sales.parquet' ORDER BY date DESC, f LIMIT 10 OFFSET 3000",
+        "FROM 'sales.parquet' WHERE id < 901122 ORDER BY id DESC, f LIMIT 10",
+        // The end of the table has some of these rows, and none of the next.
+        "FROM 'sales.parquet' WHERE id % 10000 = 0 ORDER BY id DESC, f LIMIT 4 OFFSET 2",
+        "FROM 'sales.parquet' WHERE id % 500000 = 0 ORDER BY id DESC, f LIMIT 10",
         "FROM 'sales.parquet' LIMIT 10 OFFSET 50000"
       })
   void aLookUpIsOneSmallTask(String sql) throws SQLException, IOException {
@@ -165,9 +171,25 @@ class SortedTablesTest {
     assertThat(plan(sql, "hash", 2).stages().getFirst().sql()).doesNotContain("GROUP BY");
   }
 
+  /** A row in the middle would fail, so this notices if DuckDB scans for a join with nothing. */
+  @ParameterizedTest
+  @ValueSource(strings = {"TIMESTAMP", "TIMESTAMPTZ", "TIMESTAMP_NS"})
+  void theLatestRowsAreFoundWithoutTheOthers(String type) throws SQLException, IOException {
+    copy(
+        type,
+        "SELECT make_timestamp(i * 1000)::" + type + " AS seen, i, -i AS a, i % 7 AS b",
+        1_000_000);
+    String sql = "FROM '" + type + ".parquet' %s ORDER BY seen DESC LIMIT 3";
+    QueryPlan plan =
+        plan(sql.formatted("WHERE if(epoch(seen) = 500, 'no', '1')::BOOLEAN"), "auto", 2);
+
+    assertThat(run(plan)).isEqualTo(duckDb.rows(sql.formatted("")));
+  }
+
   @Test
-  void theRowsThatAnOffsetSkipsAreReadToo() {
-    assertThat(plan("FROM 'sales.parquet' LIMIT 10 OFFSET 4000000", "auto", 2).small()).isFalse();
+  void aPageIsSmallByItsOwnRows() {
+    assertThat(plan("FROM 'sales.parquet' LIMIT 10 OFFSET 4000000", "auto", 2).small()).isTrue();
+    assertThat(plan("FROM 'sales.parquet' LIMIT 4000000 OFFSET 10", "auto", 2).small()).isFalse();
   }
 
   /** The planner counts on this. */

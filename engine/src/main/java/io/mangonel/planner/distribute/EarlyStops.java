@@ -1,0 +1,83 @@
+package io.mangonel.planner.distribute;
+
+import com.google.common.primitives.Longs;
+import io.mangonel.planner.ir.Expression;
+import io.mangonel.planner.ir.Expression.WindowCall;
+import io.mangonel.planner.ir.Relation;
+import io.mangonel.planner.table.RowFilters;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+
+/**
+ * The operators that give their first rows without having read all. One DuckDB stops them at a
+ * LIMIT, but a stage ahead of them would run to its end.
+ */
+final class EarlyStops {
+  /** These heed no frame, and need the number of all rows or the next value, however far away. */
+  private static final Set<String> OF_ALL_ROWS =
+      Set.of("ntile", "percent_rank", "cume_dist", "fill");
+
+  private EarlyStops() {}
+
+  /** Returns the rows of which an operator only removes the duplicates. */
+  static Optional<Relation> withDuplicates(Relation operator) {
+    return Optional.ofNullable(
+        switch (operator) {
+          case Relation.Distinct distinct
+              when distinct.on().isEmpty() && distinct.order().isEmpty() ->
+              distinct.input();
+          case Relation.Aggregate groups
+              when AggregateDistribution.isPlain(groups)
+                  && groups.aggregates().isEmpty()
+                  && !groups.groups().isEmpty() ->
+              new Relation.Project(groups.input(), groups.groups());
+          case Relation.SetOperation union
+              when union.kind() == Relation.SetKind.UNION && !union.all() ->
+              new Relation.SetOperation(union.kind(), true, union.inputs(), union.types());
+          case Relation _ -> null;
+        });
+  }
+
+  /** Returns a window with the same first rows, which has a limit below it if it can. */
+  static Relation overFirstRows(Relation.Window window, long needed) {
+    long ahead = 0;
+    for (WindowCall call : window.calls()) {
+      OptionalLong rows = rowsAhead(call);
+      if (rows.isEmpty() || rows.getAsLong() > Integer.MAX_VALUE - needed) {
+        return window;
+      }
+      ahead = Math.max(ahead, rows.getAsLong());
+    }
+    var first = new Relation.Limit(window.input(), Long.toString(needed + ahead), null);
+    return new Relation.Window(first, window.calls());
+  }
+
+  /** Returns how many of the rows after its own a call reads, if that has a bound. */
+  private static OptionalLong rowsAhead(WindowCall call) {
+    if (!call.partitionBy().isEmpty()
+        || !call.orderBy().isEmpty()
+        || !call.argumentOrder().isEmpty()
+        || call.ignoreNulls()
+        || OF_ALL_ROWS.contains(call.name())) {
+      return OptionalLong.empty();
+    }
+    return switch (call.name()) {
+      case "row_number" -> OptionalLong.of(0);
+      case "lag", "lead" ->
+          call.arguments().size() == 1 ? OptionalLong.of(1) : distance(call.arguments().get(1));
+      default ->
+          call.frame().unit().equals("ROWS") && call.frame().end().keyword().equals("CURRENT ROW")
+              ? OptionalLong.of(0)
+              : OptionalLong.empty();
+    };
+  }
+
+  /** A negative offset looks the other way. */
+  private static OptionalLong distance(Expression offset) {
+    String text =
+        offset instanceof Expression.Constant(String sql, var _) ? RowFilters.literal(sql) : null;
+    Long rows = text == null ? null : Longs.tryParse(text.replaceFirst("^-", ""));
+    return rows == null ? OptionalLong.empty() : OptionalLong.of(rows);
+  }
+}

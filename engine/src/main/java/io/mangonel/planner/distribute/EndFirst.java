@@ -1,0 +1,139 @@
+package io.mangonel.planner.distribute;
+
+import io.mangonel.planner.cost.CallCost;
+import io.mangonel.planner.cost.CostModel;
+import io.mangonel.planner.cost.TableSource;
+import io.mangonel.planner.ir.Columns;
+import io.mangonel.planner.ir.DataType;
+import io.mangonel.planner.ir.Expression;
+import io.mangonel.planner.ir.Expression.AggregateCall;
+import io.mangonel.planner.ir.Expression.Column;
+import io.mangonel.planner.ir.Expression.Comparison;
+import io.mangonel.planner.ir.Expression.ComparisonOperator;
+import io.mangonel.planner.ir.Expression.Constant;
+import io.mangonel.planner.ir.Inputs;
+import io.mangonel.planner.ir.Relation;
+import io.mangonel.planner.ir.Relation.JoinType;
+import io.mangonel.planner.ir.Relation.Scan;
+import io.mangonel.planner.ir.Relation.TopN;
+import io.mangonel.planner.ir.Sql;
+import io.mangonel.planner.split.TableEnd;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Looks for the latest rows of a sorted table at its {@link TableEnd end}. The other rows are
+ * joined with one row that exists only if too few were found, and DuckDB does not scan for a join
+ * with nothing. So no answer depends on the footers, whose NULL counts may be wrong.
+ *
+ * @param rows the most that the statement gives
+ */
+record EndFirst(Relation statement, long rows) {
+  private static final DataType BOOLEAN = new DataType.Simple("BOOLEAN");
+  private static final DataType BIGINT = new DataType.Simple("BIGINT");
+
+  /** Returns the statement in that form, if it is then small. Only its key may have filters. */
+  static Optional<EndFirst> of(DistributeRequest request) {
+    if (!request.savesStages()
+        || !(request.relation().unprojected() instanceof TopN top)
+        || top.limit() > Integer.MAX_VALUE - top.offset()
+        || top.keys().isEmpty()
+        || !top.keys().getFirst().descending()
+        || top.keys().getFirst().nullsFirst()
+        || !top.keys().stream().allMatch(key -> key.expression().isStable())
+        || !Determinism.isDeterministic(top.input())
+        || !(top.input().unprojected() instanceof Scan scan)
+        || !(inScan(top.keys().getFirst().expression(), top.input()) instanceof Column key)
+        || !Set.of(key.index()).containsAll(Columns.read(scan.filters()))) {
+      return Optional.empty();
+    }
+    TableSource table = request.tables().sources().get(scan.table());
+    String name = scan.columns().get(key.index());
+    // A task fetches objects, and finds the deleted rows of a snapshot, ahead of its statement.
+    if (table == null || name == null || !table.isLocalParquet() || table.table() != null) {
+      return Optional.empty();
+    }
+
+    double rowNs =
+        CostModel.scan(table, scan) / Math.max(1, table.statistics().rows()) + CallCost.ofAll(top);
+
+    return TableEnd.of(table, scan, name, top.limit() + top.offset())
+        .filter(
+            end ->
+                CostModel.paysToReadPartAlone(
+                    end.rows() * rowNs, end.allRows() * rowNs, request.slots()))
+        .map(
+            end ->
+                new Comparison(
+                    ComparisonOperator.GREATER_OR_EQUAL,
+                    key,
+                    constant(end.bound(), key.type()),
+                    BOOLEAN))
+        .map(atEnd -> Inputs.underProjections(request.relation(), endFirst(top, scan, atEnd)))
+        .map(statement -> new EndFirst(statement, top.limit()));
+  }
+
+  private static Expression inScan(Expression key, Relation rows) {
+    return rows instanceof Relation.Project project && key instanceof Column column
+        ? inScan(project.expressions().get(column.index()), project.input())
+        : key;
+  }
+
+  /** Any value would be right, NULL included. */
+  private static Expression constant(long bound, DataType type) {
+    String value =
+        switch (type.sql()) {
+          case "DATE" -> LocalDate.ofEpochDay(bound).toString();
+          case String name when name.startsWith("TIMESTAMP") ->
+              Instant.ofEpochSecond(bound).toString();
+          default -> Long.toString(bound);
+        };
+    return new Constant("TRY_CAST(" + Sql.literal(value) + " AS " + type.sql() + ")", type);
+  }
+
+  private static Relation endFirst(TopN top, Scan scan, Expression atEnd) {
+    long needed = top.limit() + top.offset();
+    var found = new Relation.CommonReference(1, top.types());
+    var elsewhere =
+        new Comparison(ComparisonOperator.DISTINCT, atEnd, new Constant("true", BOOLEAN), BOOLEAN);
+    var others =
+        new Relation.Join(
+            new Relation.Filter(scan, List.of(elsewhere)),
+            rowIfFewer(found, needed),
+            JoinType.SEMI,
+            List.of(),
+            0,
+            null,
+            scan.types());
+    var both =
+        new Relation.SetOperation(
+            Relation.SetKind.UNION,
+            true,
+            List.of(found, Inputs.underProjections(top.input(), others)),
+            top.types());
+    Relation end = Inputs.underProjections(top.input(), new Relation.Filter(scan, List.of(atEnd)));
+    return new Relation.Common(
+        found.id(),
+        new TopN(end, top.keys(), needed, 0),
+        new TopN(both, top.keys(), top.limit(), top.offset()));
+  }
+
+  private static Relation rowIfFewer(Relation rows, long needed) {
+    var count =
+        new AggregateCall(
+            "count_star", List.of(), List.of(), false, null, List.of(), false, BIGINT);
+    var fewer =
+        new Comparison(
+            ComparisonOperator.LESS,
+            new Column(0, BIGINT),
+            new Constant(Long.toString(needed), BIGINT),
+            BOOLEAN);
+    return new Relation.Filter(
+        new Relation.Aggregate(
+            rows, List.of(), List.of(List.of()), List.of(count), List.of(), List.of(BIGINT)),
+        List.of(fewer));
+  }
+}

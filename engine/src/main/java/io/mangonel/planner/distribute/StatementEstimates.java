@@ -1,0 +1,54 @@
+package io.mangonel.planner.distribute;
+
+import io.mangonel.planner.cost.Cardinality;
+import io.mangonel.planner.cost.CostModel;
+import io.mangonel.planner.cost.Estimate;
+import io.mangonel.planner.cost.HotKey;
+import io.mangonel.planner.ir.Relation;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Optional;
+
+/** What one cut has estimated of a statement's own operators, from which a rewrite can start. */
+final class StatementEstimates {
+  private static final double HOT_SHARE_MIN = 0.01;
+
+  private final DistributeRequest request;
+  private final IdentityHashMap<Relation, Estimate> estimates;
+
+  StatementEstimates(DistributeRequest request, IdentityHashMap<Relation, Estimate> estimates) {
+    this.request = request;
+    this.estimates = estimates;
+  }
+
+  /**
+   * Returns the statement with the {@link KeyFilters} that would drop most rows of a large side.
+   */
+  Optional<DistributeRequest> withKeyFilters() {
+    return KeyFilters.in(request.relation(), this::dropsMostRows).map(request::of);
+  }
+
+  private boolean dropsMostRows(KeyFilters.Candidate sides) {
+    Estimate few = estimates.get(sides.few());
+    Estimate many = estimates.get(sides.many());
+    if (few == null || many == null) {
+      return false;
+    }
+    var cardinality = new Cardinality(request.tables());
+    Estimate wanted = cardinality.project(List.of(sides.ofFew()), few);
+    Estimate all = cardinality.project(List.of(sides.ofMany()), many);
+    double scanned = request.largestRows(sides.many());
+    return !all.columns().getFirst().atMost()
+        && CostModel.mayPayToFilter(few, scanned, wanted.distinct(0) / all.distinct(0))
+        && CostModel.mayPayToFilter(few, scanned, hottestShare(sides, (long) wanted.distinct(0)));
+  }
+
+  /** The wanted keys are often the most frequent ones, such as those of the best customers. */
+  private double hottestShare(KeyFilters.Candidate sides, long keys) {
+    return SkewedJoin.inScan(sides.ofMany(), sides.many()).stream()
+        .flatMap(values -> request.tables().hotKeys().apply(values, HOT_SHARE_MIN).stream())
+        .limit(keys)
+        .mapToDouble(HotKey::share)
+        .sum();
+  }
+}
