@@ -3,6 +3,8 @@ package io.mangonel.workbench.bench;
 import io.mangonel.cli.options.CommandFailure;
 import io.mangonel.cli.options.ExchangeOptions;
 import io.mangonel.cli.options.StoreOptions;
+import io.mangonel.cli.script.Fragments;
+import io.mangonel.files.FileProblem;
 import io.mangonel.objectstore.StoreSettings;
 import io.mangonel.planner.distribute.JoinMode;
 import io.mangonel.tpch.TpchGenerator;
@@ -10,9 +12,12 @@ import io.mangonel.tpch.TpchQueries;
 import io.mangonel.workbench.contest.Resources;
 import io.mangonel.workbench.verify.Suite;
 import io.mangonel.workbench.verify.TpcdsSuite;
+import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -66,7 +71,7 @@ final class TpchBenchCommand implements Callable<Integer> {
       names = "--queries",
       split = ",",
       paramLabel = "N",
-      description = "Numbers from 1 to 22, or to 99 for TPC-DS. Default: all.")
+      description = "Numbers of queries, from 1. TPC-H has 22, and TPC-DS 99. Default: all.")
   private List<Integer> queries = List.of();
 
   @Option(
@@ -88,6 +93,13 @@ final class TpchBenchCommand implements Callable<Integer> {
   @Option(names = "--tpcds", description = "Run TPC-DS in place of TPC-H.")
   private boolean tpcds;
 
+  @Option(
+      names = "--file",
+      paramLabel = "FILE",
+      description =
+          "Run the queries of this file over the benchmark's tables, in place of its own.")
+  private @Nullable Path file;
+
   @Option(names = "--no-decoding", description = "Executors read the Parquet files in every run.")
   private boolean noDecoding;
 
@@ -106,7 +118,8 @@ final class TpchBenchCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     PrintStream out = System.out;
-    int count = tpcds ? TpcdsSuite.QUERIES : TpchQueries.COUNT;
+    Optional<List<String>> own = Optional.ofNullable(file).map(TpchBenchCommand::queriesIn);
+    int count = own.map(List::size).orElse(tpcds ? TpcdsSuite.QUERIES : TpchQueries.COUNT);
     List<Integer> chosen =
         queries.isEmpty() ? IntStream.rangeClosed(1, count).boxed().toList() : queries;
     chosen.forEach(query -> ClusterOptions.between("--queries", query, count));
@@ -126,11 +139,12 @@ final class TpchBenchCommand implements Callable<Integer> {
           new Suite(
               found.directory(),
               TpchGenerator.createViews(found.directory()),
-              IntStream.rangeClosed(1, count).mapToObj(TpchQueries::text).toList());
+              IntStream.rangeClosed(1, TpchQueries.COUNT).mapToObj(TpchQueries::text).toList());
     }
+    suite = new Suite(suite.data(), suite.views(), own.orElse(suite.statements()));
     var setup =
         new TpchReport.Setup(
-            tpcds ? "TPC-DS" : "TPC-H",
+            (file == null ? "" : file + " over ") + (tpcds ? "TPC-DS" : "TPC-H"),
             scale,
             cluster.executors(),
             cluster.memoryMb(),
@@ -154,5 +168,18 @@ final class TpchBenchCommand implements Callable<Integer> {
       throw CommandFailure.failed("not every query was answered as by plain DuckDB");
     }
     return 0;
+  }
+
+  private static List<String> queriesIn(Path file) {
+    try {
+      List<String> found = Fragments.statements(Files.readString(file));
+      if (found.isEmpty()) {
+        throw CommandFailure.usage("--file " + file + " has no query");
+      }
+      return found;
+    } catch (IOException unreadable) {
+      throw CommandFailure.usage(
+          "cannot read --file " + file + " as UTF-8: " + FileProblem.reason(file, unreadable));
+    }
   }
 }

@@ -3,7 +3,10 @@ package io.mangonel.workbench.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,15 +28,28 @@ class BenchFlagsTest {
   })
   void zeroIsRefusedAtOnce(String benchmark, String flags) {
     for (String flag : flags.split(" ", -1)) {
-      var command = new CommandLine(new BenchCommand()).setCaseInsensitiveEnumValuesAllowed(true);
-
-      assertThatThrownBy(
-              () ->
-                  new CommandLine.RunLast()
-                      .execute(command.parseArgs(benchmark, flag + "=0", "--dir=" + directory)))
-          .hasMessageContaining(flag + " must be from 1");
-      assertThat(directory).isEmptyDirectory();
+      assertRefused(flag + " must be from 1", benchmark, flag + "=0");
     }
+  }
+
+  @Test
+  void aFileOfQueriesIsCheckedAtOnce(@TempDir Path other) throws IOException {
+    Path file = other.resolve("q.sql");
+    assertRefused("cannot read --file", "tpch", "--file=" + file);
+    Files.writeString(file, "-- nothing\n");
+    assertRefused("has no query", "tpch", "--file=" + file);
+    Files.writeString(file, "SELECT ';'; SELECT 2");
+    assertRefused("--queries must be from 1 to 2,", "tpch", "--file=" + file, "--queries=3");
+  }
+
+  private void assertRefused(String message, String... arguments) {
+    var command = new CommandLine(new BenchCommand()).setCaseInsensitiveEnumValuesAllowed(true);
+    String[] all =
+        Stream.concat(Stream.of(arguments), Stream.of("--dir=" + directory)).toArray(String[]::new);
+
+    assertThatThrownBy(() -> new CommandLine.RunLast().execute(command.parseArgs(all)))
+        .hasMessageContaining(message);
+    assertThat(directory).isEmptyDirectory();
   }
 
   @Test

@@ -1,0 +1,29 @@
+-- Kinds of queries that TPC-H lacks, over its tables: mangonel bench tpch --file workbench/everyday.sql
+-- 1 to 6: pages and previews
+FROM lineitem LIMIT 1000 OFFSET 5000000;
+FROM lineitem WHERE l_quantity > 5 LIMIT 1000 OFFSET 1000000;
+FROM lineitem ORDER BY l_orderkey DESC, l_linenumber LIMIT 100;
+FROM orders ORDER BY o_totalprice, o_orderkey LIMIT 50 OFFSET 100000;
+SELECT count(l_comment) FROM (SELECT DISTINCT l_comment FROM lineitem LIMIT 100);
+SELECT row_number() OVER (), * FROM lineitem LIMIT 10;
+
+-- 7 to 13: joins
+FROM (VALUES (1), (777), (5000)) v(k) LEFT JOIN lineitem ON l_partkey = k;
+SELECT count(*), max(l_comment) FROM part LEFT JOIN lineitem ON l_partkey = p_partkey WHERE p_size = 3;
+FROM part JOIN (SELECT l_partkey, median(l_quantity) FROM lineitem GROUP BY ALL) ON l_partkey = p_partkey
+WHERE p_name LIKE 'green red%';
+FROM customer JOIN (SELECT *, rank() OVER (PARTITION BY o_custkey ORDER BY o_orderdate) FROM orders)
+  ON o_custkey = c_custkey
+WHERE c_acctbal > 9999;
+FROM orders LEFT JOIN customer ON o_custkey = c_custkey ORDER BY o_totalprice DESC, o_orderkey LIMIT 10;
+SELECT count(*), max(a.l_tax + b.l_tax)
+FROM lineitem a JOIN lineitem b ON a.l_partkey = b.l_partkey AND a.l_shipdate = b.l_receiptdate;
+SELECT count(*) FROM supplier WHERE s_name NOT IN (SELECT l_comment FROM lineitem);
+
+-- 14 to 19: groups
+SELECT o_comment, count(*) AS n FROM orders GROUP BY ALL ORDER BY n DESC, o_comment LIMIT 10;
+SELECT substr(o_comment, 1, 40) AS k, count(*) AS n FROM orders GROUP BY ALL ORDER BY n DESC, k LIMIT 10;
+SELECT l_returnflag, median(l_extendedprice), avg(l_tax) FROM lineitem GROUP BY ALL;
+SELECT median(l_quantity), max(l_comment) FROM lineitem;
+SELECT count(*) FROM (FROM partsupp EXCEPT FROM partsupp WHERE ps_availqty > 5);
+PIVOT lineitem ON l_returnflag USING sum(l_quantity) GROUP BY l_shipmode;
