@@ -243,7 +243,7 @@ final class Exchanges {
             OwnPartition.of(inEachTask(rows).relation(), keys, cost.tasks(), own.relation()),
             Distribution.by(new PartitionFunction.HashOfKeys(), keys),
             rows.estimate());
-    var _ = work.of(kept);
+    work.insteadOfShuffle(rows, kept);
     return kept;
   }
 

@@ -69,6 +69,20 @@ final class StageWork {
         whole, new Effort(once.rows, once.scansNs, once.operatorsNs, once.ns(), once.movable));
   }
 
+  /**
+   * Notes rows that each task keeps of a whole scan. They count as scanned once and read from a
+   * shuffle, which is slower: these estimates leave out the texts of shuffles, so the whole scans
+   * would make the better plan seem the worse.
+   */
+  void insteadOfShuffle(Located scanned, Located kept) {
+    Effort once = of(scanned);
+    located.put(kept.relation(), kept);
+    known.put(
+        kept.relation(),
+        new Effort(
+            once.rows, once.scansNs + CostModel.read(kept.estimate()), once.operatorsNs, 0, false));
+  }
+
   private Effort estimate(Relation relation, OptionalDouble givenRows) {
     double scansNs = 0;
     double operatorsNs = 0;
