@@ -362,7 +362,7 @@ final class Distributor {
     return together.below(withoutDuplicates(together.relation()));
   }
 
-  private static Relation withoutDuplicates(Relation relation) {
+  static Relation withoutDuplicates(Relation relation) {
     return new Relation.Distinct(relation, List.of(), List.of());
   }
 

@@ -24,7 +24,10 @@ import java.util.function.Predicate;
  * broadcast. Groups and windows by the key are then computed only for the keys that are wanted.
  */
 final class KeyFilters {
-  /** Says which filters are worth an estimate. No answer depends on it. */
+  /**
+   * Says which filters are worth an estimate. No answer depends on it. It may query a sample, so it
+   * is asked last.
+   */
   private final Predicate<Candidate> promising;
 
   private int lastId;
@@ -93,7 +96,7 @@ final class KeyFilters {
                   estimated.left(), estimated.right(), key.operator(), key.left(), key.right())
               : new Candidate(
                   estimated.right(), estimated.left(), key.operator(), key.right(), key.left());
-      if (!isScalar(key.left().type()) || !promising.test(candidate)) {
+      if (!isScalar(key.left().type())) {
         continue;
       }
       var descent = new Descent(candidate, keys);
@@ -105,7 +108,7 @@ final class KeyFilters {
         // DuckDB may move it below a join, where a computed key could fail for other rows.
         rows = Optional.of(candidate.filter(many, candidate.ofMany, keys));
       }
-      if (rows.isPresent()) {
+      if (rows.isPresent() && promising.test(candidate)) {
         Relation fewer = rows.get();
         return Optional.of(
             new Common(++lastId, few, fewIsLeft ? join.over(keys, fewer) : join.over(fewer, keys)));

@@ -116,7 +116,7 @@ final class LimitDistribution {
   }
 
   private static Located distinct(Located rows) {
-    return rows.below(new Relation.Distinct(rows.relation(), List.of(), List.of()));
+    return rows.below(Distributor.withoutDuplicates(rows.relation()));
   }
 
   /** A seed promises the same rows each time, which only one task gives. */

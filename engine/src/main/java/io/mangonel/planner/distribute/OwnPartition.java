@@ -40,8 +40,7 @@ final class OwnPartition {
    */
   static Relation of(Relation all, List<Expression> keys, int tasks, Relation own) {
     // DuckDB tests a condition against exactly one row as quickly as a filter, in a nested loop.
-    // For
-    // an equality it would use a hash table, which doubles the time of a narrow scan.
+    // For an equality it would use a hash table, which doubles the time of a narrow scan.
     var least =
         new AggregateCall(
             "min",
