@@ -238,10 +238,7 @@ class FaultsTest {
   private boolean ranElsewhere(TaskRuns.Run caught) {
     return runs().of(caught.job()).runs().stream()
         .anyMatch(
-            run ->
-                run.stage() == caught.stage()
-                    && run.partition() == caught.partition()
-                    && run.startedAt().isAfter(caught.startedAt()));
+            run -> run.task().equals(caught.task()) && run.startedAt().isAfter(caught.startedAt()));
   }
 
   /** What became durable of the newest job; the scheduler starts again for it. */

@@ -62,6 +62,9 @@ public final class TaskRuns {
   /** A new scheduler asked an executor what it has of some jobs. */
   public record Adoption(Instant time, int running, int ended) {}
 
+  /** What the attempts of one task have in common. */
+  public record Task(String job, int plan, int stage, int partition) {}
+
   /**
    * One attempt on one executor.
    *
@@ -88,8 +91,8 @@ public final class TaskRuns {
       return job.equals(other.job) && plan == other.plan;
     }
 
-    private boolean isSameTask(Run other) {
-      return isSamePlan(other) && stage == other.stage && partition == other.partition;
+    public Task task() {
+      return new Task(job, plan, stage, partition);
     }
 
     private Run ended(Instant time, boolean success) {
@@ -244,7 +247,7 @@ public final class TaskRuns {
   private Stream<Run> earlier(Run run) {
     return runs.stream()
         .takeWhile(other -> !other.attempt().equals(run.attempt()))
-        .filter(other -> other.isSameTask(run));
+        .filter(other -> other.task().equals(run.task()));
   }
 
   private long count(Predicate<Run> which) {

@@ -1,12 +1,14 @@
 package io.mangonel.workbench.chaos;
 
 import io.mangonel.cli.client.TextTable;
+import io.mangonel.cli.demo.Server;
 import io.mangonel.cli.demo.TaskRuns;
 import io.mangonel.cli.options.CommandFailure;
 import io.mangonel.workbench.chaos.load.Load;
 import io.mangonel.workbench.chaos.record.Findings;
 import io.mangonel.workbench.chaos.record.History;
 import java.io.PrintStream;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -20,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /** Faults, one or two at a time, under load; then what must hold. */
 final class ChaosRun {
@@ -210,7 +213,10 @@ final class ChaosRun {
         cluster.servers().schedulers().stream()
             .flatMap(scheduler -> TaskRuns.givenUp(scheduler.logs()).stream())
             .toList();
-    Reruns reruns = Reruns.count(cluster.servers().executors(), givenUp, excuses);
+    Map<String, List<Path>> logs =
+        cluster.servers().executors().stream()
+            .collect(Collectors.toMap(Server::name, Server::logs));
+    Reruns reruns = Reruns.count(logs, givenUp, excuses);
     reruns.withoutReason().forEach(what -> findings.add("a finished task ran again: " + what));
     results.add(
         ("%d tasks; %d finished ones started again without a reason, %d after an executor could"

@@ -1,9 +1,9 @@
 package io.mangonel.workbench.chaos;
 
-import io.mangonel.cli.demo.Server;
 import io.mangonel.cli.demo.TaskRuns;
 import io.mangonel.cli.demo.TaskRuns.Run;
 import io.mangonel.workbench.chaos.record.History;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -21,19 +21,20 @@ import java.util.Optional;
  * @param withoutReason in words
  */
 record Reruns(long tasks, long withReason, List<String> withoutReason, long interrupted) {
-  private record Task(String job, int stage, int partition) {}
 
   private record RunOn(String executor, Run run) {}
 
+  /** Counts in the logs of all lives of each executor, which are given by its name. */
   static Reruns count(
-      List<Server> executors, List<TaskRuns.GivenUp> givenUp, List<History.Span> excuses) {
-    Map<Task, List<RunOn>> tasks = new HashMap<>();
-    for (Server executor : executors) {
-      for (Run run : TaskRuns.read(executor.logs()).runs()) {
+      Map<String, List<Path>> executors,
+      List<TaskRuns.GivenUp> givenUp,
+      List<History.Span> excuses) {
+    Map<TaskRuns.Task, List<RunOn>> tasks = new HashMap<>();
+    for (var executor : executors.entrySet()) {
+      for (Run run : TaskRuns.read(executor.getValue()).runs()) {
         tasks
-            .computeIfAbsent(
-                new Task(run.job(), run.stage(), run.partition()), _ -> new ArrayList<>())
-            .add(new RunOn(executor.name(), run));
+            .computeIfAbsent(run.task(), _ -> new ArrayList<>())
+            .add(new RunOn(executor.getKey(), run));
       }
     }
     long withReason = 0;
