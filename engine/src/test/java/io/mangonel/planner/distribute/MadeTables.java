@@ -59,6 +59,14 @@ final class MadeTables implements BeforeAllCallback, AfterAllCallback {
     return Planning.request(relation(sql), planning.tables(), tasks, mode);
   }
 
+  Tables tables() {
+    return planning.tables();
+  }
+
+  boolean isUnderstood(String sql) throws SQLException {
+    return planning.read(sql) instanceof ReadOutcome.Plan;
+  }
+
   private Relation relation(String sql) throws SQLException {
     return ((ReadOutcome.Plan) planning.read(sql)).relation();
   }

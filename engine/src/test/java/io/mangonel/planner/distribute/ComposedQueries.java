@@ -1,0 +1,150 @@
+package io.mangonel.planner.distribute;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Makes queries by stacking operators at random. Each operator takes and gives the integers a, b
+ * and c and the text t, and has one right answer whatever the order of its rows.
+ */
+final class ComposedQueries {
+  /** The first two are sorted by a. The events have a hot key, and all have NULLs. */
+  static final Map<String, String> TABLES =
+      Map.of(
+          "lines",
+          """
+          SELECT i // 3 AS a, nullif(i * 7 % 211, 5) AS b, i % 5 AS c, 'w' || nullif(i * 11 % 97, 3) AS t
+          FROM range({f} * 150, {f} * 150 + 150) r(i)\
+          """,
+          "heads",
+          """
+          SELECT i AS a, i * 13 % 150 AS b, nullif(i % 7, 6) AS c, 'w' || i * 3 % 200 AS t
+          FROM range({f} * 60, {f} * 60 + 60) r(i) WHERE i % 11 <> 0\
+          """,
+          "events",
+          """
+          SELECT if(i % 3 = 0, 7, nullif(i * 31 % 500, 31)) AS a, if(i % 4 > 0, i % 90 - 9, NULL) AS b,
+            i // 100 AS c, 'w' || i % 4 AS t
+          FROM range({f} * 50, {f} * 50 + 50) r(i)\
+          """);
+
+  /** In these, L and R are the inputs, and braces have alternatives or the name of some. */
+  private static final List<String> OPERATORS =
+      List.of(
+          """
+          FROM $L WHERE {test};
+          FROM $L WHERE {test} {AND|OR} {test};
+          SELECT {value}, {value}, {value}, {t|upper(t)|t[:2]} FROM $L;
+          SELECT {l.a|r.a|coalesce(l.a, r.a)}, {l|r}.b, r.{n}, {l|r}.t
+            FROM $L l {|LEFT|RIGHT|FULL} JOIN $R r ON {on};
+          SELECT l.a, r.{n}, l.c, r.t FROM $L l {|LEFT} JOIN $R r ON {on};
+          FROM $L l {SEMI|ANTI} JOIN $R r ON {on};
+          SELECT l.a, r.k, r.v, t FROM $L l
+            ASOF {|LEFT} JOIN (SELECT b AS k, c % 5 AS g, max(a) AS v FROM $R GROUP BY ALL) r
+            ON {l.c = g AND|} l.b * 100 {>=|<} k * 100 + g;
+          FROM $L l WHERE {|NOT} EXISTS (FROM $R r WHERE {on}) {|OR {test}};
+          FROM $L WHERE {value} {|NOT} IN (SELECT {value} FROM $R) {|OR {test}};
+          SELECT a, b, {{key} IN (SELECT {key}|t IN (SELECT t|b > ALL (SELECT c} FROM $R), t FROM $L;
+          SELECT a, (SELECT {count(*)|max(r.b)|sum(r.c)} FROM $R r WHERE {on}), c, t FROM $L l;
+          FROM $L WHERE {n} {<|>=} (SELECT {total} FROM $R);
+          SELECT {value}, {total}, {total}, {min|max}(t) FROM $L GROUP BY 1 {|HAVING count(*) > 1};
+          SELECT {n}, {total}, c, t FROM $L GROUP BY ALL;
+          SELECT {total}, {total}, {total}, {min|median}(t) FROM $L;
+          SELECT {total}, {total} + grouping(c, t), c, t FROM $L GROUP BY {ROLLUP|CUBE} (c, t);
+          SELECT DISTINCT {value}, {value}, c, {t|'w1'} FROM $L;
+          SELECT DISTINCT ON ({value}) * FROM $L ORDER BY {order};
+          SELECT a, b, {window}, t FROM $L;
+          SELECT a, {window}, {window}, t FROM (SELECT DISTINCT * FROM $L);
+          FROM $L QUALIFY {rank|dense_rank}() OVER ({part} ORDER BY {sort}) {=|<=} {1|3};
+          FROM $L QUALIFY row_number() OVER ({part} ORDER BY {order}) {=|<=} {1|3};
+          FROM $L ORDER BY {order} LIMIT {1|9|200|6000} {|OFFSET 4};
+          SELECT a, b, {window} AS w, t FROM $L ORDER BY {w|w DESC|{sort}}, a, b, t{, w|, w DESC} LIMIT 9;
+          SELECT a, b, {rank|dense_rank}() OVER (ORDER BY {sort}) AS w, t FROM $L
+            ORDER BY {w|{sort}}, a, b, t, w LIMIT 9 {|OFFSET 4};
+          SELECT count(*), 1, 2, 'w1' FROM (FROM $L LIMIT {5|300} {|OFFSET 90});
+          FROM $L {UNION|EXCEPT|INTERSECT} {|ALL} FROM $R;
+          FROM $L UNION ALL FROM $R;
+          SELECT a, unnest({[b, c]|range(c % 3)}), c, t FROM $L;
+          SELECT a, u, c, t FROM $L, unnest([b, a]) e(u);
+          WITH w AS MATERIALIZED (FROM $L) FROM w WHERE {test};
+          WITH w AS {|NOT MATERIALIZED} (FROM $L)
+            SELECT l.a, r.b, l.c, r.t FROM w l {|LEFT} JOIN (FROM w WHERE {test}) r ON {on};
+          FROM $L l WHERE {n} {=|<} (SELECT max({n}) FROM $L r WHERE {l.a = r.a|l.b = r.b})
+          """
+              .split(";"));
+
+  private static final Map<String, String> NAMED =
+      Map.of(
+          "n", "a|b|c",
+          "key", "a|a|b",
+          "value", "a|b|{n}|{n}|{n} % 9|a + c|coalesce({n}, 0)|nullif({n}, 2)",
+          "test",
+              "{n} < {3|40}|a > 300|{n} = 7|{n} IN (1, 2, 30)|{n} IS {|NOT} NULL|t < 'w2'|a % 4 = c",
+          "on",
+              "{l.{key} {=|=|IS NOT DISTINCT FROM} r.{key}|l.a = r.a|l.t = r.t|l.a = r.b + 1}"
+                  + " {||AND l.c {=|<|<>} r.c|AND {l|r}.c > 1}",
+          "total",
+              "count(*)|{count|sum|min|max}({|DISTINCT} {value}) {||FILTER ({test})}"
+                  + "|{median({value})|quantile_{disc|cont}({n}, {0.25|0.9})} {||FILTER ({test})} * 100"
+                  + "|{first|last}({n} ORDER BY {order})|{avg|var_pop}({n}) * pi()",
+          "sort", "{a|b|c|t} {|DESC} {|NULLS FIRST}",
+          "order", "{sort}, a, b, c, t",
+          "part", "|PARTITION BY {{value}|c, t}",
+          "window",
+              "{rank()|dense_rank()|sum({n})} OVER ({part} ORDER BY {sort})"
+                  + "|{count(*)|max({n})|count(DISTINCT {n})|median({n})} OVER ({part})"
+                  + "|{row_number()|lag({n})|lead({n}, 2)|ntile(4)} OVER ({part} ORDER BY {order})");
+
+  private static final Pattern INNERMOST = Pattern.compile("\\{([^{}]*)}");
+
+  private final Random random;
+  private final Predicate<String> usable;
+
+  /**
+   * @param usable says whether a query may be an input or the result
+   */
+  ComposedQueries(Random random, Predicate<String> usable) {
+    this.random = random;
+    this.usable = usable;
+  }
+
+  /** Returns a table, or a query in parentheses with so many operators above each other. */
+  String rows(int depth) {
+    if (depth == 0) {
+      return chosen("{lines|heads|events}");
+    }
+    while (true) {
+      String operator = chosen(OPERATORS.get(random.nextInt(OPERATORS.size()))).strip();
+      String deep = rows(depth - 1);
+      boolean two = operator.contains("$R");
+      String other = two ? rows(random.nextInt(depth)) : deep;
+      boolean deepLeft = random.nextBoolean();
+      String query =
+          "(SELECT a::BIGINT a, b::BIGINT b, c::BIGINT c, t FROM ("
+              + operator
+                  .replace("$L", deepLeft ? deep : other)
+                  .replace("$R", deepLeft ? other : deep)
+              + ") q(a, b, c, t))";
+      if (usable.test(query)) {
+        return query;
+      }
+    }
+  }
+
+  private String chosen(String template) {
+    Matcher braces = INNERMOST.matcher(template);
+    return braces.find() ? chosen(braces.replaceAll(found -> choice(found.group(1)))) : template;
+  }
+
+  private String choice(String inBraces) {
+    if (NAMED.containsKey(inBraces)) {
+      return "{" + NAMED.get(inBraces) + "}";
+    }
+    String[] alternatives = inBraces.split("\\|", -1);
+    return alternatives[random.nextInt(alternatives.length)];
+  }
+}

@@ -1,0 +1,94 @@
+package io.mangonel.planner.distribute;
+
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import io.mangonel.planner.cost.CostModel;
+import io.mangonel.planner.cost.Tables;
+import io.mangonel.planner.stage.QueryPlan;
+import io.mangonel.planner.stage.StagePlan;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * The planner's rules meet each other in queries that nobody has written. Each seed has one, and
+ * plans it for several clusters and made-up sizes of its tables.
+ */
+class ComposedQueriesTest {
+  @RegisterExtension static final MadeTables TABLES = new MadeTables(8, ComposedQueries.TABLES);
+
+  private static final int ROWS_MAX = 5_000;
+  private static final int PLANS = 3;
+
+  static IntStream seeds() {
+    int first = Integer.getInteger("mangonel.composed.from", 0);
+    return IntStream.range(first, first + Integer.getInteger("mangonel.composed.seeds", 100));
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void everyPlanGivesDuckDbsAnswer(int seed) throws SQLException, IOException {
+    Random random = Random.from(new SplittableRandom(seed));
+    var queries = new ComposedQueries(random, rows -> isUsable(rows, random.nextInt(8) == 0));
+    String sql = "FROM " + queries.rows(1 + random.nextInt(3));
+    List<List<String>> expected = TABLES.plain(sql);
+    Set<QueryPlan> tried = new HashSet<>();
+    for (int i = 0; i < PLANS; i++) {
+      QueryPlan plan = MadeTables.plan(request(sql, random));
+      if (tried.add(plan)) {
+        assertThatCode(() -> SameRows.as(expected).accept(TABLES.run(plan, random.nextBoolean())))
+            .as("seed %d: %s%n%s", seed, sql, plan.stages().stream().map(StagePlan::sql).toList())
+            .doesNotThrowAnyException();
+      }
+    }
+  }
+
+  /** A query that runs whole would test nothing here. */
+  private static boolean isUsable(String rows, boolean mayBeEmpty) {
+    try {
+      int count = TABLES.plain("SELECT 1 FROM " + rows + " LIMIT " + ROWS_MAX).size();
+      return (count > 0 || mayBeEmpty) && count < ROWS_MAX && TABLES.isUnderstood("FROM " + rows);
+    } catch (SQLException e) {
+      throw new AssertionError(rows, e);
+    }
+  }
+
+  private static DistributeRequest request(String sql, Random random) throws SQLException {
+    Map<String, Double> sizes = new TreeMap<>();
+    new TreeSet<>(ComposedQueries.TABLES.keySet())
+        .forEach(table -> sizes.put(table, anyOf(random, List.of(1e3, 1e5, 1e7, 1e8))));
+    DistributeRequest sized = TABLES.requestAsIf(sql, anyOf(random, List.of(2, 2, 3, 6)), sizes);
+    return new DistributeRequest(
+        sized.relation(),
+        sized.columnNames(),
+        new Tables(
+            sized.tables().sources(),
+            TABLES.tables().selectivity(),
+            TABLES.tables().hotKeys(),
+            TABLES.tables().keySpan()),
+        List.of(),
+        sized.slots(),
+        random.nextInt(4) == 0
+            ? anyOf(random, List.of(JoinMode.HASH, JoinMode.BROADCAST))
+            : JoinMode.AUTO,
+        anyOf(random, List.of(0.0, Double.MIN_VALUE, CostModel.ONE_STAGE_BELOW_MS)),
+        sized.root(),
+        anyOf(random, List.of(DistributeRequest.PARTS_FROM_ROWS, Double.POSITIVE_INFINITY)),
+        random.nextInt(8) == 0 ? 0 : Double.POSITIVE_INFINITY);
+  }
+
+  private static <T> T anyOf(Random random, List<T> values) {
+    return values.get(random.nextInt(values.size()));
+  }
+}
