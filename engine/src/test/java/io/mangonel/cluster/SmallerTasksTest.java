@@ -124,9 +124,19 @@ class SmallerTasksTest {
     assertThat(cluster.rows(job).values()).containsExactly(EXPECTED);
   }
 
+  /** DuckDB would hold each of the 20 million rows. */
+  @Test
+  void aMedianOfOneGroupIsFoundByCounting() throws IOException {
+    JobId job =
+        submitAsOneTask("SELECT median(n) FROM (SELECT k + unnest(range(200)) AS n FROM t)");
+
+    assertThat(cluster.rows(job).values()).containsExactly(List.of(599.0));
+    assertThat(widest(job)).isEqualTo(16);
+  }
+
   @Test
   void oneGroupThatIsTooLargeFailsWithTheMessageOfDuckDb() {
-    String sql = "SELECT median(lpad(i::VARCHAR, 2000, '0')) FROM t";
+    String sql = "SELECT list(lpad(i::VARCHAR, 2000, '0'))[1] FROM t";
     JobId job = submitAsOneTask(sql);
 
     assertThat(cluster.queries().openResult(job, TestCluster.ANSWER_WAIT_MS))

@@ -222,13 +222,12 @@ public record AggregateSplit(
     }
     Expression value = call.arguments().getFirst();
     Expression key = call.arguments().getLast();
-    if (!AggregateStates.isScalar(key.type())) {
+    if (!key.type().isScalar()) {
       return Optional.empty();
     }
     Expression filter = call.filter();
     if (skipsNull) {
-      var known =
-          new Expression.Operation(Expression.Operator.IS_NOT_NULL, List.of(value), BOOLEAN);
+      var known = Expression.Operation.isNotNull(value);
       filter =
           filter == null
               ? known
@@ -296,7 +295,11 @@ public record AggregateSplit(
                         true,
                         STATE),
                     STATE)),
-        at -> new Call("finalize", List.of(new Column(at, STATE)), List.of(), true, call.type()));
+        at ->
+            call.exportState()
+                ? new Column(at, STATE)
+                : new Call(
+                    "finalize", List.of(new Column(at, STATE)), List.of(), true, call.type()));
   }
 
   /** The same arguments and filter under another function. */

@@ -97,15 +97,11 @@ final class AggregateStates {
   static Optional<Struct> of(String aggregate, List<DataType> arguments) {
     if (aggregate.equals(SKETCHED) || aggregate.equals(DIGESTED)) {
       return Optional.of(aggregate.equals(SKETCHED) ? SKETCH : DIGEST)
-          .filter(_ -> isScalar(arguments.getFirst()));
+          .filter(_ -> arguments.getFirst().isScalar());
     }
     return arguments.stream().allMatch(DOUBLE::equals)
         ? Optional.ofNullable(STATES.get(aggregate))
         : Optional.empty();
-  }
-
-  static boolean isScalar(DataType type) {
-    return type instanceof DataType.Simple || type instanceof DataType.Decimal;
   }
 
   private static Struct struct(Field... fields) {

@@ -1,5 +1,6 @@
 package io.mangonel.planner.bind;
 
+import io.mangonel.planner.aggregate.CountedQuantile;
 import io.mangonel.planner.bind.Binding.Bound;
 import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.database.RejectedException;
@@ -38,13 +39,13 @@ public final class Sampling {
    */
   public static Optional<Bound> improve(
       StatementBinder binder, Bound bound, Relation relation, StatementContext context) {
-    boolean distinct = hasDistinctAggregate(relation);
-    if (!distinct && hasFewGroups(withoutLastOrder(relation), bound)) {
+    boolean byArguments = groupsByArguments(relation);
+    if (!byArguments && hasFewGroups(withoutLastOrder(relation), bound)) {
       return Optional.empty();
     }
     // Pruning leaves the columns that are read even if nobody wants a value of the answer.
     List<Relation.Scan> scans =
-        distinct
+        byArguments
             ? relation.scans()
             : ColumnPruning.prune(new Relation.Project(withoutLastOrder(relation), List.of()))
                 .scans();
@@ -77,11 +78,12 @@ public final class Sampling {
         : Optional.empty();
   }
 
-  /** Tasks group by the arguments of such an aggregate. */
-  private static boolean hasDistinctAggregate(Relation relation) {
+  /** Tasks may group by the arguments of DISTINCT aggregates and of quantiles. */
+  private static boolean groupsByArguments(Relation relation) {
     return (relation instanceof Relation.Aggregate aggregate
-            && aggregate.aggregates().stream().anyMatch(Expression.AggregateCall::distinct))
-        || relation.inputs().stream().anyMatch(Sampling::hasDistinctAggregate);
+            && aggregate.aggregates().stream()
+                .anyMatch(call -> call.distinct() || CountedQuantile.of(call).isPresent()))
+        || relation.inputs().stream().anyMatch(Sampling::groupsByArguments);
   }
 
   /** An aggregate of one table into few groups has the same plan whatever its filters keep. */

@@ -29,7 +29,9 @@ final class ComputedValues {
           "struct_pack",
           Barrier.FUNCTION);
 
-  /** These name functions, and units of {@code date_trunc}, that are no finer than a day. */
+  private static final Set<String> WITH_UNIT = Set.of("date_trunc", "date_diff", "datediff");
+
+  /** These name functions and units that are no finer than a day. */
   private static final Set<String> CALENDAR = Set.of("year", "quarter", "month", "week", "day");
 
   /** The days of 27 years. */
@@ -61,7 +63,7 @@ final class ComputedValues {
           case Expression.Cast cast -> !cuts(cast.operand().type(), cast.type());
           case Expression.Operation operation ->
               operation.operator() == Expression.Operator.COALESCE;
-          case Expression.Call call -> ONE_TO_ONE.contains(call.name());
+          case Expression.Call call -> ONE_TO_ONE.contains(call.name()) && !subtractsDates(call);
           default -> false;
         };
     return apart && Columns.children(expression).stream().allMatch(each -> keepsApart(each, input));
@@ -79,7 +81,9 @@ final class ComputedValues {
       case Expression.Constant _ -> 1;
       case Expression any when any.type().sql().equals("BOOLEAN") -> 3;
       case Expression any when any.type().sql().equals("DATE") -> DAYS_MAX;
-      case Expression.Call call when CALENDAR.contains(calendarUnit(call)) -> DAYS_MAX;
+      case Expression.Call call
+          when CALENDAR.contains(calendarUnit(call)) || subtractsDates(call) ->
+          DAYS_MAX;
       case Expression.Case(var whens, var otherwise, var _) ->
           valuesMax(otherwise) + whens.stream().mapToDouble(when -> valuesMax(when.result())).sum();
       case Expression.Cast cast -> valuesMax(cast.operand());
@@ -87,8 +91,14 @@ final class ComputedValues {
     };
   }
 
+  private static boolean subtractsDates(Expression.Call call) {
+    return call.name().equals("-")
+        && call.arguments().getLast().type().sql().equals("DATE")
+        && call.type().sql().equals("BIGINT");
+  }
+
   private static String calendarUnit(Expression.Call call) {
-    return call.name().equals("date_trunc")
+    return WITH_UNIT.contains(call.name())
             && call.arguments().getFirst() instanceof Expression.Constant(String sql, var _)
         ? sql.replace("'", "").toLowerCase(Locale.ROOT)
         : call.name();

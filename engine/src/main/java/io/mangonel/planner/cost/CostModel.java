@@ -174,6 +174,9 @@ public record CostModel(int tasks, double taskMemoryBytes) {
   /** Grouping rows ahead of their use must leave no more than this share of them. */
   private static final double REDUCED_SHARE_MAX = 0.5;
 
+  /** A quantile takes about as long for one counted value as for a hundred rows. */
+  private static final double COUNTED_SHARE_MAX = 0.01;
+
   /** The keys of a join's side must leave no more than this share of the other side. */
   private static final double FILTERED_SHARE_MAX = 0.25;
 
@@ -346,6 +349,11 @@ public record CostModel(int tasks, double taskMemoryBytes) {
         > rows.rows() * PROBE_NS + groups.rows() * BUILD_NS + TASK_NS;
   }
 
+  /** Returns whether a quantile of so many rows is found sooner by counting their values. */
+  public static boolean paysToCount(double rows, double values) {
+    return values <= rows * COUNTED_SHARE_MAX;
+  }
+
   /** Returns whether a hash of keys with so many values gives the tasks about equal shares. */
   public boolean dividesEvenly(double values) {
     return values >= tasks * EVEN_VALUES_PER_TASK;
@@ -418,6 +426,11 @@ public record CostModel(int tasks, double taskMemoryBytes) {
             * (columns(estimate) * (WRITE_PARTITIONED_NS + READ_NS)
                 + textValues(estimate) * (partitionedTextNs() + READ_NS)
                 + PARTITION_ROW_NS);
+  }
+
+  /** A stage that reads these rows to find a NULL and a value. */
+  public double findWitnesses(Estimate estimate) {
+    return tasks * (TASK_NS + JOIN_STAGE_NS) + findPartition(estimate);
   }
 
   /** What a join spills if both sides are divided among the tasks. */

@@ -104,6 +104,26 @@ final class AggregateDistribution {
     return CostModel.isReduced(rows, rows.withRows(cardinality.groups(aggregate, rows, tasks)));
   }
 
+  /**
+   * Returns whether quantiles should be found by counting their values. That is quicker if values
+   * repeat often. It is the only way if memory has run out, and further tasks would get no groups.
+   *
+   * @param values groups {@code rows} by the groups and the values
+   */
+  boolean paysToCount(Aggregate quantiles, Located input, Aggregate values, Located rows) {
+    Estimate all = input.estimate();
+    if (cost.taskMemoryBytes() == 0
+        && (!isPlain(quantiles)
+            || cardinality.aggregate(Cardinality.counted(quantiles.groups(), all), 0, all).rows()
+                < tasks)) {
+      return true;
+    }
+    return exchanges.knowsValues()
+        && CostModel.paysToCount(
+            all.rows() * values.groupingSets().size(),
+            cardinality.groups(values, rows.estimate(), 1));
+  }
+
   /** The sketches of many small groups are larger than their rows. */
   private static boolean areStatesSmall(Aggregate aggregate, Located input, double partialRows) {
     return aggregate.groups().isEmpty()

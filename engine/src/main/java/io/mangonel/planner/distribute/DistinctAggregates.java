@@ -1,35 +1,46 @@
 package io.mangonel.planner.distribute;
 
 import io.mangonel.planner.aggregate.AggregateSplit;
+import io.mangonel.planner.aggregate.CountedQuantile;
 import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.AggregateCall;
 import io.mangonel.planner.ir.Expression.Column;
 import io.mangonel.planner.ir.Expression.Constant;
+import io.mangonel.planner.ir.Expression.SortKey;
+import io.mangonel.planner.ir.Expression.WindowCall;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.ir.Relation.Aggregate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A grouping with DISTINCT aggregates, as two without. The first also groups by the distinct
- * values, and the second aggregates what is left of them. Tasks can divide the first, however few
- * the groups are.
+ * A grouping with DISTINCT aggregates or {@linkplain CountedQuantile quantiles}, as two without.
+ * The first also groups by the distinct values, and the second aggregates what is left of them.
+ * Tasks can divide the first, however few the groups are.
  *
  * @param rows the groups, the distinct values, and the columns that the other aggregates read
  * @param values a row for each group and distinct value, with partial values of the other
  *     aggregates. Several distinct arguments have a grouping set each, and are NULL in the others
+ * @param carried the same, with the types in which partial values travel
+ * @param counts for quantiles, the calls of a window over those rows
  * @param totals a row for each group. The original's grouping sets are told apart by their number
  * @param results the columns of the original grouping
  */
 record DistinctAggregates(
-    Relation.Project rows, Aggregate values, Aggregate totals, Relation.Project results) {
+    Relation.Project rows,
+    Aggregate values,
+    Relation.Project carried,
+    List<WindowCall> counts,
+    Aggregate totals,
+    Relation.Project results) {
   private static final Set<String> IGNORING_NULL =
       Set.of("count", "sum", "avg", "mean", "string_agg", "listagg", "group_concat");
 
@@ -44,9 +55,12 @@ record DistinctAggregates(
   private static final int KEYS_MAX = 63;
 
   private static final DataType BIGINT = new DataType.Simple("BIGINT");
+  private static final DataType HUGEINT = new DataType.Simple("HUGEINT");
+  private static final AggregateCall COUNT =
+      new AggregateCall("count_star", List.of(), List.of(), false, null, List.of(), false, BIGINT);
   private static final Constant ZERO = new Constant("CAST(0 AS BIGINT)", BIGINT);
 
-  /** Returns nothing unless some aggregates are DISTINCT, and all are understood. */
+  /** Returns nothing unless some aggregates are DISTINCT or quantiles, and all are understood. */
   static Optional<DistinctAggregates> of(Aggregate aggregate) {
     List<Expression> arguments =
         aggregate.aggregates().stream()
@@ -66,8 +80,16 @@ record DistinctAggregates(
         : Optional.of(rewritten(aggregate, arguments));
   }
 
-  /** Returns whether the call depends only on the set of its first argument's values. */
+  boolean hasQuantiles() {
+    return !counts.isEmpty();
+  }
+
   private static boolean isOfValues(AggregateCall call) {
+    return isOfSet(call) || CountedQuantile.of(call).isPresent();
+  }
+
+  /** Returns whether the call depends only on the set of its first argument's values. */
+  private static boolean isOfSet(AggregateCall call) {
     return call.distinct()
         && (IGNORING_NULL.contains(call.name())
             || (KEEPING_NULL.contains(call.name()) && call.filter() == null))
@@ -78,13 +100,13 @@ record DistinctAggregates(
   }
 
   /**
-   * Returns whether partial values can be combined twice, in any order. An exported state cannot,
-   * nor can the first row of a group, whose combination has a filter.
+   * Returns whether partial values can be combined twice, in any order. The first row of a group
+   * cannot, whose combination has a filter. A sketch for each value would be too large.
    */
   private static boolean hasParts(AggregateCall call) {
     return !call.exportState()
+        && AggregateSplit.sketchValues(call) == 0
         && AggregateSplit.of(call)
-            .filter(split -> split.partials().stream().noneMatch(AggregateCall::exportState))
             .filter(split -> split.combine().apply(0).stream().allMatch(c -> c.filter() == null))
             .isPresent();
   }
@@ -93,12 +115,7 @@ record DistinctAggregates(
   private static Expression argument(AggregateCall call) {
     Expression value = call.arguments().getFirst();
     Expression filter = call.filter();
-    return filter == null
-        ? value
-        : new Expression.Case(
-            List.of(new Expression.When(filter, value)),
-            new Constant("CAST(NULL AS " + value.type().sql() + ")", value.type()),
-            value.type());
+    return filter == null ? value : Expression.Case.orNull(filter, value);
   }
 
   private static DistinctAggregates rewritten(Aggregate aggregate, List<Expression> arguments) {
@@ -106,8 +123,13 @@ record DistinctAggregates(
     List<Expression> columns = new ArrayList<>(aggregate.groups());
     columns.addAll(arguments);
     int keys = columns.size();
-    List<AggregateCall> others =
-        aggregate.aggregates().stream().filter(call -> !isOfValues(call)).toList();
+    List<AggregateCall> others = new ArrayList<>(aggregate.aggregates());
+    others.removeIf(DistinctAggregates::isOfValues);
+    boolean counted =
+        aggregate.aggregates().stream().anyMatch(call -> CountedQuantile.of(call).isPresent());
+    if (counted) {
+      others.add(COUNT);
+    }
     List<Integer> read = List.copyOf(Columns.read(others));
     read.forEach(index -> columns.add(new Column(index, aggregate.input().types().get(index))));
     var rows = new Relation.Project(aggregate.input(), columns);
@@ -119,6 +141,9 @@ record DistinctAggregates(
             .toList();
     var sets = new Sets(aggregate, arguments.size(), keys + partials.size());
     Aggregate values = sets.values(rows, partials);
+    Relation.Project carried = carried(values, others);
+    List<WindowCall> counts = counted ? sets.counts(Columns.all(carried.types())) : List.of();
+    Relation summed = counted ? new Relation.Window(carried, counts) : carried;
 
     List<Expression> totalKeys = new ArrayList<>(Columns.all(values.types().subList(0, groups)));
     List<Expression> results = new ArrayList<>(totalKeys);
@@ -126,15 +151,26 @@ record DistinctAggregates(
       totalKeys.add(sets.original());
     }
     List<AggregateCall> calls = new ArrayList<>();
+    Function<AggregateCall, Column> added =
+        call -> {
+          calls.add(call);
+          return new Column(totalKeys.size() + calls.size() - 1, call.type());
+        };
     int partial = keys;
     for (AggregateCall call : aggregate.aggregates()) {
       int at = totalKeys.size() + calls.size();
       if (isOfValues(call)) {
-        results.add(new Column(at, call.type()));
         int own = arguments.indexOf(argument(call));
         var value = new Column(groups + own, arguments.get(own).type());
-        calls.add(
-            overValues(call, value, KEEPING_NULL.contains(call.name()) ? sets.of(own) : null));
+        Expression filter = KEEPING_NULL.contains(call.name()) ? sets.of(own) : null;
+        int width = carried.types().size();
+        var ofValue =
+            new CountedQuantile.Counts(
+                value, new Column(width, HUGEINT), new Column(width + 1, HUGEINT));
+        results.add(
+            CountedQuantile.of(call)
+                .map(quantile -> quantile.from(ofValue, added))
+                .orElseGet(() -> added.apply(overValues(call, value, filter))));
       } else {
         AggregateSplit split = split(call);
         results.add(alsoWithoutRows(call, split.finish().apply(at)));
@@ -147,13 +183,26 @@ record DistinctAggregates(
     }
     var totals =
         new Aggregate(
-            values,
+            summed,
             totalKeys,
             List.of(AggregateSplit.allGroups(totalKeys.size())),
             calls,
             List.of(),
             types(totalKeys, calls));
-    return new DistinctAggregates(rows, values, totals, new Relation.Project(totals, results));
+    return new DistinctAggregates(
+        rows, values, carried, counts, totals, new Relation.Project(totals, results));
+  }
+
+  private static Relation.Project carried(Aggregate values, List<AggregateCall> others) {
+    List<Expression> columns = new ArrayList<>(Columns.all(values.types()));
+    int at = values.groups().size();
+    for (DataType type : others.stream().flatMap(call -> split(call).carried().stream()).toList()) {
+      if (!columns.get(at).type().equals(type)) {
+        columns.set(at, new Expression.Cast(columns.get(at), false, type));
+      }
+      at++;
+    }
+    return new Relation.Project(values, columns);
   }
 
   /**
@@ -189,6 +238,43 @@ record DistinctAggregates(
       List<DataType> types = new ArrayList<>(types(keys, partials));
       numbers.forEach(_ -> types.add(BIGINT));
       return new Aggregate(rows, keys, sets, partials, numbers, types);
+    }
+
+    /**
+     * Returns the running and the whole sum of the rows with a value, in each set and group. A set
+     * has one argument, and its last partial value is the number of rows.
+     */
+    List<WindowCall> counts(List<Expression> columns) {
+      int groups = aggregate.groups().size();
+      List<Expression> partition = new ArrayList<>(columns.subList(0, groups));
+      partition.addAll(columns.subList(firstNumber, columns.size()));
+      List<Expression> values = columns.subList(groups, groups + arguments);
+      Expression rows =
+          new Expression.Case(
+              values.stream()
+                  .map(
+                      value ->
+                          new Expression.When(
+                              Expression.Operation.isNotNull(value), columns.get(firstNumber - 1)))
+                  .toList(),
+              ZERO,
+              BIGINT);
+      List<SortKey> order = values.stream().map(value -> new SortKey(value, false, false)).toList();
+      return Stream.of(order, List.<SortKey>of())
+          .map(
+              by ->
+                  new WindowCall(
+                      "sum",
+                      List.of(rows),
+                      false,
+                      false,
+                      null,
+                      List.of(),
+                      partition,
+                      by,
+                      Expression.WindowFrame.DEFAULT,
+                      HUGEINT))
+          .toList();
     }
 
     /** Returns the number of the original's set, unless that is plain. */

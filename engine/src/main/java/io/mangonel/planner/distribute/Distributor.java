@@ -71,10 +71,18 @@ final class Distributor {
   /** A common sub-plan. It is distributed when it is first read. */
   private static final class Common {
     final Relation definition;
+    final boolean readOnce;
     @Nullable Located shared;
 
-    Common(Relation definition) {
-      this.definition = definition;
+    Common(Relation.Common common) {
+      this.definition = common.definition();
+      this.readOnce = readers(common.input(), common.id()) == 1;
+    }
+
+    private static int readers(Relation relation, int id) {
+      return relation instanceof Relation.CommonReference reference && reference.id() == id
+          ? 1
+          : relation.inputs().stream().mapToInt(input -> readers(input, id)).sum();
     }
   }
 
@@ -84,7 +92,7 @@ final class Distributor {
         switch (relation.unprojected()) {
           case Relation.Sort sort -> sorts.sort(sort, distribute(sort.input()));
           case Relation.Common common -> {
-            commons.put(common.id(), new Common(common.definition()));
+            commons.put(common.id(), new Common(common));
             yield statement(common.input(), sorts);
           }
           case Relation other -> distribute(other);
@@ -134,7 +142,7 @@ final class Distributor {
       case Relation.SetOperation operation -> setOperation(operation);
       case Relation.Sample sample -> limits.sample(sample.draw(), distribute(sample.input()));
       case Relation.Common common -> {
-        commons.put(common.id(), new Common(common.definition()));
+        commons.put(common.id(), new Common(common));
         yield distribute(common.input());
       }
       case Relation.CommonReference reference -> common(reference);
@@ -182,13 +190,21 @@ final class Distributor {
     boolean byGroups =
         AggregateDistribution.isPlain(aggregate)
             && aggregates.dividesEvenly(twice.totals().groups(), rows);
-    if (byGroups && !aggregates.reduces(twice.values(), rows)) {
+    if (twice.hasQuantiles()
+        ? !aggregates.paysToCount(aggregate, input, twice.values(), rows)
+        : byGroups && !aggregates.reduces(twice.values(), rows)) {
       return Optional.empty();
     }
     // Values that are divided by their groups need no second shuffle.
     List<Integer> keys =
         byGroups && advised.isEmpty() ? twice.totals().groupingSets().getFirst() : advised;
     Located values = noted(aggregates.aggregate(twice.values(), rows, keys));
+    if (!twice.carried().types().equals(values.types())) {
+      values = noted(project(twice.carried(), values));
+    }
+    if (twice.hasQuantiles()) {
+      values = noted(partitioned(new Relation.Window(values.relation(), twice.counts()), values));
+    }
     Located totals = noted(aggregates.aggregate(twice.totals(), values, advised));
     return Optional.of(project(twice.results(), totals));
   }
@@ -514,7 +530,8 @@ final class Distributor {
       throw new Undistributable("recursive common table expression");
     }
     if (common.shared == null) {
-      common.shared = exchanges.share(distribute(common.definition));
+      Located rows = distribute(common.definition);
+      common.shared = common.readOnce ? exchanges.materialise(rows) : exchanges.share(rows);
     }
     return common.shared;
   }

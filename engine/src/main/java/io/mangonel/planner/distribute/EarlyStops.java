@@ -1,6 +1,6 @@
 package io.mangonel.planner.distribute;
 
-import com.google.common.primitives.Longs;
+import com.google.common.primitives.Ints;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.WindowCall;
 import io.mangonel.planner.ir.Relation;
@@ -58,26 +58,35 @@ final class EarlyStops {
     if (!call.partitionBy().isEmpty()
         || !call.orderBy().isEmpty()
         || !call.argumentOrder().isEmpty()
-        || call.ignoreNulls()
-        || OF_ALL_ROWS.contains(call.name())) {
+        || call.ignoreNulls()) {
       return OptionalLong.empty();
     }
     return switch (call.name()) {
       case "row_number" -> OptionalLong.of(0);
-      case "lag", "lead" ->
-          call.arguments().size() == 1 ? OptionalLong.of(1) : distance(call.arguments().get(1));
-      default ->
-          call.frame().unit().equals("ROWS") && call.frame().end().keyword().equals("CURRENT ROW")
-              ? OptionalLong.of(0)
-              : OptionalLong.empty();
+      case "lag", "lead" -> offset(call).stream().map(Math::abs).findAny();
+      default -> endsAtOwnRow(call) ? OptionalLong.of(0) : OptionalLong.empty();
     };
   }
 
-  /** A negative offset looks the other way. */
-  private static OptionalLong distance(Expression offset) {
+  /**
+   * Returns whether a call other than lag and lead has a frame without later rows, and heeds it.
+   */
+  static boolean endsAtOwnRow(WindowCall call) {
+    return !OF_ALL_ROWS.contains(call.name())
+        && call.frame().unit().equals("ROWS")
+        && call.frame().end().keyword().equals("CURRENT ROW");
+  }
+
+  /** Returns the constant offset of a lag or lead. A negative one looks the other way. */
+  static OptionalLong offset(WindowCall call) {
+    if (call.arguments().size() == 1) {
+      return OptionalLong.of(1);
+    }
     String text =
-        offset instanceof Expression.Constant(String sql, var _) ? RowFilters.literal(sql) : null;
-    Long rows = text == null ? null : Longs.tryParse(text.replaceFirst("^-", ""));
+        call.arguments().get(1) instanceof Expression.Constant(String sql, var _)
+            ? RowFilters.literal(sql)
+            : null;
+    Integer rows = text == null ? null : Ints.tryParse(text);
     return rows == null ? OptionalLong.empty() : OptionalLong.of(rows);
   }
 }

@@ -42,6 +42,7 @@ final class Exchanges {
   private final StageWork work;
   private final boolean savesStages;
   private final boolean hasAllSlots;
+  private final boolean sampled;
   private int commons;
 
   private boolean unnests;
@@ -54,6 +55,7 @@ final class Exchanges {
     this.work = new StageWork(tables);
     this.savesStages = savesStages;
     this.hasAllSlots = cost.tasks() == request.slots();
+    this.sampled = request.isSampled();
     this.cost = cost;
   }
 
@@ -74,6 +76,11 @@ final class Exchanges {
   /** Returns whether lists were unnested, after which no estimate bounds the rows. */
   boolean unnests() {
     return unnests;
+  }
+
+  /** Returns whether the estimated numbers of different values are more than guesses. */
+  boolean knowsValues() {
+    return sampled && !unnests;
   }
 
   Optional<Located> located(Relation relation) {
@@ -298,13 +305,7 @@ final class Exchanges {
    */
   Located share(Located rows) {
     if (isQuickerAlone(rows) && Determinism.isDeterministic(rows.relation())) {
-      int id = newCommonId();
-      // The rows stay materialised, so that their readers' expressions see no others.
-      var common =
-          new Relation.Common(
-              id,
-              ReplicatedScans.in(rows.relation()),
-              new Relation.CommonReference(id, rows.types()));
+      Relation common = materialised(ReplicatedScans.in(rows.relation()));
       work.undivided(rows, common);
       return new Located(common, new Distribution.Broadcast(), rows.estimate());
     }
@@ -312,6 +313,19 @@ final class Exchanges {
       return read(cut(rows, EdgeKind.ALL), new Distribution.Broadcast());
     }
     return written(rows);
+  }
+
+  /** Computes rows for one reader. Many stay in their tasks, where a LIMIT can stop them. */
+  Located materialise(Located rows) {
+    return savesStages && rows.isPartitioned() && !areFew(rows) && !isQuickerAlone(rows)
+        ? rows.below(materialised(rows.relation()))
+        : share(rows);
+  }
+
+  /** The expressions of a reader see no rows but those that are materialised. */
+  private Relation materialised(Relation rows) {
+    int id = newCommonId();
+    return new Relation.Common(id, rows, new Relation.CommonReference(id, rows.types()));
   }
 
   /** Has a stage write the rows. Task p of each reader reads the output of task p. */

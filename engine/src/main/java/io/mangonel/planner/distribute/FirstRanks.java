@@ -74,7 +74,7 @@ record FirstRanks(Relation.Window window, long last) {
         .map(last -> new FirstRanks(window, last));
   }
 
-  private static boolean isRank(WindowCall call) {
+  static boolean isRank(WindowCall call) {
     return RANKS.contains(call.name())
         && call.argumentOrder().isEmpty()
         && call.filter() == null

@@ -61,7 +61,13 @@ final class JoinDistribution {
       throw new Undistributable("positional join: it depends on the order of rows in files");
     }
     return switch (join.joinType()) {
-      case SEMI, ANTI, MARK -> place(join, left, searched(join, right));
+      case SEMI, ANTI, MARK ->
+          place(
+              join,
+              left,
+              InSubquery.of(join).isPresent() && wantsFewValues(left, right)
+                  ? right
+                  : searched(join, right));
       case RIGHT_SEMI, RIGHT_ANTI -> place(join, searched(join, left), right);
       case INNER, LEFT, RIGHT, FULL, SINGLE, ASOF, ASOF_LEFT, POSITIONAL ->
           place(join, left, right);
@@ -132,6 +138,9 @@ final class JoinDistribution {
     List<Candidate> candidates = new ArrayList<>();
     addBroadcasts(join.joinType(), left, right, candidates);
     addHashes(keys(join), left, right, candidates);
+    if (right.isPartitioned()) {
+      InSubquery.of(join).ifPresent(in -> addWithWitnesses(in, left, right, candidates));
+    }
     boolean preferHash = mode == JoinMode.HASH;
     if (mode != JoinMode.AUTO
         && candidates.stream().anyMatch(candidate -> candidate.hash() == preferHash)) {
@@ -271,6 +280,56 @@ final class JoinDistribution {
                     Placement.AS_LEFT)));
   }
 
+  /** Adds the ways that spare each task a hash table of the whole subquery. */
+  private void addWithWitnesses(
+      InSubquery in, Located left, Located right, List<Candidate> candidates) {
+    double witnessesNs = cost.findWitnesses(right.estimate());
+    // DuckDB builds from the subquery even if that is the larger side.
+    double largerNs =
+        cost.build(right.estimate(), right.estimate())
+            - cost.build(left.estimate(), right.estimate());
+    List<Candidate> divided = new ArrayList<>();
+    addHashes(List.of(in.key()), left, right, divided);
+    for (Candidate way : divided) {
+      candidates.add(
+          new Candidate(
+              true,
+              way.costNs() + witnessesNs + largerNs,
+              () -> {
+                Sides sides = way.sides().get();
+                return new Sides(
+                    sides.left(),
+                    in.withWitnesses(sides.right(), exchanges, cost.tasks()),
+                    sides.placement());
+              }));
+    }
+    Estimate partners = right.estimate().withRows(left.estimate().rows() * cost.tasks());
+    if (wantsFewValues(left, right)) {
+      candidates.add(
+          new Candidate(
+              false,
+              exchanges.broadcastCost(left) + witnessesNs + cost.broadcast(partners),
+              () -> {
+                Located few = exchanges.broadcast(left);
+                return new Sides(
+                    exchanges.gather(few),
+                    exchanges.gather(in.reducedTo(few, right, partners)),
+                    Placement.SINGLE);
+              }));
+    }
+  }
+
+  /**
+   * Returns whether the left side of an {@link InSubquery} rules out most of the other's values.
+   */
+  private boolean wantsFewValues(Located left, Located right) {
+    Estimate few = left.estimate();
+    return exchanges.knowsValues()
+        && cost.holds(few)
+        && CostModel.mayPayToFilter(
+            few, right.estimate().rows() / cost.tasks(), few.rows() / right.estimate().distinct(0));
+  }
+
   /**
    * The conditions whose values decide the task. None for a NULL-aware MARK join: one NULL on the
    * right changes every answer.
@@ -279,15 +338,15 @@ final class JoinDistribution {
     if (join.joinType() == JoinType.MARK && join.correlated() < join.conditions().size()) {
       return List.of();
     }
-    return join.conditions().stream()
-        .filter(
-            condition ->
-                (condition.operator() == ComparisonOperator.EQUAL
-                        || condition.operator() == ComparisonOperator.NOT_DISTINCT)
-                    && condition.left().type().equals(condition.right().type())
-                    && Determinism.isStable(condition.left())
-                    && Determinism.isStable(condition.right()))
-        .toList();
+    return join.conditions().stream().filter(JoinDistribution::isKey).toList();
+  }
+
+  static boolean isKey(JoinCondition condition) {
+    return (condition.operator() == ComparisonOperator.EQUAL
+            || condition.operator() == ComparisonOperator.NOT_DISTINCT)
+        && condition.left().type().equals(condition.right().type())
+        && Determinism.isStable(condition.left())
+        && Determinism.isStable(condition.right());
   }
 
   /**

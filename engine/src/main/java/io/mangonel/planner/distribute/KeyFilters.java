@@ -2,7 +2,6 @@ package io.mangonel.planner.distribute;
 
 import io.mangonel.planner.carrier.ColumnCarrier;
 import io.mangonel.planner.ir.Barrier;
-import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.Column;
 import io.mangonel.planner.ir.Expression.ComparisonOperator;
@@ -96,7 +95,7 @@ final class KeyFilters {
                   estimated.left(), estimated.right(), key.operator(), key.left(), key.right())
               : new Candidate(
                   estimated.right(), estimated.left(), key.operator(), key.right(), key.left());
-      if (!isScalar(key.left().type())) {
+      if (!key.left().type().isScalar()) {
         continue;
       }
       var descent = new Descent(candidate, keys);
@@ -115,10 +114,6 @@ final class KeyFilters {
       }
     }
     return Optional.empty();
-  }
-
-  private static boolean isScalar(DataType type) {
-    return type instanceof DataType.Simple || type instanceof DataType.Decimal;
   }
 
   /**

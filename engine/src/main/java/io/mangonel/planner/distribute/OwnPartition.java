@@ -41,16 +41,7 @@ final class OwnPartition {
   static Relation of(Relation all, List<Expression> keys, int tasks, Relation own) {
     // DuckDB tests a condition against exactly one row as quickly as a filter, in a nested loop.
     // For an equality it would use a hash table, which doubles the time of a narrow scan.
-    var least =
-        new AggregateCall(
-            "min",
-            Columns.all(own.types()),
-            own.types(),
-            false,
-            null,
-            List.of(),
-            false,
-            Unsigned.TYPE);
+    var least = AggregateCall.least(new Column(0, Unsigned.TYPE), null);
     var oneRow =
         new Relation.Aggregate(
             own, List.of(), List.of(List.of()), List.of(least), List.of(), own.types());

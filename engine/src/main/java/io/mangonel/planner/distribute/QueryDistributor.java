@@ -26,7 +26,8 @@ public final class QueryDistributor {
 
   private QueryDistributor() {}
 
-  public static DistributeOutcome distribute(DistributeRequest request) {
+  public static DistributeOutcome distribute(DistributeRequest asked) {
+    DistributeRequest request = LimitedWindows.in(asked);
     try {
       ScanTimes scans = ScanTimes.of(request);
       int tasksToFetch = tasksToFetch(request);

@@ -1,12 +1,10 @@
 package io.mangonel.planner.distribute;
 
 import io.mangonel.planner.cost.Estimate;
-import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.Column;
 import io.mangonel.planner.ir.Expression.ComparisonOperator;
 import io.mangonel.planner.ir.Expression.Operation;
-import io.mangonel.planner.ir.Expression.Operator;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.ir.Relation.Join;
 import io.mangonel.planner.ir.Relation.JoinCondition;
@@ -22,8 +20,6 @@ import java.util.function.Function;
 final class SelectiveBroadcast {
   /** DuckDB expects a filter to leave this share, so the join must leave no more. */
   private static final double KEPT_SHARE_MAX = 0.2;
-
-  private static final DataType BOOLEAN = new DataType.Simple("BOOLEAN");
 
   private SelectiveBroadcast() {}
 
@@ -59,10 +55,7 @@ final class SelectiveBroadcast {
         .filter(Column.class::isInstance)
         .findFirst()
         .<Relation>map(
-            key ->
-                new Relation.Filter(
-                    side.relation(),
-                    List.of(new Operation(Operator.IS_NOT_NULL, List.of(key), BOOLEAN))))
+            key -> new Relation.Filter(side.relation(), List.of(Operation.isNotNull(key))))
         .orElse(side.relation());
   }
 }

@@ -72,7 +72,8 @@ final class SemiJoinReduction {
         && condition.right() instanceof Column;
   }
 
-  private static JoinCondition exchanged(JoinCondition key) {
+  /** Returns an equality for the join whose sides are the other way round. */
+  static JoinCondition exchanged(JoinCondition key) {
     Expression searched = key.right();
     Expression kept = key.left();
     return new JoinCondition(key.operator(), searched, kept);

@@ -61,7 +61,7 @@ record WindowTotals(Relation.Window window, List<Aggregate> totals) {
 
   /** Functions that are no aggregates, such as {@code rank}, have no split either. */
   private static boolean isDivisible(Aggregate grouping) {
-    return DistinctAggregates.of(grouping).isPresent()
+    return DistinctAggregates.of(grouping).filter(twice -> !twice.hasQuantiles()).isPresent()
         || grouping.aggregates().stream().allMatch(call -> AggregateSplit.of(call).isPresent());
   }
 

@@ -196,7 +196,7 @@ public final class Columns {
     return expression == null ? null : replace(expression, by);
   }
 
-  private static List<SortKey> replaceKeys(List<SortKey> keys, Function<Column, Expression> by) {
+  public static List<SortKey> replaceKeys(List<SortKey> keys, Function<Column, Expression> by) {
     return keys.stream()
         .map(k -> new SortKey(replace(k.expression(), by), k.descending(), k.nullsFirst()))
         .toList();

@@ -8,6 +8,11 @@ public sealed interface DataType {
   /** The type as SQL, exact: {@code DECIMAL(15,2)}, {@code STRUCT("a" INTEGER)[]}. */
   String sql();
 
+  /** Returns whether it is a simple type or a decimal. */
+  default boolean isScalar() {
+    return this instanceof Simple || this instanceof Decimal;
+  }
+
   /**
    * A type without parameters, by DuckDB's name: {@code INTEGER}, {@code TIMESTAMP WITH TIME ZONE},
    * {@code JSON}.

@@ -59,6 +59,12 @@ public sealed interface Expression {
     public Case {
       whens = List.copyOf(whens);
     }
+
+    /** Returns the value where the condition holds, and NULL elsewhere. */
+    public static Case orNull(Expression condition, Expression value) {
+      var none = new Constant("CAST(NULL AS " + value.type().sql() + ")", value.type());
+      return new Case(List.of(new When(condition, value)), none, value.type());
+    }
   }
 
   record When(Expression condition, Expression result) {}
@@ -87,6 +93,10 @@ public sealed interface Expression {
       implements Expression {
     public Operation {
       operands = List.copyOf(operands);
+    }
+
+    public static Operation isNotNull(Expression value) {
+      return new Operation(Operator.IS_NOT_NULL, List.of(value), new DataType.Simple("BOOLEAN"));
     }
   }
 
@@ -152,6 +162,19 @@ public sealed interface Expression {
       order = List.copyOf(order);
     }
 
+    /** Returns the smallest value, which is the same in every attempt. */
+    public static AggregateCall least(Expression value, @Nullable Expression filter) {
+      return new AggregateCall(
+          "min",
+          List.of(value),
+          List.of(value.type()),
+          false,
+          filter,
+          List.of(),
+          false,
+          value.type());
+    }
+
     /**
      * Returns the arguments without the casts that DuckDB has added to those that are sort keys. It
      * accepts a DISTINCT aggregate only if its sort keys are among its arguments.
@@ -199,7 +222,14 @@ public sealed interface Expression {
   /**
    * @param unit ROWS, RANGE or GROUPS; empty when the default frame applies
    */
-  record WindowFrame(String unit, FrameBound start, FrameBound end, String exclude) {}
+  record WindowFrame(String unit, FrameBound start, FrameBound end, String exclude) {
+    public static final WindowFrame DEFAULT =
+        new WindowFrame(
+            "",
+            new FrameBound("UNBOUNDED PRECEDING", null),
+            new FrameBound("CURRENT ROW", null),
+            "");
+  }
 
   /**
    * @param offset null unless {@code keyword} is PRECEDING or FOLLOWING

@@ -73,6 +73,15 @@ class EarlyStopsTest {
   }
 
   @Test
+  void aMaterializedQueryWithOneReaderStopsToo() throws SQLException, IOException {
+    QueryPlan plan =
+        TABLES.answerAsIf(
+            "WITH c AS MATERIALIZED (FROM sales) FROM c LIMIT 10", 3, SalesTables.LARGE);
+
+    assertThat(TABLES.column(plan, 0, "1")).hasSize(3 * 10);
+  }
+
+  @Test
   void groupsWithAggregatesAreComplete() throws SQLException, IOException {
     String sql = "SELECT buyer, count(*) FROM sales GROUP BY buyer";
 

@@ -84,7 +84,7 @@ class FewerTasksTest {
   void aStageBehindMuchWorkKeepsItsTasks() throws SQLException, IOException {
     QueryPlan plan =
         TABLES.answerAsIf(
-            "SELECT item, median(price) FROM lines WHERE price = 0 AND item = 5 GROUP BY item",
+            "SELECT item, mad(price) FROM lines WHERE price = 0 AND item = 5 GROUP BY item",
             SLOTS,
             Map.of("lines", 2e9));
     assertThat(tasks(plan)).startsWith(SLOTS, SLOTS);

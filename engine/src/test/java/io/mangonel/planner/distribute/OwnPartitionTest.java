@@ -26,7 +26,7 @@ class OwnPartitionTest {
         "SELECT buyer, median(amount) FROM sales WHERE amount > 3 GROUP BY buyer",
         "SELECT day, buyer // 9, median(amount) FROM sales GROUP BY ALL",
         "SELECT buyer, lag(amount) OVER (PARTITION BY buyer ORDER BY sale) FROM sales",
-        "SELECT median(amount), max(day) FROM sales",
+        "SELECT mad(amount), max(day) FROM sales",
         "SELECT sale, day FROM sales EXCEPT SELECT score, kind % 3 FROM buyers WHERE kind < 9",
         "FROM (SELECT buyer, median(amount) FROM sales GROUP BY 1) FULL JOIN buyers ON buyer = id"
       })

@@ -30,7 +30,7 @@ class SmallerTasksStepsTest {
   private QueryPlan inTasks(Planner planner, int tasks) {
     var settings =
         new TreeMap<>(Map.of(SessionSettings.TASK_MEMORY, "0", SessionSettings.DIVIDED, ""));
-    String sql = "SELECT median(m) FROM (SELECT median(i) AS m FROM 't.csv' GROUP BY k)";
+    String sql = "SELECT mad(m) FROM (SELECT mad(i) AS m FROM 't.csv' GROUP BY k)";
     var request = new PlanRequest(sql, settings, List.of(), directory.toString(), SLOTS, tasks);
     return ((PlanResult.Query) planner.plan(request)).plan();
   }
