@@ -1,7 +1,7 @@
 package io.mangonel.executor;
 
+import io.mangonel.executor.task.ResidentMemory;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -23,13 +23,7 @@ public record MemoryShares(long allBytes, long heapBytes) {
   private static final double SPILL_SHARE = 0.1;
 
   public static MemoryShares ofThisProcess() {
-    long heapBytes = Runtime.getRuntime().maxMemory();
-    return new MemoryShares(
-        ManagementFactory.getOperatingSystemMXBean()
-                instanceof com.sun.management.OperatingSystemMXBean machine
-            ? machine.getTotalMemorySize()
-            : heapBytes,
-        heapBytes);
+    return new MemoryShares(ResidentMemory.allBytes(), Runtime.getRuntime().maxMemory());
   }
 
   public long duckDbBytes() {

@@ -65,7 +65,7 @@ public final class TaskRunner {
   private final DecodedCache decoded;
   private final RepeatedScans repeated;
   private final TableCache tables = new TableCache();
-  private final TimeLimit timeLimit;
+  private final TaskWatch watch;
   private final long publishMs;
   private final FileThreads files = new FileThreads();
   private final AtomicLong runs = new AtomicLong();
@@ -120,7 +120,7 @@ public final class TaskRunner {
     this.reader = reader;
     this.outputs = new OutputWriter(work.shuffle(), allocator, limits);
     this.upload = new OutputUpload(reader.exchange(), work.shuffle());
-    this.timeLimit = new TimeLimit(limits.timeoutMs());
+    this.watch = new TaskWatch(limits.timeoutMs(), ResidentMemory.allBytes());
     this.publishMs = limits.publishMs();
   }
 
@@ -139,7 +139,7 @@ public final class TaskRunner {
   public TaskOutcome run(TaskLaunch launch, TaskWork task, TaskStop stop, Executor later) {
     Path links = work.inputs().resolve(Long.toString(runs.incrementAndGet()));
     TaskOutcome outcome;
-    timeLimit.add(stop);
+    watch.add(stop);
     try (var _ = directories.stores().using(task.keys())) {
       if (!launch.inputs().isEmpty()) {
         Files.createDirectory(links);
@@ -154,7 +154,7 @@ public final class TaskRunner {
       outcome = failed(new Failure.Io("internal error: " + bug));
     } finally {
       stop.end();
-      timeLimit.remove(stop);
+      watch.remove(stop);
     }
     if (!launch.inputs().isEmpty()) {
       // After a failure, the next attempt may need the space.

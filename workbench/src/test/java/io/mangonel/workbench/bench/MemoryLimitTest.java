@@ -31,7 +31,7 @@ class MemoryLimitTest {
   @TempDir Path directory;
 
   @Test
-  void aSortOfMoreThanTheLimitSpillsBesideTheDecoderAndTheExecutorLives() throws IOException {
+  void sortsAndGroupsOfMoreThanTheLimitFinishBesideTheDecoder() throws IOException {
     Optional<Path> own =
         Files.readAllLines(Path.of("/proc/self/cgroup")).stream()
             .filter(line -> line.contains(":memory:"))
@@ -114,6 +114,8 @@ class MemoryLimitTest {
           .untilAsserted(
               () -> assertThat(executor.errors()).content().contains("decoded 2 columns"));
       assertSorts(client, file);
+      assertGroupsWithUncountedStates(client, file);
+      assertThat(executor.errors()).content().contains("so its tasks were stopped");
       assertThat(executor.isAlive()).isTrue();
     }
   }
@@ -123,12 +125,25 @@ class MemoryLimitTest {
         "SELECT sum(length(text))::BIGINT FROM (SELECT repeat(text, 16) AS text FROM '"
             + file
             + "' ORDER BY hash(i) OFFSET 1)";
+    assertAnswers(client, sql, (ROWS - 1) * 1_024);
+  }
+
+  /** Each group has 4 KB that DuckDB's limit does not count, and the estimates do not know of. */
+  private static void assertGroupsWithUncountedStates(ClusterClient client, Path file) {
+    long groups = ROWS / 4;
+    String sql =
+        "SELECT sum(q) FROM (SELECT reservoir_quantile(i // 4, 0.5, 512) AS q FROM '%s' GROUP BY i // 4)"
+            .formatted(file);
+    assertAnswers(client, sql, groups * (groups - 1) / 2);
+  }
+
+  private static void assertAnswers(ClusterClient client, String sql, long expected) {
     assertThat(Outcome.of(client, sql, LIMIT_MS))
         .isInstanceOfSatisfying(
             Outcome.Answered.class,
             answered ->
                 assertThat(answered.answer().rows().getFirst().getFirst())
-                    .hasToString(Long.toString((ROWS - 1) * 1_024)));
+                    .hasToString(Long.toString(expected)));
   }
 
   private static boolean holdsFiles(Path folder) throws IOException {

@@ -1,0 +1,130 @@
+package io.mangonel.executor.task;
+
+import io.mangonel.core.task.Failure;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stops tasks whose statement runs too long, or would get the process killed for its memory.
+ * DuckDB's own timeout would wake a thread for each statement, which slows small ones, and its
+ * memory limit misses the states of some aggregates. One thread looks while tasks run. It is
+ * thread-safe.
+ */
+final class TaskWatch {
+  private static final Logger LOG = LoggerFactory.getLogger(TaskWatch.class);
+
+  private static final long LOOK_MS_MIN = 10;
+  private static final long LOOK_MS_MAX = 1_000;
+
+  /** A core touches no more new memory than about this much. */
+  private static final long CORE_BYTES_PER_MS = 4L << 20;
+
+  /** Room for the kernel, and for what tasks allocate until they notice their stop. */
+  private static final long RESERVE_BYTES = 256L << 20;
+
+  private static final double SHORT_FROM_SHARE = 0.7;
+
+  /**
+   * A process that stays fuller than this would fail every task for ever, while a kill cures it.
+   */
+  private static final double KEPT_SHARE_MAX = 0.9;
+
+  private final long timeoutMs;
+  private final long allBytes;
+  private final long usedBytesMax;
+  private final long bytesPerMs = CORE_BYTES_PER_MS * Runtime.getRuntime().availableProcessors();
+
+  /** Guarded by this, as are the following fields. */
+  private final Set<TaskStop> tasks = new HashSet<>();
+
+  private final Set<TaskStop> shortOfMemory = new HashSet<>();
+  private boolean looking;
+
+  /** What the process has held without any task, and ever since. */
+  private long keptBytes;
+
+  /**
+   * @param allBytes the memory at which the process is killed
+   */
+  TaskWatch(long timeoutMs, long allBytes) {
+    this.timeoutMs = timeoutMs;
+    this.allBytes = allBytes;
+    this.usedBytesMax = allBytes - Math.clamp(RESERVE_BYTES, allBytes / 20, allBytes / 8);
+  }
+
+  synchronized void add(TaskStop task) {
+    tasks.add(task);
+    if (!looking) {
+      looking = true;
+      Thread.ofVirtual().name("task-watch").start(this::look);
+    }
+  }
+
+  /**
+   * Returns a task's freed memory if that was short, so that the next one is not stopped for it.
+   */
+  void remove(TaskStop task) {
+    boolean wasShort;
+    synchronized (this) {
+      tasks.remove(task);
+      wasShort = shortOfMemory.remove(task);
+    }
+    if (wasShort) {
+      ResidentMemory.trim();
+      noteKept(ResidentMemory.usedBytes());
+    }
+  }
+
+  private synchronized void noteKept(long usedBytes) {
+    if (tasks.isEmpty()) {
+      keptBytes = usedBytes;
+    }
+  }
+
+  private void look() {
+    long usedBytes = ResidentMemory.usedBytes();
+    try {
+      do {
+        TimeUnit.MILLISECONDS.sleep(
+            Math.clamp((usedBytesMax - usedBytes) / bytesPerMs, LOOK_MS_MIN, LOOK_MS_MAX));
+
+        usedBytes = ResidentMemory.usedBytes();
+      } while (stopDue(usedBytes));
+    } catch (InterruptedException interrupted) {
+      LOG.error("nobody looks after the time and memory of tasks any more");
+    }
+  }
+
+  /** False when there is no task to look at: the next one starts another thread. */
+  private synchronized boolean stopDue(long usedBytes) {
+    keptBytes = Math.min(keptBytes, usedBytes);
+    boolean overflows = usedBytes > usedBytesMax && keptBytes < usedBytesMax * KEPT_SHARE_MAX;
+    for (TaskStop task : tasks) {
+      long runsMs = task.runsMs();
+      if (usedBytes > usedBytesMax * SHORT_FROM_SHARE && runsMs > LOOK_MS_MIN) {
+        shortOfMemory.add(task);
+      }
+      if (runsMs > timeoutMs) {
+        task.stop(
+            new Failure.UserError("a task ran longer than " + timeoutMs / 1_000 + " seconds"));
+      } else if (overflows && runsMs > LOOK_MS_MIN) {
+        // Nothing tells whose memory it is, and a kill would end all tasks, too.
+        task.stop(outOfMemory(usedBytes));
+      }
+    }
+    looking = !tasks.isEmpty();
+    return looking;
+  }
+
+  /** It begins with DuckDB's words, for which the job gets smaller tasks (rule D18). */
+  private Failure outOfMemory(long usedBytes) {
+    return new Failure.ResourceExhausted(
+        ("Out of Memory Error: the executor holds %d of the %d MiB of its machine or container, so its tasks"
+                + " were stopped. DuckDB's limit does not count everything: lower --memory or --threads,"
+                + " or add memory")
+            .formatted(usedBytes >> 20, allBytes >> 20));
+  }
+}

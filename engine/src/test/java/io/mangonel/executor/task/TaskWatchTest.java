@@ -1,0 +1,47 @@
+package io.mangonel.executor.task;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.mangonel.core.task.Failure;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+
+/** The watch is told that the machine has far less memory than this process holds. */
+@EnabledOnOs(OS.LINUX)
+class TaskWatchTest {
+  private final TaskWatch watch = new TaskWatch(2_000, 1 << 20);
+
+  private Failure reasonToStop() throws SQLException {
+    var task = new TaskStop();
+    try (Connection connection = DriverManager.getConnection("jdbc:duckdb:");
+        var _ = task.statement(connection)) {
+      watch.add(task);
+      return await().until(task::reason, Optional::isPresent).orElseThrow();
+    } finally {
+      task.end();
+      watch.remove(task);
+    }
+  }
+
+  @Test
+  void aTaskWithoutAStatementGoesOn() throws SQLException {
+    var publishing = new TaskStop();
+    watch.add(publishing);
+
+    assertThat(reasonToStop().message()).startsWith("Out of Memory Error").contains("--memory");
+    assertThat(publishing.reason()).isEmpty();
+    watch.remove(publishing);
+  }
+
+  @Test
+  void noFurtherTaskIsStoppedForMemoryThatNoStopFrees() throws SQLException {
+    assertThat(reasonToStop()).isInstanceOf(Failure.ResourceExhausted.class);
+    assertThat(reasonToStop().message()).isEqualTo("a task ran longer than 2 seconds");
+  }
+}
