@@ -41,7 +41,12 @@ final class JoinPrinter {
     Block left = printer.block(join.left());
     return switch (join.joinType()) {
       case INNER -> inner(join, left);
-      case LEFT, SEMI, ANTI, ASOF, ASOF_LEFT -> {
+      case ASOF, ASOF_LEFT -> {
+        // A constant in place of a column would turn a condition into a filter of the right side.
+        boolean open = left.phase == Phase.ROWS && !left.from.isEmpty() && left.hasOnlyColumns();
+        yield joined(join, open ? left : printer.nest(left), right(join));
+      }
+      case LEFT, SEMI, ANTI -> {
         boolean open = left.phase == Phase.ROWS && !left.from.isEmpty();
         yield joined(join, open ? left : printer.nest(left), right(join));
       }

@@ -11,9 +11,9 @@ import java.util.regex.Pattern;
  * Makes queries by stacking operators at random. Each operator takes and gives the integers a, b
  * and c and the text t, and has one right answer whatever the order of its rows.
  */
-final class ComposedQueries {
+public final class ComposedQueries {
   /** The first two are sorted by a. The events have a hot key, and all have NULLs. */
-  static final Map<String, String> TABLES =
+  public static final Map<String, String> TABLES =
       Map.of(
           "lines",
           """
@@ -43,7 +43,7 @@ final class ComposedQueries {
             FROM $L l {|LEFT|RIGHT|FULL} JOIN $R r ON {on};
           SELECT l.a, r.{n}, l.c, r.t FROM $L l {|LEFT} JOIN $R r ON {on};
           FROM $L l {SEMI|ANTI} JOIN $R r ON {on};
-          SELECT l.a, r.k, r.v, t FROM $L l
+          SELECT l.a, r.k, r.v, t FROM (SELECT a, {b|b|30} AS b, {c|c|2} AS c, t FROM $L) l
             ASOF {|LEFT} JOIN (SELECT b AS k, c % 5 AS g, max(a) AS v FROM $R GROUP BY ALL) r
             ON {l.c = g AND|} l.b * 100 {>=|<} k * 100 + g;
           FROM $L l WHERE {|NOT} EXISTS (FROM $R r WHERE {on}) {|OR {test}};
@@ -68,6 +68,11 @@ final class ComposedQueries {
           SELECT count(*), 1, 2, 'w1' FROM (FROM $L LIMIT {5|300} {|OFFSET 90});
           FROM $L {UNION|EXCEPT|INTERSECT} {|ALL} FROM $R;
           FROM $L UNION ALL FROM $R;
+          SELECT {a|a|7}, {b|a|30|NULL}, {c|2}, {t|'w1'} FROM $L;
+          SELECT {a|7}, {b|30}, {c|2}, t FROM (FROM $L ORDER BY {order} LIMIT 40);
+          FROM heads {|WHERE {test}} ORDER BY {|c,} a {|DESC} LIMIT {3|70} {|OFFSET 4};
+          FROM {heads|(FROM heads WHERE {test})}
+            QUALIFY row_number() OVER ({part} ORDER BY a {|DESC}) {=|<=} {1|3};
           SELECT a, unnest({[b, c]|range(c % 3)}), c, t FROM $L;
           SELECT a, u, c, t FROM $L, unnest([b, a]) e(u);
           WITH w AS MATERIALIZED (FROM $L) FROM w WHERE {test};
@@ -92,7 +97,7 @@ final class ComposedQueries {
                   + "|{median({value})|quantile_{disc|cont}({n}, {0.25|0.9})} {||FILTER ({test})} * 100"
                   + "|{first|last}({n} ORDER BY {order})|{avg|var_pop}({n}) * pi()",
           "sort", "{a|b|c|t} {|DESC} {|NULLS FIRST}",
-          "order", "{sort}, a, b, c, t",
+          "order", "{sort}, a, b, c, t|md5_number(row(a, b, c, t)::VARCHAR) {|DESC}",
           "part", "|PARTITION BY {{value}|c, t}",
           "window",
               "{rank()|dense_rank()|sum({n})} OVER ({part} ORDER BY {sort})"
@@ -107,13 +112,13 @@ final class ComposedQueries {
   /**
    * @param usable says whether a query may be an input or the result
    */
-  ComposedQueries(Random random, Predicate<String> usable) {
+  public ComposedQueries(Random random, Predicate<String> usable) {
     this.random = random;
     this.usable = usable;
   }
 
   /** Returns a table, or a query in parentheses with so many operators above each other. */
-  String rows(int depth) {
+  public String rows(int depth) {
     if (depth == 0) {
       return chosen("{lines|heads|events}");
     }

@@ -20,13 +20,17 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The planner's rules meet each other in queries that nobody has written. Each seed has one, and
  * plans it for several clusters and made-up sizes of its tables.
  */
 class ComposedQueriesTest {
-  @RegisterExtension static final MadeTables TABLES = new MadeTables(8, ComposedQueries.TABLES);
+  @RegisterExtension static final MadeTables FILES = new MadeTables(8, ComposedQueries.TABLES);
+
+  @RegisterExtension
+  static final MadeTables ROW_GROUPS = new MadeTables(8, ComposedQueries.TABLES).inRowGroups();
 
   private static final int ROWS_MAX = 5_000;
   private static final int PLANS = 3;
@@ -40,43 +44,56 @@ class ComposedQueriesTest {
   @MethodSource("seeds")
   void everyPlanGivesDuckDbsAnswer(int seed) throws SQLException, IOException {
     Random random = Random.from(new SplittableRandom(seed));
-    var queries = new ComposedQueries(random, rows -> isUsable(rows, random.nextInt(8) == 0));
+    MadeTables made = seed % 4 == 0 ? FILES : ROW_GROUPS;
+    var queries = new ComposedQueries(random, rows -> isUsable(made, rows, random.nextInt(8) == 0));
     String sql = "FROM " + queries.rows(1 + random.nextInt(3));
-    List<List<String>> expected = TABLES.plain(sql);
+    List<List<String>> expected = made.plain(sql);
     Set<QueryPlan> tried = new HashSet<>();
     for (int i = 0; i < PLANS; i++) {
-      QueryPlan plan = MadeTables.plan(request(sql, random));
+      QueryPlan plan = MadeTables.plan(request(made, sql, random));
       if (tried.add(plan)) {
-        assertThatCode(() -> SameRows.as(expected).accept(TABLES.run(plan, random.nextBoolean())))
+        assertThatCode(() -> SameRows.as(expected).accept(made.run(plan, random.nextBoolean())))
             .as("seed %d: %s%n%s", seed, sql, plan.stages().stream().map(StagePlan::sql).toList())
             .doesNotThrowAnyException();
       }
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"ASOF", "ASOF LEFT"})
+  void aJoinMayBeAsOfAConstant(String join) throws SQLException, IOException {
+    FILES.answerAsDuckDb(
+        "FROM (SELECT b, 200 AS day FROM events) e "
+            + join
+            + " JOIN heads h ON e.b = h.b AND day >= a",
+        1,
+        2);
+  }
+
   /** A query that runs whole would test nothing here. */
-  private static boolean isUsable(String rows, boolean mayBeEmpty) {
+  private static boolean isUsable(MadeTables made, String rows, boolean mayBeEmpty) {
     try {
-      int count = TABLES.plain("SELECT 1 FROM " + rows + " LIMIT " + ROWS_MAX).size();
-      return (count > 0 || mayBeEmpty) && count < ROWS_MAX && TABLES.isUnderstood("FROM " + rows);
+      int count = made.plain("SELECT 1 FROM " + rows + " LIMIT " + ROWS_MAX).size();
+      return (count > 0 || mayBeEmpty) && count < ROWS_MAX && made.isUnderstood("FROM " + rows);
     } catch (SQLException e) {
       throw new AssertionError(rows, e);
     }
   }
 
-  private static DistributeRequest request(String sql, Random random) throws SQLException {
+  private static DistributeRequest request(MadeTables made, String sql, Random random)
+      throws SQLException {
     Map<String, Double> sizes = new TreeMap<>();
     new TreeSet<>(ComposedQueries.TABLES.keySet())
         .forEach(table -> sizes.put(table, anyOf(random, List.of(1e3, 1e5, 1e7, 1e8))));
-    DistributeRequest sized = TABLES.requestAsIf(sql, anyOf(random, List.of(2, 2, 3, 6)), sizes);
+    DistributeRequest sized = made.requestAsIf(sql, anyOf(random, List.of(2, 2, 3, 6)), sizes);
     return new DistributeRequest(
         sized.relation(),
         sized.columnNames(),
         new Tables(
             sized.tables().sources(),
-            TABLES.tables().selectivity(),
-            TABLES.tables().hotKeys(),
-            TABLES.tables().keySpan()),
+            made.tables().selectivity(),
+            made.tables().hotKeys(),
+            made.tables().keySpan()),
         List.of(),
         sized.slots(),
         random.nextInt(4) == 0

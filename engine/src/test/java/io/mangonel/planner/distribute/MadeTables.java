@@ -25,6 +25,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 final class MadeTables implements BeforeAllCallback, AfterAllCallback {
   private final int files;
   private final Map<String, String> tables;
+  private boolean inRowGroups;
   private Path directory;
   private Database executor;
   private Planning planning;
@@ -36,6 +37,23 @@ final class MadeTables implements BeforeAllCallback, AfterAllCallback {
   MadeTables(int files, Map<String, String> tables) {
     this.files = files;
     this.tables = tables;
+  }
+
+  /** Gives each table one file, with a row group in place of each file of up to 2,048 rows. */
+  MadeTables inRowGroups() {
+    inRowGroups = true;
+    return this;
+  }
+
+  private Path merged(String table) throws SQLException {
+    Path file = directory.resolve(table + ".parquet");
+    executor.execute(
+        "COPY (FROM '%s?.parquet') TO '%s' (ROW_GROUP_SIZE 1)"
+            .formatted(directory.resolve(table), file));
+    assertThat(
+            executor.column("SELECT DISTINCT row_group_id FROM parquet_metadata('" + file + "')"))
+        .hasSize(files);
+    return file;
   }
 
   @Override
@@ -50,7 +68,7 @@ final class MadeTables implements BeforeAllCallback, AfterAllCallback {
         String rows = table.getValue().replace("{f}", Integer.toString(file));
         executor.execute("COPY (" + rows + ") TO '" + paths.getLast() + "'");
       }
-      written.put(table.getKey(), paths);
+      written.put(table.getKey(), inRowGroups ? List.of(merged(table.getKey())) : paths);
     }
     planning = new Planning(written);
   }
