@@ -81,8 +81,22 @@ public record FilePlaces(
         .flatMap(
             input ->
                 input instanceof StageInput.Files files ? files.views().stream() : Stream.empty())
-        .map(view -> "CREATE TEMP VIEW " + Sql.identifier(view.name()) + " AS " + select(view))
+        .map(
+            view ->
+                "CREATE TEMP VIEW " + Sql.identifier(view.name()) + " AS " + selectIn(stage, view))
         .toList();
+  }
+
+  private String selectIn(StagePlan stage, StageInput.FileView view) {
+    String select = select(view);
+    return view.table() != null
+        ? PositionFilters.inTable(
+            stage,
+            select,
+            view.table().fields().stream()
+                .map(field -> new StageInput.Column(field.name(), field.typeSql()))
+                .toList())
+        : select;
   }
 
   /** Returns the query that a view stands for. */

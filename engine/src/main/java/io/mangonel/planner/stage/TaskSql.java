@@ -45,12 +45,14 @@ public final class TaskSql {
 
   /**
    * DuckDB's measured best for files that are read once, soon, by another DuckDB: a fast codec, no
-   * bloom filters, and dictionaries only for few values, which readers then hash once each.
+   * bloom filters, and dictionaries only for few values, which readers then hash once each. A
+   * writer holds a whole row group, which has gigabytes if only its rows are counted and they are
+   * documents.
    */
   private static final String FORMAT =
       "FORMAT parquet, PARQUET_VERSION V2, COMPRESSION lz4_raw, DICTIONARY_SIZE_LIMIT "
           + DICTIONARY_VALUES_MAX
-          + ", WRITE_BLOOM_FILTER false";
+          + ", WRITE_BLOOM_FILTER false, ROW_GROUP_SIZE_BYTES '32MB'";
 
   /** DuckDB parses and binds one long text much faster than a list of as many names. */
   private static final int LISTED_FILES_MAX = 256;
@@ -85,7 +87,7 @@ public final class TaskSql {
         continue;
       }
       String name = Sql.identifier(one.name());
-      InputRows rows = rows(one, task, exchanged, places);
+      InputRows rows = rows(stage, one, task, exchanged, places);
       if (!rows.table().isEmpty() && isReadOnce(sql, name)) {
         sql = sql.replace(name, rows.table());
       } else {
@@ -217,18 +219,23 @@ public final class TaskSql {
   }
 
   private static InputRows rows(
-      Named input, int task, Map<Integer, List<LocalFile>> exchanged, FilePlaces places) {
+      StagePlan stage,
+      Named input,
+      int task,
+      Map<Integer, List<LocalFile>> exchanged,
+      FilePlaces places) {
     return switch (input) {
       case Scan scan ->
           scan.table() == null
-              ? scan(scan, task, places)
-              : new InputRows(places.table(scan.name()));
+              ? scan(stage, scan, task, places)
+              : new InputRows(
+                  PositionFilters.inTable(stage, places.table(scan.name()), scan.columns()));
       case Exchange exchange ->
           exchange(exchange, task, exchanged.getOrDefault(exchange.stage(), List.of()));
     };
   }
 
-  private static InputRows scan(Scan scan, int task, FilePlaces places) {
+  private static InputRows scan(StagePlan stage, Scan scan, int task, FilePlaces places) {
     List<FileSlice> slices = scan.splits().get(task);
     if (slices.isEmpty()) {
       return new InputRows(empty(scan.columns()));
@@ -241,13 +248,13 @@ public final class TaskSql {
     for (FileSlice slice : slices) {
       String next = condition(scan, slice, task);
       if (!together.isEmpty() && !next.equals(condition)) {
-        parts.add(read(scan, together, condition, places));
+        parts.add(read(stage, scan, together, condition, places));
         together.clear();
       }
       together.add(Objects.requireNonNull(pins.get(slice.path()), "pin of a slice"));
       condition = next;
     }
-    parts.add(read(scan, together, condition, places));
+    parts.add(read(stage, scan, together, condition, places));
     return union(parts);
   }
 
@@ -269,14 +276,15 @@ public final class TaskSql {
       return "";
     }
     if (scan.function().equals(READ_PARQUET)) {
-      return " WHERE file_row_number BETWEEN " + range.first() + " AND " + range.last();
+      return PositionFilters.where(range);
     }
     String limit =
         range.last() == RowRange.NO_END ? "" : " LIMIT " + (range.last() + 1 - range.first());
     return limit + " OFFSET " + range.first();
   }
 
-  private static InputRows read(Scan scan, List<FilePin> files, String where, FilePlaces places) {
+  private static InputRows read(
+      StagePlan stage, Scan scan, List<FilePin> files, String where, FilePlaces places) {
     ParquetCall.Source source = source(scan, files, places);
     boolean typed = hasFileTypes(scan) || source.typed().containsAll(scan.columns());
     String nameColumn =
@@ -292,7 +300,11 @@ public final class TaskSql {
                   return typed ? name : "CAST(" + name + " AS " + column.type() + ") AS " + name;
                 })
             .collect(Collectors.joining(", "));
-    String select = "SELECT " + columns + " FROM " + source.sql() + where;
+    String all = "SELECT " + columns + " FROM " + source.sql();
+    String select =
+        source.sql().startsWith(READ_PARQUET)
+            ? PositionFilters.inFiles(stage, scan, all, where)
+            : all + where;
     if (where.isEmpty()) {
       return new InputRows(select, typed && nameColumn == null ? source.sql() : "");
     }

@@ -1,6 +1,7 @@
 package io.mangonel.planner.table;
 
 import io.mangonel.planner.ir.Sql;
+import io.mangonel.planner.stage.PositionFilters;
 import io.mangonel.planner.stage.TableField;
 import java.util.List;
 import java.util.Map;
@@ -120,7 +121,9 @@ record FieldMapping(
         ? cast(literals.getFirst(), type)
         : "system.main.list_extract("
             + cast("system.main.list_value(" + String.join(", ", literals) + ")", type + "[]")
-            + ", CAST(file_index AS BIGINT) + "
+            + ", "
+            + PositionFilters.FILE_NUMBER
+            + " + "
             + (1 - firstIndex)
             + ")";
   }

@@ -3,6 +3,7 @@ package io.mangonel.planner.table;
 import io.mangonel.input.FilePin;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.stage.ParquetCall;
+import io.mangonel.planner.stage.PositionFilters;
 import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.stage.TableField;
 import io.mangonel.planner.stage.TableRead;
@@ -108,8 +109,7 @@ public final class TableSql {
     String rows =
         sources.apply(new ParquetCall(files.from(alike), alike, mapping.aliases(fields))).sql();
     if (branch.rows != null) {
-      rows +=
-          " WHERE file_row_number BETWEEN " + branch.rows.first() + " AND " + branch.rows.last();
+      rows += PositionFilters.where(branch.rows);
     }
     if (branch.mask >= 0) {
       List<Deleted> ofFiles =

@@ -48,6 +48,9 @@ public record CopyTarget(WriteTarget target, String options, String partitionBy)
           "PER_THREAD_OUTPUT",
           "WRITE_PARTITION_COLUMNS");
 
+  /** DuckDB's default counts only rows, and a row group that is being written cannot spill. */
+  private static final String ROW_GROUP_BYTES = "ROW_GROUP_SIZE_BYTES '128MB'";
+
   /** A column of the query: its name and type as SQL. */
   public record Column(String name, String type) {}
 
@@ -193,6 +196,10 @@ public record CopyTarget(WriteTarget target, String options, String partitionBy)
         if (form.understands(option.name()) || option.name().equals("COMPRESSION") || columns) {
           passed.add((option.name() + " " + option.value()).strip());
         }
+      }
+      if (form == FileForm.PARQUET
+          && options.keySet().stream().noneMatch(name -> name.startsWith("ROW_GROUP_SIZE"))) {
+        passed.add(ROW_GROUP_BYTES);
       }
       String extension =
           text("FILE_EXTENSION").map(this::extension).orElse(form.extension(compression));

@@ -1,0 +1,81 @@
+package io.mangonel.planner.stage;
+
+import io.mangonel.planner.ir.Sql;
+import io.mangonel.planner.stage.StageInput.Column;
+import io.mangonel.planner.stage.StageInput.RowRange;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+/**
+ * Filters on the hidden columns of {@code read_parquet}: a task's rows of a file, and conditions on
+ * a table's partition values, which follow from the file's number. DuckDB 2.0.0.1 copies a scan to
+ * fetch the few rows that a limit or a {@code row_number} keeps, and loses its instance if that
+ * scan has such a filter.
+ */
+public final class PositionFilters {
+  /** The number of a row's file within its call. */
+  public static final String FILE_NUMBER = "CAST(file_index AS BIGINT)";
+
+  private static final String ROW_NUMBER = "file_row_number";
+  private static final String IN_ROWS = " WHERE " + ROW_NUMBER + " BETWEEN ";
+
+  // A word that is only a part of a name or text costs some time, and changes no answer.
+  private static final List<String> KEEPING_FEW = List.of("limit", "fetch", "sample", "row_number");
+  private static final List<String> FILTERING = List.of("where", "join", "having", "qualify");
+
+  private PositionFilters() {}
+
+  /** Returns the clause that selects some rows of a Parquet file. */
+  public static String where(RowRange rows) {
+    return IN_ROWS + rows.first() + " AND " + rows.last();
+  }
+
+  /**
+   * Returns a query for some rows of plain files. Where their number can be an ordinary column,
+   * DuckDB copies the scan without harm, which halves the time for the top rows of a wide table.
+   *
+   * @param select ends with the scan's call of {@code read_parquet}
+   */
+  static String inFiles(StagePlan stage, StageInput.Scan scan, String select, String where) {
+    if (!where.startsWith(IN_ROWS) || !mentions(stage, KEEPING_FEW)) {
+      return select + where;
+    }
+    return mentions(scan.options(), List.of(ROW_NUMBER, "schema"))
+        ? "(" + inUnion(select + where, scan.columns()) + ")"
+        : select.substring(0, select.length() - 1) + ", " + ROW_NUMBER + " = true)" + where;
+  }
+
+  /** Returns the query for a table's rows in a form that is safe in this stage. */
+  static String inTable(StagePlan stage, String select, List<Column> columns) {
+    boolean filtered =
+        select.contains(IN_ROWS)
+            || (select.contains(FILE_NUMBER)
+                && (mentions(stage, FILTERING) || mentions(select, FILTERING)));
+    return filtered && select.contains(TaskSql.READ_PARQUET) && mentions(stage, KEEPING_FEW)
+        ? inUnion(select, columns)
+        : select;
+  }
+
+  /** DuckDB does not copy a union, and no filter can remove this empty branch. */
+  private static String inUnion(String select, List<Column> columns) {
+    return select
+        + columns.stream()
+            .map(
+                column ->
+                    "unnest(CAST(NULL AS "
+                        + column.type()
+                        + "[])) AS "
+                        + Sql.identifier(column.name()))
+            .collect(Collectors.joining(", ", "\n  UNION ALL BY NAME SELECT ", ""));
+  }
+
+  private static boolean mentions(StagePlan stage, List<String> words) {
+    return mentions(stage.sql(), words)
+        || stage.catalog().stream().anyMatch(sql -> mentions(sql, words));
+  }
+
+  private static boolean mentions(String sql, List<String> words) {
+    return words.stream().anyMatch(sql.toLowerCase(Locale.ROOT)::contains);
+  }
+}
