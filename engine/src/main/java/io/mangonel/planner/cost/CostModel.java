@@ -2,6 +2,7 @@ package io.mangonel.planner.cost;
 
 import io.mangonel.input.FilePin;
 import io.mangonel.planner.cost.TableSource.ColumnStatistics;
+import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.stage.EngineSettings;
 import io.mangonel.planner.stage.TaskSql;
@@ -433,6 +434,19 @@ public record CostModel(int tasks, double taskMemoryBytes) {
     return tasks * (TASK_NS + JOIN_STAGE_NS) + findPartition(estimate);
   }
 
+  /**
+   * Returns whether all tasks should look for the partners of a few rows, and leave the join to
+   * one.
+   *
+   * @param values the one column that is searched
+   */
+  public boolean paysToFindPartners(Estimate few, Estimate values, Estimate partners) {
+    return holds(few)
+        && holds(partners)
+        && findWitnesses(values) + broadcast(few) < buildEverywhere(values)
+        && mayPayToFilter(partners, values.rows() / tasks, few.rows() / values.distinct(0));
+  }
+
   /** What a join spills if both sides are divided among the tasks. */
   public double spillDivided(Estimate left, Estimate right) {
     return tasks * spill(heldBytes(left) / tasks, heldBytes(right) / tasks);
@@ -612,11 +626,27 @@ public record CostModel(int tasks, double taskMemoryBytes) {
         } else if (column.distinct() > DICTIONARY_VALUES_MAX) {
           textBytes += rows * column.bytes();
         }
+      } else if (name != null && isReadWhole(scan.types().get(i))) {
+        textBytes +=
+            rows
+                * Math.max(
+                    0, source.statistics().textWidths().getOrDefault(name, 0.0) - VALUE_BYTES);
       }
     }
     return scan(rows, scan.columns().size())
         + open(source.fileCount())
         + TEXT_BYTE_NS * (source.function().equals(TaskSql.READ_PARQUET) ? textBytes : bytes);
+  }
+
+  /**
+   * Returns whether values have any length, and are read whole. Of a struct, DuckDB reads single
+   * fields.
+   */
+  private static boolean isReadWhole(DataType type) {
+    return type instanceof DataType.ListOf
+        || type instanceof DataType.MapOf
+        || type.sql().equals("BLOB")
+        || type.sql().equals("JSON");
   }
 
   /** Opening the files of a table beyond the first, and reading their footers. */

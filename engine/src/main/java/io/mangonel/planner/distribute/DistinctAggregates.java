@@ -80,6 +80,11 @@ record DistinctAggregates(
         : Optional.of(rewritten(aggregate, arguments));
   }
 
+  /** Returns whether each value has the state of an aggregate, which may be larger than a row. */
+  boolean hasStates() {
+    return !carried.types().equals(values.types());
+  }
+
   boolean hasQuantiles() {
     return !counts.isEmpty();
   }

@@ -70,13 +70,15 @@ final class Distributor {
 
   /** A common sub-plan. It is distributed when it is first read. */
   private static final class Common {
-    final Relation definition;
-    final boolean readOnce;
+    final Relation.Common plan;
     @Nullable Located shared;
 
-    Common(Relation.Common common) {
-      this.definition = common.definition();
-      this.readOnce = readers(common.input(), common.id()) == 1;
+    Common(Relation.Common plan) {
+      this.plan = plan;
+    }
+
+    boolean isReadOnce() {
+      return readers(plan.input(), plan.id()) == 1;
     }
 
     private static int readers(Relation relation, int id) {
@@ -192,14 +194,14 @@ final class Distributor {
             && aggregates.dividesEvenly(twice.totals().groups(), rows);
     if (twice.hasQuantiles()
         ? !aggregates.paysToCount(aggregate, input, twice.values(), rows)
-        : byGroups && !aggregates.reduces(twice.values(), rows)) {
+        : (byGroups || twice.hasStates()) && !aggregates.reduces(twice.values(), rows)) {
       return Optional.empty();
     }
     // Values that are divided by their groups need no second shuffle.
     List<Integer> keys =
         byGroups && advised.isEmpty() ? twice.totals().groupingSets().getFirst() : advised;
     Located values = noted(aggregates.aggregate(twice.values(), rows, keys));
-    if (!twice.carried().types().equals(values.types())) {
+    if (twice.hasStates()) {
       values = noted(project(twice.carried(), values));
     }
     if (twice.hasQuantiles()) {
@@ -320,6 +322,11 @@ final class Distributor {
     }
     if (operator instanceof Relation.Window window) {
       return distribute(EarlyStops.overFirstRows(window, needed));
+    }
+    Common common =
+        operator instanceof Relation.CommonReference(int id, var _) ? commons.get(id) : null;
+    if (common != null && common.isReadOnce()) {
+      return distribute(new Relation.Limit(common.plan.definition(), Long.toString(needed), null));
     }
     return EarlyStops.withDuplicates(operator)
         .filter(_ -> limits.areFewInAllTasks(needed, operator.types().size()))
@@ -530,8 +537,7 @@ final class Distributor {
       throw new Undistributable("recursive common table expression");
     }
     if (common.shared == null) {
-      Located rows = distribute(common.definition);
-      common.shared = common.readOnce ? exchanges.materialise(rows) : exchanges.share(rows);
+      common.shared = exchanges.share(distribute(common.plan.definition()));
     }
     return common.shared;
   }

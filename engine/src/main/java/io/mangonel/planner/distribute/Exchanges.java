@@ -305,7 +305,13 @@ final class Exchanges {
    */
   Located share(Located rows) {
     if (isQuickerAlone(rows) && Determinism.isDeterministic(rows.relation())) {
-      Relation common = materialised(ReplicatedScans.in(rows.relation()));
+      int id = newCommonId();
+      // The rows stay materialised, so that their readers' expressions see no others.
+      var common =
+          new Relation.Common(
+              id,
+              ReplicatedScans.in(rows.relation()),
+              new Relation.CommonReference(id, rows.types()));
       work.undivided(rows, common);
       return new Located(common, new Distribution.Broadcast(), rows.estimate());
     }
@@ -313,19 +319,6 @@ final class Exchanges {
       return read(cut(rows, EdgeKind.ALL), new Distribution.Broadcast());
     }
     return written(rows);
-  }
-
-  /** Computes rows for one reader. Many stay in their tasks, where a LIMIT can stop them. */
-  Located materialise(Located rows) {
-    return savesStages && rows.isPartitioned() && !areFew(rows) && !isQuickerAlone(rows)
-        ? rows.below(materialised(rows.relation()))
-        : share(rows);
-  }
-
-  /** The expressions of a reader see no rows but those that are materialised. */
-  private Relation materialised(Relation rows) {
-    int id = newCommonId();
-    return new Relation.Common(id, rows, new Relation.CommonReference(id, rows.types()));
   }
 
   /** Has a stage write the rows. Task p of each reader reads the output of task p. */

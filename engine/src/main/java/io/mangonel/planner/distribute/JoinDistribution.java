@@ -62,12 +62,8 @@ final class JoinDistribution {
     }
     return switch (join.joinType()) {
       case SEMI, ANTI, MARK ->
-          place(
-              join,
-              left,
-              InSubquery.of(join).isPresent() && wantsFewValues(left, right)
-                  ? right
-                  : searched(join, right));
+          amongFewValues(join, left, right)
+              .orElseGet(() -> place(join, left, searched(join, right)));
       case RIGHT_SEMI, RIGHT_ANTI -> place(join, searched(join, left), right);
       case INNER, LEFT, RIGHT, FULL, SINGLE, ASOF, ASOF_LEFT, POSITIONAL ->
           place(join, left, right);
@@ -288,13 +284,19 @@ final class JoinDistribution {
     double largerNs =
         cost.build(right.estimate(), right.estimate())
             - cost.build(left.estimate(), right.estimate());
+    double hotNs =
+        exchanges.areFew(left) || exchanges.areFew(right)
+            ? 0
+            : cost.waitForHotKey(
+                left.estimate(),
+                SkewedJoin.frequentShare(in.key().left(), left.relation(), 1, exchanges.tables()));
     List<Candidate> divided = new ArrayList<>();
     addHashes(List.of(in.key()), left, right, divided);
     for (Candidate way : divided) {
       candidates.add(
           new Candidate(
               true,
-              way.costNs() + witnessesNs + largerNs,
+              way.costNs() + witnessesNs + largerNs + (way.shuffled().contains(left) ? hotNs : 0),
               () -> {
                 Sides sides = way.sides().get();
                 return new Sides(
@@ -303,31 +305,22 @@ final class JoinDistribution {
                     sides.placement());
               }));
     }
-    Estimate partners = right.estimate().withRows(left.estimate().rows() * cost.tasks());
-    if (wantsFewValues(left, right)) {
-      candidates.add(
-          new Candidate(
-              false,
-              exchanges.broadcastCost(left) + witnessesNs + cost.broadcast(partners),
-              () -> {
-                Located few = exchanges.broadcast(left);
-                return new Sides(
-                    exchanges.gather(few),
-                    exchanges.gather(in.reducedTo(few, right, partners)),
-                    Placement.SINGLE);
-              }));
-    }
   }
 
   /**
-   * Returns whether the left side of an {@link InSubquery} rules out most of the other's values.
+   * Joins in one task if the left side of an {@link InSubquery} rules out most values of the other.
    */
-  private boolean wantsFewValues(Located left, Located right) {
-    Estimate few = left.estimate();
-    return exchanges.knowsValues()
-        && cost.holds(few)
-        && CostModel.mayPayToFilter(
-            few, right.estimate().rows() / cost.tasks(), few.rows() / right.estimate().distinct(0));
+  private Optional<Located> amongFewValues(Join join, Located left, Located right) {
+    Estimate partners = right.estimate().withRows(left.estimate().rows() * cost.tasks());
+    return InSubquery.of(join)
+        .filter(_ -> mode != JoinMode.HASH && right.isPartitioned() && exchanges.knowsValues())
+        .filter(_ -> cost.paysToFindPartners(left.estimate(), right.estimate(), partners))
+        .map(
+            in -> {
+              Located few = exchanges.broadcast(left);
+              Located found = exchanges.gather(in.reducedTo(few, right, partners));
+              return joined(join, new Sides(exchanges.gather(few), found, Placement.SINGLE));
+            });
   }
 
   /**

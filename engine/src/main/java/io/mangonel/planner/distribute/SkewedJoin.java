@@ -29,6 +29,9 @@ import java.util.Set;
  * @param hot at least one
  */
 record SkewedJoin(Join join, boolean leftIsSkewed, List<HotKey> hot, int tasks) {
+  /** Rarer keys do not count among the most frequent ones. */
+  private static final double FREQUENT_SHARE_MIN = 0.01;
+
   /** A key is hot from this share of a task's rows. */
   private static final double TASK_SHARE_MIN = 0.25;
 
@@ -153,5 +156,17 @@ record SkewedJoin(Join join, boolean leftIsSkewed, List<HotKey> hot, int tasks) 
   private static Expression either(Expression condition, Expression then, Expression otherwise) {
     return new Expression.Case(
         List.of(new Expression.When(condition, then)), otherwise, then.type());
+  }
+
+  /**
+   * Returns the share of the rows that have one of a key's most frequent values, if a sample shows
+   * it.
+   */
+  static double frequentShare(Expression key, Relation rows, long values, Tables tables) {
+    return inScan(key, rows).stream()
+        .flatMap(keys -> tables.hotKeys().apply(keys, FREQUENT_SHARE_MIN).stream())
+        .limit(values)
+        .mapToDouble(HotKey::share)
+        .sum();
   }
 }

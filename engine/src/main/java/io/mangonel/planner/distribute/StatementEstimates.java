@@ -3,7 +3,6 @@ package io.mangonel.planner.distribute;
 import io.mangonel.planner.cost.Cardinality;
 import io.mangonel.planner.cost.CostModel;
 import io.mangonel.planner.cost.Estimate;
-import io.mangonel.planner.cost.HotKey;
 import io.mangonel.planner.ir.Relation;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -11,7 +10,6 @@ import java.util.Optional;
 
 /** What one cut has estimated of a statement's own operators, from which a rewrite can start. */
 final class StatementEstimates {
-  private static final double HOT_SHARE_MIN = 0.01;
 
   private final DistributeRequest request;
   private final IdentityHashMap<Relation, Estimate> estimates;
@@ -45,10 +43,6 @@ final class StatementEstimates {
 
   /** The wanted keys are often the most frequent ones, such as those of the best customers. */
   private double hottestShare(KeyFilters.Candidate sides, long keys) {
-    return SkewedJoin.inScan(sides.ofMany(), sides.many()).stream()
-        .flatMap(values -> request.tables().hotKeys().apply(values, HOT_SHARE_MIN).stream())
-        .limit(keys)
-        .mapToDouble(HotKey::share)
-        .sum();
+    return SkewedJoin.frequentShare(sides.ofMany(), sides.many(), keys, request.tables());
   }
 }

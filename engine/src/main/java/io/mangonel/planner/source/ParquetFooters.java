@@ -39,7 +39,8 @@ public final class ParquetFooters {
    * @param keys what is proven of each row group, in order; see {@link FooterKeys}
    * @param heavy the columns whose values are too large to be sampled
    * @param fewValues the columns that seem to have the same few values in every row group
-   * @param textBytes the uncompressed size of each column that has texts or other strings of bytes
+   * @param textBytes the uncompressed size of each column that has lists, texts or other strings of
+   *     bytes
    * @param signature as in {@link ParquetLayout}
    */
   public record Footer(
@@ -198,7 +199,12 @@ public final class ParquetFooters {
         if (chunk.uncompressedBytes() > HEAVY_VALUE_BYTES * Math.max(2_048, group.rows())) {
           heavy.add(column.name());
         }
-        if (column.width() == 0) {
+        if (chunk.values() > group.rows()) {
+          // Each element of a list is decoded and held, however well it is encoded.
+          long elementBytes = chunk.values() * Math.max(Integer.BYTES, column.width());
+          textBytes.merge(
+              column.name(), Math.max(elementBytes, chunk.uncompressedBytes()), Long::sum);
+        } else if (column.width() == 0) {
           textBytes.merge(column.name(), chunk.uncompressedBytes(), Long::sum);
         }
         few.merge(column.name(), FewValues.of(chunk), FewValues::and);

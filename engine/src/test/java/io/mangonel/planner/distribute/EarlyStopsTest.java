@@ -82,6 +82,14 @@ class EarlyStopsTest {
   }
 
   @Test
+  void aSecondReaderSeesTheSameRows() throws SQLException, IOException {
+    TABLES.answerAsDuckDb(
+        "WITH c AS MATERIALIZED (SELECT random() AS r FROM sales)"
+            + " SELECT count(*) FROM (FROM c LIMIT 10) SEMI JOIN c USING (r)",
+        3);
+  }
+
+  @Test
   void groupsWithAggregatesAreComplete() throws SQLException, IOException {
     String sql = "SELECT buyer, count(*) FROM sales GROUP BY buyer";
 

@@ -42,11 +42,11 @@ class InSubqueryTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"6e2, CASE WHEN", "6e8, UNION ALL"})
+  @CsvSource({"6e2, CASE WHEN", "1e8, UNION ALL"})
   void noTaskGetsAllOfTheSubquery(double buyers, String way) throws SQLException, IOException {
     QueryPlan plan =
         TABLES.answerAsIf(
-            "SELECT id, id IN (SELECT sale * 9 FROM sales) FROM buyers",
+            "SELECT id, id IN (SELECT DISTINCT sale * 9 FROM sales) FROM buyers",
             3,
             Map.of("sales", 6e8, "buyers", buyers));
 

@@ -142,6 +142,16 @@ class SortedTablesTest {
     assertThat(plan("FROM 'notes.parquet' LIMIT 10", "auto", 2).small()).isTrue();
   }
 
+  @Test
+  void aScanOfEmbeddingsIsDivided() throws SQLException {
+    copy("embeddings", "SELECT i AS id, range(200) AS v", 130_000);
+
+    assertThat(plan("SELECT max(list_sum(v)) FROM 'embeddings.parquet'", "auto", 2).stages())
+        .anyMatch(stage -> stage.tasks() == 2);
+    assertThat(plan("SELECT max(id) FROM 'embeddings.parquet'", "auto", 2).small()).isTrue();
+    assertThat(plan("FROM 'embeddings.parquet' WHERE id = 7", "auto", 2).stages()).hasSize(1);
+  }
+
   /** The key has as many values as there are rows, and what is made of it has few. */
   @ParameterizedTest
   @ValueSource(strings = {"f % 10", "(f / 1e18)::INTEGER", "f > 5", "left(f::VARCHAR, 1)"})
