@@ -27,3 +27,9 @@ SELECT l_returnflag, median(l_extendedprice), avg(l_tax) FROM lineitem GROUP BY 
 SELECT median(l_quantity), max(l_comment) FROM lineitem;
 SELECT count(*) FROM (FROM partsupp EXCEPT FROM partsupp WHERE ps_availqty > 5);
 PIVOT lineitem ON l_returnflag USING sum(l_quantity) GROUP BY l_shipmode;
+
+-- 20 to 23: quantiles, ranks and a large subquery
+SELECT l_shipmode, quantile_cont(l_receiptdate - l_shipdate, 0.99), max(l_tax) FROM lineitem GROUP BY ALL;
+SELECT l_shipmode, l_returnflag, median(l_quantity) FROM lineitem GROUP BY ROLLUP (1, 2);
+SELECT rank() OVER (ORDER BY l_extendedprice DESC) AS r, l_extendedprice FROM lineitem ORDER BY r LIMIT 10;
+SELECT count(*) FROM orders WHERE o_orderkey NOT IN (SELECT l_orderkey FROM lineitem WHERE l_quantity > 5);
