@@ -219,8 +219,10 @@ public final class TaskRunner {
             true,
             1);
     try {
-      return runOnEngine(
-          new Run(launch.id(), List.of(), stop, null), count, FilePlaces.IN_PLACE, outputs, false);
+      var run = new Run(launch.id(), List.of(), stop, null);
+      TaskOutcome outcome = runOnEngine(run, count, FilePlaces.IN_PLACE, outputs, false);
+      // A result that was stopped may lack its row.
+      return stop.reason().map(TaskRunner::failed).orElse(outcome);
     } catch (IOException failed) {
       return failed(new Failure.Io(String.valueOf(failed.getMessage())));
     }

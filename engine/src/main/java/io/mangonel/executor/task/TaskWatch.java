@@ -27,10 +27,13 @@ final class TaskWatch {
 
   private static final double SHORT_FROM_SHARE = 0.7;
 
+  private static final double FULL_FROM_SHARE = 0.9;
+
   /**
-   * A process that stays fuller than this would fail every task for ever, while a kill cures it.
+   * A process that stays full without tasks would fail every task for ever, while a kill cures it.
+   * One end proves nothing, because another thread may still be freeing the task's memory.
    */
-  private static final double KEPT_SHARE_MAX = 0.9;
+  private static final int ENDS_WHILE_FULL_MAX = 2;
 
   private final long timeoutMs;
   private final long allBytes;
@@ -43,8 +46,8 @@ final class TaskWatch {
   private final Set<TaskStop> shortOfMemory = new HashSet<>();
   private boolean looking;
 
-  /** What the process has held without any task, and ever since. */
-  private long keptBytes;
+  /** How often the last task has ended since the process became nearly full. */
+  private int endsWhileFull;
 
   /**
    * @param allBytes the memory at which the process is killed
@@ -74,13 +77,20 @@ final class TaskWatch {
     }
     if (wasShort) {
       ResidentMemory.trim();
-      noteKept(ResidentMemory.usedBytes());
+      noteEnd(ResidentMemory.usedBytes());
     }
   }
 
-  private synchronized void noteKept(long usedBytes) {
+  private synchronized void noteEnd(long usedBytes) {
     if (tasks.isEmpty()) {
-      keptBytes = usedBytes;
+      endsWhileFull++;
+    }
+    noteUsed(usedBytes);
+  }
+
+  private synchronized void noteUsed(long usedBytes) {
+    if (usedBytes < usedBytesMax * FULL_FROM_SHARE) {
+      endsWhileFull = 0;
     }
   }
 
@@ -90,7 +100,6 @@ final class TaskWatch {
       do {
         TimeUnit.MILLISECONDS.sleep(
             Math.clamp((usedBytesMax - usedBytes) / bytesPerMs, LOOK_MS_MIN, LOOK_MS_MAX));
-
         usedBytes = ResidentMemory.usedBytes();
       } while (stopDue(usedBytes));
     } catch (InterruptedException interrupted) {
@@ -100,8 +109,8 @@ final class TaskWatch {
 
   /** False when there is no task to look at: the next one starts another thread. */
   private synchronized boolean stopDue(long usedBytes) {
-    keptBytes = Math.min(keptBytes, usedBytes);
-    boolean overflows = usedBytes > usedBytesMax && keptBytes < usedBytesMax * KEPT_SHARE_MAX;
+    noteUsed(usedBytes);
+    boolean overflows = usedBytes > usedBytesMax && endsWhileFull < ENDS_WHILE_FULL_MAX;
     for (TaskStop task : tasks) {
       long runsMs = task.runsMs();
       if (usedBytes > usedBytesMax * SHORT_FROM_SHARE && runsMs > LOOK_MS_MIN) {

@@ -42,6 +42,7 @@ class TaskWatchTest {
   @Test
   void noFurtherTaskIsStoppedForMemoryThatNoStopFrees() throws SQLException {
     assertThat(reasonToStop()).isInstanceOf(Failure.ResourceExhausted.class);
+    assertThat(reasonToStop()).isInstanceOf(Failure.ResourceExhausted.class);
     assertThat(reasonToStop().message()).isEqualTo("a task ran longer than 2 seconds");
   }
 }
