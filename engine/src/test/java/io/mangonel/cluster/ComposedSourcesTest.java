@@ -62,8 +62,7 @@ class ComposedSourcesTest {
   }
 
   static IntStream seeds() {
-    int first = Integer.getInteger("mangonel.composed.from", 0);
-    return IntStream.range(first, first + Integer.getInteger("mangonel.composed.seeds", 30));
+    return ComposedQueries.seeds(30);
   }
 
   @ParameterizedTest

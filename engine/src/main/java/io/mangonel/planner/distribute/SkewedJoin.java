@@ -123,7 +123,7 @@ record SkewedJoin(Join join, boolean leftIsSkewed, List<HotKey> hot, int tasks) 
       return exchanges.partition(side, new PartitionFunction.NamedTask(), List.of(task));
     }
     // NULL has no partner, and may be as frequent on this side.
-    var known = new Operation(Operator.IS_NOT_NULL, List.of(key), BOOLEAN);
+    var known = Operation.isNotNull(key);
     Expression receivers =
         either(
             new Expression.Conjunction(true, List.of(known, isHot(key)), BOOLEAN),

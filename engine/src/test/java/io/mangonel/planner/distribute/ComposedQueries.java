@@ -6,6 +6,7 @@ import java.util.Random;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /**
  * Makes queries by stacking operators at random. Each operator takes and gives the integers a, b
@@ -115,6 +116,12 @@ public final class ComposedQueries {
   public ComposedQueries(Random random, Predicate<String> usable) {
     this.random = random;
     this.usable = usable;
+  }
+
+  /** Returns so many seeds, unless the properties of a longer run name others. */
+  public static IntStream seeds(int count) {
+    int first = Integer.getInteger("mangonel.composed.from", 0);
+    return IntStream.range(first, first + Integer.getInteger("mangonel.composed.seeds", count));
   }
 
   /** Returns a table, or a query in parentheses with so many operators above each other. */

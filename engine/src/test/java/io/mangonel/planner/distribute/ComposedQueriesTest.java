@@ -36,8 +36,7 @@ class ComposedQueriesTest {
   private static final int PLANS = 3;
 
   static IntStream seeds() {
-    int first = Integer.getInteger("mangonel.composed.from", 0);
-    return IntStream.range(first, first + Integer.getInteger("mangonel.composed.seeds", 100));
+    return ComposedQueries.seeds(100);
   }
 
   @ParameterizedTest
