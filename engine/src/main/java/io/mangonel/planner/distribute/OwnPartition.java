@@ -48,8 +48,7 @@ final class OwnPartition {
     var difference =
         new Expression.Call(
             "xor",
-            List.of(
-                Unsigned.hashModulo(keys, tasks), new Column(all.types().size(), Unsigned.TYPE)),
+            List.of(Unsigned.taskOf(keys, tasks), new Column(all.types().size(), Unsigned.TYPE)),
             List.of(),
             true,
             Unsigned.TYPE);

@@ -4,7 +4,7 @@ import io.mangonel.planner.stage.KeyRanges;
 
 /** Assigns a row to a task by the values of its keys. */
 sealed interface PartitionFunction {
-  /** DuckDB's hash of all keys. */
+  /** A hash of all keys: {@link Unsigned#taskOf}. */
   record HashOfKeys() implements PartitionFunction {}
 
   /** The range that the only key is in: the type of the boundaries is the key's. */

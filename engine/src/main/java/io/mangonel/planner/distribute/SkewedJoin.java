@@ -117,9 +117,9 @@ record SkewedJoin(Join join, boolean leftIsSkewed, List<HotKey> hot, int tasks) 
   /** Brings the rows of one side to their tasks. */
   Located divided(Exchanges exchanges, Located side, boolean isLeft) {
     Expression key = key(join, isLeft);
-    Expression byKey = Unsigned.hashModulo(List.of(key), tasks);
+    Expression byKey = Unsigned.taskOf(List.of(key), tasks);
     if (isLeft == leftIsSkewed) {
-      Expression task = either(isHot(key), Unsigned.hashModulo(spreading(side, key), tasks), byKey);
+      Expression task = either(isHot(key), Unsigned.taskOf(spreading(side, key), tasks), byKey);
       return exchanges.partition(side, new PartitionFunction.NamedTask(), List.of(task));
     }
     // NULL has no partner, and may be as frequent on this side.

@@ -271,11 +271,12 @@ final class StageWriter {
     if (reading.keys().isEmpty()) {
       return "0";
     }
-    List<String> keys = reading.keys().stream().map(this::expression).toList();
+    List<Expression> keys = reading.keys();
     return switch (reading.function()) {
-      case PartitionFunction.HashOfKeys _ -> "hash(" + String.join(", ", keys) + ") % " + tasks;
-      case PartitionFunction.NamedTask _ -> "(" + keys.getFirst() + ")";
-      case PartitionFunction.RangesOfKey(var ranges) -> ranges.partition(keys.getFirst());
+      case PartitionFunction.HashOfKeys _ -> expression(Unsigned.taskOf(keys, tasks));
+      case PartitionFunction.NamedTask _ -> "(" + expression(keys.getFirst()) + ")";
+      case PartitionFunction.RangesOfKey(var ranges) ->
+          ranges.partition(expression(keys.getFirst()));
     };
   }
 
