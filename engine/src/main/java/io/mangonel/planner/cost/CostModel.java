@@ -300,6 +300,14 @@ public record CostModel(int tasks, double taskMemoryBytes) {
         && isClearlyQuicker(elapsedNs, alone(scansNs + operatorsNs, oneStageBelowMs));
   }
 
+  /**
+   * Returns whether a window or DISTINCT over so many rows may be worth dividing. Over fewer, the
+   * shuffle mostly takes longer than it saves.
+   */
+  public static boolean takeLongToHash(double rows, double oneStageBelowMs) {
+    return rows * BUILD_NS >= 2 * oneStageBelowMs * 1e6;
+  }
+
   /** Returns whether a plan with one more join, and maybe more stages, promises enough. */
   public static boolean paysForOneMoreJoin(double ns, double usualNs, int moreStages) {
     return isClearlyQuicker(ns, usualNs) && paysForJoinStages(usualNs - ns, moreStages, 1);

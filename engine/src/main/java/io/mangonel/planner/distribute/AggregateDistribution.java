@@ -79,6 +79,12 @@ final class AggregateDistribution {
     return cost.dividesEvenly(cardinality.aggregate(counted, 0, input.estimate()).rows());
   }
 
+  /** Returns whether these groups are sure to be few, and may not divide the rows evenly. */
+  boolean areFew(List<Expression> groups, Located input) {
+    return !dividesEvenly(groups, input)
+        && CostModel.isSmall(cardinality.aggregate(groups, 0, input.estimate()));
+  }
+
   /**
    * Returns whether grouping in each task would leave most of many rows. Keys with an unknown
    * number of values are taken to have few: it costs less to group in vain than to shuffle in vain.

@@ -47,6 +47,19 @@ final class Determinism {
   private static final Set<String> ORDER_FREE =
       Set.of("min", "max", "count", "count_star", "median", "quantile", "quantile_disc");
 
+  /** The order of their rows changes only the rounding, as it does for a sum of floats. */
+  private static final Set<String> MOMENTS =
+      Set.of(
+          "stddev",
+          "stddev_samp",
+          "stddev_pop",
+          "variance",
+          "var_samp",
+          "var_pop",
+          "corr",
+          "covar_samp",
+          "covar_pop");
+
   /** Exact when their own ORDER BY names every argument. */
   private static final Set<String> ORDERED_AGGREGATES =
       Set.of("list", "array_agg", "string_agg", "listagg", "group_concat", "first", "last");
@@ -103,13 +116,16 @@ final class Determinism {
     };
   }
 
+  static boolean hasStableConditions(Relation.Join join) {
+    return isStable(join.residual())
+        && join.conditions().stream()
+            .allMatch(each -> isStable(each.left()) && isStable(each.right()));
+  }
+
   private static boolean isExact(Relation.Join join) {
-    boolean stable =
-        isStable(join.residual())
-            && join.conditions().stream()
-                .allMatch(each -> isStable(each.left()) && isStable(each.right()));
     return switch (join.joinType()) {
-      case INNER, LEFT, RIGHT, FULL, SEMI, ANTI, RIGHT_SEMI, RIGHT_ANTI, MARK -> stable;
+      case INNER, LEFT, RIGHT, FULL, SEMI, ANTI, RIGHT_SEMI, RIGHT_ANTI, MARK ->
+          hasStableConditions(join);
       // Any of several matches may be chosen.
       case SINGLE, ASOF, ASOF_LEFT, POSITIONAL -> false;
     };
@@ -137,7 +153,7 @@ final class Determinism {
         EXACT_AGGREGATES.contains(call.name())
             && call.arguments().stream().noneMatch(each -> isFloat(each.type()))
             && call.frame().unit().isEmpty();
-    return stable && (TIE_FREE_WINDOWS.contains(call.name()) || exactAggregate);
+    return stable && (isTieFree(call.name()) || exactAggregate);
   }
 
   /** Whether rows that tie under the keys are the same rows. */
@@ -157,6 +173,15 @@ final class Determinism {
       return IntStream.range(0, aggregate.groups().size()).boxed().toList();
     }
     return IntStream.range(0, input.types().size()).boxed().toList();
+  }
+
+  /** Returns whether an aggregate has one value for any order of its rows, up to rounding. */
+  static boolean isCommutative(String aggregate) {
+    return EXACT_AGGREGATES.contains(aggregate) || MOMENTS.contains(aggregate);
+  }
+
+  static boolean isTieFree(String windowFunction) {
+    return TIE_FREE_WINDOWS.contains(windowFunction);
   }
 
   static boolean areStable(List<? extends Expression> expressions) {

@@ -94,7 +94,7 @@ record DistinctAggregates(
   }
 
   /** Returns whether the call depends only on the set of its first argument's values. */
-  private static boolean isOfSet(AggregateCall call) {
+  static boolean isOfSet(AggregateCall call) {
     return call.distinct()
         && (IGNORING_NULL.contains(call.name())
             || (KEEPING_NULL.contains(call.name()) && call.filter() == null))
@@ -117,7 +117,7 @@ record DistinctAggregates(
   }
 
   /** A row that the call's filter drops has NULL. */
-  private static Expression argument(AggregateCall call) {
+  static Expression argument(AggregateCall call) {
     Expression value = call.arguments().getFirst();
     Expression filter = call.filter();
     return filter == null ? value : Expression.Case.orNull(filter, value);
@@ -186,14 +186,7 @@ record DistinctAggregates(
     for (List<Integer> function : aggregate.groupingFunctions()) {
       results.add(AggregateSplit.groupingFunction(new Column(groups, BIGINT), groups, function));
     }
-    var totals =
-        new Aggregate(
-            summed,
-            totalKeys,
-            List.of(AggregateSplit.allGroups(totalKeys.size())),
-            calls,
-            List.of(),
-            types(totalKeys, calls));
+    var totals = Aggregate.plain(summed, totalKeys, calls);
     return new DistinctAggregates(
         rows, values, carried, counts, totals, new Relation.Project(totals, results));
   }

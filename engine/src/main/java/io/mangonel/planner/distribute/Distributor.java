@@ -7,21 +7,21 @@ import io.mangonel.planner.cost.TableSource.ColumnStatistics;
 import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.Column;
-import io.mangonel.planner.ir.Expression.WindowCall;
 import io.mangonel.planner.ir.Relation;
+import io.mangonel.planner.prune.ColumnPruning;
 import io.mangonel.planner.split.Colocation;
 import io.mangonel.planner.split.RangeSplit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +37,7 @@ final class Distributor {
   private final AggregateDistribution aggregates;
   private final EarlyAggregation early;
   private final LimitDistribution limits;
+  private final WindowDistribution windows;
   private final int tasks;
   private final Map<Integer, Common> commons = new HashMap<>();
 
@@ -65,6 +66,7 @@ final class Distributor {
     this.aggregates = new AggregateDistribution(exchanges, cardinality, cost);
     this.early = new EarlyAggregation(exchanges, cardinality, cost);
     this.limits = new LimitDistribution(exchanges, cost);
+    this.windows = new WindowDistribution(this, exchanges, cardinality, later, joins, aggregates);
     this.tasks = cost.tasks();
   }
 
@@ -113,7 +115,7 @@ final class Distributor {
     return new StatementEstimates(request, estimates);
   }
 
-  private Located noted(Located rows) {
+  Located noted(Located rows) {
     var _ = exchanges.effort(rows);
     return rows;
   }
@@ -139,7 +141,7 @@ final class Distributor {
       case Relation.TopN top -> limits.topN(top, distribute(top.input()));
       case Relation.Limit limit -> limit(limit);
       case Relation.Distinct distinct -> distinct(distinct, distribute(distinct.input()));
-      case Relation.Window window -> window(window, distribute(window.input()));
+      case Relation.Window window -> windows.window(window, distribute(window.input()));
       case Relation.Unnest unnest -> unnest(unnest, distribute(unnest.input()));
       case Relation.SetOperation operation -> setOperation(operation);
       case Relation.Sample sample -> limits.sample(sample.draw(), distribute(sample.input()));
@@ -161,25 +163,68 @@ final class Distributor {
     }
     Located left = distribute(join.left());
     Located right = distribute(join.right());
-    return early
-        .of(direct, join, left, right)
-        .map(plan -> groupedEarly(plan, advised))
-        .orElseGet(
-            () ->
-                grouped(
-                    aggregate,
-                    projected(aggregate.input(), noted(join(join, left, right))),
-                    advised));
+    Optional<EarlyAggregation.Rewritten> rewritten = early.of(direct, join, left, right);
+    if (rewritten.isPresent()) {
+      return groupedEarly(rewritten.get(), advised);
+    }
+    Optional<Located> padded =
+        IgnoredPadding.holdsFor(direct, join)
+            ? joins.paddedInEachTask(join, left, right)
+            : Optional.empty();
+    Located joined = noted(padded.orElseGet(() -> join(join, left, right)));
+    return grouped(aggregate, projected(aggregate.input(), joined), advised);
   }
 
-  private Located grouped(Relation.Aggregate aggregate, Located input, List<Integer> advised) {
-    Optional<DistinctAggregates> rewritten =
-        AggregateDistribution.isInPlace(aggregate, input) || exchanges.areFew(input)
-            ? Optional.empty()
-            : DistinctAggregates.of(aggregate);
+  Located grouped(Relation.Aggregate aggregate, Located input, List<Integer> advised) {
+    if (AggregateDistribution.isInPlace(aggregate, input) || exchanges.areFew(input)) {
+      return aggregates.aggregate(aggregate, input, advised);
+    }
+    Optional<DistinctAggregates> rewritten = DistinctAggregates.of(aggregate);
+    Supplier<Optional<Located>> separately =
+        () ->
+            SeparateAggregates.of(aggregate)
+                .filter(_ -> aggregates.areFew(aggregate.groups(), input))
+                .map(parts -> groupedSeparately(parts, input));
     return rewritten
-        .flatMap(twice -> groupedTwice(aggregate, twice, input, advised))
+        .filter(twice -> repeatsManyRows(twice, input))
+        .flatMap(_ -> separately.get())
+        .or(() -> rewritten.flatMap(twice -> groupedTwice(aggregate, twice, input, advised)))
+        .or(separately)
         .orElseGet(() -> aggregates.aggregate(aggregate, input, advised));
+  }
+
+  /**
+   * Returns whether the grouping sets of several distinct arguments would hash and shuffle most
+   * rows with the columns of all arguments, where each could read just its own.
+   */
+  private boolean repeatsManyRows(DistinctAggregates twice, Located input) {
+    return twice.values().groupingSets().size() > 1
+        && exchanges.areScannedCheaply(input)
+        && aggregates.hasNearlyUniqueKey(twice.values().groups(), project(twice.rows(), input));
+  }
+
+  private Located groupedSeparately(SeparateAggregates aggregate, Located input) {
+    Located rows = exchanges.areScannedCheaply(input) ? input : exchanges.share(input);
+    Located joined = groupedAlone(aggregate.parts().getFirst(), rows);
+    for (Relation.Aggregate part : aggregate.parts().subList(1, aggregate.parts().size())) {
+      Located both =
+          joins.join(
+              WindowTotals.join(joined.relation(), aggregate.groups(), part),
+              joined,
+              groupedAlone(part, rows));
+      joined = noted(both.withRows(joined.estimate().rows()));
+    }
+    return project(new Relation.Project(joined.relation(), aggregate.results()), joined);
+  }
+
+  /** A scan loses the columns of the other parts, which would count in its estimates. */
+  private Located groupedAlone(Relation.Aggregate part, Located all) {
+    Relation.Aggregate narrow = SeparateAggregates.narrowed(part, all.relation());
+    Located rows =
+        exchanges.areScannedCheaply(all)
+            ? distribute(ColumnPruning.prune(narrow.input()))
+            : noted(project((Relation.Project) narrow.input(), all));
+    return noted(grouped(narrow, rows, List.of()));
   }
 
   /** Returns nothing if the rows had better go to their groups' tasks as they are. */
@@ -189,8 +234,10 @@ final class Distributor {
       Located input,
       List<Integer> advised) {
     Located rows = noted(project(twice.rows(), input));
+    // Rows that are divided by their distinct values need no shuffle at all.
     boolean byGroups =
         AggregateDistribution.isPlain(aggregate)
+            && !AggregateDistribution.isInPlace(twice.values(), rows)
             && aggregates.dividesEvenly(twice.totals().groups(), rows);
     if (twice.hasQuantiles()
         ? !aggregates.paysToCount(aggregate, input, twice.values(), rows)
@@ -205,7 +252,9 @@ final class Distributor {
       values = noted(project(twice.carried(), values));
     }
     if (twice.hasQuantiles()) {
-      values = noted(partitioned(new Relation.Window(values.relation(), twice.counts()), values));
+      values =
+          noted(
+              windows.partitioned(new Relation.Window(values.relation(), twice.counts()), values));
     }
     Located totals = noted(aggregates.aggregate(twice.totals(), values, advised));
     return Optional.of(project(twice.results(), totals));
@@ -265,17 +314,10 @@ final class Distributor {
     }
     Relation.Window window = ranks.get().window();
     Located rows = distribute(window.input());
-    if (movesMany(rows, window.calls().getFirst().partitionBy())) {
+    if (exchanges.movesMany(rows, window.calls().getFirst().partitionBy())) {
       rows = noted(ranks.get().thinned(rows, cardinality, tasks));
     }
-    return projected(filter.input(), noted(window(window, rows)));
-  }
-
-  /** Returns whether many rows would have to move to meet those with the same keys. */
-  private boolean movesMany(Located rows, List<Expression> keys) {
-    return rows.isPartitioned()
-        && !exchanges.areFew(rows)
-        && (keys.isEmpty() || !rows.distribution().isTogether(Set.copyOf(LaterKeys.indexes(keys))));
+    return projected(filter.input(), noted(windows.window(window, rows)));
   }
 
   private Located filter(Relation.Filter filter, Located input) {
@@ -285,7 +327,7 @@ final class Distributor {
         cardinality.filter(filter, input.estimate()));
   }
 
-  private Located project(Relation.Project project, Located input) {
+  Located project(Relation.Project project, Located input) {
     List<Expression> expressions = project.expressions();
     Distribution distribution =
         input
@@ -358,7 +400,7 @@ final class Distributor {
   private Located firstInEachTask(Relation.Distinct distinct, Located input) {
     Estimate rows = input.estimate();
     Estimate kept = rows.withRows(cardinality.inEachTask(distinct.on(), 0, rows, tasks).rows());
-    if (!movesMany(input, distinct.on())
+    if (!exchanges.movesMany(input, distinct.on())
         || !CostModel.isReduced(rows, kept)
         || !distinct.order().stream().allMatch(key -> Determinism.isStable(key.expression()))) {
       return input;
@@ -387,81 +429,6 @@ final class Distributor {
 
   static Relation withoutDuplicates(Relation relation) {
     return new Relation.Distinct(relation, List.of(), List.of());
-  }
-
-  private Located window(Relation.Window window, Located input) {
-    return WindowTotals.of(window)
-        .filter(totals -> pays(totals, input))
-        .map(totals -> withTotals(totals, input))
-        .orElseGet(() -> partitioned(window, input));
-  }
-
-  /** Rows that are costly to make are written once anyway, which may as well be by partition. */
-  private boolean pays(WindowTotals window, Located input) {
-    List<Expression> common = List.copyOf(commonPartition(window.window().calls()));
-    return movesMany(input, common)
-        && (exchanges.areScannedCheaply(input) || !aggregates.dividesEvenly(common, input))
-        && window.totals().stream()
-            .map(totals -> cardinality.aggregate(totals.groups(), 0, input.estimate()))
-            .allMatch(
-                totals ->
-                    CostModel.isSmall(totals) && CostModel.isReduced(input.estimate(), totals));
-  }
-
-  private Located withTotals(WindowTotals window, Located input) {
-    Located rows = exchanges.areScannedCheaply(input) ? input : exchanges.share(input);
-    if (!rows.isPartitioned()) {
-      return partitioned(window.window(), rows);
-    }
-    Located joined = rows;
-    for (Relation.Aggregate grouping : window.totals()) {
-      Located totals = exchanges.broadcast(noted(grouped(grouping, rows, List.of())));
-      Located both = joins.inPlace(WindowTotals.join(joined.relation(), grouping), joined, totals);
-      Estimate estimate = both.estimate().withRows(rows.estimate().rows());
-      joined = noted(new Located(both.relation(), both.distribution(), estimate));
-    }
-    return project(new Relation.Project(joined.relation(), window.results()), joined);
-  }
-
-  /** Brings the rows of each partition to one task. */
-  private Located partitioned(Relation.Window window, Located input) {
-    Located together = input;
-    if (input.isPartitioned()) {
-      Set<Expression> common = commonPartition(window.calls());
-      Set<Integer> columns = new TreeSet<>();
-      common.forEach(
-          key -> {
-            if (key instanceof Column(int index, var _)) {
-              columns.add(index);
-            }
-          });
-      if (common.isEmpty()) {
-        together = exchanges.gather(input);
-      } else if (!input.distribution().isTogether(columns)) {
-        List<Integer> advised =
-            later.advisedFor(window).stream().filter(columns::contains).toList();
-        together =
-            exchanges.together(
-                input, exchanges.advisedKeys(input, advised).orElse(List.copyOf(common)));
-      }
-    }
-    Estimate estimate =
-        together
-            .estimate()
-            .append(
-                Collections.nCopies(
-                    window.calls().size(), new ColumnStatistics(together.estimate().rows(), 8)));
-    return new Located(
-        new Relation.Window(together.relation(), window.calls()),
-        together.distribution(),
-        estimate);
-  }
-
-  static Set<Expression> commonPartition(List<WindowCall> calls) {
-    Set<Expression> common = new LinkedHashSet<>(calls.getFirst().partitionBy());
-    calls.forEach(call -> common.retainAll(call.partitionBy()));
-    common.removeIf(key -> !Determinism.isStable(key));
-    return common;
   }
 
   private Located unnest(Relation.Unnest unnest, Located input) {

@@ -264,7 +264,7 @@ final class EarlyAggregation {
               .map(call -> Columns.remap(call, column -> column - offset))
               .toList();
       return AggregateDistribution.inPlace(
-          grouped(rows.relation(), groups, calls),
+          Aggregate.plain(rows.relation(), groups, calls),
           rows,
           cardinality.inEachTask(groups, calls.size(), rows.estimate(), cost.tasks()));
     }
@@ -353,17 +353,6 @@ final class EarlyAggregation {
   private static Expression orZero(Expression count) {
     var zero = new Expression.Constant("CAST('0' AS BIGINT)", BIGINT);
     return new Expression.Operation(Expression.Operator.COALESCE, List.of(count, zero), BIGINT);
-  }
-
-  private static Aggregate grouped(
-      Relation input, List<Expression> groups, List<AggregateCall> calls) {
-    return new Aggregate(
-        input,
-        groups,
-        List.of(AggregateSplit.allGroups(groups.size())),
-        calls,
-        List.of(),
-        types(groups, calls));
   }
 
   private static List<DataType> types(List<Expression> groups, List<AggregateCall> calls) {

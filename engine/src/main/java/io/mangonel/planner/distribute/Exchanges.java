@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Moves relations from one distribution to another, which cuts the plan into stages. */
@@ -343,6 +344,13 @@ final class Exchanges {
   /** Returns whether a stage of their own would take longer than these rows do in one task. */
   boolean areFew(Located rows) {
     return savesStages && !unnests && CostModel.isSmall(rows.estimate());
+  }
+
+  /** Returns whether many rows would have to move to meet those with the same keys. */
+  boolean movesMany(Located rows, List<Expression> keys) {
+    return rows.isPartitioned()
+        && !areFew(rows)
+        && (keys.isEmpty() || !rows.distribution().isTogether(Set.copyOf(LaterKeys.indexes(keys))));
   }
 
   /** The cost of {@link #broadcast}, whichever way it goes. */

@@ -100,6 +100,35 @@ final class JoinDistribution {
         new Sides(left, right, left.isPartitioned() ? Placement.AS_LEFT : Placement.AS_RIGHT));
   }
 
+  /**
+   * Gives every task the kept side of an outer join, so that the other side need not move. The rows
+   * are right only under {@link IgnoredPadding}.
+   *
+   * @return nothing unless the kept side is small, or the smaller side of a join without keys
+   */
+  Optional<Located> paddedInEachTask(Join join, Located left, Located right) {
+    boolean keepsLeft = join.joinType() == JoinType.LEFT;
+    Located kept = keepsLeft ? left : right;
+    Located other = keepsLeft ? right : left;
+    boolean pays =
+        keys(join).isEmpty()
+            || (mode != JoinMode.HASH
+                && other.distribution() instanceof Distribution.Random
+                && !exchanges.unnests()
+                && CostModel.isSmall(kept.estimate())
+                && cost.holds(kept.estimate()));
+    if (!pays
+        || !other.isPartitioned()
+        || exchanges.areFew(other)
+        || !CostModel.isReduced(other.estimate(), kept.estimate())) {
+      return Optional.empty();
+    }
+    Located all = exchanges.broadcast(kept);
+    Located rows = keepsLeft ? inPlace(join, all, other) : inPlace(join, other, all);
+    // The NULLs of padded rows are in every task, whatever the other side was divided by.
+    return Optional.of(new Located(rows.relation(), new Distribution.Random(), rows.estimate()));
+  }
+
   private Located joined(Join join, Sides sides) {
     Located left = sides.left();
     Located right = sides.right();

@@ -162,7 +162,7 @@ final class KeyFilters {
             when distinct.on().isEmpty() || distinct.on().contains(key) ->
             belowGroups(rows, key);
         case Relation.Window window
-            when Distributor.commonPartition(window.calls()).contains(key) ->
+            when WindowDistribution.commonPartition(window.calls()).contains(key) ->
             belowGroups(rows, key);
         case Relation.SetOperation operation -> intoAll(operation, key);
         case Join join -> intoSide(join, column);

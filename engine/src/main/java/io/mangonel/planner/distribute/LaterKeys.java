@@ -68,7 +68,7 @@ final class LaterKeys {
       case Relation.Window window ->
           shuffling(
               window,
-              indexes(Distributor.commonPartition(window.calls())),
+              indexes(WindowDistribution.commonPartition(window.calls())),
               wanted,
               own -> pass(window.input(), own));
       case Relation.Distinct(var input, var on, var _) when on.isEmpty() ->

@@ -22,6 +22,11 @@ record Located(Relation relation, Distribution distribution, Estimate estimate) 
     return new Located(operator, distribution, estimate);
   }
 
+  /** Returns the same rows with a better estimate of their number. */
+  Located withRows(double rows) {
+    return new Located(relation, distribution, estimate.withRows(rows));
+  }
+
   boolean isPartitioned() {
     return distribution.isPartitioned();
   }

@@ -107,8 +107,8 @@ public final class QueryDistributor {
   }
 
   /**
-   * Returns stages for a statement whose scans are cheap, if its joins, groups, functions, texts or
-   * sort are not.
+   * Returns stages for a statement whose scans are cheap, if its operators, functions or texts are
+   * not.
    */
   private static Optional<List<StagePlan>> forItsOperators(
       DistributeRequest request, ScanTimes scans, int tasks) {
@@ -116,7 +116,9 @@ public final class QueryDistributor {
     boolean works =
         longTexts
             || scans.feedCostlyCalls(request.oneStageBelowMs())
-            || request.relation().joinsOrGroups();
+            || request.relation().joinsOrGroups()
+            || (request.relation().hasWindowOrDistinct()
+                && CostModel.takeLongToHash(scans.largestRows(), request.oneStageBelowMs()));
     if (tasks == 1 || !scans.areWorthEstimates(request) || !(works || request.relation().sorts())) {
       return Optional.empty();
     }
@@ -279,12 +281,12 @@ public final class QueryDistributor {
     }
 
     /**
-     * Returns a cut with {@link KeyFilters} if it pays, and otherwise this one. Both read the same
-     * files, so the time of the scans says nothing about the choice.
+     * Returns the cut of a rewritten statement if it pays, and otherwise this one. Both read the
+     * same files, so the time of the scans says nothing about the choice.
      */
-    Distributed orQuicker(Optional<Distributed> filtered) {
+    Distributed orQuicker(Optional<Distributed> rewritten) {
       double scansNs = time.scansNs() / tasks;
-      return filtered
+      return rewritten
           .filter(cut -> cut.paysBeside(this, scansNs))
           .map(cut -> cut.insteadOf(this))
           .orElse(this);
@@ -310,12 +312,26 @@ public final class QueryDistributor {
   }
 
   /**
-   * Cuts the relation, with those of {@link SharedScans}, {@link KeyFilters} and {@link
-   * LimitedJoins} that are estimated to be clearly quicker.
+   * Cuts the relation, without its {@link UnusedSorts} unless they cost little. Small sorts stay,
+   * because people may be used to the order that they happen to give.
    *
    * @throws Undistributable when it has to run whole
    */
   static Distributed cut(DistributeRequest request, int tasks) {
+    Optional<Distributed> unsorted =
+        UnusedSorts.removedFrom(request.relation())
+            .filter(_ -> tasks > 1)
+            .map(rows -> cutWithRewrites(request.of(rows), tasks));
+    return unsorted
+        .filter(_ -> !request.savesStages() || request.hasRunOutOfMemory())
+        .orElseGet(() -> cutWithRewrites(request, tasks).orQuicker(unsorted));
+  }
+
+  /**
+   * Cuts with those of {@link SharedScans}, {@link KeyFilters} and {@link LimitedJoins} that are
+   * estimated to be clearly quicker.
+   */
+  private static Distributed cutWithRewrites(DistributeRequest request, int tasks) {
     Distributed usual = cutByKeys(request, tasks);
     Distributed best =
         SharedScans.in(request.relation())

@@ -72,13 +72,7 @@ record WindowTotals(Relation.Window window, List<Aggregate> totals) {
             .map(WindowTotals::aggregate)
             .distinct()
             .toList();
-    return new Aggregate(
-        window.input(),
-        keys,
-        List.of(AggregateSplit.allGroups(keys.size())),
-        calls,
-        List.of(),
-        Stream.concat(keys.stream(), calls.stream()).map(Expression::type).toList());
+    return Aggregate.plain(window.input(), keys, calls);
   }
 
   private static AggregateCall aggregate(WindowCall call) {
@@ -93,15 +87,15 @@ record WindowTotals(Relation.Window window, List<Aggregate> totals) {
         call.type());
   }
 
-  /** Joins rows that begin with the window's input to the one row of their partition's totals. */
-  static Relation.Join join(Relation rows, Aggregate totals) {
+  /** Joins each row to the one row of the totals whose groups are its keys. */
+  static Relation.Join join(Relation rows, List<Expression> keys, Aggregate totals) {
     List<Relation.JoinCondition> conditions =
-        IntStream.range(0, totals.groups().size())
+        IntStream.range(0, keys.size())
             .mapToObj(
                 key ->
                     new Relation.JoinCondition(
                         Expression.ComparisonOperator.NOT_DISTINCT,
-                        totals.groups().get(key),
+                        keys.get(key),
                         new Column(key, totals.types().get(key))))
             .toList();
     return new Relation.Join(

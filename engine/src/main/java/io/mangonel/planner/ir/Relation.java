@@ -7,6 +7,8 @@ import io.mangonel.planner.ir.Expression.SortKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -117,6 +119,18 @@ public sealed interface Relation {
       List<List<Integer>> groupingFunctions,
       List<DataType> types)
       implements Relation {
+    /** Returns a GROUP BY without grouping sets. */
+    public static Aggregate plain(
+        Relation input, List<Expression> groups, List<AggregateCall> calls) {
+      return new Aggregate(
+          input,
+          groups,
+          List.of(IntStream.range(0, groups.size()).boxed().toList()),
+          calls,
+          List.of(),
+          Stream.concat(groups.stream(), calls.stream()).map(Expression::type).toList());
+    }
+
     @Override
     public List<Relation> inputs() {
       return List.of(input);
@@ -333,7 +347,7 @@ public sealed interface Relation {
   }
 
   private static List<DataType> append(List<DataType> first, List<DataType> second) {
-    return java.util.stream.Stream.concat(first.stream(), second.stream()).toList();
+    return Stream.concat(first.stream(), second.stream()).toList();
   }
 
   /** Returns all scans in this relation, from left to right. */
@@ -385,6 +399,15 @@ public sealed interface Relation {
   /** Returns whether it has a sort. */
   default boolean sorts() {
     return this instanceof Sort || inputs().stream().anyMatch(Relation::sorts);
+  }
+
+  /** Returns whether it has a window, or a DISTINCT of rows or in an aggregate. */
+  default boolean hasWindowOrDistinct() {
+    return this instanceof Window
+        || this instanceof Distinct
+        || (this instanceof Aggregate aggregate
+            && aggregate.aggregates().stream().anyMatch(AggregateCall::distinct))
+        || inputs().stream().anyMatch(Relation::hasWindowOrDistinct);
   }
 
   /** Returns whether it has a join, or an aggregate with groups. */

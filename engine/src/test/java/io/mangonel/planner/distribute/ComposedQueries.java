@@ -56,6 +56,11 @@ public final class ComposedQueries {
           SELECT {n}, {total}, c, t FROM $L GROUP BY ALL;
           SELECT {total}, {total}, {total}, {min|median}(t) FROM $L;
           SELECT {total}, {total} + grouping(c, t), c, t FROM $L GROUP BY {ROLLUP|CUBE} (c, t);
+          SELECT {l.a|l.c|r.c}, {count({|DISTINCT} r.{n})|count(*)}, {sum|max}({r.a|r.b * l.c|l.b}), min(r.t)
+            FROM $L l {LEFT|LEFT|FULL} JOIN $R r ON {{on}|r.a BETWEEN l.b AND l.b + 2} GROUP BY 1;
+          SELECT count(DISTINCT {value}), approx_count_distinct({value}), {total}, {t|max(t)} FROM $L
+            GROUP BY ALL;
+          FROM $L ORDER BY {sort};
           SELECT DISTINCT {value}, {value}, c, {t|'w1'} FROM $L;
           SELECT DISTINCT ON ({value}) * FROM $L ORDER BY {order};
           SELECT a, b, {window}, t FROM $L;

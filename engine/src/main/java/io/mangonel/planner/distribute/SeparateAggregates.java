@@ -1,0 +1,84 @@
+package io.mangonel.planner.distribute;
+
+import io.mangonel.planner.aggregate.AggregateSplit;
+import io.mangonel.planner.ir.Columns;
+import io.mangonel.planner.ir.Expression;
+import io.mangonel.planner.ir.Expression.AggregateCall;
+import io.mangonel.planner.ir.Expression.Column;
+import io.mangonel.planner.ir.Relation;
+import io.mangonel.planner.ir.Relation.Aggregate;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * A grouping as several that are joined by their groups: one for each argument of its DISTINCT
+ * aggregates, and one for all others. Each can then divide the rows in its own way. They must all
+ * get the same rows, so that they have the same groups.
+ *
+ * @param parts at least two, over the original's input
+ */
+record SeparateAggregates(Aggregate original, List<Aggregate> parts) {
+  /** Each part has up to two stages. */
+  private static final int PARTS_MAX = 16;
+
+  /** Returns nothing unless there are several parts, and tasks can divide each. */
+  static Optional<SeparateAggregates> of(Aggregate aggregate) {
+    if (!AggregateDistribution.isPlain(aggregate)
+        || !Determinism.areStable(aggregate.groups())
+        || !Determinism.areStable(aggregate.aggregates())) {
+      return Optional.empty();
+    }
+    Map<List<Expression>, List<AggregateCall>> byValues = new LinkedHashMap<>();
+    for (AggregateCall call : aggregate.aggregates()) {
+      boolean splits = AggregateSplit.of(call).isPresent();
+      if (!splits && !DistinctAggregates.isOfSet(call)) {
+        return Optional.empty();
+      }
+      List<Expression> values = splits ? List.of() : List.of(DistinctAggregates.argument(call));
+      byValues.computeIfAbsent(values, _ -> new ArrayList<>()).add(call);
+    }
+    List<Aggregate> parts =
+        byValues.values().stream()
+            .map(calls -> Aggregate.plain(aggregate.input(), aggregate.groups(), calls))
+            .toList();
+    return parts.size() > 1 && parts.size() <= PARTS_MAX
+        ? Optional.of(new SeparateAggregates(aggregate, parts))
+        : Optional.empty();
+  }
+
+  /** Returns a part over a projection of only those columns of the rows that it reads. */
+  static Aggregate narrowed(Aggregate part, Relation rows) {
+    List<Integer> read =
+        List.copyOf(
+            Columns.read(
+                Stream.concat(part.groups().stream(), part.aggregates().stream()).toList()));
+    return Aggregate.plain(
+        new Relation.Project(rows, read.stream().map(Columns.all(rows.types())::get).toList()),
+        Columns.remap(part.groups(), read::indexOf),
+        part.aggregates().stream().map(call -> Columns.remap(call, read::indexOf)).toList());
+  }
+
+  /** Returns the groups, with which each part and each join of parts begins. */
+  List<Expression> groups() {
+    return Columns.all(original.types().subList(0, original.groups().size()));
+  }
+
+  /** Returns the original's columns, over the join of all parts in their order. */
+  List<Expression> results() {
+    List<Expression> results = new ArrayList<>(groups());
+    for (AggregateCall call : original.aggregates()) {
+      int first = original.groups().size();
+      for (Aggregate part : parts) {
+        if (part.aggregates().contains(call)) {
+          results.add(new Column(first + part.aggregates().indexOf(call), call.type()));
+        }
+        first += part.types().size();
+      }
+    }
+    return results;
+  }
+}

@@ -1,0 +1,66 @@
+package io.mangonel.planner.distribute;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.sql.SQLException;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** DISTINCT aggregates are divided by their own values, whatever stands beside them. */
+class SeparateAggregatesTest {
+  @RegisterExtension static final MadeTables MADE = new MadeTables(4, ComposedQueries.TABLES);
+
+  static Stream<String> besideSketches() {
+    return Stream.of(
+        """
+        SELECT count(DISTINCT b), approx_count_distinct(t), count(*), sum(DISTINCT b) FROM lines;
+        SELECT approx_count_distinct(t), count(DISTINCT b), count(*) FROM lines WHERE a % 2 = 3;
+        SELECT nullif(c, 2) AS g, count(DISTINCT b), count(DISTINCT t) FILTER (c = 1),
+          approx_count_distinct(a) FROM lines GROUP BY g;
+        SELECT [nullif(c, 2)] AS g, (c - 1) / (c - 1) AS h, count(DISTINCT b),
+          approx_count_distinct(a) FROM lines GROUP BY g, h;
+        SELECT count(DISTINCT l.b), approx_count_distinct(h.t) FROM lines l JOIN heads h USING (c);
+        SELECT count(DISTINCT a) = count(*), approx_count_distinct(a) > 0 FROM heads WHERE random() < 0.5
+        """
+            .split(";"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("besideSketches")
+  void aSketchDoesNotBringTheValuesToOneTask(String sql) throws SQLException, IOException {
+    assertThat(MADE.plan(sql).stages()).noneMatch(stage -> stage.sql().contains("(DISTINCT "));
+    MADE.answerAsDuckDb(sql, 2, 3);
+  }
+
+  @Test
+  void nearlyUniqueValuesAreCountedEachByThemselves() throws SQLException, IOException {
+    String sql = "SELECT c, count(DISTINCT a), count(*), count(DISTINCT t) FROM heads GROUP BY c";
+
+    assertThat(MADE.answerAsIf(sql, 2, Map.of("heads", 1e7)).stages())
+        .hasSizeGreaterThan(1)
+        .noneMatch(stage -> stage.sql().contains("GROUPING SETS"));
+    assertThat(MADE.plan(sql).stages()).anyMatch(stage -> stage.sql().contains("GROUPING SETS"));
+  }
+
+  @Test
+  void groupsThatMayBeManyAreNotJoined() throws SQLException, IOException {
+    String sql = "SELECT a // 2, count(DISTINCT b), approx_count_distinct(t) FROM heads GROUP BY 1";
+
+    assertThat(MADE.answerAsIf(sql, 6, Map.of("heads", 1e7)).stages())
+        .noneMatch(stage -> stage.sql().contains("JOIN "));
+  }
+
+  @Test
+  void rowsThatAreDividedByTheirValuesAreCountedInPlace() throws SQLException, IOException {
+    String sql =
+        "SELECT b, count(DISTINCT a) FROM (SELECT a, max(b) AS b FROM events GROUP BY a) GROUP BY b";
+
+    assertThat(MADE.answerAsIf(sql, 2, Map.of("events", 1e7)).stages())
+        .noneMatch(stage -> stage.sql().contains("(DISTINCT "));
+  }
+}
