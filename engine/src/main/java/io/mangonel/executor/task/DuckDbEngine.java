@@ -91,6 +91,13 @@ public final class DuckDbEngine implements AutoCloseable {
     public Config {
       allowedDirectories = List.copyOf(allowedDirectories);
     }
+
+    /**
+     * Names a directory for a further instance, which makes it to spill and removes it at its end.
+     */
+    Path newSpill() throws IOException {
+      return Files.createDirectories(spill).resolve(UUID.randomUUID().toString());
+    }
   }
 
   private DuckDbEngine(Config config, Instance instance, String version) {
@@ -435,7 +442,7 @@ public final class DuckDbEngine implements AutoCloseable {
   private void reopen() throws SQLException {
     Path spill;
     try {
-      spill = Files.createDirectories(config.spill()).resolve(UUID.randomUUID().toString());
+      spill = config.newSpill();
     } catch (IOException failed) {
       throw new SQLException("cannot make " + config.spill() + ": " + failed.getMessage(), failed);
     }

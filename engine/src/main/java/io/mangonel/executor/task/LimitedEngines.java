@@ -3,12 +3,9 @@ package io.mangonel.executor.task;
 import io.mangonel.core.task.JobId;
 import io.mangonel.planner.stage.TaskTerms;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.UUID;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -104,13 +101,11 @@ final class LimitedEngines {
         }
       }
       DuckDbEngine.Config all = shared.config();
-      // DuckDB makes this directory when it spills, and removes it when it closes.
-      Path spill = Files.createDirectories(all.spill()).resolve(UUID.randomUUID().toString());
       var config =
           new DuckDbEngine.Config(
               all.threads(),
               Math.min(division.shareBytes, terms.memoryBytes()),
-              spill,
+              all.newSpill(),
               Math.min(all.spillBytesMax(), terms.spillBytes()),
               all.allowedDirectories());
       var own = new Own(DuckDbEngine.open(config), terms.memoryBytes());

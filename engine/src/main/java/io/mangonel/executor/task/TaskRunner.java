@@ -14,7 +14,6 @@ import io.mangonel.executor.write.UploadPublisher;
 import io.mangonel.executor.write.Uploader;
 import io.mangonel.files.FileProblem;
 import io.mangonel.input.CopyCache;
-import io.mangonel.memory.MemoryCeiling;
 import io.mangonel.memory.ProcessMemory;
 import io.mangonel.planner.database.DuckDbError;
 import io.mangonel.planner.database.PlanningConnection;
@@ -142,9 +141,8 @@ public final class TaskRunner {
    */
   public TaskOutcome run(TaskLaunch launch, TaskWork task, TaskStop stop, Executor later) {
     Path links = work.inputs().resolve(Long.toString(runs.incrementAndGet()));
-    TaskOutcome outcome;
+    TaskOutcome outcome = null;
     watch.add(stop);
-    MemoryCeiling.taskBegins();
     try (var _ = directories.stores().using(task.keys())) {
       if (!launch.inputs().isEmpty()) {
         Files.createDirectory(links);
@@ -163,14 +161,11 @@ public final class TaskRunner {
       outcome = failed(new Failure.Io("internal error: " + bug));
     } finally {
       stop.end();
-      watch.remove(stop);
+      watch.remove(
+          stop,
+          outcome instanceof TaskOutcome.Failed(Failure.ResourceExhausted lack)
+              && !FailureClassifier.isFullDisk(lack));
     }
-    boolean exhausted = outcome instanceof TaskOutcome.Failed(Failure.ResourceExhausted _);
-    if (exhausted) {
-      // The buffers of this attempt would stay mapped, and count against the next.
-      engine.returnFreedMemory();
-    }
-    MemoryCeiling.taskEnded(exhausted);
     if (!launch.inputs().isEmpty()) {
       // After a failure, the next attempt may need the space.
       Executor deleting = outcome instanceof TaskOutcome.Succeeded ? later : Runnable::run;

@@ -1,6 +1,7 @@
 package io.mangonel.executor.task;
 
 import io.mangonel.core.task.Failure;
+import io.mangonel.memory.MemoryCeiling;
 import io.mangonel.memory.ProcessMemory;
 import java.util.HashSet;
 import java.util.Set;
@@ -65,28 +66,36 @@ final class TaskWatch {
     this.usedBytesMax = allBytes - ProcessMemory.reserveBytes(allBytes);
   }
 
-  synchronized void add(TaskStop task) {
-    tasks.add(task);
-    added++;
-    if (!looking) {
-      looking = true;
-      Thread.ofVirtual().name("task-watch").start(this::look);
+  void add(TaskStop task) {
+    MemoryCeiling.taskBegins();
+    synchronized (this) {
+      tasks.add(task);
+      added++;
+      if (!looking) {
+        looking = true;
+        Thread.ofVirtual().name("task-watch").start(this::look);
+      }
     }
   }
 
   /**
    * Returns a task's freed memory if that was short, so that the next one is not stopped for it.
+   *
+   * @param outOfMemory whether the task has failed for a lack of memory
    */
-  void remove(TaskStop task) {
+  void remove(TaskStop task, boolean outOfMemory) {
     boolean wasShort;
     synchronized (this) {
       tasks.remove(task);
       wasShort = shortOfMemory.remove(task);
     }
-    if (wasShort) {
+    if (wasShort || outOfMemory) {
       returnFreed.run();
+    }
+    if (wasShort) {
       noteEnd(usedBytes());
     }
+    MemoryCeiling.taskEnded(outOfMemory);
   }
 
   private synchronized void noteEnd(long usedBytes) {

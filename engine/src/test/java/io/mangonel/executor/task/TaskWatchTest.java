@@ -25,7 +25,7 @@ class TaskWatchTest {
       return await().until(task::reason, Optional::isPresent).orElseThrow();
     } finally {
       task.end();
-      watch.remove(task);
+      watch.remove(task, false);
     }
   }
 
@@ -36,7 +36,7 @@ class TaskWatchTest {
 
     assertThat(reasonToStop().message()).startsWith("Out of Memory Error").contains("--memory");
     assertThat(publishing.reason()).isEmpty();
-    watch.remove(publishing);
+    watch.remove(publishing, false);
   }
 
   @Test
