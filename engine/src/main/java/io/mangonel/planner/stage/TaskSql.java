@@ -50,7 +50,7 @@ public final class TaskSql {
    * documents.
    */
   private static final String FORMAT =
-      "FORMAT parquet, PARQUET_VERSION V2, COMPRESSION lz4_raw, DICTIONARY_SIZE_LIMIT "
+      "FORMAT parquet, PARQUET_VERSION V2, COMPRESSION snappy, DICTIONARY_SIZE_LIMIT "
           + DICTIONARY_VALUES_MAX
           + ", WRITE_BLOOM_FILTER false, ROW_GROUP_SIZE_BYTES '32MB'";
 
