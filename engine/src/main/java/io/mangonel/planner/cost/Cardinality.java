@@ -39,8 +39,6 @@ public final class Cardinality {
   /** A join that seems to multiply its rows by more mostly has keys of which nothing is known. */
   private static final double TRUSTED_GROWTH_MAX = 4;
 
-  private static final Set<String> COUNTS = Set.of("count", "count_star");
-
   private final Tables tables;
 
   /** The share of rows that each MARK join marks. */
@@ -219,15 +217,25 @@ public final class Cardinality {
     return groups
         .append(
             aggregate.aggregates().stream()
-                .map(call -> new ColumnStatistics(values(call, groups.rows(), input.rows()), 8))
+                .map(
+                    call ->
+                        new ColumnStatistics(Math.min(groups.rows(), valuesMax(call, input)), 8))
                 .toList())
         .append(Collections.nCopies(aggregate.groupingFunctions().size(), number))
         .withRows(groups(aggregate, input, 1));
   }
 
-  /** Groups with n different counts have at least 1 + 2 + ... + n rows. */
-  private static double values(Expression.AggregateCall call, double groups, double rows) {
-    return COUNTS.contains(call.name()) ? Math.min(groups, 1 + Math.sqrt(2 * rows)) : groups;
+  /** Returns the most different values that a call gives, however many groups there are. */
+  private static double valuesMax(Expression.AggregateCall call, Estimate input) {
+    return switch (call.name()) {
+      // Groups with n different counts have at least 1 + 2 + ... + n rows.
+      case "count", "count_star" -> 1 + Math.sqrt(2 * input.rows());
+      case "min", "max", "first", "last", "any_value", "arg_min", "arg_max" ->
+          call.type().equals(call.arguments().getFirst().type())
+              ? ComputedValues.of(call.arguments().getFirst(), input).distinct()
+              : Double.POSITIVE_INFINITY;
+      default -> Double.POSITIVE_INFINITY;
+    };
   }
 
   /** Returns the rows of all grouping sets together, if each of so many tasks forms its own. */

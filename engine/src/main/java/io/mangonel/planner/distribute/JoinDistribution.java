@@ -419,26 +419,27 @@ final class JoinDistribution {
 
   private static Distribution distribution(Join join, Sides sides) {
     int leftWidth = sides.left().width();
-    return switch (sides.placement()) {
-      case SINGLE -> new Distribution.Single();
-      case BROADCAST -> new Distribution.Broadcast();
-      case AS_RIGHT ->
-          sides
-              .right()
-              .distribution()
-              .mapped(column -> Set.of(rightOffset(join, leftWidth) + column));
-      case AS_LEFT ->
-          switch (join.joinType()) {
-            case INNER -> withEqualColumns(join, sides);
-            case LEFT, SINGLE, SEMI, ANTI, MARK, ASOF, ASOF_LEFT -> sides.left().distribution();
-            case RIGHT, RIGHT_SEMI, RIGHT_ANTI ->
-                sides
-                    .right()
-                    .distribution()
-                    .mapped(column -> Set.of(rightOffset(join, leftWidth) + column));
-            case FULL, POSITIONAL -> new Distribution.Random();
-          };
-    };
+    Distribution ofRight =
+        sides
+            .right()
+            .distribution()
+            .mapped(column -> Set.of(rightOffset(join, leftWidth) + column));
+    Distribution kept =
+        switch (sides.placement()) {
+          case SINGLE -> new Distribution.Single();
+          case BROADCAST -> new Distribution.Broadcast();
+          case AS_RIGHT -> ofRight;
+          case AS_LEFT ->
+              switch (join.joinType()) {
+                case INNER, LEFT, SINGLE, SEMI, ANTI, MARK, ASOF, ASOF_LEFT ->
+                    sides.left().distribution();
+                case RIGHT, RIGHT_SEMI, RIGHT_ANTI -> ofRight;
+                case FULL, POSITIONAL -> new Distribution.Random();
+              };
+        };
+    return join.joinType() == JoinType.INNER
+        ? kept.mapped(column -> equalColumns(join, leftWidth, column))
+        : kept;
   }
 
   private static int rightOffset(Join join, int leftWidth) {
@@ -450,22 +451,15 @@ final class JoinDistribution {
   }
 
   /** After {@code a = b}, rows that are distributed by a are also distributed by b. */
-  private static Distribution withEqualColumns(Join join, Sides sides) {
-    int leftWidth = sides.left().width();
-    return sides
-        .left()
-        .distribution()
-        .mapped(
-            column -> {
-              Set<Integer> equal = new TreeSet<>(Set.of(column));
-              for (JoinCondition condition : keys(join)) {
-                if (condition.left() instanceof Column(int left, var _)
-                    && left == column
-                    && condition.right() instanceof Column(int right, var _)) {
-                  equal.add(leftWidth + right);
-                }
-              }
-              return equal;
-            });
+  private static Set<Integer> equalColumns(Join join, int leftWidth, int column) {
+    Set<Integer> equal = new TreeSet<>(Set.of(column));
+    for (JoinCondition condition : keys(join)) {
+      if (condition.left() instanceof Column(int left, var _)
+          && condition.right() instanceof Column(int right, var _)
+          && (left == column || leftWidth + right == column)) {
+        equal.addAll(List.of(left, leftWidth + right));
+      }
+    }
+    return equal;
   }
 }

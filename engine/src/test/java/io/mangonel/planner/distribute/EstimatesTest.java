@@ -82,6 +82,19 @@ class EstimatesTest {
         .isBetween(100_000.0, 400_000.0);
   }
 
+  /** Each of the two tasks has up to 1,000 cohorts. */
+  @Test
+  void theLeastValuesOfManyGroupsAreNoMoreThanTheirColumnHas() {
+    assertThat(
+            rows(
+                """
+                SELECT cohort, count(*)
+                FROM (SELECT min(id) AS cohort FROM 'sales.parquet' GROUP BY day, id // 2)
+                WHERE cohort > 0 GROUP BY cohort
+                """))
+        .isBetween(1_000.0, 4_000.0);
+  }
+
   /** Each of the two tasks has all 2,000 groups. */
   @Test
   void theColumnsOfOneTableMakeNoMoreGroupsThanItHasRows() {

@@ -2,14 +2,20 @@ package io.mangonel.planner.distribute;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mangonel.planner.cost.Cardinality;
+import io.mangonel.planner.cost.CostModel;
+import io.mangonel.planner.ir.Relation;
 import java.io.IOException;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** DISTINCT aggregates are divided by their own values, whatever stands beside them. */
 class SeparateAggregatesTest {
@@ -39,7 +45,8 @@ class SeparateAggregatesTest {
 
   @Test
   void nearlyUniqueValuesAreCountedEachByThemselves() throws SQLException, IOException {
-    String sql = "SELECT c, count(DISTINCT a), count(*), count(DISTINCT t) FROM heads GROUP BY c";
+    String sql =
+        "SELECT c > 2, count(DISTINCT a), count(*), count(DISTINCT t) FROM heads GROUP BY 1";
 
     assertThat(MADE.answerAsIf(sql, 2, Map.of("heads", 1e7)).stages())
         .hasSizeGreaterThan(1)
@@ -53,6 +60,60 @@ class SeparateAggregatesTest {
 
     assertThat(MADE.answerAsIf(sql, 6, Map.of("heads", 1e7)).stages())
         .noneMatch(stage -> stage.sql().contains("JOIN "));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void joinedRowsAreDividedByTheKeysOfBothSides(boolean leftIsDivided) throws SQLException {
+    DistributeRequest request =
+        MADE.request("SELECT e.a, h.b FROM events e JOIN heads h ON e.a = h.b", JoinMode.AUTO, 2);
+    var join = (Relation.Join) request.relation().source();
+    var joins =
+        new JoinDistribution(
+            new Exchanges(request, request.cost(2), false),
+            new Cardinality(request.tables()),
+            request.cost(2),
+            JoinMode.AUTO);
+
+    assertThat(
+            joins
+                .inPlace(join, side(join.left(), leftIsDivided), side(join.right(), !leftIsDivided))
+                .distribution())
+        .isEqualTo(
+            new Distribution.Hash(new PartitionFunction.HashOfKeys(), List.of(Set.of(0, 1))));
+  }
+
+  private static Located side(Relation keys, boolean divided) {
+    return new Located(
+        keys,
+        divided ? Distribution.hashOfAll(1) : new Distribution.Broadcast(),
+        Cardinality.unknown(100, 1));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "count(DISTINCT b) FROM events",
+        "max(r) FROM (SELECT rank() OVER (PARTITION BY a ORDER BY b) AS r FROM events)"
+      })
+  void aCheapScanIsDividedIfItsRowsAreMany(String select) throws SQLException {
+    assertThat(stagesWithTheUsualThreshold("SELECT " + select, 8e6)).isGreaterThan(1);
+    assertThat(stagesWithTheUsualThreshold("SELECT " + select, 2e6)).isEqualTo(1);
+  }
+
+  private static int stagesWithTheUsualThreshold(String sql, double rows) throws SQLException {
+    DistributeRequest sized = MADE.requestAsIf(sql, 2, Map.of("events", rows));
+    return MadeTables.plan(
+            new DistributeRequest(
+                sized.relation(),
+                sized.columnNames(),
+                sized.tables(),
+                List.of(),
+                2,
+                JoinMode.AUTO,
+                CostModel.ONE_STAGE_BELOW_MS))
+        .stages()
+        .size();
   }
 
   @Test
