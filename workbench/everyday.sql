@@ -33,3 +33,18 @@ SELECT l_shipmode, quantile_cont(l_receiptdate - l_shipdate, 0.99), max(l_tax) F
 SELECT l_shipmode, l_returnflag, median(l_quantity) FROM lineitem GROUP BY ROLLUP (1, 2);
 SELECT rank() OVER (ORDER BY l_extendedprice DESC) AS r, l_extendedprice FROM lineitem ORDER BY r LIMIT 10;
 SELECT count(*) FROM orders WHERE o_orderkey NOT IN (SELECT l_orderkey FROM lineitem WHERE l_quantity > 5);
+
+-- 24 to 29: inner sorts, windows of several partitions, distinct values and buckets
+SELECT l_shipmode, sum(l_quantity) FROM (FROM lineitem ORDER BY l_shipdate) GROUP BY ALL;
+SELECT o_orderpriority, count(*)
+FROM (SELECT DISTINCT ON (o_custkey, year(o_orderdate)) * FROM orders ORDER BY o_orderkey DESC) GROUP BY ALL;
+SELECT max(of_customer + of_day) FROM (
+  SELECT rank() OVER (PARTITION BY o_custkey ORDER BY o_totalprice) AS of_customer,
+    rank() OVER (PARTITION BY o_orderdate ORDER BY o_totalprice) AS of_day
+  FROM orders);
+SELECT count(DISTINCT l_extendedprice), approx_count_distinct(l_comment) FROM lineitem;
+SELECT o_orderstatus, count(DISTINCT o_custkey), count(DISTINCT o_totalprice), count(DISTINCT o_comment)
+FROM orders GROUP BY ALL;
+SELECT low, count(o_orderkey)
+FROM range(0, 700000, 50000) buckets(low) LEFT JOIN orders ON o_totalprice >= low AND o_totalprice < low + 50000
+GROUP BY low;
