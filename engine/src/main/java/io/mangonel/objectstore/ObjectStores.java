@@ -275,8 +275,8 @@ public final class ObjectStores implements AutoCloseable {
   }
 
   /**
-   * Makes the object visible. Returns false if the store does not know the upload: it was aborted,
-   * or completed by an earlier request.
+   * Makes the object visible. Returns false if the store does not know the upload or its parts: it
+   * was aborted, or an earlier request completes or has completed it.
    */
   public boolean completeUpload(Upload upload, List<Upload.Part> parts) throws IOException {
     ObjectUrl url = object(upload.url());

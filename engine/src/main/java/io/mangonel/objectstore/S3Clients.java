@@ -3,6 +3,7 @@ package io.mangonel.objectstore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -42,7 +43,11 @@ final class S3Clients {
   /** The credentials of the call that this thread makes; none for the process's own. */
   private static final ScopedValue<Optional<ScopedKeys>> SIGNER = ScopedValue.newInstance();
 
-  private record Site(@Nullable String endpoint, String region, @Nullable Boolean pathStyle) {}
+  private record Site(@Nullable String endpoint, String region, @Nullable Boolean pathStyle) {
+    boolean mayBeMinio() {
+      return endpoint != null && !endpoint.equals(GOOGLE);
+    }
+  }
 
   S3Clients(StoreSettings settings, SdkHttpClient transport, KeyRing ring) {
     this.ring = ring;
@@ -155,7 +160,11 @@ final class S3Clients {
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
             .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
             .serviceConfiguration(s3 -> s3.chunkedEncodingEnabled(false))
-            .overrideConfiguration(all -> all.retryStrategy(AwsRetryStrategy.doNotRetry()));
+            .overrideConfiguration(
+                all ->
+                    all.retryStrategy(AwsRetryStrategy.doNotRetry())
+                        .executionInterceptors(
+                            site.mayBeMinio() ? List.of(new PaddedCompletions()) : List.of()));
     if (site.endpoint() != null) {
       builder.endpointOverride(URI.create(site.endpoint()));
     }

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.CompleteMultipartUploadRequest;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.EncodingType;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
@@ -325,18 +326,28 @@ final class S3Requests {
             .map(
                 part -> CompletedPart.builder().partNumber(part.number()).eTag(part.etag()).build())
             .toList();
+    var request =
+        CompleteMultipartUploadRequest.builder()
+            .bucket(url.bucket())
+            .key(url.key())
+            .uploadId(id)
+            .multipartUpload(upload -> upload.parts(all))
+            .build();
     return unlessMissing(
             url,
             PUT,
-            s3 ->
-                s3.completeMultipartUpload(
-                    complete ->
-                        complete
-                            .bucket(url.bucket())
-                            .key(url.key())
-                            .uploadId(id)
-                            .multipartUpload(upload -> upload.parts(all))))
-        .isPresent();
+            s3 -> {
+              try {
+                s3.completeMultipartUpload(request);
+                return true;
+              } catch (S3Exception failed) {
+                if (S3Errors.code(failed).equals("InvalidPart")) {
+                  return false; // An earlier request may be halfway through.
+                }
+                throw failed;
+              }
+            })
+        .orElse(false);
   }
 
   void abort(ObjectUrl url, String id) throws IOException {

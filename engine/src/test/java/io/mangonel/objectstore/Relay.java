@@ -79,6 +79,9 @@ public final class Relay implements AutoCloseable {
   /** The connection falls silent after so many bytes of the response. */
   public record Stall(long afterBytes) implements Trouble {}
 
+  /** The connection is reset so long after the request, while the server may still work on it. */
+  public record Leave(long afterMicros) implements Trouble {}
+
   /** The request waits in the relay until the latch opens. */
   public record Hold(CountDownLatch until) implements Trouble {}
 
@@ -197,6 +200,7 @@ public final class Relay implements AutoCloseable {
         case null -> {}
         case Cut cut -> bytesLeft.set(cut.afterBytes);
         case Stall stall -> bytesLeft.set(stall.afterBytes);
+        case Leave _ -> bytesLeft.set(0);
         case Hold hold -> {
           boolean _ = hold.until.await(5, TimeUnit.MINUTES);
         }
@@ -207,6 +211,10 @@ public final class Relay implements AutoCloseable {
       }
       server.getOutputStream().write(request.head.getBytes(StandardCharsets.ISO_8859_1));
       body.transferTo(server.getOutputStream());
+      if (trouble instanceof Leave leave) {
+        boolean _ = ended.await(leave.afterMicros, TimeUnit.MICROSECONDS);
+        reset();
+      }
     }
 
     private void refuse(Request request, InputStream body, Refuse refusal) throws IOException {

@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -46,6 +47,9 @@ public final class UploadPublisher {
   private final SortedMap<String, Written> written = new TreeMap<>();
   private final Map<String, StoredObject> listed = new TreeMap<>();
   private final Map<String, List<Upload.Part>> parts = new ConcurrentHashMap<>();
+
+  /** Whether the last look found an upload that the store knows, but not with all its parts. */
+  private volatile boolean partsAreMissing;
 
   private record Written(Upload upload, long rows, long bytes) {}
 
@@ -134,7 +138,8 @@ public final class UploadPublisher {
                   ? ("'%s' is another writer's object: that of job %s was replaced,"
                           + " or its upload aborted. Run the statement again to overwrite it")
                       .formatted(url, job.value())
-                  : ("'%s' is missing: somebody deleted it or aborted its upload. Check the"
+                  : ("'%s' is missing: somebody deleted it or aborted its upload,"
+                          + " or the store lost it. Check the"
                           + " bucket's lifecycle rules, delete any objects named %s-*,"
                           + " and run the statement again")
                       .formatted(url, job.value()));
@@ -142,17 +147,25 @@ public final class UploadPublisher {
     };
   }
 
+  /**
+   * Looks again before it calls an upload lost. One that the store still knows gets as long as a
+   * store that is away, because the completion of a dead attempt may wait for a slow disk.
+   */
   private SortedMap<String, Fate> settledFates() throws IOException {
-    SortedMap<String, Fate> fates = fates();
-    if (!fates.containsValue(Fate.FOREIGN) && !fates.containsValue(Fate.GONE)) {
-      return fates;
+    for (long waitedMs = 0; ; waitedMs += SETTLE_MS) {
+      partsAreMissing = false;
+      SortedMap<String, Fate> fates = fates();
+      boolean lost = fates.containsValue(Fate.FOREIGN) || fates.containsValue(Fate.GONE);
+      long patienceMs = partsAreMissing ? stores.settings().patience().retryMs() : SETTLE_MS;
+      if (!lost || waitedMs >= patienceMs) {
+        return fates;
+      }
+      try {
+        Thread.sleep(SETTLE_MS);
+      } catch (InterruptedException stopped) {
+        Thread.currentThread().interrupt();
+      }
     }
-    try {
-      Thread.sleep(SETTLE_MS);
-    } catch (InterruptedException stopped) {
-      Thread.currentThread().interrupt();
-    }
-    return fates();
   }
 
   private SortedMap<String, Fate> fates() throws IOException {
@@ -164,10 +177,14 @@ public final class UploadPublisher {
 
   private Fate fate(Written file) throws IOException {
     String url = file.upload().url();
-    List<Upload.Part> found = stores.parts(file.upload()).orElse(List.of());
+    Optional<List<Upload.Part>> known = stores.parts(file.upload());
+    List<Upload.Part> found = known.orElse(List.of());
     if (!found.isEmpty() && found.stream().mapToLong(Upload.Part::bytes).sum() == file.bytes()) {
       parts.put(url, found);
       return Fate.OPEN;
+    }
+    if (known.isPresent()) {
+      partsAreMissing = true;
     }
     return stores
         .metadata(url)

@@ -35,6 +35,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -141,6 +142,58 @@ class UploadPublisherTest {
     assertThat(lost).hasValue(1);
     assertThat(publish(file, winner)).isOne();
     assertOnly("winner");
+  }
+
+  @Test
+  void connectionsThatEndDuringCompletionsCostNoRows() throws Exception {
+    bucket.put("d/old.csv", "old");
+    String[] rows = IntStream.range(0, 80).mapToObj(Integer::toString).toArray(String[]::new);
+    InputLocation winner = write(overwritten, "j", rows);
+    // The moments span those at which a fast or a slow MinIO is halfway through a completion.
+    List<AtomicInteger> hits = new ArrayList<>();
+    for (int i = 1; i < rows.length; i++) {
+      String name = "-" + i + ".csv?";
+      hits.add(
+          relay.disturb(
+              1,
+              request -> request.completesUpload() && request.target().contains(name),
+              new Relay.Leave(3L * i * i)));
+    }
+
+    assertThat(publish(overwritten, winner)).isEqualTo(rows.length);
+    assertThat(hits).allMatch(hit -> hit.get() == 1);
+    assertOnly(rows);
+  }
+
+  @Test
+  void aCompletionThatMeetsAnotherIsSettledByLookingAgain() throws Exception {
+    InputLocation winner = write(file, "j", "a");
+    relay.disturb(1, Request::completesUpload, new Relay.Refuse(400, "InvalidPart"));
+
+    assertThat(publish(file, winner)).isOne();
+    assertOnly("a");
+  }
+
+  @Test
+  void anUploadWithoutItsPartsIsGivenTimeToBecomeAnObject(@TempDir Path directory)
+      throws Exception {
+    InputLocation winner = write(file, "j", "a");
+    Upload upload = UploadNotes.decode(winner.files().getFirst().path());
+    stores.uploadPart(upload, 1, Files.createFile(directory.resolve("empty")));
+    var looks =
+        relay.disturb(
+            100,
+            request -> request.method().equals("HEAD") && request.target().endsWith("/x.csv"),
+            new Relay.Hold(new CountDownLatch(0)));
+    var published = new FutureTask<>(() -> publish(file, winner));
+    Thread.startVirtualThread(published);
+    await().atMost(Duration.ofMinutes(1)).until(() -> looks.get() > 2 || published.isDone());
+
+    Path part = Files.writeString(directory.resolve("part"), "a");
+    stores.completeUpload(upload, stores.uploadParts(upload, part));
+
+    assertThat(published.get()).isOne();
+    assertOnly("a");
   }
 
   @Test
