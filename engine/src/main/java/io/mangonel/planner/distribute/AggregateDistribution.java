@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.IntStream;
 
 /** Grouping: in place where the groups are together, in two phases, or with all rows by group. */
 final class AggregateDistribution {
@@ -290,13 +289,7 @@ final class AggregateDistribution {
   }
 
   private static Set<Integer> groupColumns(Aggregate aggregate) {
-    Set<Integer> columns = new TreeSet<>();
-    for (Expression group : aggregate.groups()) {
-      if (group instanceof Column(int index, var _)) {
-        columns.add(index);
-      }
-    }
-    return columns;
+    return Set.copyOf(LaterKeys.indexes(aggregate.groups()));
   }
 
   /** Returns whether no two grouping sets have the same groups. */
@@ -367,7 +360,7 @@ final class AggregateDistribution {
         return new Located(all, new Distribution.Single(), estimate);
       }
       Located together =
-          exchanges.hash(rows, keys.orElse(columns(partial.types().subList(0, keyCount))));
+          exchanges.hash(rows, keys.orElse(Columns.all(partial.types().subList(0, keyCount))));
       Distribution distribution = plain ? together.distribution() : new Distribution.Random();
       return new Located(combined(together.relation(), keyCount), distribution, estimate);
     }
@@ -388,7 +381,7 @@ final class AggregateDistribution {
       Relation rows =
           new Aggregate(
               input, aggregate.groups(), aggregate.groupingSets(), calls, functions, types);
-      List<Expression> travelling = new ArrayList<>(columns(types.subList(0, groups)));
+      List<Expression> travelling = new ArrayList<>(Columns.all(types.subList(0, groups)));
       if (!plain) {
         travelling.add(new Column(groups + calls.size(), BIGINT));
       }
@@ -403,7 +396,7 @@ final class AggregateDistribution {
     }
 
     private Relation combined(Relation partial, int keyCount) {
-      List<Expression> keys = columns(partial.types().subList(0, keyCount));
+      List<Expression> keys = Columns.all(partial.types().subList(0, keyCount));
       List<AggregateCall> calls = new ArrayList<>();
       List<Expression> results = new ArrayList<>(keys.subList(0, groups));
       int from = keyCount;
@@ -415,18 +408,7 @@ final class AggregateDistribution {
       for (List<Integer> function : aggregate.groupingFunctions()) {
         results.add(AggregateSplit.groupingFunction(new Column(groups, BIGINT), groups, function));
       }
-      List<DataType> types = new ArrayList<>(partial.types().subList(0, keyCount));
-      calls.forEach(call -> types.add(call.type()));
-      Relation combined =
-          new Aggregate(
-              partial, keys, List.of(AggregateSplit.allGroups(keyCount)), calls, List.of(), types);
-      return new Relation.Project(combined, results);
-    }
-
-    private List<Expression> columns(List<DataType> types) {
-      return IntStream.range(0, types.size())
-          .mapToObj(i -> (Expression) new Column(i, types.get(i)))
-          .toList();
+      return new Relation.Project(Aggregate.plain(partial, keys, calls), results);
     }
   }
 }

@@ -21,7 +21,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -180,16 +179,12 @@ final class Distributor {
       return aggregates.aggregate(aggregate, input, advised);
     }
     Optional<DistinctAggregates> rewritten = DistinctAggregates.of(aggregate);
-    Supplier<Optional<Located>> separately =
-        () ->
-            SeparateAggregates.of(aggregate)
-                .filter(_ -> aggregates.areFew(aggregate.groups(), input))
-                .map(parts -> groupedSeparately(parts, input));
+    Optional<SeparateAggregates> parts =
+        SeparateAggregates.of(aggregate).filter(_ -> aggregates.areFew(aggregate.groups(), input));
     return rewritten
-        .filter(twice -> repeatsManyRows(twice, input))
-        .flatMap(_ -> separately.get())
-        .or(() -> rewritten.flatMap(twice -> groupedTwice(aggregate, twice, input, advised)))
-        .or(separately)
+        .filter(twice -> parts.isEmpty() || !repeatsManyRows(twice, input))
+        .flatMap(twice -> groupedTwice(aggregate, twice, input, advised))
+        .or(() -> parts.map(each -> groupedSeparately(each, input)))
         .orElseGet(() -> aggregates.aggregate(aggregate, input, advised));
   }
 
@@ -204,7 +199,7 @@ final class Distributor {
   }
 
   private Located groupedSeparately(SeparateAggregates aggregate, Located input) {
-    Located rows = exchanges.areScannedCheaply(input) ? input : exchanges.share(input);
+    Located rows = exchanges.scanAgainOrShare(input);
     Located joined = groupedAlone(aggregate.parts().getFirst(), rows);
     for (Relation.Aggregate part : aggregate.parts().subList(1, aggregate.parts().size())) {
       Located both =

@@ -322,6 +322,11 @@ final class Exchanges {
     return written(rows);
   }
 
+  /** Works like {@link #share}, but lets each reader scan rows that are cheap to scan. */
+  Located scanAgainOrShare(Located rows) {
+    return areScannedCheaply(rows) ? rows : share(rows);
+  }
+
   /** Has a stage write the rows. Task p of each reader reads the output of task p. */
   Located written(Located rows) {
     Located source = rows.distribution() instanceof Distribution.Broadcast ? single(rows) : rows;

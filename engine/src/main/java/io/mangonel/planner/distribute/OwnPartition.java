@@ -42,9 +42,7 @@ final class OwnPartition {
     // DuckDB tests a condition against exactly one row as quickly as a filter, in a nested loop.
     // For an equality it would use a hash table, which doubles the time of a narrow scan.
     var least = AggregateCall.least(new Column(0, Unsigned.TYPE), null);
-    var oneRow =
-        new Relation.Aggregate(
-            own, List.of(), List.of(List.of()), List.of(least), List.of(), own.types());
+    var oneRow = Relation.Aggregate.plain(own, List.of(), List.of(least));
     var difference =
         new Expression.Call(
             "xor",

@@ -318,9 +318,11 @@ public final class QueryDistributor {
    * @throws Undistributable when it has to run whole
    */
   static Distributed cut(DistributeRequest request, int tasks) {
+    if (tasks == 1) {
+      return cutWithRewrites(request, tasks);
+    }
     Optional<Distributed> unsorted =
         UnusedSorts.removedFrom(request.relation())
-            .filter(_ -> tasks > 1)
             .map(rows -> cutWithRewrites(request.of(rows), tasks));
     return unsorted
         .filter(_ -> !request.savesStages() || request.hasRunOutOfMemory())

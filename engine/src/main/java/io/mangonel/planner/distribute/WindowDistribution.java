@@ -20,7 +20,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -140,7 +139,7 @@ final class WindowDistribution {
   }
 
   private Located withTotals(WindowTotals window, Located input) {
-    Located rows = exchanges.areScannedCheaply(input) ? input : exchanges.share(input);
+    Located rows = exchanges.scanAgainOrShare(input);
     if (!rows.isPartitioned()) {
       return partitioned(window.window(), rows);
     }
@@ -161,13 +160,7 @@ final class WindowDistribution {
     Located together = input;
     if (input.isPartitioned()) {
       Set<Expression> common = commonPartition(window.calls());
-      Set<Integer> columns = new TreeSet<>();
-      common.forEach(
-          key -> {
-            if (key instanceof Column(int index, var _)) {
-              columns.add(index);
-            }
-          });
+      Set<Integer> columns = Set.copyOf(LaterKeys.indexes(common));
       if (common.isEmpty()) {
         together = exchanges.gather(input);
       } else if (!input.distribution().isTogether(columns)) {
