@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,8 +49,8 @@ public final class UploadPublisher {
   private final Map<String, StoredObject> listed = new TreeMap<>();
   private final Map<String, List<Upload.Part>> parts = new ConcurrentHashMap<>();
 
-  /** Whether the last look found an upload that the store knows, but not with all its parts. */
-  private volatile boolean partsAreMissing;
+  /** Whether some look has found an upload that the store knew, but not with all its parts. */
+  private volatile boolean partsWereMissing;
 
   private record Written(Upload upload, long rows, long bytes) {}
 
@@ -152,11 +153,12 @@ public final class UploadPublisher {
    * store that is away, because the completion of a dead attempt may wait for a slow disk.
    */
   private SortedMap<String, Fate> settledFates() throws IOException {
-    for (long waitedMs = 0; ; waitedMs += SETTLE_MS) {
-      partsAreMissing = false;
+    long startNs = System.nanoTime();
+    while (true) {
+      long waitedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
       SortedMap<String, Fate> fates = fates();
       boolean lost = fates.containsValue(Fate.FOREIGN) || fates.containsValue(Fate.GONE);
-      long patienceMs = partsAreMissing ? stores.settings().patience().retryMs() : SETTLE_MS;
+      long patienceMs = partsWereMissing ? stores.settings().patience().retryMs() : SETTLE_MS;
       if (!lost || waitedMs >= patienceMs) {
         return fates;
       }
@@ -184,7 +186,7 @@ public final class UploadPublisher {
       return Fate.OPEN;
     }
     if (known.isPresent()) {
-      partsAreMissing = true;
+      partsWereMissing = true;
     }
     return stores
         .metadata(url)
