@@ -1,5 +1,7 @@
 package io.mangonel.planner.distribute;
 
+import io.mangonel.planner.cost.TableSource;
+import io.mangonel.planner.cost.Tables;
 import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.Column;
@@ -11,19 +13,23 @@ import io.mangonel.planner.ir.Relation.JoinType;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Repeats a limit below the outer joins under it. Each row of a kept side gives at least one row,
  * so its first rows are enough, and {@link KeyFilters} can look up their partners.
  */
 final class LimitedJoins {
+  private final Tables tables;
   private boolean changed;
 
-  private LimitedJoins() {}
+  private LimitedJoins(Tables tables) {
+    this.tables = tables;
+  }
 
   /** Returns the statement with such limits, or empty if it gets none. */
-  static Optional<Relation> in(Relation statement) {
-    var joins = new LimitedJoins();
+  static Optional<Relation> in(Relation statement, Tables tables) {
+    var joins = new LimitedJoins(tables);
     Relation limited = joins.rewritten(statement);
     return joins.changed ? Optional.of(limited) : Optional.empty();
   }
@@ -43,7 +49,7 @@ final class LimitedJoins {
     return input.map(rows -> Inputs.replaced(relation, _ -> rows)).orElse(relation);
   }
 
-  private static Optional<Relation> belowJoins(Relation rows, List<SortKey> order, long needed) {
+  private Optional<Relation> belowJoins(Relation rows, List<SortKey> order, long needed) {
     List<Expression> keys = order.stream().map(SortKey::expression).toList();
     if (!Determinism.areStable(keys)) {
       return Optional.empty();
@@ -57,6 +63,8 @@ final class LimitedJoins {
                   Columns.remapKeys(order, column -> ((Column) outputs.get(column)).index()),
                   needed)
               .map(fewer -> new Relation.Project(fewer, outputs));
+      case Join join when join.joinType() == JoinType.FULL && order.isEmpty() ->
+          keepingOneSide(join, needed).flatMap(outer -> belowJoins(outer, order, needed));
       case Join join -> {
         int width = join.left().types().size();
         if (join.joinType() == JoinType.LEFT && read.stream().allMatch(column -> column < width)) {
@@ -73,7 +81,36 @@ final class LimitedJoins {
     };
   }
 
-  private static Relation first(Relation kept, List<SortKey> order, long needed) {
+  /** A full join has all rows of the left join and of the right one, of which one may be enough. */
+  private Optional<Join> keepingOneSide(Join full, long needed) {
+    return Stream.of(JoinType.LEFT, JoinType.RIGHT)
+        .filter(type -> surelyHas(type == JoinType.LEFT ? full.left() : full.right(), needed))
+        .findFirst()
+        .map(
+            type ->
+                new Join(
+                    full.left(),
+                    full.right(),
+                    type,
+                    full.conditions(),
+                    full.correlated(),
+                    full.residual(),
+                    full.types()));
+  }
+
+  private boolean surelyHas(Relation side, long rows) {
+    TableSource table =
+        side.isWholeTable() ? tables.sources().get(side.scans().getFirst().table()) : null;
+    return table != null
+        && TablePage.hasKnownRows(table)
+        && table.files().stream()
+                .flatMap(file -> file.rowGroups().stream())
+                .mapToLong(Long::longValue)
+                .sum()
+            >= rows;
+  }
+
+  private Relation first(Relation kept, List<SortKey> order, long needed) {
     return belowJoins(kept, order, needed)
         .orElseGet(
             () ->

@@ -347,7 +347,7 @@ public final class QueryDistributor {
     }
     return best.orQuicker(withKeyFilters(best))
         .orQuicker(
-            LimitedJoins.in(request.relation())
+            LimitedJoins.in(request.relation(), request.tables())
                 .flatMap(limited -> withKeyFilters(cutByKeys(request.of(limited), tasks))));
   }
 

@@ -50,7 +50,7 @@ record TablePage(Relation unlimited, TableSource table, List<FileSlice> slices, 
    * The footers of a snapshot's files do not know its deletes. A file whose footer only DuckDB can
    * parse counts as one row if it is empty.
    */
-  private static boolean hasKnownRows(TableSource table) {
+  static boolean hasKnownRows(TableSource table) {
     return table.function().equals(TaskSql.READ_PARQUET)
         && table.table() == null
         && ScanSplits.parts(table) > 1

@@ -190,7 +190,8 @@ class CorpusDistributedTest {
             List.of("cte", "join", "subquery"),
             relation -> {
               Optional<Relation> filtered =
-                  KeyFilters.in(LimitedJoins.in(relation).orElse(relation), _ -> true);
+                  KeyFilters.in(
+                      LimitedJoins.in(relation, planning.tables()).orElse(relation), _ -> true);
               filtered.ifPresent(changed::add);
               return Planning.request(
                   filtered.orElse(relation), planning.tables(), 2, JoinMode.AUTO);

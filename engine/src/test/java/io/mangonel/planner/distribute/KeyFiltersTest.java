@@ -100,6 +100,11 @@ class KeyFiltersTest {
           true | sales LEFT JOIN buyers ON sale = score ORDER BY amount DESC, sale LIMIT 9 OFFSET 70
           true | buyers RIGHT JOIN sales ON sale = score ORDER BY sale LIMIT 9
           true | (SELECT count(*), max(sale) * 0 FROM (FROM buyers LEFT JOIN sales ON buyer = id LIMIT 700))
+          true | (SELECT count(*) FROM (FROM buyers FULL JOIN sales ON sale = id LIMIT 700))
+          true | (SELECT count(*) FROM (FROM {few} FULL JOIN sales ON sale = id LIMIT 700))
+          false | (SELECT count(*) FROM (FROM buyers FULL JOIN sales ON sale = -id LIMIT 1000000))
+          false | (SELECT count(*) FROM (FROM {few} a FULL JOIN {few} b ON a.id = -b.id LIMIT 20))
+          false | sales FULL JOIN buyers ON sale = -id ORDER BY sale NULLS FIRST, id LIMIT 9
           false | sales LEFT JOIN buyers ON sale = score ORDER BY kind, sale LIMIT 9
           false | sales JOIN buyers ON sale = score ORDER BY sale DESC LIMIT 9
           false | sales LEFT JOIN buyers ON sale = score WHERE kind IS NULL ORDER BY sale LIMIT 9
@@ -109,8 +114,9 @@ class KeyFiltersTest {
     assertAnswers(
         query(from),
         statement -> {
-          assertThat(LimitedJoins.in(statement).isPresent()).isEqualTo(limited);
-          return LimitedJoins.in(statement).orElse(statement);
+          var rewritten = LimitedJoins.in(statement, TABLES.tables());
+          assertThat(rewritten.isPresent()).isEqualTo(limited);
+          return rewritten.orElse(statement);
         });
   }
 
