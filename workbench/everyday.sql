@@ -48,3 +48,14 @@ FROM orders GROUP BY ALL;
 SELECT low, count(o_orderkey)
 FROM range(0, 700000, 50000) buckets(low) LEFT JOIN orders ON o_totalprice >= low AND o_totalprice < low + 50000
 GROUP BY low;
+
+-- 30 to 33: many groups over a join, and full joins
+SELECT p_name, sum(l_extendedprice * l_tax) AS tax, median(l_quantity)
+FROM lineitem JOIN part ON l_partkey = p_partkey GROUP BY ALL ORDER BY tax DESC, p_name LIMIT 10;
+SELECT ps_comment, count(*) AS n, sum(l_quantity * ps_supplycost) AS cost
+FROM lineitem JOIN partsupp ON l_partkey = ps_partkey AND l_suppkey = ps_suppkey
+GROUP BY ALL ORDER BY cost DESC, ps_comment LIMIT 10;
+SELECT count(*), max(ps_availqty - l_quantity)
+FROM lineitem FULL JOIN partsupp ON l_partkey = ps_partkey AND l_suppkey = ps_suppkey;
+SELECT count(*), max(o_comment || c_comment) > ''
+FROM (FROM orders FULL JOIN customer ON o_custkey = c_custkey LIMIT 1000);

@@ -64,6 +64,24 @@ final class AggregateDistribution {
     return rawRows(aggregate, input, estimate, advised);
   }
 
+  /** Describes a grouping to the join directly below it. Few groups need no shuffle to speak of. */
+  GroupsAbove above(Aggregate aggregate, Relation.Join join, Located left, Located right) {
+    Estimate joined = cardinality.join(join, left.estimate(), right.estimate());
+    Estimate partial =
+        cardinality.inEachTask(
+            Cardinality.counted(aggregate.groups(), joined),
+            aggregate.aggregates().size(),
+            joined,
+            tasks);
+    boolean shuffles =
+        isPlain(aggregate) && !exchanges.unnests() && partial.rows() >= GATHER_ROWS_MAX;
+    Estimate sent = splits(aggregate).isPresent() ? partial : partial.withRows(joined.rows());
+    return new GroupsAbove(
+        groupColumns(aggregate),
+        shuffles ? cost.hash(sent) : 0,
+        IgnoredPadding.holdsFor(aggregate, join));
+  }
+
   /** Returns whether each group has all its rows in one task. */
   static boolean isInPlace(Aggregate aggregate, Located input) {
     return !input.isPartitioned()

@@ -135,7 +135,8 @@ final class Distributor {
       case Relation.Filter filter -> filter(filter, inputOf(filter));
       case Relation.Project project -> project(project, distribute(project.input()));
       case Relation.Aggregate aggregate -> aggregate(aggregate);
-      case Relation.Join join -> join(join, distribute(join.left()), distribute(join.right()));
+      case Relation.Join join ->
+          join(join, distribute(join.left()), distribute(join.right()), GroupsAbove.NONE);
       case Relation.Sort sort -> limits.sort(sort, OptionalLong.empty(), distribute(sort.input()));
       case Relation.TopN top -> limits.topN(top, distribute(top.input()));
       case Relation.Limit limit -> limit(limit);
@@ -166,11 +167,7 @@ final class Distributor {
     if (rewritten.isPresent()) {
       return groupedEarly(rewritten.get(), advised);
     }
-    Optional<Located> padded =
-        IgnoredPadding.holdsFor(direct, join)
-            ? joins.paddedInEachTask(join, left, right)
-            : Optional.empty();
-    Located joined = noted(padded.orElseGet(() -> join(join, left, right)));
+    Located joined = noted(join(join, left, right, aggregates.above(direct, join, left, right)));
     return grouped(aggregate, projected(aggregate.input(), joined), advised);
   }
 
@@ -268,10 +265,10 @@ final class Distributor {
         : below;
   }
 
-  private Located join(Relation.Join join, Located left, Located right) {
+  private Located join(Relation.Join join, Located left, Located right, GroupsAbove groups) {
     StreamedScans.Passage passage = passages.get(join);
     if (passage == null) {
-      return joins.join(join, left, right);
+      return joins.join(join, left, right, groups);
     }
     Located other = exchanges.broadcast(passage.left() ? right : left);
     sidesInEachTask.add(other);

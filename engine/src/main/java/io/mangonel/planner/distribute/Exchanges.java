@@ -208,12 +208,29 @@ final class Exchanges {
 
   /**
    * Works like {@link #hash}, but each task may scan all rows and keep its {@link OwnPartition}.
-   * Groups and windows gain by that, and joins do not.
+   * Groups, windows and full joins gain by that, and other joins do not.
    */
   Located together(Located rows, List<Expression> keys) {
     return rows.isPartitioned() && !keys.isEmpty() && isQuickerToScan(rows)
         ? scannedByEachTask(rows, keys)
         : hash(rows, keys);
+  }
+
+  /** The cost of {@link #together}, whichever way it goes. */
+  double togetherCost(Located rows) {
+    return rows.isPartitioned() && isQuickerToScan(rows)
+        ? scanByAllCost(rows)
+        : cost.hash(rows.estimate());
+  }
+
+  /** Returns whether the tasks are so few that each may scan all of these rows. */
+  boolean mayBeScannedByAll(Located rows) {
+    return hasAllSlots && !cost.writesFileForEachPartition() && mayBeScannedWhole(rows);
+  }
+
+  /** What it costs that each task scans all rows, and drops those of the other tasks. */
+  double scanByAllCost(Located rows) {
+    return (cost.tasks() - 1) * (work.of(rows).ns() + CostModel.findPartition(rows.estimate()));
   }
 
   /**

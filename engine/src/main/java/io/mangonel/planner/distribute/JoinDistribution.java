@@ -17,7 +17,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
@@ -36,37 +35,43 @@ final class JoinDistribution {
     this.mode = mode;
   }
 
-  /** The two sides where the join can be computed, and where its rows are then. */
-  private record Sides(Located left, Located right, Placement placement) {}
-
-  private enum Placement {
-    AS_LEFT,
-    AS_RIGHT,
-    SINGLE,
-    BROADCAST
-  }
+  /** The two sides where the join can be computed. */
+  private record Sides(Located left, Located right) {}
 
   /**
    * @param shuffled the sides that it divides by hash
+   * @param expected where it leaves the joined rows, as far as that counts for its price
    */
   private record Candidate(
-      boolean hash, double costNs, List<Located> shuffled, Supplier<Sides> sides) {
+      boolean hash,
+      double costNs,
+      List<Located> shuffled,
+      Distribution expected,
+      Supplier<Sides> sides) {
     Candidate(boolean hash, double costNs, Supplier<Sides> sides) {
-      this(hash, costNs, List.of(), sides);
+      this(hash, costNs, List.of(), new Distribution.Random(), sides);
+    }
+
+    Candidate below(GroupsAbove groups) {
+      return new Candidate(hash, costNs - groups.savedNs(expected), shuffled, expected, sides);
     }
   }
 
   Located join(Join join, Located left, Located right) {
+    return join(join, left, right, GroupsAbove.NONE);
+  }
+
+  Located join(Join join, Located left, Located right, GroupsAbove groups) {
     if (join.joinType() == JoinType.POSITIONAL) {
       throw new Undistributable("positional join: it depends on the order of rows in files");
     }
     return switch (join.joinType()) {
       case SEMI, ANTI, MARK ->
           amongFewValues(join, left, right)
-              .orElseGet(() -> place(join, left, searched(join, right)));
-      case RIGHT_SEMI, RIGHT_ANTI -> place(join, searched(join, left), right);
+              .orElseGet(() -> place(join, left, searched(join, right), groups));
+      case RIGHT_SEMI, RIGHT_ANTI -> place(join, searched(join, left), right, groups);
       case INNER, LEFT, RIGHT, FULL, SINGLE, ASOF, ASOF_LEFT, POSITIONAL ->
-          place(join, left, right);
+          place(join, left, right, groups);
     };
   }
 
@@ -95,38 +100,7 @@ final class JoinDistribution {
 
   /** The join of sides that stay where they are: one is divided among tasks, the other in each. */
   Located inPlace(Join join, Located left, Located right) {
-    return joined(
-        join,
-        new Sides(left, right, left.isPartitioned() ? Placement.AS_LEFT : Placement.AS_RIGHT));
-  }
-
-  /**
-   * Gives every task the kept side of an outer join, so that the other side need not move. The rows
-   * are right only under {@link IgnoredPadding}.
-   *
-   * @return nothing unless the kept side is small, or the smaller side of a join without keys
-   */
-  Optional<Located> paddedInEachTask(Join join, Located left, Located right) {
-    boolean keepsLeft = join.joinType() == JoinType.LEFT;
-    Located kept = keepsLeft ? left : right;
-    Located other = keepsLeft ? right : left;
-    boolean pays =
-        keys(join).isEmpty()
-            || (mode != JoinMode.HASH
-                && other.distribution() instanceof Distribution.Random
-                && !exchanges.unnests()
-                && CostModel.isSmall(kept.estimate())
-                && cost.holds(kept.estimate()));
-    if (!pays
-        || !other.isPartitioned()
-        || exchanges.areFew(other)
-        || !CostModel.isReduced(other.estimate(), kept.estimate())) {
-      return Optional.empty();
-    }
-    Located all = exchanges.broadcast(kept);
-    Located rows = keepsLeft ? inPlace(join, all, other) : inPlace(join, other, all);
-    // The NULLs of padded rows are in every task, whatever the other side was divided by.
-    return Optional.of(new Located(rows.relation(), new Distribution.Random(), rows.estimate()));
+    return joined(join, new Sides(left, right));
   }
 
   private Located joined(Join join, Sides sides) {
@@ -141,15 +115,18 @@ final class JoinDistribution {
     Relation reduced =
         SemiJoinReduction.reduced(
             guarded, left.estimate(), right.estimate(), exchanges.newCommonId());
-    return new Located(reduced, distribution(join, sides), estimate);
+    return new Located(
+        reduced,
+        JoinedRows.distribution(join, left.distribution(), right.distribution()),
+        estimate);
   }
 
-  private Located place(Join join, Located left, Located right) {
+  private Located place(Join join, Located left, Located right, GroupsAbove groups) {
     if (!left.isPartitioned() && !right.isPartitioned()) {
       if (left.distribution() instanceof Distribution.Broadcast
           && mayBroadcastRight(join.joinType())
           && isLarge(join, left, right)) {
-        return place(join, exchanges.hashOfAll(left), right);
+        return place(join, exchanges.hashOfAll(left), right, groups);
       }
       boolean everywhere =
           left.distribution() instanceof Distribution.Broadcast
@@ -157,14 +134,18 @@ final class JoinDistribution {
       return joined(
           join,
           everywhere
-              ? new Sides(left, right, Placement.BROADCAST)
-              : new Sides(exchanges.gather(left), exchanges.gather(right), Placement.SINGLE));
+              ? new Sides(left, right)
+              : new Sides(exchanges.gather(left), exchanges.gather(right)));
     }
     List<Candidate> candidates = new ArrayList<>();
-    addBroadcasts(join.joinType(), left, right, candidates);
-    addHashes(keys(join), left, right, candidates);
+    addBroadcasts(join, left, right, groups, candidates);
+    addHashes(join, keys(join), left, right, candidates);
+    if (mode == JoinMode.AUTO) {
+      JoinByGroups.of(join, left, right, groups, exchanges, cost.tasks())
+          .ifPresent(way -> candidates.add(byGroups(way)));
+    }
     if (right.isPartitioned()) {
-      InSubquery.of(join).ifPresent(in -> addWithWitnesses(in, left, right, candidates));
+      InSubquery.of(join).ifPresent(in -> addWithWitnesses(join, in, left, right, candidates));
     }
     boolean preferHash = mode == JoinMode.HASH;
     if (mode != JoinMode.AUTO
@@ -175,7 +156,8 @@ final class JoinDistribution {
         new Candidate(
             false,
             gatherCost(join, left, right),
-            () -> new Sides(exchanges.gather(left), exchanges.gather(right), Placement.SINGLE)));
+            () -> new Sides(exchanges.gather(left), exchanges.gather(right))));
+    candidates.replaceAll(candidate -> candidate.below(groups));
     Candidate best = cheapest(candidates, Candidate::costNs);
     Optional<SkewedJoin> skew =
         best.shuffled().stream().allMatch(exchanges::areFew)
@@ -201,9 +183,7 @@ final class JoinDistribution {
             bothByHashNs(left, right) + CostModel.spread(left.estimate(), right.estimate()),
             () ->
                 new Sides(
-                    skew.divided(exchanges, left, true),
-                    skew.divided(exchanges, right, false),
-                    Placement.AS_LEFT));
+                    skew.divided(exchanges, left, true), skew.divided(exchanges, right, false)));
     return cheapest(
         Stream.concat(usual.stream(), Stream.of(spread)).toList(),
         each -> each.costNs() + (each.shuffled().contains(skewed) ? waitNs : 0));
@@ -242,27 +222,61 @@ final class JoinDistribution {
   }
 
   private void addBroadcasts(
-      JoinType type, Located left, Located right, List<Candidate> candidates) {
-    if (mayBroadcastRight(type) && left.isPartitioned()) {
+      Join join, Located left, Located right, GroupsAbove groups, List<Candidate> candidates) {
+    var whole = new Distribution.Broadcast();
+    if (left.isPartitioned()
+        && (mayBroadcastRight(join.joinType()) || mayPadInEachTask(join, right, left, groups))) {
       candidates.add(
           new Candidate(
               false,
               exchanges.broadcastCost(right)
                   + cost.spillBroadcast(left.estimate(), right.estimate()),
-              () -> new Sides(left, exchanges.broadcast(right), Placement.AS_LEFT)));
+              List.of(),
+              JoinedRows.distribution(join, left.distribution(), whole),
+              () -> new Sides(left, exchanges.broadcast(right))));
     }
-    if (mayBroadcastLeft(type) && right.isPartitioned()) {
+    if (right.isPartitioned()
+        && (mayBroadcastLeft(join.joinType()) || mayPadInEachTask(join, left, right, groups))) {
       candidates.add(
           new Candidate(
               false,
               exchanges.broadcastCost(left)
                   + cost.spillBroadcast(right.estimate(), left.estimate()),
-              () -> new Sides(exchanges.broadcast(left), right, Placement.AS_RIGHT)));
+              List.of(),
+              JoinedRows.distribution(join, whole, right.distribution()),
+              () -> new Sides(exchanges.broadcast(left), right)));
     }
   }
 
+  /**
+   * Returns whether every task may get the kept side of an outer join. Each then forms all groups,
+   * so that side must be small, or the smaller side of a join without keys.
+   */
+  private boolean mayPadInEachTask(Join join, Located kept, Located other, GroupsAbove groups) {
+    return groups.ignorePadding()
+        && !exchanges.areFew(other)
+        && CostModel.isReduced(other.estimate(), kept.estimate())
+        && (keys(join).isEmpty()
+            || (!exchanges.unnests()
+                && CostModel.isSmall(kept.estimate())
+                && cost.holds(kept.estimate())));
+  }
+
+  private Candidate byGroups(JoinByGroups way) {
+    return new Candidate(
+        false,
+        way.costNs(exchanges, cost),
+        List.of(),
+        way.distribution(),
+        () -> new Sides(way.placed(exchanges, true), way.placed(exchanges, false)));
+  }
+
   private void addHashes(
-      List<JoinCondition> keys, Located left, Located right, List<Candidate> candidates) {
+      Join join,
+      List<JoinCondition> keys,
+      Located left,
+      Located right,
+      List<Candidate> candidates) {
     if (keys.isEmpty()) {
       return;
     }
@@ -272,7 +286,13 @@ final class JoinDistribution {
     Optional<Alignment> leftAligned = aligned(left.distribution(), leftKeys);
     Optional<Alignment> rightAligned = aligned(right.distribution(), rightKeys);
     if (leftAligned.isPresent() && leftAligned.equals(rightAligned)) {
-      candidates.add(new Candidate(true, build, () -> new Sides(left, right, Placement.AS_LEFT)));
+      candidates.add(
+          new Candidate(
+              true,
+              build,
+              List.of(),
+              JoinedRows.distribution(join, left.distribution(), right.distribution()),
+              () -> new Sides(left, right)));
     }
     leftAligned.ifPresent(
         as ->
@@ -281,9 +301,8 @@ final class JoinDistribution {
                     true,
                     build + cost.hash(right.estimate()),
                     List.of(right),
-                    () ->
-                        new Sides(
-                            left, as.align(exchanges, right, rightKeys), Placement.AS_LEFT))));
+                    JoinedRows.distribution(join, left.distribution(), as.of(rightKeys)),
+                    () -> new Sides(left, as.align(exchanges, right, rightKeys)))));
     rightAligned.ifPresent(
         as ->
             candidates.add(
@@ -291,23 +310,26 @@ final class JoinDistribution {
                     true,
                     build + cost.hash(left.estimate()),
                     List.of(left),
-                    () ->
-                        new Sides(as.align(exchanges, left, leftKeys), right, Placement.AS_LEFT))));
+                    JoinedRows.distribution(join, as.of(leftKeys), right.distribution()),
+                    () -> new Sides(as.align(exchanges, left, leftKeys), right))));
+    var hash = new PartitionFunction.HashOfKeys();
     candidates.add(
         new Candidate(
             true,
             bothByHashNs(left, right),
             List.of(left, right),
+            JoinedRows.distribution(
+                join, Distribution.by(hash, leftKeys), Distribution.by(hash, rightKeys)),
             () ->
-                new Sides(
-                    exchanges.hash(left, leftKeys),
-                    exchanges.hash(right, rightKeys),
-                    Placement.AS_LEFT)));
+                join.joinType() == JoinType.FULL
+                    ? new Sides(
+                        exchanges.together(left, leftKeys), exchanges.together(right, rightKeys))
+                    : new Sides(exchanges.hash(left, leftKeys), exchanges.hash(right, rightKeys))));
   }
 
   /** Adds the ways that spare each task a hash table of the whole subquery. */
   private void addWithWitnesses(
-      InSubquery in, Located left, Located right, List<Candidate> candidates) {
+      Join join, InSubquery in, Located left, Located right, List<Candidate> candidates) {
     double witnessesNs = cost.findWitnesses(right.estimate());
     // DuckDB builds from the subquery even if that is the larger side.
     double largerNs =
@@ -320,7 +342,7 @@ final class JoinDistribution {
                 left.estimate(),
                 SkewedJoin.frequentShare(in.key().left(), left.relation(), 1, exchanges.tables()));
     List<Candidate> divided = new ArrayList<>();
-    addHashes(List.of(in.key()), left, right, divided);
+    addHashes(join, List.of(in.key()), left, right, divided);
     for (Candidate way : divided) {
       candidates.add(
           new Candidate(
@@ -329,9 +351,7 @@ final class JoinDistribution {
               () -> {
                 Sides sides = way.sides().get();
                 return new Sides(
-                    sides.left(),
-                    in.withWitnesses(sides.right(), exchanges, cost.tasks()),
-                    sides.placement());
+                    sides.left(), in.withWitnesses(sides.right(), exchanges, cost.tasks()));
               }));
     }
   }
@@ -348,7 +368,7 @@ final class JoinDistribution {
             in -> {
               Located few = exchanges.broadcast(left);
               Located found = exchanges.gather(in.reducedTo(few, right, partners));
-              return joined(join, new Sides(exchanges.gather(few), found, Placement.SINGLE));
+              return joined(join, new Sides(exchanges.gather(few), found));
             });
   }
 
@@ -377,6 +397,10 @@ final class JoinDistribution {
    * @param order which of the join's keys are the function's arguments
    */
   private record Alignment(PartitionFunction function, List<Integer> order) {
+    Distribution of(List<Expression> keys) {
+      return Distribution.by(function, order.stream().map(keys::get).toList());
+    }
+
     /** Distributes the other side in the same way. Its keys must have the same types. */
     Located align(Exchanges exchanges, Located side, List<Expression> keys) {
       return exchanges.partition(side, function, order.stream().map(keys::get).toList());
@@ -415,51 +439,5 @@ final class JoinDistribution {
       case INNER, RIGHT, RIGHT_SEMI, RIGHT_ANTI -> true;
       case LEFT, SINGLE, SEMI, ANTI, MARK, ASOF, ASOF_LEFT, FULL, POSITIONAL -> false;
     };
-  }
-
-  private static Distribution distribution(Join join, Sides sides) {
-    int leftWidth = sides.left().width();
-    Distribution ofRight =
-        sides
-            .right()
-            .distribution()
-            .mapped(column -> Set.of(rightOffset(join, leftWidth) + column));
-    Distribution kept =
-        switch (sides.placement()) {
-          case SINGLE -> new Distribution.Single();
-          case BROADCAST -> new Distribution.Broadcast();
-          case AS_RIGHT -> ofRight;
-          case AS_LEFT ->
-              switch (join.joinType()) {
-                case INNER, LEFT, SINGLE, SEMI, ANTI, MARK, ASOF, ASOF_LEFT ->
-                    sides.left().distribution();
-                case RIGHT, RIGHT_SEMI, RIGHT_ANTI -> ofRight;
-                case FULL, POSITIONAL -> new Distribution.Random();
-              };
-        };
-    return join.joinType() == JoinType.INNER
-        ? kept.mapped(column -> equalColumns(join, leftWidth, column))
-        : kept;
-  }
-
-  private static int rightOffset(Join join, int leftWidth) {
-    return switch (join.joinType()) {
-      case RIGHT_SEMI, RIGHT_ANTI -> 0;
-      case INNER, LEFT, RIGHT, FULL, SINGLE, SEMI, ANTI, MARK, ASOF, ASOF_LEFT, POSITIONAL ->
-          leftWidth;
-    };
-  }
-
-  /** After {@code a = b}, rows that are distributed by a are also distributed by b. */
-  private static Set<Integer> equalColumns(Join join, int leftWidth, int column) {
-    Set<Integer> equal = new TreeSet<>(Set.of(column));
-    for (JoinCondition condition : keys(join)) {
-      if (condition.left() instanceof Column(int left, var _)
-          && condition.right() instanceof Column(int right, var _)
-          && (left == column || leftWidth + right == column)) {
-        equal.addAll(List.of(left, leftWidth + right));
-      }
-    }
-    return equal;
   }
 }

@@ -19,7 +19,7 @@ import java.util.function.Function;
  */
 final class SelectiveBroadcast {
   /** DuckDB expects a filter to leave this share, so the join must leave no more. */
-  private static final double KEPT_SHARE_MAX = 0.2;
+  static final double GUESSED_SHARE = 0.2;
 
   private SelectiveBroadcast() {}
 
@@ -46,7 +46,7 @@ final class SelectiveBroadcast {
     if (!(side.relation() instanceof Relation.Input)
         || !(side.distribution() instanceof Distribution.Broadcast)
         || !other.isPartitioned()
-        || joined.rows() > other.estimate().rows() * KEPT_SHARE_MAX) {
+        || joined.rows() > other.estimate().rows() * GUESSED_SHARE) {
       return side.relation();
     }
     return join.conditions().stream()

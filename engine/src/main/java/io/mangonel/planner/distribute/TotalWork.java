@@ -5,6 +5,7 @@ import io.mangonel.planner.cost.Cardinality.Trust;
 import io.mangonel.planner.cost.CostModel;
 import io.mangonel.planner.cost.Estimate;
 import io.mangonel.planner.ir.Relation;
+import java.util.EnumSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -110,7 +111,11 @@ record TotalWork(double ns, double spillNs, Trust trust) {
         case Relation.Join join -> {
           spillNs += tasks * cost.spill(bytes(inputs.getFirst()), bytes(inputs.getLast()));
           for (Rows side : inputs) {
-            boolean built = !side.divided() && tasks > 1 && !join.conditions().isEmpty();
+            boolean built =
+                !side.divided()
+                    && tasks > 1
+                    && !join.conditions().isEmpty()
+                    && !isProbed(side, join, inputs);
             ns += built ? cost.fillEverywhere(side.estimate()) : 0;
           }
         }
@@ -123,6 +128,16 @@ record TotalWork(double ns, double spillNs, Trust trust) {
             spillNs += tasks * cost.spill(bytes(inputs.getFirst()));
         default -> {}
       }
+    }
+
+    /** Returns whether the other side is so much smaller that DuckDB builds from that. */
+    private static boolean isProbed(Rows side, Relation.Join join, List<Rows> both) {
+      return EnumSet.of(Relation.JoinType.INNER, Relation.JoinType.LEFT, Relation.JoinType.RIGHT)
+              .contains(join.joinType())
+          && both.stream()
+              .anyMatch(
+                  other ->
+                      other.divided() && CostModel.isReduced(side.estimate(), other.estimate()));
     }
 
     /** Returns the memory that these rows take in one task. */

@@ -2,14 +2,11 @@ package io.mangonel.planner.distribute;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mangonel.planner.cost.Cardinality;
 import io.mangonel.planner.cost.CostModel;
-import io.mangonel.planner.ir.Relation;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -60,34 +57,6 @@ class SeparateAggregatesTest {
 
     assertThat(MADE.answerAsIf(sql, 6, Map.of("heads", 1e7)).stages())
         .noneMatch(stage -> stage.sql().contains("JOIN "));
-  }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void joinedRowsAreDividedByTheKeysOfBothSides(boolean leftIsDivided) throws SQLException {
-    DistributeRequest request =
-        MADE.request("SELECT e.a, h.b FROM events e JOIN heads h ON e.a = h.b", JoinMode.AUTO, 2);
-    var join = (Relation.Join) request.relation().source();
-    var joins =
-        new JoinDistribution(
-            new Exchanges(request, request.cost(2), false),
-            new Cardinality(request.tables()),
-            request.cost(2),
-            JoinMode.AUTO);
-
-    assertThat(
-            joins
-                .inPlace(join, side(join.left(), leftIsDivided), side(join.right(), !leftIsDivided))
-                .distribution())
-        .isEqualTo(
-            new Distribution.Hash(new PartitionFunction.HashOfKeys(), List.of(Set.of(0, 1))));
-  }
-
-  private static Located side(Relation keys, boolean divided) {
-    return new Located(
-        keys,
-        divided ? Distribution.hashOfAll(1) : new Distribution.Broadcast(),
-        Cardinality.unknown(100, 1));
   }
 
   @ParameterizedTest
