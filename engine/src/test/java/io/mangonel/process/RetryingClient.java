@@ -43,7 +43,9 @@ import org.jspecify.annotations.Nullable;
  * that no repetition mends. It counts what it was told meanwhile. Thread-safe.
  */
 final class RetryingClient {
-  private static final Duration TRY_MAX = Duration.ofSeconds(60);
+  /** A call may take as long as its statement, and this long if that is not to be repeated. */
+  private static final Duration CALL_TIMEOUT_MIN = Duration.ofSeconds(60);
+
   private static final Duration PAUSE = Duration.ofMillis(100);
   private static final Duration PORT_MAX = Duration.ofSeconds(10);
 
@@ -136,8 +138,9 @@ final class RetryingClient {
     headers.insert(ClientHeaders.DIRECTORY, ClientHeaders.encode(directory.toString()));
     headers.insert(ClientHeaders.IDEMPOTENCY_KEY, key);
     headers.insert(ClientHeaders.SETTINGS, ClientHeaders.encode(settings));
+    long seconds = Math.max(CALL_TIMEOUT_MIN.toSeconds(), max.toSeconds());
     CallOption[] options = {
-      new HeaderCallOption(headers), CallOptions.timeout(TRY_MAX.toSeconds(), TimeUnit.SECONDS)
+      new HeaderCallOption(headers), CallOptions.timeout(seconds, TimeUnit.SECONDS)
     };
     try (Connection connection = new Connection(address)) {
       FlightInfo info = connection.client.execute(sql, options);
