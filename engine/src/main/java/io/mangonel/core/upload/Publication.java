@@ -3,6 +3,7 @@ package io.mangonel.core.upload;
 import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -17,8 +18,19 @@ public final class Publication {
   /** No statement is silent for seven days. */
   public static final long ABANDONED_MS = 7 * 24 * 3_600_000L;
 
+  /**
+   * While another request completes an upload, a store may show neither the upload nor its object.
+   */
+  private static final long SETTLE_MS = 2_000;
+
   private final List<String> urls;
   private final Others others;
+  private final long patienceMs;
+
+  /** When each upload was first found neither open nor published. */
+  private final SortedMap<String, Long> doubtedAtMs = new TreeMap<>();
+
+  private boolean hasSeenHalfway;
   private List<String> foreign = List.of();
 
   /** What becomes of other objects in the target. */
@@ -34,6 +46,8 @@ public final class Publication {
     OPEN,
     /** It is not open, and the object's metadata name this job. */
     PUBLISHED,
+    /** The store knows it without all its parts, as while it completes it. It is not published. */
+    HALFWAY,
     /** It is not open, and the object is another writer's. */
     FOREIGN,
     /** It is not open, and there is no object. */
@@ -61,6 +75,9 @@ public final class Publication {
   /** Completes these uploads for {@link #completed}. */
   public record Complete(List<String> urls) implements Step {}
 
+  /** Waits for a completion that may be under way, then calls {@link #paused}. */
+  public record Pause(long ms) implements Step {}
+
   /** All objects are visible. The job's other uploads and its notes can go. */
   public record Done() implements Step {}
 
@@ -72,10 +89,12 @@ public final class Publication {
 
   /**
    * @param urls the objects of the winners' uploads
+   * @param patienceMs how long a slow store may take to finish a completion that is halfway
    */
-  public Publication(List<String> urls, Others others) {
+  public Publication(List<String> urls, Others others, long patienceMs) {
     this.urls = List.copyOf(urls);
     this.others = others;
+    this.patienceMs = patienceMs;
   }
 
   /** Whether the sweep may abort the uploads of another job, whose notes are so old. */
@@ -108,12 +127,22 @@ public final class Publication {
   /**
    * @param noted whether the winners' notes still exist, which is the fence of a job without
    *     uploads
+   * @param beganMs when this inspection began
+   * @param endedMs when it ended
    */
-  public Step inspected(SortedMap<String, Fate> fates, boolean noted) {
+  public Step inspected(SortedMap<String, Fate> fates, boolean noted, long beganMs, long endedMs) {
+    hasSeenHalfway |= fates.containsValue(Fate.HALFWAY);
+    long waitMs = hasSeenHalfway ? Math.max(SETTLE_MS, patienceMs) : SETTLE_MS;
     for (var upload : fates.entrySet()) {
-      if (upload.getValue() == Fate.FOREIGN || upload.getValue() == Fate.GONE) {
-        return new Lost(upload.getKey(), upload.getValue());
+      String url = upload.getKey();
+      if (upload.getValue() == Fate.OPEN || upload.getValue() == Fate.PUBLISHED) {
+        doubtedAtMs.remove(url);
+      } else if (beganMs - doubtedAtMs.computeIfAbsent(url, _ -> endedMs) >= waitMs) {
+        return new Lost(url, upload.getValue());
       }
+    }
+    if (!doubtedAtMs.isEmpty()) {
+      return new Pause(SETTLE_MS);
     }
     List<String> open = urls.stream().filter(url -> fates.get(url) == Fate.OPEN).toList();
     // An attempt that completed an upload had dealt with the other objects. Any that are there have
@@ -123,6 +152,10 @@ public final class Publication {
       return others == Others.REFUSE ? new NotEmpty() : new Delete(foreign);
     }
     return open.isEmpty() ? new Done() : new Complete(open);
+  }
+
+  public Step paused() {
+    return new Inspect();
   }
 
   public Step deleted() {

@@ -32,13 +32,8 @@ import org.slf4j.LoggerFactory;
 public final class UploadPublisher {
   private static final Logger LOG = LoggerFactory.getLogger(UploadPublisher.class);
 
-  /**
-   * While another request completes an upload, a store may show neither the upload nor its object.
-   */
-  private static final long SETTLE_MS = 2_000;
-
   /** Bounds an attempt on a store that lists an upload but will not complete it. */
-  private static final int STEPS_MAX = 20;
+  private static final int COMPLETIONS_MAX = 10;
 
   private final ObjectStores stores;
   private final UploadNotes notes;
@@ -48,9 +43,6 @@ public final class UploadPublisher {
   private final SortedMap<String, Written> written = new TreeMap<>();
   private final Map<String, StoredObject> listed = new TreeMap<>();
   private final Map<String, List<Upload.Part>> parts = new ConcurrentHashMap<>();
-
-  /** Whether some look has found an upload that the store knew, but not with all its parts. */
-  private volatile boolean partsWereMissing;
 
   private record Written(Upload upload, long rows, long bytes) {}
 
@@ -81,10 +73,13 @@ public final class UploadPublisher {
   public long publish(ShuffleDirectory shuffle) throws IOException, RefusedException {
     String prefix = UploadNotes.prefix(target, job);
     DiscardQueue.note(shuffle.jobDirectory(job), prefix);
-    var publication = new Publication(List.copyOf(written.keySet()), others());
+    var publication =
+        new Publication(
+            List.copyOf(written.keySet()), others(), stores.settings().patience().retryMs());
     Step step = publication.first();
-    for (int steps = 0; !(step instanceof Publication.Done); steps++) {
-      if (steps == STEPS_MAX) {
+    int completions = 0;
+    while (!(step instanceof Publication.Done)) {
+      if (step instanceof Publication.Complete && completions++ == COMPLETIONS_MAX) {
         throw new IOException("the store lists the uploads but does not complete them");
       }
       step = perform(step, publication);
@@ -117,10 +112,16 @@ public final class UploadPublisher {
             });
         yield publication.listed(listed.keySet());
       }
-      case Publication.Inspect _ ->
-          publication.inspected(
-              settledFates(),
-              notes.exist(UploadNotes.prefix(target, winners.getFirst().producer())));
+      case Publication.Inspect _ -> {
+        long beganMs = nowMs();
+        SortedMap<String, Fate> fates = fates();
+        boolean noted = notes.exist(UploadNotes.prefix(target, winners.getFirst().producer()));
+        yield publication.inspected(fates, noted, beganMs, nowMs());
+      }
+      case Publication.Pause(long ms) -> {
+        pause(ms);
+        yield publication.paused();
+      }
       case Publication.Delete(var urls) -> {
         notes.noteWinners(
             UploadNotes.prefix(target, job),
@@ -148,25 +149,18 @@ public final class UploadPublisher {
     };
   }
 
+  private static long nowMs() {
+    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+  }
+
   /**
-   * Looks again before it calls an upload lost. One that the store still knows gets as long as a
-   * store that is away, because the completion of a dead attempt may wait for a slow disk.
+   * A store tells nobody when another client's request ends. An interrupt fails the next request.
    */
-  private SortedMap<String, Fate> settledFates() throws IOException {
-    long startNs = System.nanoTime();
-    while (true) {
-      long waitedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
-      SortedMap<String, Fate> fates = fates();
-      boolean lost = fates.containsValue(Fate.FOREIGN) || fates.containsValue(Fate.GONE);
-      long patienceMs = partsWereMissing ? stores.settings().patience().retryMs() : SETTLE_MS;
-      if (!lost || waitedMs >= patienceMs) {
-        return fates;
-      }
-      try {
-        Thread.sleep(SETTLE_MS);
-      } catch (InterruptedException stopped) {
-        Thread.currentThread().interrupt();
-      }
+  private static void pause(long ms) {
+    try {
+      Thread.sleep(ms);
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
     }
   }
 
@@ -185,15 +179,14 @@ public final class UploadPublisher {
       parts.put(url, found);
       return Fate.OPEN;
     }
-    if (known.isPresent()) {
-      partsWereMissing = true;
-    }
-    return stores
-        .metadata(url)
-        .map(
-            metadata ->
-                job.value().equals(metadata.get(Uploader.JOB)) ? Fate.PUBLISHED : Fate.FOREIGN)
-        .orElse(Fate.GONE);
+    Fate byObject =
+        stores
+            .metadata(url)
+            .map(
+                metadata ->
+                    job.value().equals(metadata.get(Uploader.JOB)) ? Fate.PUBLISHED : Fate.FOREIGN)
+            .orElse(Fate.GONE);
+    return known.isPresent() && byObject != Fate.PUBLISHED ? Fate.HALFWAY : byObject;
   }
 
   private boolean complete(String url) throws IOException {

@@ -27,6 +27,7 @@ final class SimulatedBucket {
   private static final String OLD = "old";
   private static final String LATER = "later";
   private static final int STRAGGLER_PAUSE_MAX_MS = 1_500;
+  private static final long PATIENCE_MS = 75_000;
 
   private final World world;
   private final Random random;
@@ -40,6 +41,12 @@ final class SimulatedBucket {
   private final Set<TaskAttemptId> notes = new TreeSet<>();
   private final Set<TaskAttemptId> open = new TreeSet<>();
   private final Set<TaskAttemptId> completed = new TreeSet<>();
+
+  /**
+   * For how many further looks a completion shows no object. The last one shows no upload either.
+   */
+  private final SortedMap<TaskAttemptId, Integer> underWay = new TreeMap<>();
+
   private Set<TaskAttemptId> notedWinners = Set.of();
   private boolean marked;
   private boolean tampered;
@@ -166,13 +173,14 @@ final class SimulatedBucket {
     private final Deque<Runnable> requests = new ArrayDeque<>();
     private boolean confirmed;
     private boolean done;
+    private long pausedMs;
 
     private Attempt(TaskLaunch launch) {
       firstWinner = launch.inputs().getFirst().producer();
       if (hasRows) {
         launch.inputs().forEach(input -> winners.put(url(input.producer()), input.producer()));
       }
-      publication = new Publication(List.copyOf(winners.keySet()), others);
+      publication = new Publication(List.copyOf(winners.keySet()), others, PATIENCE_MS);
       plan(publication.first());
     }
 
@@ -225,7 +233,15 @@ final class SimulatedBucket {
         case Publication.Inspect _ -> {
           SortedMap<String, Fate> fates = new TreeMap<>();
           winners.forEach((url, writer) -> requests.add(() -> fates.put(url, fate(writer))));
-          requests.add(() -> plan(publication.inspected(fates, notes.contains(firstWinner))));
+          requests.add(
+              () ->
+                  plan(
+                      publication.inspected(
+                          fates, notes.contains(firstWinner), pausedMs, pausedMs)));
+        }
+        case Publication.Pause(long ms) -> {
+          pausedMs += ms;
+          plan(publication.paused());
         }
         case Publication.Delete(var urls) -> {
           requests.add(() -> notedWinners = new TreeSet<>(winners.values()));
@@ -249,6 +265,11 @@ final class SimulatedBucket {
       if (open.contains(writer)) {
         return Fate.OPEN;
       }
+      int looks = underWay.getOrDefault(writer, 0);
+      if (looks > 0) {
+        underWay.put(writer, looks - 1);
+        return looks > 1 ? Fate.HALFWAY : Fate.GONE;
+      }
       return author == null ? Fate.GONE : author.equals(LATER) ? Fate.FOREIGN : Fate.PUBLISHED;
     }
 
@@ -267,7 +288,11 @@ final class SimulatedBucket {
             others == Others.KEEP || !objects.containsValue(OLD), "shows old rows beside new ones");
       }
       // When an answer is lost, the repeated request is answered NoSuchUpload.
-      confirmed &= known && random.nextInt(4) > 0;
+      boolean answered = random.nextInt(4) > 0;
+      if (known && !answered) {
+        underWay.put(writer, random.nextInt(5));
+      }
+      confirmed &= known && answered;
     }
 
     private void succeed() {
