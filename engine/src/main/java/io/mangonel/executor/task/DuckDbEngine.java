@@ -7,6 +7,7 @@ import io.mangonel.planner.database.DuckDbError;
 import io.mangonel.planner.database.EngineBuild;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.stage.EngineSettings;
+import io.mangonel.planner.stage.PartitionedWrite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -150,6 +151,7 @@ public final class DuckDbEngine implements AutoCloseable {
       statement.execute("SET enable_external_access = false");
       List<String> allowed = new ArrayList<>(EngineSettings.OF_SESSIONS);
       allowed.addAll(EngineSettings.OF_MEASURING);
+      allowed.addAll(PartitionedWrite.SETTINGS);
       allowed.add("memory_limit");
       statement.execute("SET allowed_configs = " + names(allowed));
       // Kind and place of an error then come apart from its text, which may quote the user's data.
@@ -289,6 +291,15 @@ public final class DuckDbEngine implements AutoCloseable {
 
     DuckDBConnection connection() {
       return entry.connection();
+    }
+
+    int threads() {
+      return config.threads();
+    }
+
+    /** Returns the memory that it shares with the other tasks of its engine. */
+    long memoryBytes() {
+      return DuckDbEngine.this.memoryBytes();
     }
 
     /** Returns what {@link #replace} takes. */

@@ -6,6 +6,7 @@ import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.core.task.TaskOutput;
 import io.mangonel.executor.write.Staging;
 import io.mangonel.planner.ir.Sql;
+import io.mangonel.planner.stage.PartitionedWrite;
 import io.mangonel.planner.stage.StageOutput;
 import io.mangonel.planner.stage.StageOutput.Partitioning;
 import io.mangonel.planner.stage.TaskSql;
@@ -40,7 +41,6 @@ import org.duckdb.DuckDBResultSet;
 final class OutputWriter {
   private static final String RESULT_FILE = "result.arrows";
   private static final String SHUFFLE_FILE = "data.parquet";
-
   private static final Pattern WRAPPED_ERROR =
       Pattern.compile("(?s)\\[errno -?\\d+] CDataJniException\\{errno=-?\\d+, message=(.*)}");
 
@@ -70,7 +70,7 @@ final class OutputWriter {
   }
 
   /** Rows for other stages. */
-  record ShuffleRows(StageOutput.Shuffle output, String select) {}
+  record ShuffleRows(StageOutput.Shuffle output, String select, WriteTiming timing) {}
 
   /**
    * Runs the SELECT and keeps its answer as an Arrow IPC stream: inline when it is small, else in a
@@ -160,9 +160,13 @@ final class OutputWriter {
       StageOutput.Write output,
       String select,
       Path directory,
+      WriteTiming timing,
       TaskStop stop)
       throws SQLException, IOException {
     String copy = TaskSql.copyWritten(output, select, target(output, directory).toString());
+    if (output.writesPartitions()) {
+      timing.prepareFiles(copy);
+    }
     List<Path> written = new ArrayList<>();
     long count = 0;
     Profile profile;
@@ -244,13 +248,17 @@ final class OutputWriter {
       Partitioning.ByExpression partitioning,
       TaskStop stop)
       throws SQLException, IOException {
+    var write = new PartitionedWrite(partitioning.partitions());
     String copy =
         TaskSql.copyPartitioned(rows.output(), partitioning, rows.select(), directory.toString());
+    rows.timing().prepareShuffle(copy, write, rows.output().carrier().size());
     List<String> written = new ArrayList<>();
+    long count;
     Profile profile;
     try (Statement statement = stop.statement(connection);
         ResultSet answer = FailedStatement.query(statement, copy)) {
-      if (answer.next() && answer.getLong(1) > 0) {
+      count = answer.next() ? answer.getLong(1) : 0;
+      if (count > 0) {
         for (Object path : (Object[]) answer.getArray(2).getArray()) {
           written.add(path.toString());
         }
@@ -259,18 +267,21 @@ final class OutputWriter {
     } finally {
       stop.runs(null);
     }
-    if (written.isEmpty()) {
+    if (count == 0) {
       ShuffleDirectory.delete(directory);
       return profile.output(List.of(), Bytes.EMPTY, 0, 0);
     }
-    List<OutputFile> files = describe(connection, written, stop);
-    long count = files.stream().mapToLong(OutputFile::rows).sum();
+    List<OutputFile> files = describe(connection, write, written, stop);
+    long inFiles = files.stream().mapToLong(OutputFile::rows).sum();
+    if (inFiles != count) {
+      throw new IOException("DuckDB has written " + inFiles + " of a shuffle's " + count + " rows");
+    }
     long bytes = files.stream().mapToLong(OutputFile::bytes).sum();
     return profile.output(files, Bytes.EMPTY, count, bytes);
   }
 
   private List<OutputFile> describe(
-      DuckDBConnection connection, List<String> written, TaskStop stop)
+      DuckDBConnection connection, PartitionedWrite write, List<String> written, TaskStop stop)
       throws SQLException, IOException {
     String paths = written.stream().map(Sql::literal).collect(Collectors.joining(", ", "[", "]"));
     List<OutputFile> files = new ArrayList<>();
@@ -282,7 +293,7 @@ final class OutputWriter {
         Path path = Path.of(footers.getString(1));
         files.add(
             new OutputFile(
-                partition(path),
+                write.partitionOf(path),
                 shuffle.relative(path),
                 footers.getLong(2),
                 Files.size(path),
@@ -293,10 +304,5 @@ final class OutputWriter {
     }
     files.sort(Comparator.comparingInt(OutputFile::partition).thenComparing(OutputFile::path));
     return files;
-  }
-
-  private static int partition(Path file) {
-    String directory = String.valueOf(file.getName(file.getNameCount() - 2));
-    return Integer.parseInt(directory.substring(TaskSql.PARTITION_PREFIX.length()));
   }
 }

@@ -428,7 +428,9 @@ public final class TaskRunner {
       stop.execute(session.connection(), setting);
     }
     Map<Integer, List<LocalFile>> exchanged = new HashMap<>();
+    long exchangedRows = 0;
     for (LocalInput input : run.inputs) {
+      exchangedRows += input.file().rows();
       exchanged
           .computeIfAbsent(input.producer().stage(), _ -> new ArrayList<>())
           .add(
@@ -441,6 +443,7 @@ public final class TaskRunner {
     }
     String rows = TaskSql.select(plan, id.partition(), exchanged, places);
     String select = nullable ? WrongNullCounts.nullable(rows) : rows;
+    var timing = new WriteTiming(session, plan, exchangedRows, stop);
     try (TaskCatalog _ = TaskCatalog.make(session.connection(), plan, stop)) {
       return switch (plan.output()) {
         case StageOutput.Result _ ->
@@ -453,18 +456,27 @@ public final class TaskRunner {
                 stop);
         case StageOutput.Write write when write.target().inStore() ->
             writer.writeFiles(
-                session.connection(), write, select, uploadDirectory(run, plan, write), stop);
+                session.connection(),
+                write,
+                select,
+                uploadDirectory(run, plan, write),
+                timing,
+                stop);
         case StageOutput.Write write ->
             writer.writeFiles(
                 session.connection(),
                 write,
                 select,
                 new Staging(write.target(), id.job(), directories.all()).create(id, work.shuffle()),
+                timing,
                 stop);
         case StageOutput.Publish _ -> throw new IllegalStateException("has no rows: " + id);
         case StageOutput.Shuffle shuffle ->
             writer.writeShuffle(
-                session.connection(), id, new OutputWriter.ShuffleRows(shuffle, select), stop);
+                session.connection(),
+                id,
+                new OutputWriter.ShuffleRows(shuffle, select, timing),
+                stop);
       };
     }
   }

@@ -33,7 +33,8 @@ public record QueryPlan(
     boolean small,
     List<String> notices) {
   /**
-   * The most tasks that a stage gets to save memory. A shuffle has a file for each pair of them.
+   * The most tasks that a stage gets to save memory. A shuffle may have a file for each pair of
+   * them.
    */
   public static final int SMALL_TASKS_MAX = 128;
 

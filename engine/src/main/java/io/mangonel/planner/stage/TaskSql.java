@@ -28,13 +28,6 @@ public final class TaskSql {
   /** A column of a shuffle file has a dictionary if it has at most this many values. */
   public static final int DICTIONARY_VALUES_MAX = 1_000;
 
-  /**
-   * The directory of a partition below the target of {@link #copyPartitioned}, before its number.
-   */
-  public static final String PARTITION_PREFIX = "partition=";
-
-  private static final String PARTITION_COLUMN = "partition";
-
   private static final String WITH = "WITH ";
 
   /** The only reader that can begin in the middle of a file. */
@@ -146,7 +139,7 @@ public final class TaskSql {
   }
 
   /**
-   * The COPY of a task's rows to files per partition: {@code directory/partition=3/data_0.parquet}.
+   * The COPY of a task's rows to files per partition: see {@link PartitionedWrite#partitionOf}.
    * Nothing is written for a partition without rows. The answer is one row: the number of rows, and
    * a list of the files.
    *
@@ -155,12 +148,14 @@ public final class TaskSql {
    */
   public static String copyPartitioned(
       Shuffle output, Partitioning.ByExpression partitioning, String select, String directory) {
+    String label =
+        new PartitionedWrite(partitioning.partitions()).labelOf(partitioning.expression());
     return copy(
-        carriers(output) + ", " + partitioning.expression() + " AS " + PARTITION_COLUMN,
+        carriers(output) + ", " + label + " AS " + PartitionedWrite.COLUMN,
         select,
         directory,
         "PRESERVE_ORDER false, PARTITION_BY ("
-            + PARTITION_COLUMN
+            + PartitionedWrite.COLUMN
             + "), WRITE_PARTITION_COLUMNS false, ");
   }
 

@@ -3,6 +3,7 @@ package io.mangonel.planner.distribute;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mangonel.core.graph.EdgeKind;
+import io.mangonel.planner.stage.PartitionedWrite;
 import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.stage.StageOutput;
@@ -20,6 +21,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Runs a plan stage by stage, task by task, as executors do. */
@@ -117,9 +119,11 @@ final class StageRunner {
     Map<Integer, List<String>> files = new HashMap<>();
     if (partitionBy && shuffle.partitioning() instanceof Partitioning.ByExpression expression) {
       executor.execute(TaskSql.copyPartitioned(shuffle, expression, select, target.toString()));
-      for (int partition = 0; partition < expression.partitions(); partition++) {
-        Path below = target.resolve(TaskSql.PARTITION_PREFIX + partition);
-        files.put(partition, Files.isDirectory(below) ? list(below) : List.of());
+      var write = new PartitionedWrite(expression.partitions());
+      IntStream.range(0, write.partitions()).forEach(partition -> files.put(partition, List.of()));
+      for (String below : Files.isDirectory(target) ? list(target) : List.<String>of()) {
+        List<String> written = list(Path.of(below));
+        files.put(write.partitionOf(Path.of(written.getFirst())), written);
       }
     } else {
       Path file = target.resolveSibling(target.getFileName() + ".parquet");
