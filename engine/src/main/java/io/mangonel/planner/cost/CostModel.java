@@ -27,7 +27,7 @@ public record CostModel(int tasks, double taskMemoryBytes) {
   /** The same for as many further bytes of a text as count for a value. */
   private static final double WRITE_PARTITIONED_TEXT_NS = 25;
 
-  /** Sorting a row by its partition, which DuckDB does ahead of such a write. */
+  /** Sorting a row by its partition, which DuckDB may do ahead of such a write. */
   private static final double PARTITION_SORT_NS = 250;
 
   /** Making, checking, recording and opening one such file. */

@@ -81,6 +81,13 @@ public record TableSource(
         && pins().stream().noneMatch(FilePin::needsCopy);
   }
 
+  public boolean mayHaveDeletes() {
+    return table != null
+        && (table.slices() != null
+            || table.rules().values().stream().anyMatch(TableRead.Rules::deletesRows)
+            || !table.positions().isEmpty());
+  }
+
   /**
    * Returns the best estimate for a column. A text that neither a sample nor a footer describes
    * gets an equal share of its row's bytes.

@@ -11,15 +11,11 @@ final class FewerTasks {
   private FewerTasks() {}
 
   /** A cut, and the tasks of its stages. */
-  record Sized(Distributed cut, StageWidths widths) {
-    static Sized usual(Distributed cut) {
-      return new Sized(cut, StageWidths.all(cut.tasks()));
-    }
-  }
+  record Sized(Distributed cut, StageWidths widths) {}
 
   static Sized of(DistributeRequest request, Distributed usual) {
     if (usual.tasks() <= 2 || !request.savesStages() || mayNeedAllTasks(request, usual)) {
-      return Sized.usual(usual);
+      return new Sized(usual, usual.writers(request).widths());
     }
     Distributed best = usual;
     List<StageShape> shapes = usual.shapes();

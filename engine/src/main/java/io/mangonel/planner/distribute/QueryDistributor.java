@@ -173,7 +173,7 @@ public final class QueryDistributor {
    * A task holds the chunks of its objects on disk while it runs, and the files of its manifest
    * slices in memory, so very large tables need more tasks.
    */
-  private static int tasksToFetch(DistributeRequest request) {
+  static int tasksToFetch(DistributeRequest request) {
     double bytes =
         request.tables().sources().values().stream()
             .mapToDouble(table -> ScanDemands.fetchedBytes(request.relation(), table))
@@ -274,6 +274,10 @@ public final class QueryDistributor {
     /** Returns the stages before the last, producers first. */
     List<StageDraft> stages() {
       return exchanges.drafts();
+    }
+
+    StreamingWriters writers(DistributeRequest request) {
+      return new StreamingWriters(request, exchanges, colocation, tasks);
     }
 
     List<StageShape> shapes() {
@@ -387,7 +391,11 @@ public final class QueryDistributor {
         colocation,
         tasks,
         PlanTime.of(cost, exchanges, answer),
-        TotalWork.of(cost, exchanges, answer, cardinality.trust()),
+        TotalWork.of(
+            cost,
+            new StreamingWriters(request, exchanges, colocation, tasks),
+            answer,
+            cardinality.trust()),
         distributor.estimates(request));
   }
 

@@ -30,7 +30,7 @@ final class TaskRounds {
     for (int tasks = 2 * oneRound; tasks <= tasksMax && last.spillNs() > 0; tasks *= 2) {
       Distributed more = QueryDistributor.cut(request, tasks);
       last = more.work();
-      best = last.ns() < best.work().ns() && files(more) <= FILES_MAX ? more : best;
+      best = last.ns() < best.work().ns() && files(request, more) <= FILES_MAX ? more : best;
     }
     return best.tasks() >= ROUNDS_MIN * oneRound && best.work().paysBeside(usual.work())
         ? Optional.of(best)
@@ -40,12 +40,15 @@ final class TaskRounds {
   /** Returns the cut into so many tasks, or into fewer if those would write too many files. */
   static Distributed smallest(DistributeRequest request, int tasks) {
     Distributed cut = QueryDistributor.cut(request, tasks);
-    return files(cut) > FILES_MAX && tasks > 2 ? smallest(request, tasks / 2) : cut;
+    return files(request, cut) > FILES_MAX && tasks > 2 ? smallest(request, tasks / 2) : cut;
   }
 
-  private static long files(Distributed cut) {
-    long shuffles = cut.stages().stream().filter(stage -> stage.kind() == EdgeKind.HASH).count();
-    return shuffles * cut.tasks() * cut.tasks();
+  private static long files(DistributeRequest request, Distributed cut) {
+    return cut.tasks()
+        * cut.stages().stream()
+            .filter(stage -> stage.kind() == EdgeKind.HASH)
+            .mapToLong(cut.writers(request)::of)
+            .sum();
   }
 
   /** Returns whether the one task of a single executor may read more than it can hold. */

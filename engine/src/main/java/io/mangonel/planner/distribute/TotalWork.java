@@ -21,15 +21,16 @@ import java.util.Optional;
 record TotalWork(double ns, double spillNs, Trust trust) {
   private static final double GUESS_MARGIN = 2;
 
-  static TotalWork of(CostModel cost, Exchanges exchanges, Located answer, Trust trust) {
+  static TotalWork of(CostModel cost, StreamingWriters writers, Located answer, Trust trust) {
+    Exchanges exchanges = writers.exchanges();
     var sum = new Sum(cost, exchanges);
     for (StageDraft draft : exchanges.drafts()) {
-      sum.addStage(draft.rows());
+      sum.addStage(draft.rows(), writers.of(draft));
       if (cost.tasks() > 1) {
-        sum.addOutput(draft);
+        sum.addOutput(draft, writers.streams(draft));
       }
     }
-    sum.addStage(answer);
+    sum.addStage(answer, answer.isPartitioned() ? cost.tasks() : 1);
     return new TotalWork(sum.ns + sum.spillNs, sum.spillNs, trust);
   }
 
@@ -66,23 +67,25 @@ record TotalWork(double ns, double spillNs, Trust trust) {
       this.exchanges = exchanges;
     }
 
-    void addStage(Located rows) {
-      tasks = rows.isPartitioned() ? cost.tasks() : 1;
+    void addStage(Located rows, int width) {
+      tasks = width;
       StageWork.Effort effort = exchanges.effort(rows);
       ns += effort.ns() + (tasks - 1) * effort.repeatedNs() + CostModel.start(tasks);
       seen.clear();
       add(rows.relation());
     }
 
-    /** DuckDB holds a task's rows until it has them all, if it writes a file for each partition. */
-    void addOutput(StageDraft draft) {
+    /**
+     * A stage that writes a file for each partition counts as holding its rows, unless it streams.
+     */
+    void addOutput(StageDraft draft, boolean streams) {
       Estimate output = draft.rows().estimate();
       if (draft.kind() != EdgeKind.HASH) {
         ns += CostModel.write(output);
         return;
       }
       ns += cost.writeByHash(output, tasks);
-      if (cost.writesFileForEachPartition()) {
+      if (cost.writesFileForEachPartition() && !streams) {
         spillNs += tasks * cost.spill(CostModel.heldBytes(output) / tasks);
       }
     }

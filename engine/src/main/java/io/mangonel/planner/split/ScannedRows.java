@@ -2,9 +2,7 @@ package io.mangonel.planner.split;
 
 import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.ir.Relation;
-import io.mangonel.planner.stage.TableRead;
 import io.mangonel.planner.stage.TaskSql;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Estimates the rows that DuckDB reads of a statement's tables. It skips the row groups that a
@@ -26,7 +24,8 @@ public final class ScannedRows {
 
   /** Returns the rows of the scan that reads most of this table. */
   public double of(TableSource table) {
-    if (mayHaveDeletes(table.table())) {
+    // A task finds the deleted rows of all its files before it reads any.
+    if (table.mayHaveDeletes()) {
       return table.statistics().rows();
     }
     boolean local = table.files().stream().noneMatch(file -> file.pin().needsCopy());
@@ -38,14 +37,6 @@ public final class ScannedRows {
     // A text file in an object store is fetched whole.
     boolean stopsEarly = local || (parquet && firstRows <= FETCHED_ROWS_MAX);
     return stopsEarly ? Math.min(rows, firstRows) : rows;
-  }
-
-  /** A task finds the deleted rows of all its files before it reads any. */
-  private static boolean mayHaveDeletes(@Nullable TableRead table) {
-    return table != null
-        && (table.slices() != null
-            || table.rules().values().stream().anyMatch(TableRead.Rules::deletesRows)
-            || !table.positions().isEmpty());
   }
 
   /** Returns infinity unless the statement asks for the first rows of an unfiltered table. */

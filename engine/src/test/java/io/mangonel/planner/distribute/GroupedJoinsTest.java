@@ -65,7 +65,8 @@ class GroupedJoinsTest {
         // DuckDB would build its hash table from all of these visits.
         "SELECT name, sum(paid) FROM visits JOIN users ON who = id WHERE paid > 9 GROUP BY ALL",
         "SELECT name, count(*) FROM visits JOIN users ON who = id GROUP BY ROLLUP (name)",
-        "SELECT name, count(*) FROM (FROM visits WHERE random() < 2) JOIN users ON who = id GROUP BY ALL",
+        "SELECT name, count(*) FROM (SELECT who + floor(random())::INTEGER AS who FROM visits)"
+            + " JOIN users ON who = id GROUP BY ALL",
         "SELECT plan, count(*) FROM visits JOIN users ON who = id GROUP BY ALL"
       })
   void otherFactsAreScannedOnce(String sql) throws SQLException, IOException {
