@@ -46,9 +46,7 @@ class PartitionedWriteTest {
     var stop = new TaskStop();
     CompletableFuture.delayedExecutor(2, TimeUnit.MINUTES)
         .execute(() -> stop.stop(new Failure.Killed("it hangs")));
-    TaskOutcome outcome = harness.run(plan, id, stop);
-    assertThat(outcome).isInstanceOf(TaskOutcome.Succeeded.class);
-    return ((TaskOutcome.Succeeded) outcome).output();
+    return harness.succeed(plan, id, stop);
   }
 
   private static String rows(long count, int textBytes) {

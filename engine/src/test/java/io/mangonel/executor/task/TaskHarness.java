@@ -116,7 +116,11 @@ final class TaskHarness implements AutoCloseable {
   }
 
   TaskOutput succeed(StagePlan plan, TaskAttemptId id, InputLocation... inputs) {
-    TaskOutcome outcome = run(plan, id, new TaskStop(), inputs);
+    return succeed(plan, id, new TaskStop(), inputs);
+  }
+
+  TaskOutput succeed(StagePlan plan, TaskAttemptId id, TaskStop stop, InputLocation... inputs) {
+    TaskOutcome outcome = run(plan, id, stop, inputs);
     assertThat(outcome).isInstanceOf(TaskOutcome.Succeeded.class);
     return ((TaskOutcome.Succeeded) outcome).output();
   }
