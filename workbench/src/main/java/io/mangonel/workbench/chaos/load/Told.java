@@ -25,8 +25,11 @@ sealed interface Told {
             "it may be the cause",
             "no job");
 
+    /** A small read may vanish with its scheduler's key (rule D12). Any other job must not. */
+    private static final String NEVER_STORED = "its scheduler stopped before storing it";
+
     boolean isFinal() {
-      return FINAL.stream().anyMatch(message::contains);
+      return !message.contains(NEVER_STORED) && FINAL.stream().anyMatch(message::contains);
     }
 
     /** The statement ran, and its result was not fetched while it was kept. */
