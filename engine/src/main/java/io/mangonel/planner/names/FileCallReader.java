@@ -64,13 +64,15 @@ final class FileCallReader {
             .isPresent()) {
       patterns = List.of(argument.stream().map(Token::value).collect(Collectors.joining()));
     }
+    // DuckDB allows a comma behind the last option, but not two when another is added.
+    int optionsEnd = tokens.get(close - 1).isSymbol(',') ? close - 1 : close;
     Token function = tokens.get(first);
     var call =
         new FileReference(
             true,
             function.value(),
             patterns.isEmpty() ? List.of(textOf(sql, argument)) : patterns,
-            textOf(sql, tokens.subList(argumentTokenEnd, close)),
+            textOf(sql, tokens.subList(argumentTokenEnd, optionsEnd)),
             function.start(),
             tokens.get(close).end(),
             argument.getFirst().start(),

@@ -105,6 +105,20 @@ class OddFilesTest {
     answersAsDuckDb("SELECT sum(a) FROM '{dir}/*.parquet'");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "FROM read_parquet('{dir}/*/*.parquet',)",
+        "SELECT a, file_row_number FROM read_parquet('{dir}/*/*.parquet', filename = true,)",
+        "SELECT a, filename FROM read_csv('{dir}/*/*.csv', header = true, )"
+      })
+  void aCallMayEndWithAComma(String sql) throws Exception {
+    for (String file : List.of("n=1/t.parquet", "n=2/t.parquet", "n=1/t.csv", "n=2/t.csv")) {
+      write("SELECT 1 AS a", file);
+    }
+    answersAsDuckDb(sql);
+  }
+
   @Test
   void aDirtyCellFailsOnlyStatementsThatReadIt() throws Exception {
     write("SELECT i AS id, if(i = 21500, 'n/a', '1') AS qty FROM range(22000) r(i)", "dirty.csv");
