@@ -10,6 +10,7 @@ import io.mangonel.planner.source.ColumnChunks;
 import io.mangonel.planner.source.ColumnChunks.Demand;
 import io.mangonel.planner.source.SnapshotShadows;
 import io.mangonel.planner.stage.FilePlaces;
+import io.mangonel.planner.stage.RowHints;
 import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.stage.StagePlan;
 import io.mangonel.planner.stage.TableField;
@@ -54,8 +55,10 @@ final class TableInputs {
   private final List<Input> inputs = new ArrayList<>();
   private final TableCache cache;
   private boolean sparse;
+  private final boolean joins;
 
   TableInputs(StagePlan plan, int task, TableCache cache) {
+    this.joins = RowHints.matterTo(plan);
     this.cache = cache;
     for (StageInput input : plan.inputs()) {
       if (input instanceof StageInput.Scan scan && scan.table() != null) {
@@ -118,7 +121,7 @@ final class TableInputs {
       var files =
           new TableFiles(
               () -> stop.statement(connection), SnapshotShadows.fetcher(copies), copies, cache);
-      var sql = new TableSql(files, others.parquet());
+      var sql = new TableSql(files, others.parquet(), joins);
       for (Input input : inputs) {
         try {
           files.open(input.files());

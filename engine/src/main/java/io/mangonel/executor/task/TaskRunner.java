@@ -435,13 +435,16 @@ public final class TaskRunner {
           .computeIfAbsent(input.producer().stage(), _ -> new ArrayList<>())
           .add(
               new LocalFile(
-                  input.path().toString(), input.file().partition() == OutputFile.ALL_PARTITIONS));
+                  input.path().toString(),
+                  input.file().partition() == OutputFile.ALL_PARTITIONS,
+                  input.file().rows()));
     }
     new PlanningConnection(session.connection()).setBits(places.masks());
     for (String view : places.views(plan)) {
       stop.execute(session.connection(), view);
     }
-    String rows = TaskSql.select(plan, id.partition(), exchanged, places);
+    FilePlaces hinted = new UnevenFiles(session.connection(), plan, places, stop).hinted();
+    String rows = TaskSql.select(plan, id.partition(), exchanged, hinted);
     String select = nullable ? WrongNullCounts.nullable(rows) : rows;
     var timing = new WriteTiming(session, plan, exchangedRows, stop);
     try (TaskCatalog _ = TaskCatalog.make(session.connection(), plan, stop)) {

@@ -122,7 +122,7 @@ public record FilePlaces(
   }
 
   /** Returns the path at which DuckDB reads an input. */
-  String path(FilePin file) {
+  public String path(FilePin file) {
     return copies.getOrDefault(file, file.path());
   }
 }

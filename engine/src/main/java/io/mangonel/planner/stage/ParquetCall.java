@@ -24,8 +24,13 @@ public record ParquetCall(String sql, List<FilePin> files, Set<String> columns) 
    * What a task reads for a call.
    *
    * @param typed the columns whose types are known without a look at the files
+   * @param overlookedRows those that DuckDB does not expect: see {@link RowHints}
    */
-  public record Source(String sql, Set<StageInput.Column> typed) {}
+  public record Source(String sql, Set<StageInput.Column> typed, long overlookedRows) {
+    public Source(String sql, Set<StageInput.Column> typed) {
+      this(sql, typed, 0);
+    }
+  }
 
   public Source itself() {
     return new Source(sql, Set.of());

@@ -59,15 +59,16 @@ public final class PositionFilters {
 
   /** DuckDB does not copy a union, and no filter can remove this empty branch. */
   private static String inUnion(String select, List<Column> columns) {
-    return select
-        + columns.stream()
-            .map(
-                column ->
-                    "unnest(CAST(NULL AS "
-                        + column.type()
-                        + "[])) AS "
-                        + Sql.identifier(column.name()))
-            .collect(Collectors.joining(", ", "\n  UNION ALL BY NAME SELECT ", ""));
+    return select + "\n  UNION ALL BY NAME SELECT " + noRows(columns);
+  }
+
+  /** Returns a select list that gives no row, which DuckDB cannot foresee. */
+  static String noRows(List<Column> columns) {
+    return columns.stream()
+        .map(
+            column ->
+                "unnest(CAST(NULL AS " + column.type() + "[])) AS " + Sql.identifier(column.name()))
+        .collect(Collectors.joining(", "));
   }
 
   private static boolean mentions(StagePlan stage, List<String> words) {

@@ -57,7 +57,12 @@ public final class TaskSql {
    *
    * @param allPartitions whether it holds rows of every partition and has to be filtered
    */
-  public record LocalFile(String path, boolean allPartitions) {}
+  public record LocalFile(String path, boolean allPartitions, long rows) {
+    /** A file whose rows are not counted. */
+    public LocalFile(String path, boolean allPartitions) {
+      this(path, allPartitions, 0);
+    }
+  }
 
   /**
    * The SELECT of a task.
@@ -101,10 +106,16 @@ public final class TaskSql {
    * @param table a table or call that has them as they are, or empty. It may stand where the
    *     input's name does: DuckDB takes longer to parse and bind a WITH clause than to look up a
    *     row
+   * @param overlooked the rows that DuckDB does not expect
    */
-  private record InputRows(String select, String table) {
+  private record InputRows(String select, String table, long overlooked) {
     InputRows(String select) {
-      this(select, "");
+      this(select, "", 0);
+    }
+
+    InputRows hinted(StagePlan stage, List<Column> columns) {
+      String hinted = RowHints.ahead(select, overlooked, columns);
+      return hinted.equals(select) || !RowHints.matterTo(stage) ? this : new InputRows(hinted);
     }
   }
 
@@ -222,11 +233,12 @@ public final class TaskSql {
     return switch (input) {
       case Scan scan ->
           scan.table() == null
-              ? scan(stage, scan, task, places)
+              ? scan(stage, scan, task, places).hinted(stage, scan.columns())
               : new InputRows(
                   PositionFilters.inTable(stage, places.table(scan.name()), scan.columns()));
       case Exchange exchange ->
-          exchange(exchange, task, exchanged.getOrDefault(exchange.stage(), List.of()));
+          exchange(exchange, task, exchanged.getOrDefault(exchange.stage(), List.of()))
+              .hinted(stage, columns(exchange));
     };
   }
 
@@ -250,14 +262,19 @@ public final class TaskSql {
       condition = next;
     }
     parts.add(read(stage, scan, together, condition, places));
-    return union(parts);
+    InputRows all = union(parts);
+    return scan.function().equals(READ_PARQUET)
+        ? all
+        : new InputRows(all.select(), all.table(), RowHints.overlookedLines(scan, slices, pins));
   }
 
   private static InputRows union(List<InputRows> parts) {
     return parts.size() == 1
         ? parts.getFirst()
         : new InputRows(
-            parts.stream().map(InputRows::select).collect(Collectors.joining("\n  UNION ALL ")));
+            parts.stream().map(InputRows::select).collect(Collectors.joining("\n  UNION ALL ")),
+            "",
+            parts.stream().mapToLong(InputRows::overlooked).sum());
   }
 
   /** Returns the clause that selects a slice's rows of its file. */
@@ -301,10 +318,14 @@ public final class TaskSql {
             ? PositionFilters.inFiles(stage, scan, all, where)
             : all + where;
     if (where.isEmpty()) {
-      return new InputRows(select, typed && nameColumn == null ? source.sql() : "");
+      return new InputRows(
+          select, typed && nameColumn == null ? source.sql() : "", source.overlookedRows());
     }
     // Without parentheses a LIMIT would apply to all of a UNION.
-    return new InputRows(scan.function().equals(READ_PARQUET) ? select : "(" + select + ")");
+    return new InputRows(
+        scan.function().equals(READ_PARQUET) ? select : "(" + select + ")",
+        "",
+        source.overlookedRows());
   }
 
   private static ParquetCall.Source source(Scan scan, List<FilePin> files, FilePlaces places) {
@@ -353,12 +374,10 @@ public final class TaskSql {
   }
 
   private static InputRows exchange(Exchange exchange, int task, List<LocalFile> files) {
-    List<String> exact =
-        files.stream().filter(file -> !file.allPartitions()).map(LocalFile::path).toList();
-    List<String> mixed =
-        files.stream().filter(LocalFile::allPartitions).map(LocalFile::path).toList();
+    List<LocalFile> exact = files.stream().filter(file -> !file.allPartitions()).toList();
+    List<LocalFile> mixed = files.stream().filter(LocalFile::allPartitions).toList();
     if (exchange.kind() != EdgeKind.HASH) {
-      exact = files.stream().map(LocalFile::path).toList();
+      exact = files;
       mixed = List.of();
     }
     List<InputRows> parts = new ArrayList<>();
@@ -369,28 +388,31 @@ public final class TaskSql {
       String partition = Objects.requireNonNull(exchange.partition(), "partition of a HASH input");
       InputRows all = readCarriers(exchange, mixed);
       String from = all.table().isEmpty() ? "(" + all.select() + ")" : all.table();
-      parts.add(
-          new InputRows("SELECT * FROM " + from + " AS carried WHERE " + partition + " = " + task));
+      // With the statistics of a single file, DuckDB expects an equality to keep only one key.
+      String is = mixed.size() == 1 ? " IS NOT DISTINCT FROM " : " = ";
+      String select = "SELECT * FROM " + from + " AS carried WHERE " + partition + is + task;
+      parts.add(new InputRows(select, "", RowHints.behindFilter(all.overlooked())));
     }
-    return parts.isEmpty() ? new InputRows(empty(exchange)) : union(parts);
+    return parts.isEmpty() ? new InputRows(empty(columns(exchange))) : union(parts);
   }
 
-  private static InputRows readCarriers(Exchange exchange, List<String> files) {
-    String call = READ_PARQUET + "(" + list(files) + ", hive_partitioning = false)";
+  private static InputRows readCarriers(Exchange exchange, List<LocalFile> files) {
+    String paths = list(files.stream().map(LocalFile::path).toList());
+    String call = READ_PARQUET + "(" + paths + ", hive_partitioning = false)";
+    long overlooked = RowHints.overlooked(files, LocalFile::rows);
     List<String> columns =
         IntStream.range(0, exchange.read().size())
             .mapToObj(i -> named(exchange.read().get(i), "c" + i))
             .toList();
     return columns.equals(exchange.carrier().stream().map(Column::name).toList())
-        ? new InputRows("SELECT * FROM " + call, call)
-        : new InputRows("SELECT " + String.join(", ", columns) + " FROM " + call);
+        ? new InputRows("SELECT * FROM " + call, call, overlooked)
+        : new InputRows("SELECT " + String.join(", ", columns) + " FROM " + call, "", overlooked);
   }
 
-  private static String empty(Exchange exchange) {
-    return empty(
-        IntStream.range(0, exchange.types().size())
-            .mapToObj(i -> new Column("c" + i, exchange.types().get(i)))
-            .toList());
+  private static List<Column> columns(Exchange exchange) {
+    return IntStream.range(0, exchange.types().size())
+        .mapToObj(i -> new Column("c" + i, exchange.types().get(i)))
+        .toList();
   }
 
   private static String empty(List<Column> columns) {

@@ -2,11 +2,10 @@ package io.mangonel.planner.table;
 
 import io.mangonel.input.FilePin;
 import io.mangonel.planner.database.LruCache;
-import java.util.List;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * Remembers the layouts and the deleted rows of data files, and copies of manifests, none of which
+ * Remembers the footers and the deleted rows of data files, and copies of manifests, none of which
  * ever change. It is thread-safe.
  */
 public final class TableCache {
@@ -25,8 +24,8 @@ public final class TableCache {
   public final LruCache<String, byte[]> manifests =
       new LruCache<>(FILES_MAX, MANIFEST_BYTES_MAX, bytes -> bytes.length);
 
-  final LruCache<FilePin, List<StoredField>> layouts =
-      new LruCache<>(FILES_MAX, FIELDS_MAX, List::size);
+  final LruCache<FilePin, TableFiles.Footer> footers =
+      new LruCache<>(FILES_MAX, FIELDS_MAX, footer -> footer.layout().size());
   final LruCache<Version, Deleted> deleted =
       new LruCache<>(FILES_MAX, DELETED_BYTES_MAX, file -> file.positions.getLongSizeInBytes());
 }

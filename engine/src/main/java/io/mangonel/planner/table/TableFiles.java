@@ -58,12 +58,15 @@ public final class TableFiles {
     void fetch(Map<FilePin, Set<String>> columns) throws IOException, SQLException;
   }
 
+  /** What a task needs of a file's footer. */
+  record Footer(List<StoredField> layout, long rows) {}
+
   final Queries queries;
   final Copies copies;
   final TableCache cache;
   private final Fetcher fetcher;
   private final Map<FilePin, String> paths = new HashMap<>();
-  private final Map<FilePin, List<StoredField>> layouts = new HashMap<>();
+  private final Map<FilePin, Footer> footers = new HashMap<>();
 
   public TableFiles(Queries queries, Fetcher fetcher, Copies copies, TableCache cache) {
     this.queries = queries;
@@ -82,26 +85,30 @@ public final class TableFiles {
         throw new NoSuchFileException(file.path(), null, "it does not exist");
       }
       cache
-          .layouts
+          .footers
           .get(file)
-          .ifPresentOrElse(layout -> layouts.put(file, layout), () -> unknown.add(file));
+          .ifPresentOrElse(footer -> footers.put(file, footer), () -> unknown.add(file));
     }
     Map<String, List<StoredField>> shared = new HashMap<>();
     for (List<FilePin> batch : calls(unknown)) {
-      var old =
+      var facts =
           ask(
               batch,
               "parquet_file_metadata",
-              "count(*) FILTER (regexp_matches(created_by, '" + OLD_ARROW + "'))");
+              "max(num_rows) || ' ' || count(*) FILTER (regexp_matches(created_by, '"
+                  + OLD_ARROW
+                  + "'))");
       ask(batch, "parquet_schema", StoredField.SCHEMA)
           .forEach(
               (file, schema) -> {
                 List<StoredField> layout = shared.computeIfAbsent(schema, StoredField::columns);
-                if (!"0".equals(old.get(file))) {
+                String[] rowsAndOld = Objects.requireNonNull(facts.get(file)).split(" ", 2);
+                if (!rowsAndOld[1].equals("0")) {
                   layout = layout.stream().map(StoredField::ofOldArrow).toList();
                 }
-                layouts.put(file, layout);
-                cache.layouts.put(file, layout);
+                var footer = new Footer(layout, Long.parseLong(rowsAndOld[0]));
+                footers.put(file, footer);
+                cache.footers.put(file, footer);
               });
     }
   }
@@ -143,7 +150,15 @@ public final class TableFiles {
   }
 
   List<StoredField> layout(FilePin file) {
-    return Objects.requireNonNull(layouts.get(file));
+    return footer(file).layout;
+  }
+
+  long rows(FilePin file) {
+    return footer(file).rows;
+  }
+
+  private Footer footer(FilePin file) {
+    return Objects.requireNonNull(footers.get(file));
   }
 
   /** Returns a value that is equal for the files that one call can read. */

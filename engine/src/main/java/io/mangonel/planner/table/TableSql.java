@@ -4,6 +4,7 @@ import io.mangonel.input.FilePin;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.stage.ParquetCall;
 import io.mangonel.planner.stage.PositionFilters;
+import io.mangonel.planner.stage.RowHints;
 import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.stage.TableField;
 import io.mangonel.planner.stage.TableRead;
@@ -34,20 +35,26 @@ public final class TableSql {
   private record Branch(
       Object kind, StageInput.@Nullable RowRange rows, String condition, long mask) {}
 
+  private record Call(String select, long overlookedRows) {}
+
   private final TableFiles files;
   private final Function<ParquetCall, ParquetCall.Source> sources;
+  private final boolean hinted;
   private final DeleteMasks masks = new DeleteMasks();
 
   public TableSql(TableFiles files) {
-    this(files, ParquetCall::itself);
+    this(files, ParquetCall::itself, false);
   }
 
   /**
    * @param sources gives what is read for a call of {@code read_parquet}
+   * @param hinted whether the queries get {@link RowHints}
    */
-  public TableSql(TableFiles files, Function<ParquetCall, ParquetCall.Source> sources) {
+  public TableSql(
+      TableFiles files, Function<ParquetCall, ParquetCall.Source> sources, boolean hinted) {
     this.files = files;
     this.sources = sources;
+    this.hinted = hinted;
   }
 
   /** Returns the bits that the queries need, by the names of their variables. */
@@ -90,15 +97,20 @@ public final class TableSql {
               _ -> new ArrayList<>())
           .add(piece.file);
     }
-    List<String> selects = new ArrayList<>();
+    List<Call> calls = new ArrayList<>();
     branches.forEach(
         (branch, alike) ->
             TableFiles.calls(alike)
-                .forEach(call -> selects.add(call(table, fields, branch, call, deleted))));
-    return String.join("\n  UNION ALL ", selects);
+                .forEach(call -> calls.add(call(table, fields, branch, call, deleted))));
+    return RowHints.ahead(
+        calls.stream().map(Call::select).collect(Collectors.joining("\n  UNION ALL ")),
+        hinted ? calls.stream().mapToLong(Call::overlookedRows).sum() : 0,
+        fields.stream()
+            .map(field -> new StageInput.Column(field.name(), field.typeSql()))
+            .toList());
   }
 
-  private String call(
+  private Call call(
       TableRead table,
       List<TableField> fields,
       Branch branch,
@@ -106,8 +118,9 @@ public final class TableSql {
       Map<FilePin, Deleted> deleted) {
     FieldMapping mapping = files.mapping(table, alike);
     mapping.requireIdentified(table.fields(), mapping.layout());
-    String rows =
-        sources.apply(new ParquetCall(files.from(alike), alike, mapping.aliases(fields))).sql();
+    var call = new ParquetCall(files.from(alike), alike, mapping.aliases(fields));
+    String rows = sources.apply(call).sql();
+    long overlooked = rows.equals(call.sql()) ? RowHints.overlooked(alike, files::rows) : 0;
     if (branch.rows != null) {
       rows += PositionFilters.where(branch.rows);
     }
@@ -117,14 +130,16 @@ public final class TableSql {
       rows = masked(masks.isDeleted(ofFiles, branch.rows), rows);
     }
     // The table's names are given outside, where they cannot be taken for the file's columns.
-    return "FROM (SELECT %s FROM %s) AS r(%s)%s"
-        .formatted(
-            fields.stream().map(mapping::column).collect(Collectors.joining(", ")),
-            rows,
-            fields.stream()
-                .map(field -> Sql.identifier(field.name()))
-                .collect(Collectors.joining(", ")),
-            branch.condition.isEmpty() ? "" : " WHERE " + branch.condition);
+    String select =
+        "FROM (SELECT %s FROM %s) AS r(%s)%s"
+            .formatted(
+                fields.stream().map(mapping::column).collect(Collectors.joining(", ")),
+                rows,
+                fields.stream()
+                    .map(field -> Sql.identifier(field.name()))
+                    .collect(Collectors.joining(", ")),
+                branch.condition.isEmpty() ? "" : " WHERE " + branch.condition);
+    return new Call(select, overlooked);
   }
 
   /** Returns a query with these columns and no rows. */

@@ -126,8 +126,8 @@ final class TaskHarness implements AutoCloseable {
   }
 
   /** Returns the rows of a small result, as text. */
-  String answer(StagePlan plan, TaskAttemptId id) throws IOException {
-    byte[] arrow = succeed(plan, id).inline().toByteArray();
+  String answer(StagePlan plan, TaskAttemptId id, InputLocation... inputs) throws IOException {
+    byte[] arrow = succeed(plan, id, inputs).inline().toByteArray();
     return Rows.of(List.of(), new ByteArrayInputStream(arrow)).values().toString();
   }
 

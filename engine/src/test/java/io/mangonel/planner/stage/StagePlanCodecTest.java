@@ -154,7 +154,7 @@ class StagePlanCodecTest {
                         new TaskSql.LocalFile("/p", false), new TaskSql.LocalFile("/all", true)))))
         .contains("SELECT * FROM read_parquet(['/p'], hive_partitioning = false)")
         .contains("FROM read_parquet(['/all'], hive_partitioning = false) AS carried")
-        .contains("WHERE hash(c0) % 2 = 1");
+        .contains("WHERE hash(c0) % 2 IS NOT DISTINCT FROM 1");
   }
 
   /** What DuckDB has to parse and bind takes more of a small task's time than its rows. */
