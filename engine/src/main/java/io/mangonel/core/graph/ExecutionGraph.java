@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 
 /**
@@ -216,19 +215,18 @@ public final class ExecutionGraph {
       long epoch,
       Incarnation launcher,
       Supplier<Set<ExecutorId>> able) {
-    return launchNext(executor, incarnation, epoch, launcher, able, _ -> true);
+    return launchNext(executor, incarnation, epoch, launcher, able, ExecutorShare.ALL);
   }
 
-  /** Launches a preferred partition of the next stage, or any other if none of them waits. */
+  /** Launches a task of the executor's share, or any other if none of them waits. */
   public Optional<GraphTransition.TaskLaunched> launchNext(
       ExecutorId executor,
       Incarnation incarnation,
       long epoch,
       Incarnation launcher,
       Supplier<Set<ExecutorId>> able,
-      IntPredicate preferred) {
-    var next =
-        done() ? Optional.<Place>empty() : stages.next(publishing, executor, able, preferred);
+      ExecutorShare share) {
+    var next = done() ? Optional.<Place>empty() : stages.next(publishing, executor, able, share);
     var launched =
         next.map(place -> place.attempt(job, epoch, launcher))
             .map(id -> new GraphTransition.TaskLaunched(id, executor, incarnation));

@@ -148,16 +148,19 @@ final class Stages {
       boolean publishing,
       ExecutorId executor,
       Supplier<Set<ExecutorId>> able,
-      IntPredicate preferred) {
+      ExecutorShare share) {
     Optional<Place> first = Optional.empty();
     for (Stage stage : launchable(publishing)) {
       int partition = stage.firstPending(executor, able);
       if (partition >= 0) {
         // A client waits for the parts of an answer in their order, so only the next may overtake.
         int ahead = stage.spec.id() == stages.size() - 1 ? 1 : PREFERRED_AHEAD_MAX;
+        int tasks = stage.spec.tasks();
+        IntPredicate preferred =
+            tasks > ahead ? share::hasInTurn : task -> share.hasInRuns(task, tasks);
         // The only task of a stage waits for no particular executor.
         IntPredicate wanted =
-            stage.spec.tasks() == 1 ? _ -> true : nearInputs(stage, executor).orElse(preferred);
+            tasks == 1 ? _ -> true : nearInputs(stage, executor).orElse(preferred);
         int chosen = stage.preferredPending(partition, ahead, executor, wanted);
         if (wanted.test(chosen)) {
           return Optional.of(new Place(stage, chosen));

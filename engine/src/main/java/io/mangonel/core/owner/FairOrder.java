@@ -81,9 +81,15 @@ final class FairOrder implements Iterable<FairOrder.Place> {
     return line.isEmpty();
   }
 
-  /** Returns whether no other user is ahead of this job's user. */
+  /** Returns whether no other user is ahead, and no waiting job of its user runs fewer tasks. */
   boolean hasTurn(Job job) {
-    return line.isEmpty() || line.first().user.equals(job.request.principal());
+    Place place = places.get(job.id);
+    if (line.isEmpty() || place == null) {
+      return false;
+    }
+    Share first = line.first();
+    return first.user.equals(job.request.principal())
+        && place.runningTasks <= first.wanting.first().runningTasks;
   }
 
   /** Returns the jobs that want slots. An update invalidates the iterator. */

@@ -2,8 +2,10 @@ package io.mangonel.core.owner;
 
 import io.mangonel.core.RecordWriter;
 import io.mangonel.core.graph.ExecutionGraph;
+import io.mangonel.core.graph.ExecutorShare;
 import io.mangonel.core.graph.GraphTransition;
 import io.mangonel.core.owner.FairOrder.Place;
+import io.mangonel.core.record.ExecutorInfo;
 import io.mangonel.core.record.JobRequest;
 import io.mangonel.core.record.TerminalRecord;
 import io.mangonel.core.task.ExecutorId;
@@ -23,7 +25,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 
 /**
@@ -46,7 +47,10 @@ final class TaskManager {
    * @param able the executors of that version that take tasks now
    */
   private record Slot(
-      ExecutorReservation reservation, String fingerprint, Supplier<Set<ExecutorId>> able) {}
+      ExecutorReservation reservation,
+      String fingerprint,
+      Supplier<Set<ExecutorId>> able,
+      Supplier<ExecutorShare> share) {}
 
   private final Incarnation self;
   private final Committer committer;
@@ -220,8 +224,8 @@ final class TaskManager {
 
   /**
    * Assigns tasks to reservations. A reservation tries the job that it is tied to and the jobs
-   * touched in this call, if it is their user's turn, and then all jobs in the {@link FairOrder}. A
-   * lane is only for small jobs.
+   * touched in this call, if it is their turn, and then all jobs in the {@link FairOrder}. A lane
+   * is only for small jobs.
    */
   Assignments fillReservations(
       List<ExecutorReservation> reservations, ExecutorManager executors, long nowMs) {
@@ -230,7 +234,13 @@ final class TaskManager {
     var touched = new ArrayList<Job>();
     for (ExecutorReservation reservation : reservations) {
       String fingerprint = executors.fingerprint(reservation.executor());
-      var slot = new Slot(reservation, fingerprint, () -> able(executors, fingerprint, nowMs));
+      Supplier<Set<ExecutorId>> able = () -> able(executors, fingerprint, nowMs);
+      var slot =
+          new Slot(
+              reservation,
+              fingerprint,
+              able,
+              () -> shareOf(reservation.executor(), able.get(), executors));
       var launch = fill(slot, touched, nowMs);
       launch.ifPresentOrElse(
           task -> assigned.add(new Assignment(reservation, task)), () -> left.add(reservation));
@@ -268,14 +278,12 @@ final class TaskManager {
     return launch;
   }
 
-  /**
-   * Returns the partitions that an executor takes first. A table is divided in the same way for
-   * every statement, so a fixed share brings its parts back to where they are cached.
-   */
-  private static IntPredicate shareOf(Slot slot) {
-    List<ExecutorId> all = List.copyOf(slot.able.get());
-    int rank = all.indexOf(slot.reservation.executor());
-    return partition -> rank < 0 || partition % all.size() == rank;
+  private static ExecutorShare shareOf(
+      ExecutorId executor, Set<ExecutorId> able, ExecutorManager executors) {
+    int rank = List.copyOf(able).indexOf(executor);
+    int slots =
+        able.stream().mapToInt(id -> executors.info(id).map(ExecutorInfo::slots).orElse(0)).sum();
+    return rank < 0 ? ExecutorShare.ALL : new ExecutorShare(rank, able.size(), slots);
   }
 
   private Optional<TaskLaunch> launch(Job job, Slot slot, long nowMs) {
@@ -295,7 +303,7 @@ final class TaskManager {
             job.epoch,
             self,
             able,
-            job.cached ? shareOf(slot) : _ -> true);
+            job.cached ? slot.share.get() : ExecutorShare.ALL);
     if (launched.isEmpty()) {
       return Optional.empty();
     }
