@@ -1,6 +1,7 @@
 package io.mangonel.executor.task;
 
 import io.mangonel.planner.stage.PartitionedWrite;
+import io.mangonel.planner.stage.RowHints;
 import io.mangonel.planner.stage.StagePlan;
 import java.sql.SQLException;
 
@@ -49,7 +50,8 @@ record WriteTiming(
     long builtRowsMax =
         Math.min(session.memoryBytes(), session.threads() * COUNTED_BYTES_PER_THREAD)
             / MEMORY_BYTES_PER_BUILT_ROW;
-    // DuckDB judges a list of files by the first, and those of a stage may be very uneven.
-    return ThreadWaits.of(session, copy, exchangedRows > builtRowsMax ? 0 : builtRowsMax, stop);
+    // DuckDB judges a list of files by the first, so a large table may seem small.
+    boolean trusted = exchangedRows <= builtRowsMax && RowHints.reachAllFiles(plan);
+    return ThreadWaits.of(session, copy, trusted ? builtRowsMax : 0, stop);
   }
 }

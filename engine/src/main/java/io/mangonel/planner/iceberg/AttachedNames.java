@@ -3,7 +3,7 @@ package io.mangonel.planner.iceberg;
 import com.google.common.base.Throwables;
 import io.mangonel.objectstore.ParallelCalls;
 import io.mangonel.planner.names.Definition;
-import io.mangonel.planner.stage.StageInput;
+import io.mangonel.planner.stage.TableField;
 import io.mangonel.planner.table.TableException;
 import io.mangonel.rights.Access;
 import java.io.IOException;
@@ -111,7 +111,7 @@ public record AttachedNames(
           table.name(),
           catalog.load(levels, table.name(), false).stream()
               .flatMap(loaded -> loaded.fields().stream())
-              .map(field -> new StageInput.Column(field.name(), field.typeSql()))
+              .map(TableField::column)
               .toList());
     } catch (TableException | IllegalArgumentException toldWhenItIsRead) {
       return table;

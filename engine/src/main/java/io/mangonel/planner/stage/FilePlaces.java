@@ -91,11 +91,7 @@ public record FilePlaces(
     String select = select(view);
     return view.table() != null
         ? PositionFilters.inTable(
-            stage,
-            select,
-            view.table().fields().stream()
-                .map(field -> new StageInput.Column(field.name(), field.typeSql()))
-                .toList())
+            stage, select, view.table().fields().stream().map(TableField::column).toList())
         : select;
   }
 

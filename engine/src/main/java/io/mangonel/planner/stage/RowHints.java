@@ -29,7 +29,7 @@ public final class RowHints {
   /** An estimate may be too low by this factor. */
   private static final int ERROR_MAX = 2;
 
-  /** A hash table of fewer rows takes about as long as it does to bind a hint. */
+  /** A hash table of fewer rows is harmless, whichever side it is built from. */
   private static final long ROWS_MIN = 10_000;
 
   /** A task does not know the length of lines. Only the order of magnitude matters. */
@@ -50,6 +50,21 @@ public final class RowHints {
       }
     }
     return false;
+  }
+
+  /** Returns whether each list of Parquet files in a stage can get a hint. */
+  public static boolean reachAllFiles(StagePlan stage) {
+    return stage.inputs().stream()
+        .allMatch(
+            input ->
+                switch (input) {
+                  case Scan scan ->
+                      scan.files().size() <= 1
+                          || !scan.function().equals(TaskSql.READ_PARQUET)
+                          || TaskSql.mayBeDecoded(scan);
+                  case StageInput.Exchange _ -> true;
+                  case StageInput.Files _ -> false;
+                });
   }
 
   /** Returns by how much a list's size exceeds what its first file suggests, or 0 if not by far. */

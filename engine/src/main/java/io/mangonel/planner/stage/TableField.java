@@ -40,6 +40,10 @@ public record TableField(
     };
   }
 
+  public StageInput.Column column() {
+    return new StageInput.Column(name, typeSql());
+  }
+
   public String declaration() {
     return Sql.identifier(name) + " " + typeSql();
   }

@@ -345,7 +345,7 @@ public final class TaskSql {
    * An option that calls a function may have another value in the next statement, and encrypted
    * rows must not be kept in the clear.
    */
-  private static boolean mayBeDecoded(Scan scan) {
+  static boolean mayBeDecoded(Scan scan) {
     return scan.function().equals(READ_PARQUET)
         && !scan.callsInOptions()
         && !scan.options().toLowerCase(Locale.ROOT).contains("encryption");

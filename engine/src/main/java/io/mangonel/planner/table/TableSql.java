@@ -105,9 +105,7 @@ public final class TableSql {
     return RowHints.ahead(
         calls.stream().map(Call::select).collect(Collectors.joining("\n  UNION ALL ")),
         hinted ? calls.stream().mapToLong(Call::overlookedRows).sum() : 0,
-        fields.stream()
-            .map(field -> new StageInput.Column(field.name(), field.typeSql()))
-            .toList());
+        fields.stream().map(TableField::column).toList());
   }
 
   private Call call(
