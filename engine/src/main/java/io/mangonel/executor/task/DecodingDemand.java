@@ -2,7 +2,6 @@ package io.mangonel.executor.task;
 
 import io.mangonel.core.task.JobId;
 import io.mangonel.input.FilePin;
-import io.mangonel.planner.cost.CostModel;
 import io.mangonel.planner.database.LruCache;
 import java.util.HashSet;
 import java.util.Set;
@@ -26,6 +25,15 @@ final class DecodingDemand {
    * doubles their cost at worst.
    */
   private static final int TRUSTED_TABLES = 2;
+
+  /** Making a decoded table, beside its bytes. */
+  private static final double DECODE_NS = 100e6;
+
+  /** One byte of a Parquet file into a decoded table. */
+  private static final double DECODE_BYTE_NS = 25;
+
+  /** Decoding has the lowest priority, so its time counts this much beside that of a task. */
+  private static final double DECODE_WEIGHT = 0.1;
 
   /**
    * A request for a table.
@@ -75,10 +83,20 @@ final class DecodingDemand {
     reading.tasksNs += (double) taskNs;
     if (!reading.ordered
         && !job.equals(reading.firstJob)
-        && CostModel.isWorthDecoding(
+        && isWorthDecoding(
             key.bytes(), widens ? 0 : doubted(key), reading.tasksNs / reading.patience)) {
       reading.ordered = queue.test(new Order(key, columns, Set.copyOf(reading.columns), widens));
     }
+  }
+
+  /**
+   * Returns whether Parquet files of this size should be decoded, after tasks of so much time.
+   *
+   * @param doubted the share of the bytes whose decoding counts in full, from 0 to 1
+   */
+  private static boolean isWorthDecoding(long bytes, double doubted, double tasksNs) {
+    double weight = doubted + (1 - doubted) * DECODE_WEIGHT;
+    return tasksNs >= (DECODE_NS + bytes * DECODE_BYTE_NS) * weight;
   }
 
   private double doubted(DecodedKey key) {

@@ -140,14 +140,11 @@ public record CostModel(int tasks, double taskMemoryBytes) {
   /** A sort of more values has gigabytes, which one executor should not have to spill. */
   private static final double SORTED_ALONE_VALUES_MAX = 500e6;
 
-  /** Making a decoded table, beside its bytes. */
-  private static final double DECODE_NS = 100e6;
+  /** What a task adds to the planning, the scheduling and the next stage, one after the other. */
+  private static final double SERIAL_TASK_NS = 2e6;
 
-  /** One byte of a Parquet file into a decoded table. */
-  private static final double DECODE_BYTE_NS = 25;
-
-  /** Decoding has the lowest priority, so its time counts this much beside that of a task. */
-  private static final double DECODE_WEIGHT = 0.1;
+  /** Each launch carries its stage's whole list of files. */
+  private static final double LISTED_FILE_NS = 20_000;
 
   private static final double DICTIONARY_VALUES_MAX = 10_000;
 
@@ -396,14 +393,17 @@ public record CostModel(int tasks, double taskMemoryBytes) {
     };
   }
 
-  /**
-   * Returns whether Parquet files of this size should be decoded, after tasks of so much time.
-   *
-   * @param doubted the share of the bytes whose decoding counts in full, from 0 to 1
-   */
-  public static boolean isWorthDecoding(long bytes, double doubted, double tasksNs) {
-    double weight = doubted + (1 - doubted) * DECODE_WEIGHT;
-    return tasksNs >= (DECODE_NS + bytes * DECODE_BYTE_NS) * weight;
+  /** The time for one more task in each slot, with the pause ahead of it and without its rows. */
+  public double furtherRound(int listed, int written) {
+    return 2 * TASK_NS
+        + tasks * SERIAL_TASK_NS
+        + listed * LISTED_FILE_NS
+        + written * PARTITION_FILE_NS;
+  }
+
+  /** Forming partial results, passing them on, and combining them. */
+  public static double sendAgain(Estimate partial) {
+    return partial.rows() * BUILD_NS + write(partial) + takeShuffled(partial);
   }
 
   /** Reading the output of a stage. */

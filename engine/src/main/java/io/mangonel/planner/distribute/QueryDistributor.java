@@ -250,7 +250,8 @@ public final class QueryDistributor {
             cut.stages(),
             request.prelude(),
             StageWidths.all(tasks));
-    List<StagePlan> stages = new ArrayList<>(cut.stages().stream().map(writer::shuffle).toList());
+    List<StagePlan> stages =
+        new ArrayList<>(cut.stages().stream().map(draft -> writer.shuffle(draft, 1)).toList());
     stages.add(writer.parts(stages.size(), forRoot(request, cut.answer()), cut.parts()));
     return stages;
   }
@@ -408,7 +409,8 @@ public final class QueryDistributor {
         new StageWriter(
             request.tables(), distributed.colocation(), drafts, request.prelude(), sized.widths());
     List<StagePlan> stages = new ArrayList<>();
-    drafts.forEach(draft -> stages.add(writer.shuffle(draft)));
+    var scans = new LongScans(request, distributed, sized.widths());
+    drafts.forEach(draft -> stages.add(writer.shuffle(draft, scans.pieces(draft, stages))));
     stages.add(writer.root(drafts.size(), forRoot(request, answer), request.root()));
     return stages;
   }

@@ -3,7 +3,6 @@ package io.mangonel.planner.distribute;
 import io.mangonel.core.graph.EdgeKind;
 import io.mangonel.planner.cost.CostModel;
 import io.mangonel.planner.cost.TableSource;
-import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.split.Colocation;
 import io.mangonel.planner.split.ReplicatedScans;
 import io.mangonel.planner.split.ScanDemands;
@@ -35,19 +34,19 @@ record StageShape(
   static List<StageShape> all(Exchanges exchanges, Located answer, Colocation colocation) {
     List<StageShape> shapes = new ArrayList<>();
     for (StageDraft draft : exchanges.drafts()) {
-      shapes.add(of(draft.rows(), draft.kind() == EdgeKind.HASH, exchanges, colocation));
+      shapes.add(of(draft, exchanges, colocation));
     }
     shapes.add(of(answer, false, exchanges, colocation));
     return List.copyOf(shapes);
   }
 
+  static StageShape of(StageDraft draft, Exchanges exchanges, Colocation colocation) {
+    return of(draft.rows(), draft.kind() == EdgeKind.HASH, exchanges, colocation);
+  }
+
   private static StageShape of(
       Located rows, boolean writesByHash, Exchanges exchanges, Colocation colocation) {
-    List<String> tables =
-        rows.relation().scans().stream()
-            .map(Relation.Scan::table)
-            .filter(table -> !ReplicatedScans.isReplicated(table))
-            .toList();
+    List<String> tables = ReplicatedScans.others(rows.relation());
     return new StageShape(
         rows,
         writesByHash,

@@ -1,5 +1,6 @@
 package io.mangonel.planner.distribute;
 
+import com.google.common.collect.Iterables;
 import io.mangonel.core.graph.EdgeKind;
 import io.mangonel.input.FilePin;
 import io.mangonel.planner.carrier.ColumnCarrier;
@@ -66,7 +67,10 @@ final class StageWriter {
     this.widths = widths;
   }
 
-  StagePlan shuffle(StageDraft draft) {
+  /**
+   * @param pieces into how many tasks each is cut, if its files allow: see {@link LongScans}
+   */
+  StagePlan shuffle(StageDraft draft, int pieces) {
     List<Carrier> carrier = new ArrayList<>();
     for (ColumnCarrier column : carriers(carried(draft))) {
       column.columns().forEach(file -> carrier.add(new Carrier(file.name(), file.write())));
@@ -77,7 +81,17 @@ final class StageWriter {
             ? new Partitioning.ByExpression(
                 partition(draft.readings().getFirst(), partitions), partitions)
             : new Partitioning.None();
-    return stage(draft.id(), draft.rows(), new StageOutput.Shuffle(carrier, partitioning));
+    var output = new StageOutput.Shuffle(carrier, partitioning);
+    return pieces == 1 ? stage(draft.id(), draft.rows(), output) : inPieces(draft, output, pieces);
+  }
+
+  private StagePlan inPieces(StageDraft draft, StageOutput output, int pieces) {
+    Relation rows = draft.rows().relation();
+    TableSource table = source(Iterables.getOnlyElement(ReplicatedScans.others(rows)));
+    List<List<FileSlice>> usual = divided(table, rows, output, widths.of(draft.id()).tasks());
+    List<List<FileSlice>> tasks =
+        EvenRuns.inPieces(table, rows, colocation.joined(), usual, pieces);
+    return stage(draft.id(), draft.rows(), output, tasks.size(), (_, _) -> tasks);
   }
 
   /** The last stage, whose rows are the answer, or what the statement writes. */
@@ -105,18 +119,12 @@ final class StageWriter {
   }
 
   private StagePlan stage(int id, Located rows, StageOutput output) {
-    boolean inOrder = hasOrderOfFiles(rows.relation(), output);
     return stage(
         id,
         rows,
         output,
         rows.isPartitioned() ? widths.of(id).tasks() : 1,
-        (table, count) ->
-            EvenRuns.orUsual(
-                table,
-                rows.relation(),
-                colocation.joined(),
-                inOrder ? ScanSplits.inOrder(table, count) : ScanSplits.divided(table, count)));
+        (table, count) -> divided(table, rows.relation(), output, count));
   }
 
   private StagePlan stage(
@@ -154,6 +162,17 @@ final class StageWriter {
     SourceMap source = SourceMap.ofCasts(casts);
     casts.clear();
     return plan.withSource(source);
+  }
+
+  private List<List<FileSlice>> divided(
+      TableSource table, Relation rows, StageOutput output, int tasks) {
+    return EvenRuns.orUsual(
+        table,
+        rows,
+        colocation.joined(),
+        hasOrderOfFiles(rows, output)
+            ? ScanSplits.inOrder(table, tasks)
+            : ScanSplits.divided(table, tasks));
   }
 
   private void printed(String cast, Expression.Origin origin) {

@@ -7,9 +7,13 @@ import io.mangonel.planner.stage.StageInput.FileSlice;
 import io.mangonel.planner.stage.StageInput.RowRange;
 import io.mangonel.planner.stage.TaskSql;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.DoubleToIntFunction;
+import java.util.function.ToDoubleFunction;
 
 /**
  * Divides a table into runs of row groups of which a stage reads equally much. Division by the
@@ -32,6 +36,12 @@ public final class EvenRuns {
   /** For an object it takes a round trip. */
   private static final double OPEN_OBJECT_BYTES = 1 << 20;
 
+  /** A piece that begins late delays its stage, so none may have more than this share of a task. */
+  private static final double PIECE_SHARE_MAX = 0.3;
+
+  /** A file of up to this many times a piece is not cut. */
+  private static final double UNCUT_FACTOR_MAX = 1.1;
+
   /**
    * A row group, or a file whose row groups are unknown, with the bytes that are read of it.
    *
@@ -41,6 +51,14 @@ public final class EvenRuns {
   private record Unit(long firstRow, long rows, double bytes, double open, boolean unmatched) {
     int kind() {
       return unmatched ? 1 : 0;
+    }
+
+    double matchedBytes() {
+      return unmatched ? 0 : bytes;
+    }
+
+    RowRange through(Unit last) {
+      return new RowRange(firstRow, last.firstRow + last.rows - 1);
     }
 
     double weight() {
@@ -68,12 +86,67 @@ public final class EvenRuns {
    */
   public static List<List<FileSlice>> orUsual(
       TableSource source, Relation stage, JoinedKeys joined, List<List<FileSlice>> usual) {
-    if (usual.size() == 1 || source.slices() != null || ScanSplits.isIndivisible(source)) {
+    if (usual.size() == 1 || !isDivisible(source)) {
       return usual;
     }
     var table = new EvenRuns(source, stage, joined);
     List<List<FileSlice>> runs = table.runs(usual.size());
-    return table.longest(runs) <= table.longest(usual) * LONGEST_SHARE_MAX ? runs : usual;
+    return longest(runs, table::bytes) <= longest(usual, table::bytes) * LONGEST_SHARE_MAX
+        ? runs
+        : usual;
+  }
+
+  /**
+   * Cuts each task into up to so many neighbouring ones, which keeps the order of the rows. The
+   * tasks stay as they are if the files are too coarse for that.
+   */
+  public static List<List<FileSlice>> inPieces(
+      TableSource source,
+      Relation stage,
+      JoinedKeys joined,
+      List<List<FileSlice>> tasks,
+      int pieces) {
+    if (!isDivisible(source)) {
+      return tasks;
+    }
+    var table = new EvenRuns(source, stage, joined);
+    List<List<FileSlice>> all =
+        tasks.stream().flatMap(task -> table.pieces(task, pieces).stream()).toList();
+    return longest(all, table::matchedBytes) < longest(tasks, table::matchedBytes) * PIECE_SHARE_MAX
+        ? all
+        : tasks;
+  }
+
+  private static boolean isDivisible(TableSource source) {
+    return source.slices() == null && !ScanSplits.isIndivisible(source);
+  }
+
+  /** The opening of files does not count, so that the pieces are the same for any columns. */
+  private Collection<List<FileSlice>> pieces(List<FileSlice> task, int count) {
+    double each = task.stream().mapToDouble(this::matchedBytes).sum() / count;
+    DoubleToIntFunction pieceAt =
+        place -> each == 0 ? 0 : Math.min(count - 1, (int) (place / each));
+    Map<Integer, List<FileSlice>> pieces = new TreeMap<>();
+    double before = 0;
+    for (FileSlice slice : task) {
+      double bytes = matchedBytes(slice);
+      double middle = before + bytes / 2;
+      Map<Integer, List<Unit>> runs = new TreeMap<>();
+      for (Unit unit : units(slice)) {
+        double place = bytes <= each * UNCUT_FACTOR_MAX ? middle : before + unit.matchedBytes() / 2;
+        runs.computeIfAbsent(pieceAt.applyAsInt(place), _ -> new ArrayList<>()).add(unit);
+        before += unit.matchedBytes();
+      }
+      runs.forEach(
+          (piece, run) ->
+              pieces
+                  .computeIfAbsent(piece, _ -> new ArrayList<>())
+                  .add(
+                      runs.size() == 1
+                          ? slice
+                          : new FileSlice(slice.path(), run.getFirst().through(run.getLast()))));
+    }
+    return pieces.values();
   }
 
   /**
@@ -107,6 +180,15 @@ public final class EvenRuns {
     return units.getOrDefault(path, List.of());
   }
 
+  private List<Unit> units(FileSlice slice) {
+    RowRange range = slice.range();
+    return units(slice.path()).stream()
+        .filter(
+            unit ->
+                range == null || (unit.firstRow >= range.first() && unit.firstRow <= range.last()))
+        .toList();
+  }
+
   private List<List<FileSlice>> runs(int tasks) {
     // The first figure is for the units with partners, the second for the others.
     double[] all = new double[2];
@@ -130,11 +212,8 @@ public final class EvenRuns {
       int from = 0;
       for (int to = 1; to <= taskOf.length; to++) {
         if (to == taskOf.length || taskOf[to] != taskOf[from]) {
-          Unit last = ofFile.get(to - 1);
           RowRange range =
-              to - from == taskOf.length
-                  ? null
-                  : new RowRange(ofFile.get(from).firstRow, last.firstRow + last.rows - 1);
+              to - from == taskOf.length ? null : ofFile.get(from).through(ofFile.get(to - 1));
           runs.get(taskOf[from]).add(new FileSlice(file.path(), range));
           from = to;
         }
@@ -143,24 +222,18 @@ public final class EvenRuns {
     return runs;
   }
 
-  private double longest(List<List<FileSlice>> tasks) {
+  private static double longest(List<List<FileSlice>> tasks, ToDoubleFunction<FileSlice> bytes) {
     return tasks.stream()
-        .mapToDouble(slices -> slices.stream().mapToDouble(this::bytes).sum())
+        .mapToDouble(slices -> slices.stream().mapToDouble(bytes).sum())
         .max()
         .orElse(0);
   }
 
   private double bytes(FileSlice slice) {
-    RowRange range = slice.range();
-    List<Unit> ofFile = units(slice.path());
-    return ofFile.getFirst().open
-        + ofFile.stream()
-            .filter(
-                unit ->
-                    range == null
-                        || (unit.firstRow >= range.first() && unit.firstRow <= range.last()))
-            .filter(unit -> !unit.unmatched)
-            .mapToDouble(Unit::bytes)
-            .sum();
+    return units(slice.path()).getFirst().open + matchedBytes(slice);
+  }
+
+  private double matchedBytes(FileSlice slice) {
+    return units(slice).stream().mapToDouble(Unit::matchedBytes).sum();
   }
 }

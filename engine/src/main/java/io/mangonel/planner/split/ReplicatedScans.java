@@ -2,6 +2,7 @@ package io.mangonel.planner.split;
 
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.ir.TableNames;
+import java.util.List;
 
 /** Scans that read all of their files in every task, told apart by their table's name. */
 public final class ReplicatedScans {
@@ -21,5 +22,13 @@ public final class ReplicatedScans {
 
   public static String table(String name) {
     return isReplicated(name) ? name.substring(0, name.length() - MARK.length()) : name;
+  }
+
+  /** Returns the table of each scan of which a task reads only a part. */
+  public static List<String> others(Relation relation) {
+    return relation.scans().stream()
+        .map(Relation.Scan::table)
+        .filter(table -> !isReplicated(table))
+        .toList();
   }
 }

@@ -45,9 +45,18 @@ public final class LeadingFiles {
 
   /** Returns the files that lead each call of a scan, which for most scans are none. */
   public static List<FilePin> of(StageInput.Scan scan) {
-    return scan.files().size() >= FILES_MIN && scan.options().equals(OPTIONS.get(scan.function()))
-        ? first(scan.files())
+    return of(scan.function(), scan.options(), scan.files());
+  }
+
+  private static List<FilePin> of(String function, String options, List<FilePin> files) {
+    return files.size() >= FILES_MIN && options.equals(OPTIONS.get(function))
+        ? first(files)
         : List.of();
+  }
+
+  /** Returns the share of a table that each of its tasks reads beside its own. */
+  public static double share(String function, String options, List<FilePin> files) {
+    return bytes(of(function, options, files)) / Math.max(1, bytes(files));
   }
 
   public static List<FilePin> first(List<FilePin> files) {

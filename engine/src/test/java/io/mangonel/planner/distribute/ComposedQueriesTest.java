@@ -83,7 +83,7 @@ class ComposedQueriesTest {
       throws SQLException {
     Map<String, Double> sizes = new TreeMap<>();
     new TreeSet<>(ComposedQueries.TABLES.keySet())
-        .forEach(table -> sizes.put(table, anyOf(random, List.of(1e3, 1e5, 1e7, 1e8))));
+        .forEach(table -> sizes.put(table, anyOf(random, List.of(1e3, 1e5, 1e7, 1e8, 1e10))));
     DistributeRequest sized = made.requestAsIf(sql, anyOf(random, List.of(2, 2, 3, 6)), sizes);
     return new DistributeRequest(
         sized.relation(),
