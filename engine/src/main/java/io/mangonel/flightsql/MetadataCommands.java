@@ -1,11 +1,11 @@
 package io.mangonel.flightsql;
 
 import com.google.common.base.Suppliers;
-import io.mangonel.planner.bind.TypeText;
 import io.mangonel.planner.carrier.ClientType;
 import io.mangonel.planner.iceberg.AttachedNames;
 import io.mangonel.planner.iceberg.AttachedTable;
 import io.mangonel.planner.ir.Sql;
+import io.mangonel.planner.ir.TypeText;
 import io.mangonel.planner.names.Definition;
 import io.mangonel.planner.stage.QueryPlan.ResultColumn;
 import io.mangonel.planner.text.DefinitionKind;

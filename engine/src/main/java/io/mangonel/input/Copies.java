@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -78,6 +79,29 @@ public final class Copies implements AutoCloseable {
       }
       if (entry.cut) {
         partial = true;
+      }
+      return entry.path;
+    } finally {
+      entry.filling.unlock();
+    }
+  }
+
+  /**
+   * Returns the path of a file with this text, whose directories name the partitions of an input.
+   */
+  public String beside(FilePin input, String name, String text) throws IOException {
+    String path = RemoteNames.withoutQuery(input.path());
+    byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+    var made =
+        new FilePin.Fixed(path.substring(0, path.lastIndexOf('/') + 1) + name, bytes.length, 0);
+    CopyCache.Entry entry = hold(made, text);
+    lock(entry);
+    try {
+      if (!entry.filled) {
+        Files.createDirectories(Path.of(entry.path).resolveSibling(""));
+        cache.grow(entry, bytes.length);
+        Files.write(Path.of(entry.path), bytes);
+        entry.filled = true;
       }
       return entry.path;
     } finally {

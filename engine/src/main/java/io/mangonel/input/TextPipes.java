@@ -48,12 +48,14 @@ public final class TextPipes {
     this.copies = copies;
   }
 
+  /** Returns whether an input is worth a pipe, and can be sent through one. */
+  public static boolean suit(FilePin pin) {
+    return pin.bytes() >= BYTES_MIN && !Compressed.isOpaque(RemoteNames.withoutQuery(pin.path()));
+  }
+
   /** Returns the path from which the input can be read, or empty if it is better copied. */
   public synchronized Optional<String> open(FilePin pin) throws IOException {
-    if (pin.bytes() < BYTES_MIN
-        || pipes.size() == PIPES_MAX
-        || threads.isShutdown()
-        || Compressed.isOpaque(RemoteNames.withoutQuery(pin.path()))) {
+    if (!suit(pin) || pipes.size() == PIPES_MAX || threads.isShutdown()) {
       return Optional.empty();
     }
     String path = copies.hold(pin, "PIPE" + NUMBERS.incrementAndGet()).path;

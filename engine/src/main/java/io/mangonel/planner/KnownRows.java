@@ -1,10 +1,10 @@
 package io.mangonel.planner;
 
 import io.mangonel.planner.bind.StatementBinder.Rows;
-import io.mangonel.planner.bind.TypeText;
 import io.mangonel.planner.carrier.ClientType;
 import io.mangonel.planner.database.SessionSettings;
 import io.mangonel.planner.ir.Sql;
+import io.mangonel.planner.ir.TypeText;
 import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.stage.QueryPlan.ResultColumn;
 import io.mangonel.planner.stage.StageOutput;

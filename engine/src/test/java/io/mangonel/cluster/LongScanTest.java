@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The pieces of a long scan count each row once, also across a restart of the scheduler. */
 class LongScanTest {
@@ -27,10 +27,13 @@ class LongScanTest {
     return ((Answer.Ok<JobDetail>) cluster.queries().job(job)).value().stages().getFirst();
   }
 
-  /** The planner prices an edit distance for far longer texts than these. */
+  /**
+   * The planner prices an edit distance for far longer texts than these. Each piece of the CSV
+   * files would sniff a third of them.
+   */
   @ParameterizedTest
-  @ValueSource(strings = "parquet")
-  void eachFileIsAPiece(String format) throws Exception {
+  @CsvSource({"csv, 4", "json, 32", "parquet, 32"})
+  void tasksSharePartitions(String format, int tasks) throws Exception {
     PlannerFiles.execute(
         "COPY (SELECT 1000000 + i AS i, 'x' AS t, i %% %s AS p FROM range(%s) r(i)) TO '%s/t'"
                 .formatted(FILES, ROWS, data)
@@ -42,7 +45,7 @@ class LongScanTest {
         new TestCluster(
             directory.resolve("work"), data, "rocksdb:" + directory.resolve("state"), 2)) {
       JobId job = cluster.submit(sql, Map.of());
-      assertThat(scanOf(cluster, job).tasks()).isEqualTo(FILES);
+      assertThat(scanOf(cluster, job).tasks()).isEqualTo(tasks);
       await().atMost(Duration.ofMinutes(1)).until(() -> scanOf(cluster, job).done() > 0);
       cluster.restartScheduler();
 

@@ -59,6 +59,8 @@ class ObjectReadTest {
       COPY t TO '{d}/big.parquet';
       COPY (FROM t LIMIT 30000) TO '{d}/hive' (FORMAT parquet, PARTITION_BY k);
       COPY (SELECT id, k, d FROM t LIMIT 90) TO '{d}/csv' (FORMAT csv, PARTITION_BY k);
+      COPY (SELECT id, k, d, n FROM t LIMIT 90) TO '{d}/json'
+        (FORMAT json, PARTITION_BY k, COMPRESSION gzip, FILE_EXTENSION 'json.gz');
       COPY (SELECT id, s, "Text" FROM t LIMIT 400000) TO '{d}/long.csv';
       COPY (SELECT id, s, "Text" FROM t LIMIT 300000) TO '{d}/long.jsonl';
       COPY (SELECT id, d FROM t LIMIT 50000) TO '{d}/t.csv.gz';
@@ -111,6 +113,39 @@ class ObjectReadTest {
         .isEqualTo(Rows.ofPlainDuckDb(sql.replace("{d}", local)).toString());
   }
 
+  /** The second object is large enough for a pipe. Without partitions the statement runs whole. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          a,b | 1,2 | a,b     | 10,20
+          a,b | 1,2 | b,a     | 20,10
+          1,2 | 1,2 | 2,1     | 20,10
+          a,b | 1,x | "a","b" | 2,"y"
+          """)
+  void largeCsvObjectsMayDifferFromTheFirst(
+      String header, String row, String otherHeader, String otherRow, @TempDir Path saved)
+      throws Exception {
+    Path partition = Files.createDirectory(saved.resolve("k=1"));
+    String end = "," + "x".repeat(500) + "\n";
+    Files.writeString(partition.resolve("1.csv"), header + ",t\n" + row + end);
+    Files.writeString(
+        partition.resolve("2.csv"), otherHeader + ",t\n" + (otherRow + end).repeat(40_000));
+    String name = "differing" + copies++;
+    bucket.put(name, saved);
+    for (String more : List.of("", ", hive_partitioning = false")) {
+      String sql = "SELECT max(#1), max(#2) FROM read_csv('{d}/*/*.csv', header = true%s)";
+      assertAnswer(sql.formatted(more), saved.toString(), bucket.url(name), "auto");
+    }
+    long bytes = Files.size(partition.resolve("2.csv"));
+    assertThat(
+            copiesOf(name + "/k=1/2.csv").stream()
+                .anyMatch(copy -> copy.toFile().length() == bytes))
+        .as("whether it was copied")
+        .isEqualTo(!header.equals(otherHeader));
+  }
+
   @Test
   void objectsAreReadAsPeopleSavedThem(@TempDir Path saved) throws Exception {
     Files.writeString(
@@ -138,6 +173,8 @@ class ObjectReadTest {
         "SELECT max(t) FROM read_parquet('{d}/hive/**', union_by_name = true) t",
         "SELECT max(a.h) FROM '{d}/big.parquet' a JOIN '{d}/big.parquet' b USING (id) WHERE b.k = 1",
         "SELECT *, filename FROM '{d}/csv/*/*.csv' ORDER BY id",
+        "SELECT *, filename FROM '{d}/json/*/*.json.gz' WHERE k > 0 ORDER BY id",
+        "SELECT column_name, max FROM (SUMMARIZE FROM '{d}/json/*/*.json.gz' WHERE k > 0)",
         "SELECT max(d), count(*) FROM '{d}/t.csv.gz'",
         "SELECT max(text), count(*) FROM '{d}/long.csv'",
         "SELECT max(text), count(*) FROM '{d}/long.jsonl'",

@@ -11,7 +11,6 @@ import io.mangonel.objectstore.ParallelCalls;
 import io.mangonel.planner.source.ColumnChunks;
 import io.mangonel.planner.stage.FilePlaces;
 import io.mangonel.planner.stage.InspectingFunction;
-import io.mangonel.planner.stage.LeadingFiles;
 import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.stage.StagePlan;
 import io.mangonel.planner.stage.TaskSql;
@@ -40,6 +39,7 @@ final class PinnedInputs implements AutoCloseable {
   private final Copies copies;
   private final DecodedReads decoded;
   private final StagePlan plan;
+  private final int task;
   private final ObjectDemands objects;
   private final @Nullable TableInputs tables;
   private Set<FilePin> sparse = Set.of();
@@ -52,6 +52,7 @@ final class PinnedInputs implements AutoCloseable {
   PinnedInputs(StagePlan plan, int task, CopyCache cache, TableCache known, DecodedReads decoded) {
     this.decoded = decoded;
     this.plan = plan;
+    this.task = task;
     this.cache = cache;
     this.objects = new ObjectDemands(plan, task);
     this.copies = new Copies(cache);
@@ -63,7 +64,7 @@ final class PinnedInputs implements AutoCloseable {
                   .map(StageInput.FileSlice::path)
                   .collect(Collectors.toSet());
           scan.files().stream().filter(file -> read.contains(file.path())).forEach(files::add);
-          files.addAll(LeadingFiles.of(scan));
+          scan.sniffed().stream().filter(file -> !file.needsCopy()).forEach(files::add);
         }
         case StageInput.Files whole ->
             whole.files().forEach(pin -> files.add(whole.grown() == null ? pin.frozen() : pin));
@@ -78,12 +79,12 @@ final class PinnedInputs implements AutoCloseable {
       files.removeIf(FilePin.Committed.class::isInstance);
     }
     if (files.stream().anyMatch(FilePin::needsCopy)) {
-      findStreamable(task);
+      findStreamable();
     }
   }
 
   /** Two readers of one pipe would each get a part of it. */
-  private void findStreamable(int task) {
+  private void findStreamable() {
     Map<String, Integer> readers = new HashMap<>();
     for (StageInput input : plan.inputs()) {
       if (input instanceof StageInput.Scan scan) {
@@ -114,9 +115,12 @@ final class PinnedInputs implements AutoCloseable {
             .noneMatch(options.toLowerCase(Locale.ROOT)::contains);
   }
 
-  private void openPipes(TaskStop stop) throws IOException {
+  private void openPipes(DuckDbEngine engine, TaskStop stop) throws IOException, SQLException {
     if (pipes != null || streamable.isEmpty()) {
       return;
+    }
+    for (CsvHeaders call : plan.inputs().stream().flatMap(CsvHeaders::of).toList()) {
+      call.unlikeTheFirst(streamable, engine, copies, stop).forEach(streamable::remove);
     }
     var opened = new TextPipes(copies);
     pipes = opened;
@@ -156,7 +160,7 @@ final class PinnedInputs implements AutoCloseable {
     placed = false;
     sparse.forEach(paths::remove);
     sparse = Set.of();
-    openPipes(stop);
+    openPipes(engine, stop);
     var demands = objects.current();
     if (!demands.isEmpty()) {
       Map<FilePin, String> fetched = ColumnChunks.fetch(copies, demands, Long.MAX_VALUE);
@@ -176,6 +180,7 @@ final class PinnedInputs implements AutoCloseable {
     placed = true;
     var places =
         (paths.isEmpty() ? FilePlaces.IN_PLACE : new FilePlaces(paths, cache.prefixPattern()))
+            .withLeading(plan, task, copies)
             .withParquet(decoded::source);
     return tables == null ? places : tables.place(places, objects, copies, engine, stop);
   }

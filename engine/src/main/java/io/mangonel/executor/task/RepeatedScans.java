@@ -10,7 +10,7 @@ import io.mangonel.input.FilePin;
 import io.mangonel.planner.database.LruCache;
 import io.mangonel.planner.source.ManyFiles;
 import io.mangonel.planner.stage.EngineSettings;
-import io.mangonel.planner.stage.LeadingFiles;
+import io.mangonel.planner.stage.FilePlaces;
 import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.stage.StageOutput;
 import io.mangonel.planner.stage.StagePlan;
@@ -21,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,18 +59,20 @@ final class RepeatedScans {
       return Optional.empty();
     }
     Hasher digest = QuickDigest.FUNCTION.newHasher();
+    Map<String, List<String>> sniffed = new HashMap<>();
     for (StageInput input : plan.inputs()) {
       if (!(input instanceof StageInput.Scan scan)
           || scan.table() != null
           || !scan.files().stream().allMatch(file -> addLength(file, digest))
-          || !LeadingFiles.of(scan).stream().allMatch(file -> addVersion(file.path(), digest))
+          || !scan.sniffed().stream().allMatch(file -> addVersion(file.path(), digest))
           || !scan.splits().get(task).stream()
               .allMatch(slice -> addVersion(slice.path(), digest))) {
         return Optional.empty();
       }
+      sniffed.put(scan.name(), scan.sniffed().stream().map(FilePin::path).toList());
     }
     digest.putInt(plan.tasks()).putUnencodedChars(plan.prelude() + " " + plan.output());
-    String select = TaskSql.select(plan, task, Map.of());
+    String select = TaskSql.select(plan, task, Map.of(), FilePlaces.IN_PLACE.withLeading(sniffed));
     return Optional.of(digest.putString(select, StandardCharsets.UTF_8).hash());
   }
 

@@ -132,7 +132,12 @@ final class TableInputs {
         }
       }
       return new FilePlaces(
-          others.copies(), others.prefixPattern(), selects, sql.masks(), others.parquet());
+          others.copies(),
+          others.prefixPattern(),
+          selects,
+          sql.masks(),
+          others.leading(),
+          others.parquet());
     } finally {
       stop.runs(null);
     }

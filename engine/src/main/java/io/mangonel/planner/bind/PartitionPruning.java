@@ -7,6 +7,7 @@ import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.source.HivePartitions;
 import io.mangonel.planner.source.ManyFiles;
 import io.mangonel.planner.source.ShadowTables;
+import io.mangonel.planner.stage.LeadingFiles;
 import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.stage.StagePlan;
@@ -108,7 +109,9 @@ public record PartitionPruning(
           new StageInput.FileView(
               view.name(),
               table.function(),
-              plain ? view.options() : table.options(),
+              plain
+                  ? view.options()
+                  : table.leading().map(LeadingFiles::options).orElse(table.options()),
               view.nameColumn(),
               files,
               once.test(view.name()),

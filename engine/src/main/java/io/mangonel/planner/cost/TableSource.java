@@ -2,15 +2,18 @@ package io.mangonel.planner.cost;
 
 import io.mangonel.input.FilePin;
 import io.mangonel.planner.ir.DataType;
+import io.mangonel.planner.stage.LeadingFiles;
 import io.mangonel.planner.stage.StageInput.Column;
 import io.mangonel.planner.stage.TableRead;
 import io.mangonel.planner.stage.TableSlices;
 import io.mangonel.planner.stage.TaskSql;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param partitions the columns by which files are left out before they are opened. If there are
  *     any, only the first file is known from inside
  * @param table the snapshot of an Iceberg or Delta table that the files belong to, or null
+ * @param sniffed the {@link LeadingFiles} of CSV, which stay when their partitions are left out
  */
 public record TableSource(
     String name,
@@ -40,7 +44,34 @@ public record TableSource(
     TableStatistics statistics,
     Set<String> irregular,
     Set<String> partitions,
-    @Nullable TableRead table) {
+    @Nullable TableRead table,
+    List<FilePin> sniffed) {
+  /** A table of which no file is left out. */
+  public TableSource(
+      String name,
+      String function,
+      String options,
+      List<Column> columns,
+      List<SourceFile> files,
+      TableStatistics statistics,
+      Set<String> irregular,
+      Set<String> partitions,
+      @Nullable TableRead table) {
+    this(
+        name,
+        function,
+        options,
+        columns,
+        files,
+        statistics,
+        irregular,
+        partitions,
+        table,
+        LeadingFiles.of(function, options)
+            .map(led -> led.among(files.stream().map(SourceFile::pin).toList()))
+            .orElse(List.of()));
+  }
+
   /** A table whose files all have the same columns. */
   public TableSource(
       String name,
@@ -61,7 +92,7 @@ public record TableSource(
   /** Returns the same files as another table of the planning database. */
   public TableSource with(String otherName, TableStatistics known) {
     return new TableSource(
-        otherName, function, options, columns, files, known, irregular, partitions, table);
+        otherName, function, options, columns, files, known, irregular, partitions, table, sniffed);
   }
 
   /** Returns what the files stand for if they are slices of manifests, else null. */
@@ -105,6 +136,21 @@ public record TableSource(
     return new ColumnStatistics(
         statistics.fewValues().getOrDefault(column, Estimate.UNKNOWN.distinct()),
         Math.max(Estimate.UNKNOWN.bytes(), width == null ? 0 : width));
+  }
+
+  public Optional<LeadingFiles> leading() {
+    return LeadingFiles.of(function, options);
+  }
+
+  /** Returns how many bytes a task could scan in the time that the leading files take it. */
+  public double leadingWeight() {
+    return (double) leading().map(led -> led.weight(sniffed)).orElse(0L);
+  }
+
+  /** Returns the files that a plan pins, the leading ones first. */
+  public List<FilePin> pinsWithSniffed() {
+    return Stream.concat(sniffed.stream(), pins().stream().filter(pin -> !sniffed.contains(pin)))
+        .toList();
   }
 
   public List<FilePin> pins() {

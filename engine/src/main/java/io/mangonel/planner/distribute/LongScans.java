@@ -11,7 +11,6 @@ import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.split.ReplicatedScans;
 import io.mangonel.planner.split.ScannedRows;
-import io.mangonel.planner.stage.LeadingFiles;
 import io.mangonel.planner.stage.StagePlan;
 import io.mangonel.planner.stage.TaskSql;
 import java.util.ArrayList;
@@ -163,12 +162,12 @@ record LongScans(DistributeRequest request, Distributed cut, StageWidths widths)
   /** Returns what each piece reads again. */
   private static double repeatedNs(StageShape stage, List<StagePlan> earlier) {
     TableSource table = stage.divided().getFirst();
+    double bytes = table.files().stream().mapToDouble(TableSource.SourceFile::bytes).sum();
     int writers =
         stage.inputs().stream().mapToInt(input -> earlier.get(input.producer().id()).tasks()).sum();
     return stage.repeatedNs()
         + CostModel.openOutputs(writers)
-        + stage.effort().scansNs()
-            * LeadingFiles.share(table.function(), table.options(), table.pins());
+        + stage.effort().scansNs() * table.leadingWeight() / Math.max(1, bytes);
   }
 
   /** Returns the time for the hash table of a join's side that each piece scans itself. */

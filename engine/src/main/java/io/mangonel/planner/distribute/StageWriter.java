@@ -250,7 +250,7 @@ final class StageWriter {
             source.options(),
             read,
             splits,
-            source.pins(),
+            source.pinsWithSniffed(),
             ranges.map(split -> new KeyCut(split.column(), split.ranges())).orElse(null))
         .withTable(source.table());
   }

@@ -5,10 +5,10 @@ import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.joining;
 
 import com.google.common.hash.Hashing;
-import io.mangonel.planner.bind.TypeText;
 import io.mangonel.planner.iceberg.AttachedNames;
 import io.mangonel.planner.iceberg.AttachedTable;
 import io.mangonel.planner.ir.DataType;
+import io.mangonel.planner.ir.TypeText;
 import io.mangonel.planner.names.Definition;
 import io.mangonel.planner.postgres.PgDatabase.Source;
 import io.mangonel.planner.text.DefinitionKind;

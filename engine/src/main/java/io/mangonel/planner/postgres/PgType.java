@@ -1,7 +1,7 @@
 package io.mangonel.planner.postgres;
 
-import io.mangonel.planner.bind.TypeText;
 import io.mangonel.planner.ir.DataType;
+import io.mangonel.planner.ir.TypeText;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;

@@ -6,6 +6,8 @@ import io.mangonel.planner.text.Tokens;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -31,6 +33,9 @@ public record FileCall(String function, List<String> patterns, String options, b
           "hive_types_autocast",
           "parquet_version",
           "schema");
+
+  private static final Set<String> OF_PATHS =
+      Set.of("filename", "hive_partitioning", "hive_types", "hive_types_autocast");
 
   public FileCall {
     patterns = List.copyOf(patterns);
@@ -61,6 +66,15 @@ public record FileCall(String function, List<String> patterns, String options, b
   /** Returns each option as it was written, with its leading comma. */
   public List<String> writtenOptions() {
     return CallOptions.of(options).all().stream().map(CallOptions.Written::sql).toList();
+  }
+
+  /**
+   * Returns the options for {@code sniff_csv}, or empty if the columns of all files go by position.
+   */
+  public Optional<String> sniffingOptions() {
+    return hasOption("columns")
+        ? Optional.empty()
+        : Optional.of(CallOptions.of(options).without(OF_PATHS).sql());
   }
 
   /** Whether tasks may read parts of the files with these options. */

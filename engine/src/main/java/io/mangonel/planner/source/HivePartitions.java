@@ -34,10 +34,16 @@ public final class HivePartitions {
    * Returns the keys by which files may be left out of this table; none if it is not such a table.
    */
   static Set<String> keys(FileCall call, List<FilePin> files) {
+    return files.stream().allMatch(file -> ObjectUrl.isUrl(file.path()))
+            || ManyFiles.are(call.function(), files)
+        ? ofAnyFiles(call, files)
+        : Set.of();
+  }
+
+  /** Returns the keys by which files may be left out, even if the planner has opened them. */
+  static Set<String> ofAnyFiles(FileCall call, List<FilePin> files) {
     if (files.size() < 2
         || !files.getFirst().path().contains("=")
-        || !(files.stream().allMatch(file -> ObjectUrl.isUrl(file.path()))
-            || ManyFiles.are(call.function(), files))
         || (call.function().equals(FileFormats.PARQUET) && !call.hasOnlySplittableOptions())
         || ReadableFiles.sniffsAllFiles(call)
         || call.hasOption("hive_types")

@@ -85,7 +85,7 @@ record ReadableFiles(FileCall call, List<Stamp> stamps) {
   }
 
   /** A head has room for some skipped rows, and the rows of a rewritten table can be counted. */
-  private static boolean needsAllRows(FileCall call) {
+  static boolean needsAllRows(FileCall call) {
     String options =
         call.options().replace(TableRewrite.OPTIONS, "").replaceFirst(", skip = \\d{1,3},", ",");
     return !CallOptions.of(options).only(Set.copyOf(SNIFF_MORE_ROWS)).isEmpty();

@@ -398,7 +398,7 @@ public final class ShadowTables {
     List<Stamp> opened = keys.isEmpty() && !many ? stamps : stamps.subList(0, 1);
     List<Footer> read = footers(builder, call, opened);
     String name = createEmpty(builder, asked, like);
-    try {
+    try (var copies = new Copies(cache)) {
       List<Column> columns = builder.describe(qualified(name));
       double rows =
           parquet
@@ -415,8 +415,11 @@ public final class ShadowTables {
               ? SplitOptions.of(builder, call, stamps, columns)
               : SplitOptions.ofPartitions(call, stamps, columns);
       if (split.whole() != null && asked.looked()) {
-        split = split.orLed(builder, call, pins, columns);
+        split = split.orShared(builder, readable, pins, columns, copies);
       }
+      // Text files have no footers, by which a task's share could follow a filter.
+      Set<String> partitions =
+          parquet || split.whole() != null ? keys : HivePartitions.ofAnyFiles(reading.call, pins);
       Set<String> irregular =
           split.whole() == null && read.stream().map(Footer::signature).distinct().count() > 1
               ? schemas.irregular(builder, opened, columns)
@@ -437,7 +440,9 @@ public final class ShadowTables {
                   read.size() == pins.size() ? ParquetFooters.fewValues(read) : Map.of(),
                   ParquetFooters.textWidths(read)),
               irregular,
-              columns.stream().map(Column::name).toList().containsAll(keys) ? keys : Set.of(),
+              columns.stream().map(Column::name).toList().containsAll(partitions)
+                  ? partitions
+                  : Set.of(),
               null);
       String whole = split.whole() == null ? null : shortName(asked) + ": " + split.whole();
       return new Shadow(
@@ -474,19 +479,25 @@ public final class ShadowTables {
         (into, columns) -> into.fill(readable.call(), table, columns, copies));
   }
 
-  /** Returns a partitioned Parquet table with only these files, whose footers are read for it. */
+  /** Returns a partitioned table with only these files, whose footers are read if they have any. */
   public TableSource narrowed(PlanningConnection connection, TableSource table, List<FilePin> kept)
       throws RejectedException, SQLException {
-    if (ManyFiles.are(table.function(), kept)) {
+    if (FileFormats.isText(table.function()) || ManyFiles.are(table.function(), kept)) {
       double rows =
-          table.statistics().rows() * ManyFiles.bytes(kept) / ManyFiles.bytes(table.pins());
+          table.statistics().rows()
+              * ManyFiles.bytes(kept)
+              / Math.max(1, ManyFiles.bytes(table.pins()));
       return new TableSource(
           table.name(),
           table.function(),
           table.options(),
           table.columns(),
           sourceFiles(kept, List.of(), table.options()),
-          table.statistics().ofSomeFiles(rows));
+          table.statistics().ofSomeFiles(rows),
+          Set.of(),
+          Set.of(),
+          null,
+          table.sniffed());
     }
     // The first of all files has given the columns their types.
     List<FilePin> compared =

@@ -1,11 +1,12 @@
 package io.mangonel.planner.source;
 
+import io.mangonel.input.Copies;
 import io.mangonel.input.FilePin;
+import io.mangonel.input.RemoteNames;
 import io.mangonel.planner.database.PlannerLimits;
 import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.source.FileListing.Stamp;
-import io.mangonel.planner.stage.LeadingFiles;
 import io.mangonel.planner.stage.StageInput.Column;
 import io.mangonel.planner.text.Token;
 import io.mangonel.planner.text.Tokens;
@@ -28,8 +29,7 @@ record SplitOptions(String options, @Nullable String whole) {
       "a column's name has a NUL character, which SQL cannot spell";
 
   static SplitOptions of(
-      PlanningConnection connection, FileCall call, List<Stamp> files, List<Column> columns)
-      throws SQLException {
+      PlanningConnection connection, FileCall call, List<Stamp> files, List<Column> columns) {
     if (hasNul(columns)) {
       return new SplitOptions(call.options(), NUL_IN_NAME);
     }
@@ -70,32 +70,33 @@ record SplitOptions(String options, @Nullable String whole) {
             : "its columns are found in its first files");
   }
 
-  /**
-   * Returns the options of {@link LeadingFiles} if they give the columns of all files, and else
-   * these.
-   */
-  SplitOptions orLed(
-      PlanningConnection connection, FileCall call, List<FilePin> files, List<Column> columns) {
-    Optional<String> led = LeadingFiles.options(call.function(), files);
-    if (led.isEmpty()
-        || !call.options().isEmpty()
+  /** Returns the options of {@link SharedTextFiles} where they apply, and else these. */
+  SplitOptions orShared(
+      PlanningConnection connection,
+      ReadableFiles readable,
+      List<FilePin> files,
+      List<Column> columns,
+      Copies copies) {
+    FileCall call = readable.call();
+    if (!FileFormats.isText(call.function())
+        || files.size() == 1
         || hasNul(columns)
-        || columns.stream()
-            .anyMatch(column -> column.name().equalsIgnoreCase(LeadingFiles.INDEX))) {
+        || files.stream()
+            .anyMatch(file -> FileFormats.isGlob(RemoteNames.withoutQuery(file.path())))
+        || isSpeltOtherwise(hiveKeys(readable.stamps().getFirst()), columns)) {
       return this;
     }
-    var first =
-        new FileCall(
-            call.function(),
-            LeadingFiles.first(files).stream().map(FilePin::path).toList(),
-            led.get());
-    try {
-      return connection.describe("FROM " + first.sql()).equals(columns)
-          ? new SplitOptions(led.get(), null)
-          : this;
-    } catch (SQLException onlyWithAllFiles) {
-      return this;
-    }
+    return hive(call, readable.stamps(), columns)
+        .map(types -> new FileCall(call.function(), List.of(), call.options() + types))
+        .flatMap(typed -> new SharedTextFiles(typed, files, columns).options(connection, copies))
+        .map(options -> new SplitOptions(options, null))
+        .orElse(this);
+  }
+
+  private static boolean isSpeltOtherwise(Set<String> keys, List<Column> columns) {
+    return columns.stream()
+        .map(Column::name)
+        .anyMatch(name -> !keys.contains(name) && keys.stream().anyMatch(name::equalsIgnoreCase));
   }
 
   private static boolean hasNul(List<Column> columns) {

@@ -1,13 +1,16 @@
 package io.mangonel.planner.source;
 
 import io.mangonel.input.Copies;
+import io.mangonel.input.FilePin;
 import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.database.PlannerLimits;
 import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.source.Sample.Spread;
 import io.mangonel.planner.source.ShadowTables.Shadow;
+import io.mangonel.planner.stage.LeadingFiles;
 import io.mangonel.planner.stage.StageInput.Column;
+import java.io.IOException;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -91,8 +94,21 @@ final class TableSample {
       insert(fromPlaces(earlier, sampled, spread) + " LIMIT " + rowsMax);
       return spread;
     }
-    long rows = insert(select + call.sql() + " LIMIT " + rowsMax);
+    long rows = insert(select + from(call, source, sampled, copies) + " LIMIT " + rowsMax);
     return !many && rows < rowsMax && !copies.isPartial() ? Spread.ALL : Spread.RUNS;
+  }
+
+  /** DuckDB may take longer to sniff JSON files again than a sample may take. */
+  private static String from(FileCall call, TableSource source, List<Column> sampled, Copies copies)
+      throws SQLException {
+    LeadingFiles led = source.leading().filter(LeadingFiles::isSpecimen).orElse(null);
+    try {
+      return led == null
+          ? call.sql()
+          : led.from(led.place(source.pins(), sampled, copies, FilePin::path), call.patterns());
+    } catch (IOException failed) {
+      throw new SQLException("the sample has no specimen: " + failed, failed);
+    }
   }
 
   /** Adds the rows of a query within a bounded time, and returns their number. */

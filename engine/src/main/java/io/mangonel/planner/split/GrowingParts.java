@@ -102,6 +102,8 @@ public final class GrowingParts {
       add(table, ScanSplits.replicated(table, 1).getFirst(), bytes(table));
       return;
     }
+    // Each part sniffs the leading files again.
+    double leastBytes = table.leadingWeight();
     for (SourceFile file : table.files()) {
       if (parts.isEmpty() && !table.function().equals(TaskSql.READ_PARQUET)) {
         addText(table, file);
@@ -113,7 +115,7 @@ public final class GrowingParts {
       } else {
         whole.add(new FileSlice(file.path(), null));
         wholeBytes += file.bytes();
-        if (wholeBytes >= wantedBytes) {
+        if (wholeBytes >= Math.max(wantedBytes, leastBytes)) {
           end(table);
         }
       }

@@ -1,9 +1,12 @@
 package io.mangonel.planner.stage;
 
+import io.mangonel.input.Copies;
 import io.mangonel.input.FilePin;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.text.Token;
 import io.mangonel.planner.text.Tokens;
+import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -20,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param prefixPattern matches what such a path has in front of the input's own
  * @param tables the queries for the scans and views of Iceberg and Delta tables, by their names
  * @param masks the bits that those queries expect in variables
+ * @param leading the paths of {@link LeadingFiles}, by the names of their scans
  * @param parquet gives what is read for a call of {@code read_parquet}
  */
 public record FilePlaces(
@@ -27,15 +31,40 @@ public record FilePlaces(
     String prefixPattern,
     Map<String, String> tables,
     Map<String, Supplier<byte[]>> masks,
+    Map<String, List<String>> leading,
     Function<ParquetCall, ParquetCall.Source> parquet) {
   public static final FilePlaces IN_PLACE = new FilePlaces(Map.of(), "");
 
   public FilePlaces(Map<FilePin, String> copies, String prefixPattern) {
-    this(copies, prefixPattern, Map.of(), Map.of(), ParquetCall::itself);
+    this(copies, prefixPattern, Map.of(), Map.of(), Map.of(), ParquetCall::itself);
   }
 
   public FilePlaces withParquet(Function<ParquetCall, ParquetCall.Source> sources) {
-    return new FilePlaces(copies, prefixPattern, tables, masks, sources);
+    return new FilePlaces(copies, prefixPattern, tables, masks, leading, sources);
+  }
+
+  public FilePlaces withLeading(Map<String, List<String>> paths) {
+    return new FilePlaces(copies, prefixPattern, tables, masks, paths, parquet);
+  }
+
+  /**
+   * Returns these places with the leading files of a task, which {@code holder} makes and keeps.
+   */
+  public FilePlaces withLeading(StagePlan stage, int task, Copies holder) throws IOException {
+    Map<String, List<String>> paths = new HashMap<>();
+    for (StageInput input : stage.inputs()) {
+      if (input instanceof StageInput.Scan scan && !scan.splits().get(task).isEmpty()) {
+        LeadingFiles led = scan.leading().orElse(null);
+        if (led != null) {
+          paths.put(scan.name(), led.place(scan.files(), scan.columns(), holder, this::path));
+        }
+      }
+    }
+    return withLeading(paths);
+  }
+
+  List<String> leadingPaths(StageInput.Scan scan) {
+    return Objects.requireNonNull(leading.get(scan.name()), "the leading files are not placed");
   }
 
   String table(String name) {

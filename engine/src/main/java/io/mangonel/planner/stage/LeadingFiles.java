@@ -1,69 +1,148 @@
 package io.mangonel.planner.stage;
 
-import com.google.common.base.CharMatcher;
+import io.mangonel.input.Copies;
 import io.mangonel.input.FilePin;
+import io.mangonel.objectstore.ParallelCalls;
+import io.mangonel.planner.ir.Sql;
+import io.mangonel.planner.stage.StageInput.Column;
+import io.mangonel.planner.text.Token;
+import io.mangonel.planner.text.Tokens;
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Lets tasks share very many CSV or JSON files. DuckDB finds the columns in the first files of a
- * call, so each task names those ahead of its own and drops their rows.
+ * Lets tasks share CSV or JSON files. DuckDB finds the columns in the first files of a call, so
+ * each task names the same ones ahead of its own, and filters them out.
+ *
+ * <p>CSV is led by the table's first files. JSON is led by a {@link JsonSpecimen}, because its
+ * first files can take seconds and a gigabyte to sniff.
+ *
+ * @param options those of the call, with a leading comma
+ * @param column tells leading files from the others: the one to which these options give the files'
+ *     names, {@link #ADDED_COLUMN} or {@link #INDEX}
  */
-public final class LeadingFiles {
-  /** The column that numbers the files of a call. */
-  public static final String INDEX = "file_index";
-
-  private static final int FILES_MIN = 1_001;
-  private static final int COUNT = 32;
-
-  /** Every task reads the leading files, which therefore have at most this share of the bytes. */
-  private static final double SHARE_MAX = 0.05;
-
-  /** DuckDB's defaults, by reader. Written out, they mark a scan as one of this kind. */
-  private static final Map<String, String> OPTIONS =
-      Map.of("read_csv", ", files_to_sniff = 10", "read_json", ", maximum_sample_files = " + COUNT);
-
-  private LeadingFiles() {}
+public record LeadingFiles(String function, String options, String column) {
+  public static final String ADDED_COLUMN = "mangonel file";
 
   /**
-   * Returns the options for a call without any, or empty if its files cannot be shared in this way.
+   * The hidden column that numbers the files of a call. DuckDB scans the files that it filters by
+   * this.
    */
-  public static Optional<String> options(String function, List<FilePin> files) {
-    return Optional.ofNullable(OPTIONS.get(function))
-        .filter(
-            _ ->
-                files.size() >= FILES_MIN
-                    && files.stream()
-                        .noneMatch(
-                            file ->
-                                file.needsCopy()
-                                    || CharMatcher.anyOf("=*?[").matchesAnyOf(file.path()))
-                    && first(files).stream().allMatch(file -> file.bytes() > 0)
-                    && bytes(first(files)) <= bytes(files) * SHARE_MAX);
+  public static final String INDEX = "file_index";
+
+  /** A leading file has this ahead of its name, because the task may also read it as its own. */
+  public static final String DETOUR = "/./";
+
+  /**
+   * This last option marks a scan. DuckDB has none of that name, so no user can have written it.
+   */
+  private static final String MARK = "leading_files";
+
+  /** DuckDB's default for {@code files_to_sniff}. */
+  private static final int CSV_FILES = 10;
+
+  /** DuckDB sniffs 20,480 lines, which have about this size. */
+  public static final long SNIFFED_BYTES_MAX = 2 << 20;
+
+  /**
+   * The sniffer tries many dialects and types, so a byte takes it about this many times as long as
+   * a scan.
+   */
+  private static final long SNIFFING_FACTOR = 10;
+
+  private static final Pattern ARRAY = Pattern.compile("(?i)format\\W+array'");
+
+  /** Returns what leads a scan with these options, which for most scans is nothing. */
+  public static Optional<LeadingFiles> of(String function, String options) {
+    List<Token> last = options.contains(MARK) ? Tokens.of(options).reversed() : List.of();
+    return last.size() > 3
+            && last.get(2).value().equalsIgnoreCase(MARK)
+            && last.get(3).isSymbol(',')
+        ? Optional.of(
+            new LeadingFiles(
+                function, options.substring(0, last.get(3).start()), last.get(0).value()))
+        : Optional.empty();
   }
 
-  /** Returns the files that lead each call of a scan, which for most scans are none. */
-  public static List<FilePin> of(StageInput.Scan scan) {
-    return of(scan.function(), scan.options(), scan.files());
+  /** Returns the options under which a plan keeps this. */
+  public String marked() {
+    return options + ", " + MARK + " = " + Sql.literal(column);
   }
 
-  private static List<FilePin> of(String function, String options, List<FilePin> files) {
-    return files.size() >= FILES_MIN && options.equals(OPTIONS.get(function))
-        ? first(files)
-        : List.of();
+  public boolean isSpecimen() {
+    return function.contains("json");
   }
 
-  /** Returns the share of a table that each of its tasks reads beside its own. */
-  public static double share(String function, String options, List<FilePin> files) {
-    return bytes(of(function, options, files)) / Math.max(1, bytes(files));
+  /** Returns those of a table's files that each task sniffs. */
+  public List<FilePin> among(List<FilePin> files) {
+    return files.subList(0, isSpecimen() ? 0 : Math.min(CSV_FILES, files.size()));
   }
 
-  public static List<FilePin> first(List<FilePin> files) {
-    return files.subList(0, COUNT);
+  /** Returns how many bytes a task could scan in the time that these leading files take it. */
+  public long weight(List<FilePin> leading) {
+    return leading.stream()
+        .mapToLong(FilePin::bytes)
+        .map(
+            bytes ->
+                SNIFFING_FACTOR * Math.min(bytes, SNIFFED_BYTES_MAX)
+                    + (column.equals(INDEX) ? bytes : 0))
+        .sum();
   }
 
-  private static double bytes(List<FilePin> files) {
-    return files.stream().mapToDouble(FilePin::bytes).sum();
+  /**
+   * Makes the leading files that do not exist, and returns the paths of all.
+   *
+   * @param columns those that the call has to give
+   * @param local gives the path at which a local file is read
+   */
+  public List<String> place(
+      List<FilePin> files, List<Column> columns, Copies copies, Function<FilePin, String> local)
+      throws IOException {
+    if (isSpecimen()) {
+      List<Column> keys = columns.stream().filter(each -> !each.name().equals(column)).toList();
+      String text = JsonSpecimen.of(keys, ARRAY.matcher(options).find());
+      String path = copies.beside(files.getFirst(), "specimen.json", text);
+      // DuckDB binds a single file in another way than several.
+      return List.of(path, path);
+    }
+    ParallelCalls.each(
+        among(files).stream().filter(FilePin::needsCopy).toList(),
+        file -> copies.of(file, Copies.Extent.CSV_HEAD));
+    List<String> paths = new ArrayList<>();
+    for (FilePin file : among(files)) {
+      String path = file.needsCopy() ? copies.of(file, Copies.Extent.CSV_HEAD) : local.apply(file);
+      int slash = path.lastIndexOf('/');
+      paths.add(path.substring(0, slash) + DETOUR + path.substring(slash + 1));
+    }
+    return paths;
+  }
+
+  /** Returns what follows FROM in a query of these files. It may give further columns. */
+  public String from(List<String> leading, List<String> files) {
+    String detection =
+        isSpecimen()
+            ? "map_inference_threshold = " + Integer.MAX_VALUE + ", maximum_sample_files"
+            : "files_to_sniff";
+    return "%s(%s%s%s, %s = %s) WHERE %s %s"
+        .formatted(
+            function,
+            TaskSql.list(Stream.concat(leading.stream(), files.stream()).toList()),
+            options,
+            column.equals(ADDED_COLUMN) ? ", filename = " + Sql.literal(column) : "",
+            detection,
+            leading.size(),
+            Sql.identifier(column),
+            column.equals(INDEX)
+                ? ">= " + leading.size()
+                : leading.stream()
+                    .distinct()
+                    .map(Sql::literal)
+                    .collect(Collectors.joining(", ", "NOT IN (", ")")));
   }
 }

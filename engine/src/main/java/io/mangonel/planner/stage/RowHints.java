@@ -99,7 +99,7 @@ public final class RowHints {
   static long overlookedLines(Scan scan, List<FileSlice> slices, Map<String, FilePin> pins) {
     ToLongFunction<FileSlice> rows =
         slice -> rowsOf(slice, Objects.requireNonNull(pins.get(slice.path())));
-    return UNSNIFFED.matcher(scan.options()).find()
+    return scan.leading().isPresent() || UNSNIFFED.matcher(scan.options()).find()
         ? slices.stream().mapToLong(rows).sum()
         : overlooked(slices, rows);
   }

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** An input of a stage. */
@@ -111,6 +112,15 @@ public sealed interface StageInput {
     /** Returns what the files stand for if they are slices of manifests, else null. */
     public @Nullable TableSlices slices() {
       return table == null ? null : table.slices();
+    }
+
+    public Optional<LeadingFiles> leading() {
+      return LeadingFiles.of(function, options);
+    }
+
+    /** Returns the files that each task sniffs beside its own. */
+    public List<FilePin> sniffed() {
+      return leading().map(led -> led.among(files)).orElse(List.of());
     }
 
     public Map<String, FilePin> pinsByPath() {

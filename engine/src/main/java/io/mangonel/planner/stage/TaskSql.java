@@ -329,7 +329,7 @@ public final class TaskSql {
   }
 
   private static ParquetCall.Source source(Scan scan, List<FilePin> files, FilePlaces places) {
-    String call = ledCall(scan, files.stream().map(places::path).toList(), places);
+    String call = call(scan, files.stream().map(places::path).toList(), places);
     if (!mayBeDecoded(scan)) {
       return new ParquetCall.Source(call, Set.of());
     }
@@ -351,26 +351,10 @@ public final class TaskSql {
         && !scan.options().toLowerCase(Locale.ROOT).contains("encryption");
   }
 
-  private static String ledCall(Scan scan, List<String> files, FilePlaces places) {
-    List<FilePin> leading = LeadingFiles.of(scan);
-    if (leading.isEmpty()) {
-      return call(scan, files);
-    }
-    List<String> all = new ArrayList<>();
-    leading.forEach(file -> all.add(places.path(file)));
-    // DuckDB reads a call's first file with the dialect that it bound, and sniffs each later one.
-    boolean hasFirst = files.getFirst().equals(all.getFirst());
-    all.addAll(files.subList(hasFirst ? 1 : 0, files.size()));
-    return call(scan, all)
-        + " WHERE "
-        + LeadingFiles.INDEX
-        + " >= "
-        + leading.size()
-        + (hasFirst ? " OR " + LeadingFiles.INDEX + " = 0" : "");
-  }
-
-  private static String call(Scan scan, List<String> files) {
-    return scan.function() + "(" + list(files) + scan.options() + ")";
+  private static String call(Scan scan, List<String> files, FilePlaces places) {
+    return scan.leading()
+        .map(led -> led.from(places.leadingPaths(scan), files))
+        .orElseGet(() -> scan.function() + "(" + list(files) + scan.options() + ")");
   }
 
   private static InputRows exchange(Exchange exchange, int task, List<LocalFile> files) {
@@ -425,7 +409,7 @@ public final class TaskSql {
     return expression.equals(name) ? name : expression + " AS " + Sql.identifier(name);
   }
 
-  private static String list(List<String> files) {
+  static String list(List<String> files) {
     if (files.size() > LISTED_FILES_MAX && files.stream().noneMatch(file -> file.contains("\n"))) {
       return "system.main.string_split(" + Sql.literal(String.join("\n", files)) + ", '\n')";
     }

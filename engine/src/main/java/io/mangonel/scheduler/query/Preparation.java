@@ -1,7 +1,7 @@
 package io.mangonel.scheduler.query;
 
-import io.mangonel.planner.bind.TypeText;
 import io.mangonel.planner.carrier.ClientType;
+import io.mangonel.planner.ir.TypeText;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -96,6 +96,8 @@ class BuildSidesTest {
         "csv     | 500000 | , auto_detect = false, header = true" + TYPES,
         "csv     | 500000 | , AUTO_DETECT=FALSE, header = true" + TYPES,
         "csv     | 100    | , header = true",
+        "csv     | 100    | , leading_files = 'mangonel file'",
+        "json    | 500000 | , leading_files = 'mangonel file'",
         "json    | 100    | , format = 'newline_delimited'" + TYPES
       })
   void filesAreProbed(String format, long firstRows, String options) throws Exception {

@@ -9,7 +9,6 @@ import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.core.task.TaskOutcome;
 import io.mangonel.core.task.TaskOutput;
 import io.mangonel.planner.ir.Sql;
-import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.stage.StageOutput;
 import io.mangonel.planner.stage.StagePlan;
 import io.mangonel.planner.stage.WriteTarget;
@@ -145,7 +144,7 @@ class PartitionedWriteTest {
     }
   }
 
-  private static StagePlan copy(TaskHarness harness, String select, StageInput... inputs) {
+  private static StagePlan copy(TaskHarness harness, String select) {
     var target =
         new WriteTarget(
             harness.data + "/out",
@@ -154,11 +153,7 @@ class PartitionedWriteTest {
             harness.data.toString(),
             "parquet");
     return Plans.stage(
-        0,
-        1,
-        select,
-        new StageOutput.Write(target, List.of("n", "p"), "FORMAT parquet", "p"),
-        inputs);
+        0, 1, select, new StageOutput.Write(target, List.of("n", "p"), "FORMAT parquet", "p"));
   }
 
   /** With DuckDB's own settings, about every second one waits for ever. */
@@ -170,28 +165,6 @@ class PartitionedWriteTest {
       for (int round = 0; round < 3; round++) {
         assertThat(ended(harness, copy(harness, select), Plans.id("j", 0, round)).rows())
             .isEqualTo(15_999_999);
-      }
-    }
-  }
-
-  /** DuckDB takes the table for two rows, builds its hash table from it, and spills that. */
-  @Test
-  void aCopyThatRunsWholeDoesNotTrustTheFirstFileOfATable() throws Exception {
-    try (var harness = new TaskHarness(directory, 4, 2 * MEMORY, SPILL);
-        var connection = harness.engine.connectUnmeasured()) {
-      for (long count : List.of(1L, 8_000_000L)) {
-        new TaskStop()
-            .execute(
-                connection,
-                "COPY (FROM range(%1$s) t(b)) TO '%2$s/%1$s.parquet'"
-                    .formatted(count, harness.data));
-      }
-      String select =
-          "SELECT b, 1 FROM range(8000000) l(a) JOIN '%s/*.parquet' ON a = b"
-              .formatted(harness.data);
-      StagePlan whole = copy(harness, select, new StageInput.Files(List.of()));
-      for (int round = 0; round < 3; round++) {
-        assertThat(ended(harness, whole, Plans.id("j", 0, round)).rows()).isEqualTo(8_000_001);
       }
     }
   }

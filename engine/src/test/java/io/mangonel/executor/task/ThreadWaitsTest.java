@@ -2,10 +2,13 @@ package io.mangonel.executor.task;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mangonel.planner.stage.StageInput;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** DuckDB's plans have the names and details by which a write knows whether it may begin early. */
 class ThreadWaitsTest {
@@ -57,6 +60,32 @@ class ThreadWaitsTest {
 
       assertThat(ThreadWaits.of(session, copy, 50_000, stop)).isEqualTo(expected);
       assertThat(target).doesNotExist();
+    }
+  }
+
+  /** A statement that runs whole gets no hints, so a table that seems small may be of any size. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aJoinHoldsItsRowsIfItRunsWhole(boolean whole) throws Exception {
+    try (var harness = new TaskHarness(directory, 2, 1L << 30, 0);
+        var session = harness.engine.connect(IdleConnections.Setup.PLAIN);
+        var statement = session.connection().createStatement()) {
+      Path file = harness.data.resolve("t.parquet");
+      statement.execute("COPY (SELECT 1::BIGINT AS k, 2 AS p) TO '%s'".formatted(file));
+      String select = "FROM range(100000000) t(k) JOIN '%s' USING (k)".formatted(file);
+      StageInput input = whole ? new StageInput.Files(List.of()) : Plans.scan(file, 1);
+
+      new WriteTiming(session, Plans.result(select, input), 0, new TaskStop())
+          .prepareFiles(
+              "COPY (%s) TO '%s/out' (FORMAT parquet, PARTITION_BY p)"
+                  .formatted(select, harness.data));
+
+      try (var holds =
+          statement.executeQuery(
+              "SELECT current_setting('partitioned_write_flush_threshold') > 1e12")) {
+        assertThat(holds.next()).isTrue();
+        assertThat(holds.getBoolean(1)).isEqualTo(whole);
+      }
     }
   }
 }

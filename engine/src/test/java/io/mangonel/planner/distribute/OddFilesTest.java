@@ -3,8 +3,6 @@ package io.mangonel.planner.distribute;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mangonel.planner.PlanRequest;
-import io.mangonel.planner.PlanResult;
-import io.mangonel.planner.Planner;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.stage.QueryPlan;
 import java.io.IOException;
@@ -14,7 +12,6 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.sql.SQLException;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.FutureTask;
@@ -38,61 +35,37 @@ import org.junit.jupiter.params.provider.ValueSource;
 class OddFilesTest {
   @TempDir Path directory;
   @TempDir Path work;
-  private Planner planner;
-  private Database plain;
+  private PlannedFiles planned;
 
   @BeforeEach
   void open() throws SQLException {
-    planner = Planner.open(List.of(directory));
-    plain = new Database();
+    planned = new PlannedFiles(directory, work);
   }
 
   @AfterEach
   void close() throws SQLException {
-    planner.close();
-    plain.close();
+    planned.close();
   }
 
   private void write(String query, String file) throws SQLException, IOException {
     Path path = directory.resolve(file);
     Files.createDirectories(path.resolveSibling(""));
     Path written = work.resolve("new" + file.substring(file.lastIndexOf('.')));
-    plain.execute("COPY (" + query + ") TO " + Sql.literal(written.toString()));
+    planned.plain().execute("COPY (" + query + ") TO " + Sql.literal(written.toString()));
     Files.move(written, path, StandardCopyOption.REPLACE_EXISTING);
-  }
-
-  private String here(String sql) {
-    return sql.replace("{dir}", directory.toString());
-  }
-
-  private QueryPlan plan(String sql) {
-    var settings = new TreeMap<>(Map.of("mangonel_join_mode", "hash"));
-    PlanResult result = planner.plan(new PlanRequest(here(sql), settings, List.of(), "/", 2, 2));
-    assertThat(result).as(sql).isInstanceOf(PlanResult.Query.class);
-    return ((PlanResult.Query) result).plan();
-  }
-
-  /** Checks the answer, and returns whether several tasks made it. */
-  private boolean answersAsDuckDb(String sql) throws SQLException, IOException {
-    QueryPlan plan = plan(sql);
-    assertThat(new StageRunner(plain, Files.createTempDirectory(work, "job"), false).run(plan))
-        .as(sql)
-        .satisfies(SameRows.as(plain.rows(here(sql))));
-    assertThat(String.valueOf(plan.fallback())).doesNotContain("defect");
-    return plan.stages().size() > 1;
   }
 
   @Test
   void columnsThatAreNotReadMayDiffer() throws Exception {
     write("SELECT 'a' AS old, 1 AS id", "year=2023/t.parquet");
     write("SELECT 'b' AS new, 2 AS id", "year=2024/t.parquet");
-    assertThat(answersAsDuckDb("SELECT count(*) FROM '{dir}/*/*.parquet'")).isTrue();
+    assertThat(planned.answersAsDuckDb("SELECT count(*) FROM '{dir}/*/*.parquet'")).isTrue();
     assertThat(
-            answersAsDuckDb(
+            planned.answersAsDuckDb(
                 "SELECT sum(id) FROM '{dir}/*/*.parquet' a JOIN '{dir}/*/*.parquet' b USING (id)"))
         .isTrue();
-    answersAsDuckDb("FROM '{dir}/*/*.parquet' WHERE year = 2023");
-    answersAsDuckDb("DESCRIBE FROM '{dir}/*/*.parquet'");
+    planned.answersAsDuckDb("FROM '{dir}/*/*.parquet' WHERE year = 2023");
+    planned.answersAsDuckDb("DESCRIBE FROM '{dir}/*/*.parquet'");
   }
 
   /** A task whose first file has integers would round the values of its other files. */
@@ -101,8 +74,8 @@ class OddFilesTest {
     for (int i = 0; i < 6; i++) {
       write(i == 2 || i == 3 ? "SELECT 1 AS a" : "SELECT 0.25::DOUBLE AS a", i + ".parquet");
     }
-    answersAsDuckDb("FROM '{dir}/*.parquet'");
-    answersAsDuckDb("SELECT sum(a) FROM '{dir}/*.parquet'");
+    planned.answersAsDuckDb("FROM '{dir}/*.parquet'");
+    planned.answersAsDuckDb("SELECT sum(a) FROM '{dir}/*.parquet'");
   }
 
   @ParameterizedTest
@@ -116,14 +89,14 @@ class OddFilesTest {
     for (String file : List.of("n=1/t.parquet", "n=2/t.parquet", "n=1/t.csv", "n=2/t.csv")) {
       write("SELECT 1 AS a", file);
     }
-    answersAsDuckDb(sql);
+    planned.answersAsDuckDb(sql);
   }
 
   @Test
   void aDirtyCellFailsOnlyStatementsThatReadIt() throws Exception {
     write("SELECT i AS id, if(i = 21500, 'n/a', '1') AS qty FROM range(22000) r(i)", "dirty.csv");
-    plan("SELECT id FROM '{dir}/dirty.csv' WHERE qty > 0 LIMIT 1");
-    answersAsDuckDb("SELECT count(*) FROM '{dir}/dirty.csv' WHERE id > 5");
+    planned.plan("SELECT id FROM '{dir}/dirty.csv' WHERE qty > 0 LIMIT 1");
+    planned.answersAsDuckDb("SELECT count(*) FROM '{dir}/dirty.csv' WHERE id > 5");
   }
 
   @Test
@@ -133,7 +106,7 @@ class OddFilesTest {
       write("SELECT 7 AS id", file + ".parquet");
     }
     for (String table : List.of("a", "b", "c")) {
-      assertThat(answersAsDuckDb("FROM '{dir}/" + table + "/**/*.parquet'")).isTrue();
+      assertThat(planned.answersAsDuckDb("FROM '{dir}/" + table + "/**/*.parquet'")).isTrue();
     }
   }
 
@@ -142,24 +115,24 @@ class OddFilesTest {
     write("SELECT 1 AS a", "n=1/d=2024-1-5/t.parquet");
     write("SELECT 2 AS a", "n=1/d=unknown/t.parquet");
     String read = "FROM read_parquet('{dir}/*/*/*.parquet', ";
-    assertThat(answersAsDuckDb(read + "hive_partitioning = true)")).isTrue();
-    assertThat(answersAsDuckDb(read + "hive_partitioning=0)")).isTrue();
-    assertThat(answersAsDuckDb(read + "hive_types = {n: INT, d: VARCHAR})")).isTrue();
-    answersAsDuckDb(read + "hive_types = {n: INT})");
-    answersAsDuckDb(read + "hive_partitioning = true, hive_types_autocast = false)");
+    assertThat(planned.answersAsDuckDb(read + "hive_partitioning = true)")).isTrue();
+    assertThat(planned.answersAsDuckDb(read + "hive_partitioning=0)")).isTrue();
+    assertThat(planned.answersAsDuckDb(read + "hive_types = {n: INT, d: VARCHAR})")).isTrue();
+    planned.answersAsDuckDb(read + "hive_types = {n: INT})");
+    planned.answersAsDuckDb(read + "hive_partitioning = true, hive_types_autocast = false)");
   }
 
   @Test
   void aStoredColumnIsNoRowNumber() throws Exception {
     write("SELECT i * 2 AS file_row_number FROM range(300000) t(i)", "t.parquet");
-    answersAsDuckDb("SELECT count(*), sum(file_row_number) FROM '{dir}/t.parquet'");
+    planned.answersAsDuckDb("SELECT count(*), sum(file_row_number) FROM '{dir}/t.parquet'");
   }
 
   @Test
   void aFilesNameIsNoPattern() throws Exception {
     write("SELECT 1 AS a", "report1.parquet");
     write("SELECT 2 AS a", "report[1].parquet");
-    answersAsDuckDb("FROM '{dir}/*.parquet'");
+    planned.answersAsDuckDb("FROM '{dir}/*.parquet'");
   }
 
   @Test
@@ -193,7 +166,7 @@ class OddFilesTest {
                 + (run % 3 == 0 ? ".csv" : ".parquet"));
       }
       String table = "'{dir}/" + run + "/*/*" + (run % 3 == 0 ? ".csv'" : ".parquet'");
-      distributed += answersAsDuckDb("SELECT DISTINCT * FROM " + table) ? 1 : 0;
+      distributed += planned.answersAsDuckDb("SELECT DISTINCT * FROM " + table) ? 1 : 0;
     }
     assertThat(distributed).isGreaterThanOrEqualTo(15);
   }
@@ -231,8 +204,8 @@ class OddFilesTest {
         }
       }
       String table = "'{dir}/" + run + "/*/*" + format + "'";
-      answersAsDuckDb("SELECT DISTINCT * FROM " + table + " WHERE COLUMNS(*) IS NOT NULL");
-      answersAsDuckDb("DESCRIBE FROM " + table);
+      planned.answersAsDuckDb("SELECT DISTINCT * FROM " + table + " WHERE COLUMNS(*) IS NOT NULL");
+      planned.answersAsDuckDb("DESCRIBE FROM " + table);
     }
   }
 
@@ -242,15 +215,16 @@ class OddFilesTest {
         IntStream.range(0, 3_000)
             .mapToObj(i -> "SELECT " + i + " AS a")
             .collect(Collectors.joining(" UNION ALL "));
-    QueryPlan plan = plan(sql);
+    QueryPlan plan = planned.plan(sql);
     assertThat(plan.stages().getFirst().sql()).contains("SELECT * FROM (");
-    assertThat(new StageRunner(plain, work, false).run(plan)).isEqualTo(plain.rows(sql));
+    assertThat(new StageRunner(planned.plain(), work, false).run(plan))
+        .isEqualTo(planned.plain().rows(sql));
   }
 
   @Test
   void aLongListOfValuesIsPlanned() throws Exception {
     write("FROM range(1000) r(i)", "n.parquet");
-    answersAsDuckDb(
+    planned.answersAsDuckDb(
         IntStream.range(0, 60_000)
             .mapToObj(i -> Integer.toString(7 * i))
             .collect(
@@ -262,14 +236,16 @@ class OddFilesTest {
   @Test
   void theBoundsOfAStoredNameAreNotThoseOfAFieldId() throws Exception {
     for (int file = 0; file < 4; file++) {
-      plain.execute(
-          here(
-              "COPY (SELECT i AS a, i %% 3 AS b FROM range(%s000, %s000) r(i))"
-                      .formatted(file, file + 1)
-                  + " TO '{dir}/%s.parquet' (FIELD_IDS {a: 1, b: 2})".formatted(file)));
+      planned
+          .plain()
+          .execute(
+              planned.here(
+                  "COPY (SELECT i AS a, i %% 3 AS b FROM range(%s000, %s000) r(i))"
+                          .formatted(file, file + 1)
+                      + " TO '{dir}/%s.parquet' (FIELD_IDS {a: 1, b: 2})".formatted(file)));
     }
     assertThat(
-            answersAsDuckDb(
+            planned.answersAsDuckDb(
                 "SELECT a, count(*) FROM read_parquet('{dir}/*.parquet', schema = MAP {2: {name: 'a',"
                     + " type: 'BIGINT', default_value: NULL}}) GROUP BY a"))
         .isTrue();
@@ -288,9 +264,9 @@ class OddFilesTest {
           Files.setLastModifiedTime(path, FileTime.fromMillis(time));
         }
       }
-      answersAsDuckDb(sum);
+      planned.answersAsDuckDb(sum);
       write("SELECT 1 AS a", "t/" + added + "/1.parquet");
-      answersAsDuckDb(sum);
+      planned.answersAsDuckDb(sum);
     }
   }
 
@@ -311,11 +287,12 @@ class OddFilesTest {
     Files.writeString(directory.resolve("t/k=3/broken.parquet"), "no footer");
     String sum = "SELECT k, sum(a) FROM '{dir}/t/*/*.parquet' WHERE k %s GROUP BY k";
 
-    assertThat(plan(sum.replace("%s", "= 2")).stages().getFirst().inputs().getFirst().pins())
+    assertThat(
+            planned.plan(sum.replace("%s", "= 2")).stages().getFirst().inputs().getFirst().pins())
         .hasSize(3);
-    assertThat(answersAsDuckDb(sum.replace("%s", "= 2"))).isTrue();
-    assertThat(answersAsDuckDb(sum.replace("%s", "< 3"))).isTrue();
-    answersAsDuckDb(sum.replace("%s", "= 9"));
+    assertThat(planned.answersAsDuckDb(sum.replace("%s", "= 2"))).isTrue();
+    assertThat(planned.answersAsDuckDb(sum.replace("%s", "< 3"))).isTrue();
+    planned.answersAsDuckDb(sum.replace("%s", "= 9"));
   }
 
   /** A task that began with a file of integers would round the values of the last file. */
@@ -327,8 +304,9 @@ class OddFilesTest {
     link("i.parquet", "t/#.parquet", 1, 1_000);
     link("d.parquet", "t/#.parquet", 1_000, 1_004);
 
-    answersAsDuckDb("SELECT sum(a) FROM '{dir}/t/*.parquet'");
-    assertThat(answersAsDuckDb("SELECT b, count(*) FROM '{dir}/t/*.parquet' GROUP BY b")).isTrue();
+    planned.answersAsDuckDb("SELECT sum(a) FROM '{dir}/t/*.parquet'");
+    assertThat(planned.answersAsDuckDb("SELECT b, count(*) FROM '{dir}/t/*.parquet' GROUP BY b"))
+        .isTrue();
   }
 
   /**
@@ -347,7 +325,7 @@ class OddFilesTest {
               while (!done.get()) {
                 Files.setLastModifiedTime(
                     directory.resolve("b.parquet"), FileTime.fromMillis(++time));
-                plan("SELECT count(*) FROM '{dir}/*.parquet'");
+                planned.plan("SELECT count(*) FROM '{dir}/*.parquet'");
               }
               return time;
             });
@@ -355,7 +333,8 @@ class OddFilesTest {
     try {
       for (int i = 0; i < 20; i++) {
         assertThat(
-                plan("FROM '{dir}/*.parquet' WHERE a % 100 = " + i)
+                planned
+                    .plan("FROM '{dir}/*.parquet' WHERE a % 100 = " + i)
                     .stages()
                     .getFirst()
                     .estimatedRows())
@@ -375,7 +354,7 @@ class OddFilesTest {
       Files.createLink(directory.resolve(day + "a.parquet"), directory.resolve("0.parquet"));
       Files.createLink(directory.resolve(day + "b.parquet"), directory.resolve("0.parquet"));
       QueryPlan plan =
-          plan(
+          planned.plan(
               "SELECT c1 FROM read_parquet('{dir}/%d[ab].parquet', filename = false) WHERE c2 < 10"
                   .formatted(day));
       assertThat(plan.stages().getFirst().estimatedRows())
@@ -388,7 +367,7 @@ class OddFilesTest {
   void wideFilesAndLongValuesArePlanned() throws Exception {
     write("SELECT " + columns(5_000) + " FROM range(100) r(i)", "wide.parquet");
     write("SELECT i, repeat(md5(i::VARCHAR), 30000) AS text FROM range(40) r(i)", "long.parquet");
-    answersAsDuckDb(
+    planned.answersAsDuckDb(
         "SELECT count(*) FROM '{dir}/wide.parquet' JOIN '{dir}/long.parquet' ON c7 = i WHERE text >"
             + " 'a'");
   }
@@ -397,23 +376,28 @@ class OddFilesTest {
   @Test
   @Tag("long")
   void aRowGroupOfTwoGigabytesIsEstimatedAndRead() throws Exception {
-    plain.execute(
-        here(
-            """
+    planned
+        .plain()
+        .execute(
+            planned.here(
+                """
             COPY (SELECT i || repeat('x', 2200) AS text, i % 10 AS k FROM range(1_000_000) r(i))
             TO '{dir}/large.parquet' (ROW_GROUP_SIZE 2_000_000, COMPRESSION uncompressed)\
             """));
     assertThat(
-            plain.rows(
-                here(
-                    "SELECT DISTINCT row_group_id, row_group_bytes > 2 ** 31"
-                        + " FROM parquet_metadata('{dir}/large.parquet')")))
+            planned
+                .plain()
+                .rows(
+                    planned.here(
+                        "SELECT DISTINCT row_group_id, row_group_bytes > 2 ** 31"
+                            + " FROM parquet_metadata('{dir}/large.parquet')")))
         .hasToString("[[0, true]]");
     Files.createLink(directory.resolve("twin.parquet"), directory.resolve("large.parquet"));
     String filtered = "SELECT k FROM '{dir}/*.parquet' WHERE k = 3";
-    assertThat(plan(filtered).stages().getFirst().estimatedRows()).isBetween(180_000.0, 220_000.0);
+    assertThat(planned.plan(filtered).stages().getFirst().estimatedRows())
+        .isBetween(180_000.0, 220_000.0);
     assertThat(
-            answersAsDuckDb(
+            planned.answersAsDuckDb(
                 "SELECT k, count(*) FROM '{dir}/*.parquet' WHERE text < '2' GROUP BY k"))
         .isTrue();
   }
@@ -422,7 +406,7 @@ class OddFilesTest {
   void aNameThatMatchesAnotherFileHasThatFilesColumns() throws Exception {
     Files.writeString(directory.resolve("report[1].csv"), "a\n1\n");
     Files.writeString(directory.resolve("report1.csv"), "b,c\nx,2\n");
-    answersAsDuckDb("FROM '{dir}/report[1].csv'");
+    planned.answersAsDuckDb("FROM '{dir}/report[1].csv'");
   }
 
   /** The planner takes the columns from the sniffer's answer to the look. */
@@ -443,12 +427,13 @@ class OddFilesTest {
           text.substring(0, row) + text.substring(row).repeat(rows));
       String sql = "FROM '{dir}/" + rows + ".csv'";
       assertThat(
-              plan(sql).columns().stream()
+              planned.plan(sql).columns().stream()
                   .map(column -> List.of(column.name(), column.type()))
                   .toList())
           .hasToString(
-              plain
-                  .rows(here("SELECT column_name, column_type FROM (DESCRIBE " + sql + ")"))
+              planned
+                  .plain()
+                  .rows(planned.here("SELECT column_name, column_type FROM (DESCRIBE " + sql + ")"))
                   .toString());
     }
   }
@@ -461,7 +446,10 @@ class OddFilesTest {
 
   @Test
   void aNameWithoutAFormatPointsToTheReaders() {
-    assertThat(planner.plan(new PlanRequest("FROM 'x.txt'", new TreeMap<>(), List.of(), "/", 1, 1)))
+    assertThat(
+            planned
+                .planner()
+                .plan(new PlanRequest("FROM 'x.txt'", new TreeMap<>(), List.of(), "/", 1, 1)))
         .asString()
         .contains("read_csv('x.txt')");
   }
@@ -476,7 +464,7 @@ class OddFilesTest {
               "SELECT *, file_index FROM '{dir}/t.parquet'",
               "FROM read_parquet('{dir}/t' || '.parquet')",
               "SELECT *, (SELECT 1 FROM '{dir}/t.parquet') FROM '{dir}/t.parquet'")) {
-        assertThat(plan(sql).columns().getFirst().name()).as(sql).isEqualTo(name);
+        assertThat(planned.plan(sql).columns().getFirst().name()).as(sql).isEqualTo(name);
       }
     }
   }
@@ -494,9 +482,9 @@ class OddFilesTest {
               : i == 2_000 ? "code,id\n7,7\n" : "id,code\n" + i + "," + code + "\n");
     }
     assertThat(
-            answersAsDuckDb(
+            planned.answersAsDuckDb(
                 "SELECT code::VARCHAR, count(*), sum(id) FROM '{dir}/*." + ending + "' GROUP BY 1"))
         .isTrue();
-    answersAsDuckDb("SELECT id FROM '{dir}/*." + ending + "' LIMIT 600 OFFSET 3");
+    planned.answersAsDuckDb("SELECT id FROM '{dir}/*." + ending + "' LIMIT 600 OFFSET 3");
   }
 }

@@ -3,6 +3,10 @@ package io.mangonel.planner.distribute;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mangonel.core.graph.EdgeKind;
+import io.mangonel.input.Copies;
+import io.mangonel.input.CopyCache;
+import io.mangonel.objectstore.ObjectStores;
+import io.mangonel.planner.stage.FilePlaces;
 import io.mangonel.planner.stage.PartitionedWrite;
 import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.stage.StageInput;
@@ -49,13 +53,20 @@ final class StageRunner {
   List<List<String>> run(QueryPlan plan) throws SQLException, IOException {
     QueryPlan received = StagePlanCodec.decodeQuery(StagePlanCodec.encode(plan));
     List<List<String>> answer = new ArrayList<>();
+    var copies =
+        new Copies(new CopyCache(directory.resolve("copies"), Long.MAX_VALUE, ObjectStores.none()));
     for (StagePlan stage : received.stages()) {
       for (String statement : stage.prelude()) {
         executor.execute(statement);
       }
       checkWidths(received, stage);
       for (int task = 0; task < stage.tasks(); task++) {
-        String select = TaskSql.select(stage, task, inputs(stage, task));
+        String select =
+            TaskSql.select(
+                stage,
+                task,
+                inputs(stage, task),
+                FilePlaces.IN_PLACE.withLeading(stage, task, copies));
         switch (stage.output()) {
           case StageOutput.Result _ -> answer.addAll(executor.rows(select));
           case StageOutput.Shuffle shuffle -> write(stage, task, shuffle, select);

@@ -1,9 +1,9 @@
 package io.mangonel.workbench.verify;
 
 import io.mangonel.cli.options.CommandFailure;
-import io.mangonel.planner.bind.TypeText;
 import io.mangonel.planner.carrier.ClientType;
 import io.mangonel.planner.ir.DataType;
+import io.mangonel.planner.ir.TypeText;
 import io.mangonel.workbench.contest.ClusterClient;
 import io.mangonel.workbench.contest.ContestAnswer;
 import io.mangonel.workbench.contest.PlainDuckDb;

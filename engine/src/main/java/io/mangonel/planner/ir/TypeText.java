@@ -1,6 +1,5 @@
-package io.mangonel.planner.bind;
+package io.mangonel.planner.ir;
 
-import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.DataType.Field;
 import io.mangonel.planner.text.Token;
 import io.mangonel.planner.text.Token.Kind;
