@@ -164,7 +164,10 @@ public final class CopyCache {
   }
 
   private String localName(FilePin pin) throws InputException {
-    if (root.toString().chars().anyMatch(c -> "=*?[".indexOf(c) >= 0)) {
+    // A key in the root makes no partition of a call whose other files are read in place, without
+    // keys.
+    String misleading = pin instanceof FilePin.Fixed && !pin.path().contains("=") ? "*?[" : "=*?[";
+    if (root.toString().chars().anyMatch(c -> misleading.indexOf(c) >= 0)) {
       throw new InputException(
           pin.path(),
           "cannot be copied to " + root + ": use a directory without = * ? [ in its path",

@@ -135,8 +135,9 @@ class ObjectReadTest {
     String name = "differing" + copies++;
     bucket.put(name, saved);
     for (String more : List.of("", ", hive_partitioning = false")) {
-      String sql = "SELECT max(#1), max(#2) FROM read_csv('{d}/*/*.csv', header = true%s)";
-      assertAnswer(sql.formatted(more), saved.toString(), bucket.url(name), "auto");
+      String sql =
+          "SELECT max(#1), max(#2) FROM read_csv('{d}/*/*.csv', header = true%s)".formatted(more);
+      assertAnswer(sql, saved.toString(), bucket.url(name), "auto");
     }
     long bytes = Files.size(partition.resolve("2.csv"));
     assertThat(

@@ -62,7 +62,8 @@ public record LeadingFiles(String function, String options, String column) {
   public static Optional<LeadingFiles> of(String function, String options) {
     List<Token> last = options.contains(MARK) ? Tokens.of(options).reversed() : List.of();
     return last.size() > 3
-            && last.get(2).value().equalsIgnoreCase(MARK)
+            && last.get(1).isSymbol('=')
+            && last.get(2).value().equals(MARK)
             && last.get(3).isSymbol(',')
         ? Optional.of(
             new LeadingFiles(

@@ -99,9 +99,11 @@ public final class RowHints {
   static long overlookedLines(Scan scan, List<FileSlice> slices, Map<String, FilePin> pins) {
     ToLongFunction<FileSlice> rows =
         slice -> rowsOf(slice, Objects.requireNonNull(pins.get(slice.path())));
-    return scan.leading().isPresent() || UNSNIFFED.matcher(scan.options()).find()
-        ? slices.stream().mapToLong(rows).sum()
-        : overlooked(slices, rows);
+    boolean unsniffed =
+        scan.leading().isPresent()
+            || UNSNIFFED.matcher(scan.options()).find()
+            || (scan.function().contains("json") && scan.files().size() > 1);
+    return unsniffed ? slices.stream().mapToLong(rows).sum() : overlooked(slices, rows);
   }
 
   private static long rowsOf(FileSlice slice, FilePin file) {

@@ -98,6 +98,7 @@ class BuildSidesTest {
         "csv     | 100    | , header = true",
         "csv     | 100    | , leading_files = 'mangonel file'",
         "json    | 500000 | , leading_files = 'mangonel file'",
+        "json    | 500000 | , records = true" + TYPES,
         "json    | 100    | , format = 'newline_delimited'" + TYPES
       })
   void filesAreProbed(String format, long firstRows, String options) throws Exception {

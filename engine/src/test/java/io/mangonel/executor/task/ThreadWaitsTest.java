@@ -72,7 +72,7 @@ class ThreadWaitsTest {
         var statement = session.connection().createStatement()) {
       Path file = harness.data.resolve("t.parquet");
       statement.execute("COPY (SELECT 1::BIGINT AS k, 2 AS p) TO '%s'".formatted(file));
-      String select = "FROM range(100000000) t(k) JOIN '%s' USING (k)".formatted(file);
+      String select = "FROM range(100000000) r(k) JOIN '%s' USING (k)".formatted(file);
       StageInput input = whole ? new StageInput.Files(List.of()) : Plans.scan(file, 1);
 
       new WriteTiming(session, Plans.result(select, input), 0, new TaskStop())

@@ -212,6 +212,16 @@ class SharedTextFilesTest {
   }
 
   @Test
+  void aWorkDirectoryNamesNoPartition() throws Exception {
+    write("a.json", "{\"node\": 1}\n");
+    write("b.json", "{\"node\": 2}\n");
+    var runner =
+        new StageRunner(files.plain(), Files.createDirectory(work.resolve("node=7")), false);
+    assertThat(runner.run(files.plan("FROM '{dir}/*.json'")))
+        .containsExactly(List.of("1"), List.of("2"));
+  }
+
+  @Test
   void aLateCsvFileWithFractionsIsNotRounded() throws Exception {
     for (int i = 10; i < 21; i++) {
       write(i + ".csv", i < 20 ? "a,b\n1,2\n" : "a,b\n1,2.5\n2,0.4\n");
