@@ -2,6 +2,7 @@ package io.mangonel.planner.distribute;
 
 import io.mangonel.core.graph.EdgeKind;
 import io.mangonel.planner.aggregate.AggregateSplit;
+import io.mangonel.planner.cost.Cardinality.Trust;
 import io.mangonel.planner.cost.CostModel;
 import io.mangonel.planner.cost.Estimate;
 import io.mangonel.planner.cost.TableSource;
@@ -47,7 +48,7 @@ record LongScans(DistributeRequest request, Distributed cut, StageWidths widths)
   int pieces(StageDraft draft, List<StagePlan> earlier) {
     Width width = widths.of(draft.id());
     StageShape stage = StageShape.of(draft, cut.exchanges(), cut.colocation());
-    if (!trustsEstimates() || width.tasks() < request.slots() || !isFreeScan(draft, stage)) {
+    if (!trustsEstimates(draft) || width.tasks() < request.slots() || !isFreeScan(draft, stage)) {
       return 1;
     }
     List<Step> steps = steps(draft.rows());
@@ -68,8 +69,13 @@ record LongScans(DistributeRequest request, Distributed cut, StageWidths widths)
         .orElse(1);
   }
 
-  private boolean trustsEstimates() {
-    return request.savesStages() && !request.hasRunOutOfMemory() && !cut.exchanges().unnests();
+  /** The rows of a join may be a mere bound, which would make a short stage seem long. */
+  private boolean trustsEstimates(StageDraft draft) {
+    boolean bounded = cut.work().trust() == Trust.BOUNDED && draft.rows().relation().joins() > 0;
+    return !bounded
+        && request.savesStages()
+        && !request.hasRunOutOfMemory()
+        && !cut.exchanges().unnests();
   }
 
   /**
