@@ -46,32 +46,6 @@ public record TableSource(
     Set<String> partitions,
     @Nullable TableRead table,
     List<FilePin> sniffed) {
-  /** A table of which no file is left out. */
-  public TableSource(
-      String name,
-      String function,
-      String options,
-      List<Column> columns,
-      List<SourceFile> files,
-      TableStatistics statistics,
-      Set<String> irregular,
-      Set<String> partitions,
-      @Nullable TableRead table) {
-    this(
-        name,
-        function,
-        options,
-        columns,
-        files,
-        statistics,
-        irregular,
-        partitions,
-        table,
-        LeadingFiles.of(function, options)
-            .map(led -> led.among(files.stream().map(SourceFile::pin).toList()))
-            .orElse(List.of()));
-  }
-
   /** A table whose files all have the same columns. */
   public TableSource(
       String name,
@@ -80,7 +54,7 @@ public record TableSource(
       List<Column> columns,
       List<SourceFile> files,
       TableStatistics statistics) {
-    this(name, function, options, columns, files, statistics, Set.of(), Set.of(), null);
+    this(name, function, options, columns, files, statistics, Set.of(), Set.of(), null, List.of());
   }
 
   public TableSource {

@@ -18,6 +18,7 @@ import io.mangonel.planner.source.FileListing.Stamp;
 import io.mangonel.planner.source.ParquetFooters.Footer;
 import io.mangonel.planner.stage.FilePlaces;
 import io.mangonel.planner.stage.InspectingFunction;
+import io.mangonel.planner.stage.LeadingFiles;
 import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.stage.StageInput.Column;
 import io.mangonel.planner.table.TableSnapshot;
@@ -443,7 +444,8 @@ public final class ShadowTables {
               columns.stream().map(Column::name).toList().containsAll(partitions)
                   ? partitions
                   : Set.of(),
-              null);
+              null,
+              LeadingFiles.sniffed(call.function(), split.options(), pins));
       String whole = split.whole() == null ? null : shortName(asked) + ": " + split.whole();
       return new Shadow(
           asked,
@@ -527,7 +529,8 @@ public final class ShadowTables {
           statistics,
           schemas.irregular(connection, stamps, table.columns()),
           Set.of(),
-          null);
+          null,
+          List.of());
     } catch (IOException e) {
       throw new RejectedException("IO Error: " + e.getMessage());
     }

@@ -294,7 +294,8 @@ public final class SnapshotShadows {
         new TableStatistics(listing.rows(), columns),
         Set.of(),
         Set.of(),
-        sliced == null ? listing.read() : listing.read().bySlices(sliced.slices()));
+        sliced == null ? listing.read() : listing.read().bySlices(sliced.slices()),
+        List.of());
   }
 
   private TableException unreadable(Listing listing, Exception failed) {

@@ -71,6 +71,11 @@ public record LeadingFiles(String function, String options, String column) {
         : Optional.empty();
   }
 
+  /** Returns the files that each task of such a scan sniffs beside its own. */
+  public static List<FilePin> sniffed(String function, String options, List<FilePin> files) {
+    return of(function, options).map(led -> led.among(files)).orElse(List.of());
+  }
+
   /** Returns the options under which a plan keeps this. */
   public String marked() {
     return options + ", " + MARK + " = " + Sql.literal(column);

@@ -120,7 +120,7 @@ public sealed interface StageInput {
 
     /** Returns the files that each task sniffs beside its own. */
     public List<FilePin> sniffed() {
-      return leading().map(led -> led.among(files)).orElse(List.of());
+      return LeadingFiles.sniffed(function, options, files);
     }
 
     public Map<String, FilePin> pinsByPath() {

@@ -72,6 +72,7 @@ class ScannedRowsTest {
         new TableStatistics(ROWS, new TreeMap<>()),
         Set.of(),
         Set.of(),
-        read);
+        read,
+        List.of());
   }
 }
