@@ -25,6 +25,8 @@ public final class Copies implements AutoCloseable {
     NAME,
     /** The first rows of a CSV file, which show its dialect but not its types. */
     CSV_START,
+    /** The rows by which DuckDB tells whether a CSV file is like the first of its call. */
+    CSV_COMPARED,
     CSV_HEAD,
     JSON_HEAD,
     WHOLE
@@ -61,29 +63,28 @@ public final class Copies implements AutoCloseable {
 
   /** Returns the path of a copy, which is made unless it is cached. */
   public String of(FilePin pin, Extent extent) throws IOException {
-    CopyCache.Entry entry = hold(pin, extent.name());
-    lock(entry);
-    try {
-      if (!entry.filled) {
-        fill(entry, extent);
-        // A copy of other bytes than the pinned ones must not be found later.
-        if (LocalPins.change(pin).isPresent()) {
-          throw new InputException(
-              pin.path(), "changed while it was read: run the statement again", null);
-        }
-        if (pin instanceof FilePin.Remote object) {
-          // DuckDB's read_text and read_blob tell this time.
-          Files.setLastModifiedTime(Path.of(entry.path), FileTime.fromMillis(object.modifiedMs()));
-        }
-        entry.filled = true;
-      }
-      if (entry.cut) {
-        partial = true;
-      }
-      return entry.path;
-    } finally {
-      entry.filling.unlock();
-    }
+    return filled(
+        hold(pin, extent.name()),
+        (file, entry) -> {
+          if (extent == Extent.NAME) {
+            entry.cut = true;
+          } else {
+            try (InputStream in = open(pin, 0, pin.bytes())) {
+              copy(in, file, entry, extent);
+            }
+          }
+          requireUnchanged(pin);
+        });
+  }
+
+  /** Returns the path of a copy of a section, which is made unless it is cached. */
+  public String of(TextSection section) throws IOException {
+    return filled(
+        hold(section.file(), section.toString()),
+        (file, _) -> {
+          section.writeTo(file, this);
+          requireUnchanged(section.file());
+        });
   }
 
   /**
@@ -94,14 +95,35 @@ public final class Copies implements AutoCloseable {
     byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
     var made =
         new FilePin.Fixed(path.substring(0, path.lastIndexOf('/') + 1) + name, bytes.length, 0);
-    CopyCache.Entry entry = hold(made, text);
+    return filled(hold(made, text), (file, _) -> file.write(bytes));
+  }
+
+  /** A copy of other bytes than the pinned ones must not be found later. */
+  private static void requireUnchanged(FilePin pin) throws InputException {
+    if (LocalPins.change(pin).isPresent()) {
+      throw new InputException(
+          pin.path(), "changed while it was read: run the statement again", null);
+    }
+  }
+
+  @FunctionalInterface
+  private interface Content {
+    void writeTo(OutputStream file, CopyCache.Entry entry) throws IOException;
+  }
+
+  private String filled(CopyCache.Entry entry, Content content) throws IOException {
     lock(entry);
     try {
       if (!entry.filled) {
-        Files.createDirectories(Path.of(entry.path).resolveSibling(""));
-        cache.grow(entry, bytes.length);
-        Files.write(Path.of(entry.path), bytes);
+        fill(entry, content);
+        if (entry.pin instanceof FilePin.Remote object) {
+          // DuckDB's read_text and read_blob tell this time.
+          Files.setLastModifiedTime(Path.of(entry.path), FileTime.fromMillis(object.modifiedMs()));
+        }
         entry.filled = true;
+      }
+      if (entry.cut) {
+        partial = true;
       }
       return entry.path;
     } finally {
@@ -124,18 +146,15 @@ public final class Copies implements AutoCloseable {
     }
   }
 
-  private void fill(CopyCache.Entry entry, Extent extent) throws IOException {
+  private void fill(CopyCache.Entry entry, Content content) throws IOException {
     Path path = Path.of(entry.path);
     Files.createDirectories(path.resolveSibling(""));
     try (var file = new Counted(Files.newOutputStream(path), entry)) {
-      if (extent == Extent.NAME) {
-        entry.cut = true;
-        return;
-      }
-      try (InputStream in = open(entry.pin, 0, entry.pin.bytes())) {
-        copy(in, file, entry, extent);
+      try {
+        content.writeTo(file, entry);
       } catch (IOException failed) {
         if (file.failed
+            || failed instanceof InputException
             || failed instanceof ObjectStoreException
             || Thread.currentThread().isInterrupted()) {
           throw failed;

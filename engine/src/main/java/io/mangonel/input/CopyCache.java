@@ -17,6 +17,7 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -74,7 +75,11 @@ public final class CopyCache {
    */
   final Deque<byte[]> buffers = new ConcurrentLinkedDeque<>();
 
+  private final Path directory;
+
+  /** The directory, or a link to it if its own path would mislead DuckDB. */
   private final Path root;
+
   private final long bytesMax;
   private final boolean temporary;
   private final Map<String, Entry> entries = new HashMap<>();
@@ -94,7 +99,9 @@ public final class CopyCache {
   private CopyCache(Path root, long bytesMax, ObjectStores stores, boolean temporary) {
     this.stores = stores;
     this.temporary = temporary;
-    this.root = root;
+    this.directory = root;
+    this.root =
+        misleads(root) && !temporary ? ScratchDirectory.name("copies").resolve("link") : root;
     this.bytesMax = bytesMax;
   }
 
@@ -130,6 +137,10 @@ public final class CopyCache {
     return message.replaceAll(prefixPattern(), "");
   }
 
+  public boolean hasRoomFor(long more) {
+    return more <= bytesMax;
+  }
+
   /** Returns the bytes that all copies take. */
   public synchronized long bytes() {
     return bytes;
@@ -142,6 +153,10 @@ public final class CopyCache {
    */
   synchronized Entry hold(FilePin pin, String form) throws IOException {
     String id = id(pin + form);
+    if (!root.equals(directory) && !Files.isSymbolicLink(root)) {
+      Files.createDirectories(ScratchDirectory.claim(root.resolveSibling("")));
+      Files.createSymbolicLink(root, Files.createDirectories(directory));
+    }
     Entry entry = entries.get(id);
     if (entry == null) {
       if (temporary) {
@@ -164,25 +179,32 @@ public final class CopyCache {
   }
 
   private String localName(FilePin pin) throws InputException {
-    // A key in the root makes no partition of a call whose other files are read in place, without
-    // keys.
-    String misleading = pin instanceof FilePin.Fixed && !pin.path().contains("=") ? "*?[" : "=*?[";
-    if (root.toString().chars().anyMatch(c -> misleading.indexOf(c) >= 0)) {
+    if (misleads(root)) {
       throw new InputException(
           pin.path(),
           "cannot be copied to " + root + ": use a directory without = * ? [ in its path",
           null);
     }
     String name = RemoteNames.withoutQuery(pin.path());
-    for (String part : name.split("/", -1)) {
-      if (part.equals("..")
-          || part.indexOf(0) >= 0
-          || part.getBytes(StandardCharsets.UTF_8).length > NAME_BYTES_MAX) {
-        throw new InputException(
-            name, "has .., NUL or more than 255 bytes between two slashes: rename it", null);
-      }
+    if (!canName(name)) {
+      throw new InputException(
+          name, "has .., NUL or more than 255 bytes between two slashes: rename it", null);
     }
     return name;
+  }
+
+  static boolean canName(String input) {
+    return Stream.of(input.split("/", -1))
+        .noneMatch(
+            part ->
+                part.equals("..")
+                    || part.indexOf(0) >= 0
+                    || part.getBytes(StandardCharsets.UTF_8).length > NAME_BYTES_MAX);
+  }
+
+  /** Returns whether DuckDB would see a partition or a glob in a path. */
+  private static boolean misleads(Path directory) {
+    return directory.toString().chars().anyMatch(c -> "=*?[".indexOf(c) >= 0);
   }
 
   /** Counts bytes that are about to be written, and makes room for them. */

@@ -39,6 +39,17 @@ final class PinnedStream extends InputStream {
     return read;
   }
 
+  /** Sends bytes ahead of a place in the file without copying them, and returns how many. */
+  long sendUpTo(long place, PipeOutlet pipe) throws IOException {
+    long first = position;
+    long sent = 1;
+    while (position < Math.min(place, end) && sent > 0) {
+      sent = pipe.transfer(file, position, Math.min(place, end) - position);
+      position += sent;
+    }
+    return position - first;
+  }
+
   @Override
   public void close() throws IOException {
     file.close();

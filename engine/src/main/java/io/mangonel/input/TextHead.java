@@ -12,9 +12,13 @@ final class TextHead extends OutputStream {
   private static final int RECORDS = 32_768;
 
   private static final int START_RECORDS = 256;
+  private static final int COMPARED_RECORDS = 2_048;
 
-  /** Beyond this a start ends with any line, because a stray quote hides the ends of rows. */
-  private static final long START_BYTES = 1 << 20;
+  /**
+   * Beyond this much for each record a short head ends with any line, because a stray quote hides
+   * the ends of rows.
+   */
+  private static final long RECORD_BYTES_MAX = 4 << 10;
 
   /** Tells the writer that the head is complete. */
   static final class CompleteException extends IOException {}
@@ -34,8 +38,13 @@ final class TextHead extends OutputStream {
   TextHead(OutputStream out, Copies.Extent extent) {
     this.out = out;
     this.json = extent == Copies.Extent.JSON_HEAD;
-    this.recordsMax = extent == Copies.Extent.CSV_START ? START_RECORDS : RECORDS;
-    this.bytesMax = extent == Copies.Extent.CSV_START ? START_BYTES : Long.MAX_VALUE;
+    this.recordsMax =
+        switch (extent) {
+          case CSV_START -> START_RECORDS;
+          case CSV_COMPARED -> COMPARED_RECORDS;
+          case NAME, CSV_HEAD, JSON_HEAD, WHOLE -> RECORDS;
+        };
+    this.bytesMax = recordsMax < RECORDS ? recordsMax * RECORD_BYTES_MAX : Long.MAX_VALUE;
   }
 
   @Override

@@ -4,14 +4,12 @@ import io.mangonel.files.NamedPipe;
 import io.mangonel.objectstore.ObjectStoreException;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
-import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -54,16 +52,34 @@ public final class TextPipes {
   }
 
   /** Returns the path from which the input can be read, or empty if it is better copied. */
-  public synchronized Optional<String> open(FilePin pin) throws IOException {
-    if (!suit(pin) || pipes.size() == PIPES_MAX || threads.isShutdown()) {
+  public Optional<String> open(FilePin pin) throws IOException {
+    return suit(pin) ? open(pin, out -> send(pin, out)) : Optional.empty();
+  }
+
+  /** Returns the path from which a section can be read, or empty if it has to be copied. */
+  public Optional<String> open(TextSection section) throws IOException {
+    return open(section.file(), out -> section.writeTo(out, copies));
+  }
+
+  @FunctionalInterface
+  private interface Text {
+    void writeTo(OutputStream out) throws IOException;
+  }
+
+  private synchronized Optional<String> open(FilePin pin, Text text) throws IOException {
+    if (pipes.size() == PIPES_MAX || threads.isShutdown()) {
       return Optional.empty();
     }
     String path = copies.hold(pin, "PIPE" + NUMBERS.incrementAndGet()).path;
     Path pipe = Path.of(path);
     Files.createDirectories(pipe.resolveSibling(""));
-    NamedPipe.make(pipe);
+    try {
+      NamedPipe.make(pipe);
+    } catch (IOException notInThisDirectory) {
+      return Optional.empty();
+    }
     pipes.add(pipe);
-    threads.execute(() -> serve(pin, pipe));
+    threads.execute(() -> serve(pin, text, pipe));
     return Optional.of(path);
   }
 
@@ -72,14 +88,14 @@ public final class TextPipes {
     return Optional.ofNullable(failure.get());
   }
 
-  private void serve(FilePin pin, Path pipe) {
-    try (var out = new Outlet(Files.newOutputStream(pipe, StandardOpenOption.WRITE))) {
+  private void serve(FilePin pin, Text text, Path pipe) {
+    try (var out = new PipeOutlet(pipe)) {
       try {
-        renew(pin, pipe);
-        send(pin, pipe, out);
+        renew(pin, text, pipe);
+        text.writeTo(out);
       } catch (IOException | RuntimeException | Error failed) {
         // This comes before the pipe is closed, and so before its reader can finish.
-        if (!out.readerLeft) {
+        if (!out.hasReaderLeft()) {
           failure.compareAndSet(
               null,
               failed instanceof ObjectStoreException store
@@ -94,16 +110,16 @@ public final class TextPipes {
     }
   }
 
-  private synchronized void renew(FilePin pin, Path pipe) throws IOException {
+  private synchronized void renew(FilePin pin, Text text, Path pipe) throws IOException {
     Files.delete(pipe);
     NamedPipe.make(pipe);
-    threads.execute(() -> serve(pin, pipe));
+    threads.execute(() -> serve(pin, text, pipe));
   }
 
   /** DuckDB does not decompress what comes from a pipe, whatever its name. */
-  private void send(FilePin pin, Path pipe, OutputStream out) throws IOException {
+  private void send(FilePin pin, OutputStream out) throws IOException {
     try (InputStream in = new BufferedInputStream(copies.open(pin, 0, pin.bytes()), BUFFER_BYTES);
-        InputStream text = Compressed.reading(pipe.toString(), in)) {
+        InputStream text = Compressed.reading(RemoteNames.withoutQuery(pin.path()), in)) {
       var buffered = new BufferedOutputStream(out, BUFFER_BYTES);
       if (pin instanceof FilePin.Converted converted) {
         converted.conversion().copy(text, buffered);
@@ -126,24 +142,5 @@ public final class TextPipes {
       }
     }
     pipes.clear();
-  }
-
-  /** The writing end. A reader that has seen enough closes its end, which is no failure. */
-  private static final class Outlet extends FilterOutputStream {
-    private boolean readerLeft;
-
-    Outlet(OutputStream out) {
-      super(out);
-    }
-
-    @Override
-    public void write(byte[] bytes, int offset, int length) throws IOException {
-      try {
-        out.write(bytes, offset, length);
-      } catch (IOException broken) {
-        readerLeft = !Thread.currentThread().isInterrupted();
-        throw broken;
-      }
-    }
   }
 }

@@ -28,6 +28,7 @@ import io.mangonel.planner.prune.ColumnPruning;
 import io.mangonel.planner.read.FunctionStability;
 import io.mangonel.planner.read.PlanReader;
 import io.mangonel.planner.read.ReadOutcome;
+import io.mangonel.planner.source.LargeTextFiles;
 import io.mangonel.planner.split.ScanDemands;
 import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.stage.SourceMap;
@@ -198,7 +199,7 @@ final class StagePlanner {
         relation,
         bound.columns().stream().map(Column::name).toList(),
         new Tables(
-            tables,
+            LargeTextFiles.forStatement(relation, tables),
             scan -> isQuick(request, scan) ? selectivity(bound, tables, scan) : 1,
             (keys, shareMin) -> isQuick(request, keys) ? hotKeys(bound, keys, shareMin) : List.of(),
             keys -> isQuick(request, keys) ? keySpan(bound, keys) : KeySpan.ALL),

@@ -123,6 +123,7 @@ class ObjectReadTest {
           a,b | 1,2 | b,a     | 20,10
           1,2 | 1,2 | 2,1     | 20,10
           a,b | 1,x | "a","b" | 2,"y"
+          a,b | 1,x | a,b     | 2,"y"
           """)
   void largeCsvObjectsMayDifferFromTheFirst(
       String header, String row, String otherHeader, String otherRow, @TempDir Path saved)
@@ -131,7 +132,8 @@ class ObjectReadTest {
     String end = "," + "x".repeat(500) + "\n";
     Files.writeString(partition.resolve("1.csv"), header + ",t\n" + row + end);
     Files.writeString(
-        partition.resolve("2.csv"), otherHeader + ",t\n" + (otherRow + end).repeat(40_000));
+        partition.resolve("2.csv"),
+        otherHeader + ",t\n" + (row + end).repeat(1_000) + (otherRow + end).repeat(40_000));
     String name = "differing" + copies++;
     bucket.put(name, saved);
     for (String more : List.of("", ", hive_partitioning = false")) {
@@ -144,7 +146,7 @@ class ObjectReadTest {
             copiesOf(name + "/k=1/2.csv").stream()
                 .anyMatch(copy -> copy.toFile().length() == bytes))
         .as("whether it was copied")
-        .isEqualTo(!header.equals(otherHeader));
+        .isEqualTo(!header.equals(otherHeader) || otherRow.contains("\""));
   }
 
   @Test

@@ -79,13 +79,13 @@ record CsvHeaders(List<FilePin> files, String options) {
     if (large.isEmpty()) {
       return large;
     }
-    ParallelCalls.each(large, file -> copies.of(file, Copies.Extent.CSV_START));
+    ParallelCalls.each(large, file -> copies.of(file, Copies.Extent.CSV_COMPARED));
     List<FilePin> unlike = new ArrayList<>();
     try (Connection connection = engine.connectUnmeasured()) {
       Optional<Found> first =
           sniff(connection, copies.of(files.getFirst(), Copies.Extent.CSV_HEAD), stop);
       for (FilePin file : large) {
-        String start = copies.of(file, Copies.Extent.CSV_START);
+        String start = copies.of(file, Copies.Extent.CSV_COMPARED);
         if (first.flatMap(known -> sniff(connection, start, stop).filter(known::reads)).isEmpty()) {
           unlike.add(file);
         }

@@ -1,5 +1,6 @@
 package io.mangonel.executor.task;
 
+import com.google.common.collect.Sets;
 import io.mangonel.core.task.Failure;
 import io.mangonel.core.task.TaskOutcome;
 import io.mangonel.input.Copies;
@@ -7,6 +8,7 @@ import io.mangonel.input.CopyCache;
 import io.mangonel.input.FilePin;
 import io.mangonel.input.LocalPins;
 import io.mangonel.input.TextPipes;
+import io.mangonel.input.TextSection;
 import io.mangonel.objectstore.ParallelCalls;
 import io.mangonel.planner.source.ColumnChunks;
 import io.mangonel.planner.stage.FilePlaces;
@@ -44,6 +46,12 @@ final class PinnedInputs implements AutoCloseable {
   private final @Nullable TableInputs tables;
   private Set<FilePin> sparse = Set.of();
   private final Set<FilePin> streamable = new HashSet<>();
+  private final Map<TextSection, Integer> sectionReaders = new HashMap<>();
+  private final Map<TextSection, String> sections = new ConcurrentHashMap<>();
+
+  /** The inputs that are read whole as JSON. DuckDB keeps all of such a pipe in memory. */
+  private final Set<FilePin> json = new HashSet<>();
+
   private @Nullable TextPipes pipes;
   private boolean madeRoom;
   private int rounds;
@@ -61,10 +69,15 @@ final class PinnedInputs implements AutoCloseable {
         case StageInput.Scan scan -> {
           Set<String> read =
               scan.splits().get(task).stream()
+                  .filter(slice -> !scan.isInSections(slice))
                   .map(StageInput.FileSlice::path)
                   .collect(Collectors.toSet());
           scan.files().stream().filter(file -> read.contains(file.path())).forEach(files::add);
           scan.sniffed().stream().filter(file -> !file.needsCopy()).forEach(files::add);
+          scan.sections(task, scan.splits().get(task))
+              .forEach(
+                  section ->
+                      sectionReaders.merge(section, hasOneReader(scan) ? 1 : 2, Integer::sum));
         }
         case StageInput.Files whole ->
             whole.files().forEach(pin -> files.add(whole.grown() == null ? pin.frozen() : pin));
@@ -88,23 +101,32 @@ final class PinnedInputs implements AutoCloseable {
     Map<String, Integer> readers = new HashMap<>();
     for (StageInput input : plan.inputs()) {
       if (input instanceof StageInput.Scan scan) {
-        boolean once =
-            scan.demand() != null
-                && scan.demand().once()
-                && canStream(scan.function(), scan.options());
-        scan.splits()
-            .get(task)
+        boolean once = hasOneReader(scan) && canStream(scan.function(), scan.options());
+        scan.splits().get(task).stream()
+            .filter(slice -> !scan.isInSections(slice))
             .forEach(slice -> readers.merge(slice.path(), once ? 1 : 2, Integer::sum));
+        noteJson(scan.function(), scan.files());
       } else if (input instanceof StageInput.Files whole) {
         for (StageInput.FileView view : whole.views()) {
           boolean once = view.once() && canStream(view.function(), view.options());
           view.files().forEach(pin -> readers.merge(pin.path(), once ? 1 : 2, Integer::sum));
+          noteJson(view.function(), view.files());
         }
       }
     }
     files.stream()
         .filter(file -> file.needsCopy() && readers.getOrDefault(file.path(), 0) == 1)
         .forEach(streamable::add);
+  }
+
+  private static boolean hasOneReader(StageInput.Scan scan) {
+    return scan.demand() != null && scan.demand().once();
+  }
+
+  private void noteJson(String function, List<FilePin> read) {
+    if (function.contains("json")) {
+      read.stream().filter(TextPipes::suit).forEach(json::add);
+    }
   }
 
   /** DuckDB keeps all that it sniffs of a pipe in memory, and gets its text decompressed. */
@@ -116,7 +138,7 @@ final class PinnedInputs implements AutoCloseable {
   }
 
   private void openPipes(DuckDbEngine engine, TaskStop stop) throws IOException, SQLException {
-    if (pipes != null || streamable.isEmpty()) {
+    if (pipes != null || (streamable.isEmpty() && sectionReaders.isEmpty())) {
       return;
     }
     for (CsvHeaders call : plan.inputs().stream().flatMap(CsvHeaders::of).toList()) {
@@ -128,6 +150,11 @@ final class PinnedInputs implements AutoCloseable {
     for (FilePin file : streamable) {
       opened.open(file).ifPresent(path -> paths.put(file, path));
     }
+    for (var read : sectionReaders.entrySet()) {
+      if (read.getValue() == 1) {
+        opened.open(read.getKey()).ifPresent(path -> sections.put(read.getKey(), path));
+      }
+    }
   }
 
   /**
@@ -135,9 +162,11 @@ final class PinnedInputs implements AutoCloseable {
    * them.
    */
   Optional<Failure> changed() {
-    for (FilePin file : files) {
+    Set<FilePin> divided =
+        sectionReaders.keySet().stream().map(TextSection::file).collect(Collectors.toSet());
+    for (FilePin file : Sets.union(files, divided)) {
       Optional<String> change =
-          paths.containsKey(file) && !streamable.contains(file)
+          paths.containsKey(file) && !streamable.contains(file) && !divided.contains(file)
               ? Optional.empty()
               : LocalPins.change(file);
       if (change.isPresent()) {
@@ -177,9 +206,15 @@ final class PinnedInputs implements AutoCloseable {
       }
     }
     ParallelCalls.each(whole, file -> paths.put(file, copies.of(file, Copies.Extent.WHOLE)));
+    ParallelCalls.each(
+        List.copyOf(Sets.difference(sectionReaders.keySet(), sections.keySet())),
+        section -> sections.put(section, copies.of(section)));
     placed = true;
     var places =
-        (paths.isEmpty() ? FilePlaces.IN_PLACE : new FilePlaces(paths, cache.prefixPattern()))
+        (paths.isEmpty() && sections.isEmpty()
+                ? FilePlaces.IN_PLACE
+                : new FilePlaces(paths, cache.prefixPattern()))
+            .withSections(sections)
             .withLeading(plan, task, copies)
             .withParquet(decoded::source);
     return tables == null ? places : tables.place(places, objects, copies, engine, stop);
@@ -207,11 +242,31 @@ final class PinnedInputs implements AutoCloseable {
         madeRoom = true;
         return true;
       }
-      if (decoded.turnToFiles(failure)) {
+      if (turnToCopies(failure) || decoded.turnToFiles(failure)) {
         return true;
       }
     }
     return grewInPlace();
+  }
+
+  /**
+   * Returns whether pipes may have filled the memory. Copies, which need less, then replace them.
+   */
+  private boolean turnToCopies(Failure failure) {
+    if (!(failure instanceof Failure.ResourceExhausted) || FailureClassifier.isFullDisk(failure)) {
+      return false;
+    }
+    Set<FilePin> piped = Set.copyOf(Sets.intersection(json, streamable));
+    piped.forEach(paths::remove);
+    boolean anySection =
+        sectionReaders.containsValue(1)
+            && cache.hasRoomFor(
+                sectionReaders.keySet().stream().mapToLong(each -> each.to() - each.from()).sum());
+    if (anySection) {
+      sectionReaders.replaceAll((_, readers) -> readers + 1);
+      sections.clear();
+    }
+    return streamable.removeAll(piped) || anySection;
   }
 
   private boolean makeRoom() {

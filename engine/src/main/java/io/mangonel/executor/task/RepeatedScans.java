@@ -63,6 +63,7 @@ final class RepeatedScans {
     for (StageInput input : plan.inputs()) {
       if (!(input instanceof StageInput.Scan scan)
           || scan.table() != null
+          || scan.division() != null
           || !scan.files().stream().allMatch(file -> addLength(file, digest))
           || !scan.sniffed().stream().allMatch(file -> addVersion(file.path(), digest))
           || !scan.splits().get(task).stream()

@@ -42,7 +42,8 @@ record SlicedScans(DataDirectories directories, int task) {
         own.files(),
         scan.cut(),
         scan.demand(),
-        own.read());
+        own.read(),
+        null);
   }
 
   private TableSnapshot.Listing list(TableRead table, List<FileSlice> split) throws IOException {

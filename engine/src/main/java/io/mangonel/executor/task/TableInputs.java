@@ -137,6 +137,7 @@ final class TableInputs {
           selects,
           sql.masks(),
           others.leading(),
+          others.sections(),
           others.parquet());
     } finally {
       stop.runs(null);

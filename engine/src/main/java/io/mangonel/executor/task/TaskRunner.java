@@ -354,7 +354,7 @@ public final class TaskRunner {
     } catch (IOException failed) {
       return failed(FailureClassifier.ofInput(failed));
     } catch (SQLException failed) {
-      return failed(classify(DuckDbError.of(failed), "", pinned.stage(), run.inputs));
+      return failed(classify(DuckDbError.of(failed), pinned.stage(), run.inputs));
     } finally {
       stop.waited();
     }
@@ -384,7 +384,10 @@ public final class TaskRunner {
           replaceEngine(loan.engine(), session);
         }
         String executed = failed instanceof FailedStatement statement ? statement.sql() : "";
-        return failed(classify(error, executed, plan, run.inputs));
+        String told =
+            SectionErrors.located(
+                ErrorPlace.ofUser(error, executed, plan), places.sections(), copies, run.stop);
+        return failed(classify(error, told, run.inputs));
       }
     } catch (SQLException failed) {
       return failed(
@@ -402,12 +405,15 @@ public final class TaskRunner {
   }
 
   private Failure ofIo(IOException failed, StagePlan plan) {
-    return classify(DuckDbError.of(failed), "", plan, List.of());
+    return classify(DuckDbError.of(failed), plan, List.of());
   }
 
-  private Failure classify(
-      DuckDbError error, String executed, StagePlan plan, List<LocalInput> inputs) {
-    String told = Advice.here(UserNames.in(ErrorPlace.ofUser(error, executed, plan)));
+  private Failure classify(DuckDbError error, StagePlan plan, List<LocalInput> inputs) {
+    return classify(error, ErrorPlace.ofUser(error, "", plan), inputs);
+  }
+
+  private Failure classify(DuckDbError error, String message, List<LocalInput> inputs) {
+    String told = Advice.here(UserNames.in(message));
     Map<String, TaskAttemptId> producers = new TreeMap<>();
     inputs.forEach(input -> producers.put(input.path().toString(), input.producer()));
     return FailureClassifier.classify(

@@ -7,12 +7,15 @@ import io.mangonel.planner.stage.StageInput.Column;
 import io.mangonel.planner.stage.TableRead;
 import io.mangonel.planner.stage.TableSlices;
 import io.mangonel.planner.stage.TaskSql;
+import io.mangonel.planner.stage.TextDivision;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -67,6 +70,28 @@ public record TableSource(
   public TableSource with(String otherName, TableStatistics known) {
     return new TableSource(
         otherName, function, options, columns, files, known, irregular, partitions, table, sniffed);
+  }
+
+  public TableSource withFiles(UnaryOperator<SourceFile> change) {
+    List<SourceFile> changed = files.stream().map(change).toList();
+    return new TableSource(
+        name,
+        function,
+        options,
+        columns,
+        changed,
+        statistics,
+        irregular,
+        partitions,
+        table,
+        sniffed);
+  }
+
+  /** Returns the division of its large text files, which is the same for all that have one. */
+  public Optional<TextDivision> division() {
+    return function.equals(TaskSql.READ_PARQUET)
+        ? Optional.empty()
+        : files.stream().map(SourceFile::division).filter(Objects::nonNull).findFirst();
   }
 
   /** Returns what the files stand for if they are slices of manifests, else null. */
@@ -138,17 +163,37 @@ public record TableSource(
    *     formats
    * @param keys by column of integers, dates or timestamps what the footer proves of each row
    *     group, in order; only for columns by which the row groups are sorted, or nearly
+   * @param division how tasks can share a large text file, or null
    */
   public record SourceFile(
-      FilePin pin, List<Long> rowGroups, SortedMap<String, List<KeyBounds>> keys) {
+      FilePin pin,
+      List<Long> rowGroups,
+      SortedMap<String, List<KeyBounds>> keys,
+      @Nullable TextDivision division) {
     public SourceFile {
       rowGroups = List.copyOf(rowGroups);
       keys = new TreeMap<>(keys);
     }
 
+    public SourceFile(FilePin pin, List<Long> rowGroups, SortedMap<String, List<KeyBounds>> keys) {
+      this(pin, rowGroups, keys, null);
+    }
+
     /** A file of whose keys nothing is known. */
     public SourceFile(FilePin pin, List<Long> rowGroups) {
       this(pin, rowGroups, new TreeMap<>());
+    }
+
+    public SourceFile divided(@Nullable TextDivision how) {
+      return new SourceFile(pin, rowGroups, keys, how);
+    }
+
+    /**
+     * Returns the lengths of what ranges are made of: row groups in rows, or blocks of text in
+     * bytes.
+     */
+    public List<Long> units() {
+      return division == null ? rowGroups : division.blocks(bytes());
     }
 
     public String path() {

@@ -20,6 +20,7 @@ import io.mangonel.planner.split.RangeSplit;
 import io.mangonel.planner.split.ReplicatedScans;
 import io.mangonel.planner.split.ScanDemands;
 import io.mangonel.planner.split.ScanSplits;
+import io.mangonel.planner.split.TextRanges;
 import io.mangonel.planner.stage.SourceMap;
 import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.stage.StageInput.Column;
@@ -140,6 +141,9 @@ final class StageWriter {
     scanned.forEach(
         (table, columns) -> {
           StageInput.Scan scan = scan(table, columns, stageTasks, divided);
+          if (source(table).division().isPresent()) {
+            scan = TextRanges.of(scan, source(table), ScanDemands.of(rows.relation(), table));
+          }
           inputs.add(
               scan.files().stream().anyMatch(FilePin::needsCopy)
                   ? scan.withDemand(ScanDemands.of(rows.relation(), table))

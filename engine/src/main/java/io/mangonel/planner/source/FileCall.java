@@ -34,7 +34,7 @@ public record FileCall(String function, List<String> patterns, String options, b
           "parquet_version",
           "schema");
 
-  private static final Set<String> OF_PATHS =
+  static final Set<String> OF_PATHS =
       Set.of("filename", "hive_partitioning", "hive_types", "hive_types_autocast");
 
   public FileCall {

@@ -13,10 +13,8 @@ import io.mangonel.input.LocalPins;
 import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.database.RejectedException;
 import io.mangonel.planner.ir.Sql;
-import io.mangonel.planner.stage.FilePlaces;
 import java.io.IOException;
 import java.nio.charset.Charset;
-import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -56,7 +54,7 @@ public final class Readings {
   private final Copies copies;
 
   /** A second look asks what the first has asked, and DuckDB's answer takes longer than a look. */
-  private final Map<Question, Optional<Sniffed>> sniffed = new HashMap<>();
+  private final Map<Question, Optional<CsvDialect>> sniffed = new HashMap<>();
 
   private record Question(FilePin file, String options, boolean briefly) {}
 
@@ -200,9 +198,8 @@ public final class Readings {
       return Optional.empty();
     }
     Set<String> names = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
-    return sniffed
-        .getOrDefault(new Question(file, "", false), Optional.empty())
-        .map(Sniffed::columns)
+    return known(file, "")
+        .map(CsvDialect::columns)
         .filter(
             columns ->
                 columns.stream()
@@ -222,69 +219,31 @@ public final class Readings {
                     .collect(Collectors.joining(", ", "(SELECT ", ")")));
   }
 
+  /** Returns what DuckDB has detected in a file with these options, if the look has asked it. */
+  Optional<CsvDialect> known(FilePin file, String options) {
+    return sniffed.getOrDefault(new Question(file, options, false), Optional.empty());
+  }
+
   /** Returns what DuckDB detects in a CSV file, or empty if it refuses the file. */
   Optional<Sniffed> sniff(FilePin file, String options) throws IOException {
     return sniff(new Question(file, options, false));
   }
 
   private Optional<Sniffed> sniff(Question question) throws IOException {
-    Optional<Sniffed> answer =
+    Optional<CsvDialect> answer =
         sniffed.containsKey(question) ? sniffed.get(question) : ask(question);
     sniffed.put(question, answer);
-    return Objects.requireNonNull(answer);
+    return Objects.requireNonNull(answer).map(CsvDialect::forLook);
   }
 
-  private Optional<Sniffed> ask(Question question) throws IOException {
+  private Optional<CsvDialect> ask(Question question) throws IOException {
     FilePin file = question.file;
     boolean inPlace = !question.briefly && !file.needsCopy() && !LocalPins.hasGrown(file);
     String path =
         inPlace
             ? file.path()
             : copies.of(file, question.briefly ? Copies.Extent.CSV_START : Copies.Extent.CSV_HEAD);
-    List<List<@Nullable String>> rows;
-    try {
-      rows =
-          connection.rows(
-              """
-              SELECT unnest("Columns", recursive := true), "DateFormat", "TimestampFormat",
-                "Delimiter", "Quote", "Comment", "SkipRows", "HasHeader"
-              FROM sniff_csv(%s%s)\
-              """
-                  .formatted(Sql.literal(FilePlaces.withoutWildcards(path)), question.options));
-    } catch (SQLException e) {
-      rows = List.of();
-    }
-    if (inPlace && LocalPins.hasGrown(file)) {
-      return ask(question);
-    }
-    List<Sniffed.Detected> columns =
-        rows.stream()
-            .map(
-                row ->
-                    new Sniffed.Detected(
-                        String.valueOf(row.getFirst()),
-                        text(row, 1),
-                        switch (text(row, 1)) {
-                          case "DATE" -> text(row, 2);
-                          case "TIMESTAMP" -> text(row, 3);
-                          default -> "";
-                        }))
-            .toList();
-    return rows.stream()
-        .findFirst()
-        .map(
-            row ->
-                new Sniffed(
-                    text(row, 4),
-                    text(row, 5),
-                    text(row, 6),
-                    Integer.parseInt(text(row, 7)),
-                    Boolean.parseBoolean(text(row, 8)),
-                    columns));
-  }
-
-  private static String text(List<@Nullable String> row, int index) {
-    String value = row.get(index);
-    return value == null || value.equals("(empty)") ? "" : value;
+    Optional<CsvDialect> found = CsvDialect.of(connection, path, question.options);
+    return inPlace && LocalPins.hasGrown(file) ? ask(question) : found;
   }
 }

@@ -188,6 +188,13 @@ public final class ShadowTables {
                   files,
                   readable,
                   readings.detectedColumns(decision).orElseGet(readable.call()::sql));
+          if (call.looked()
+              && shadow.whole == null
+              && FileFormats.isText(shadow.source.function())) {
+            TableSource divided =
+                new LargeTextFiles(builder, copies, shadow.source).divided(readable, readings);
+            shadow = shadow.with(divided, shadow.tried, shadow.failed, shadow.sample);
+          }
           if (!readable.grewInPlace(files)) {
             return keepChanged(shadow, retired);
           }
@@ -489,12 +496,15 @@ public final class ShadowTables {
           table.statistics().rows()
               * ManyFiles.bytes(kept)
               / Math.max(1, ManyFiles.bytes(table.pins()));
+      Set<FilePin> wanted = Set.copyOf(kept);
       return new TableSource(
           table.name(),
           table.function(),
           table.options(),
           table.columns(),
-          sourceFiles(kept, List.of(), table.options()),
+          table.division().isPresent()
+              ? table.files().stream().filter(file -> wanted.contains(file.pin())).toList()
+              : sourceFiles(kept, List.of(), table.options()),
           table.statistics().ofSomeFiles(rows),
           Set.of(),
           Set.of(),

@@ -10,7 +10,6 @@ import io.mangonel.planner.source.FileListing.Stamp;
 import io.mangonel.planner.stage.StageInput.Column;
 import io.mangonel.planner.text.Token;
 import io.mangonel.planner.text.Tokens;
-import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -159,66 +158,16 @@ record SplitOptions(String options, @Nullable String whole) {
         || files.stream().anyMatch(file -> !hiveKeys(file).isEmpty())) {
       return new SplitOptions(call.options(), different);
     }
-    String agreed = null;
-    try {
-      for (Stamp file : files) {
-        String options = sniffed(connection, call, file);
-        if (agreed != null && !agreed.equals(options)) {
-          return new SplitOptions(call.options(), different);
-        }
-        agreed = options;
-      }
-    } catch (SQLException e) {
-      // Options that the sniffer does not take.
+    Optional<CsvDialect> first = CsvDialect.of(connection, files.getFirst().path(), call.options());
+    if (first.isEmpty()
+        || !files.stream()
+            .skip(1)
+            .allMatch(
+                file -> CsvDialect.of(connection, file.path(), call.options()).equals(first))) {
       return new SplitOptions(call.options(), different);
     }
     // With options of the user's each task sniffs for itself, and finds what was found here.
-    return new SplitOptions(
-        agreed == null || !call.options().isEmpty() ? call.options() : agreed, null);
-  }
-
-  /**
-   * Writes what DuckDB detects in a file as options. Its own text for that, the column Prompt, does
-   * not escape the names in the header.
-   */
-  private static String sniffed(PlanningConnection connection, FileCall call, Stamp file)
-      throws SQLException {
-    var rows =
-        connection.rows(
-            """
-    SELECT unnest("Columns", recursive := true), "SkipRows", "HasHeader", "Delimiter", "Quote",
-      "Escape", "NewLineDelimiter", "Comment", "DateFormat", "TimestampFormat"
-    FROM sniff_csv(%s%s)"""
-                .formatted(Sql.literal(file.path()), call.options()));
-    if (rows.isEmpty()) {
-      throw new SQLException("no columns in " + file.path());
-    }
-    List<String> names =
-        List.of(
-            "skip",
-            "header",
-            "delim",
-            "quote",
-            "escape",
-            "new_line",
-            "comment",
-            "dateformat",
-            "timestampformat");
-    var options = new StringBuilder(", auto_detect = false");
-    for (int i = 0; i < names.size(); i++) {
-      String value = rows.getFirst().get(i + 2);
-      if (value != null) {
-        String sql = i < 2 ? value : Sql.literal(value.equals("(empty)") ? "" : value);
-        options.append(", ").append(names.get(i)).append(" = ").append(sql);
-      }
-    }
-    return options
-        + rows.stream()
-            .map(
-                column ->
-                    Sql.literal(String.valueOf(column.get(0)))
-                        + ": "
-                        + Sql.literal(String.valueOf(column.get(1))))
-            .collect(Collectors.joining(", ", ", columns = {", "}"));
+    var given = CallOptions.of(call.options());
+    return new SplitOptions(given.isEmpty() ? first.get().options(given) : call.options(), null);
   }
 }

@@ -43,7 +43,7 @@ public final class EvenRuns {
   private static final double UNCUT_FACTOR_MAX = 1.1;
 
   /**
-   * A row group, or a file whose row groups are unknown, with the bytes that are read of it.
+   * A row group, a block of text, or a file that has neither, with the bytes that are read of it.
    *
    * @param open what a task pays for the file, once, if it has any of its units
    * @param unmatched whether it is read although none of its rows may find a partner
@@ -75,7 +75,8 @@ public final class EvenRuns {
     this.joined = stage.joins() > 0 ? joined : JoinedKeys.none();
     var filter = new RowGroupFilter(stage);
     double columns = Math.max(1, ScanDemands.of(stage, source.name()).columns().size());
-    double share = columns / source.columns().size();
+    double share =
+        source.function().equals(TaskSql.READ_PARQUET) ? columns / source.columns().size() : 1;
     source.files().forEach(file -> units.put(file.path(), units(file, filter, share)));
   }
 
@@ -153,16 +154,17 @@ public final class EvenRuns {
    * @param share of the table's columns that the stage reads
    */
   private List<Unit> units(SourceFile file, RowGroupFilter filter, double share) {
+    List<Long> lengths = file.units();
     double open = file.pin().needsCopy() ? OPEN_OBJECT_BYTES : OPEN_BYTES;
-    long rows = file.rowGroups().stream().mapToLong(Long::longValue).sum();
+    long rows = lengths.stream().mapToLong(Long::longValue).sum();
     if (rows == 0) {
-      double read = source.function().equals(TaskSql.READ_PARQUET) ? share : 1;
-      return List.of(new Unit(0, 0, read * (double) file.bytes(), open, false));
+
+      return List.of(new Unit(0, 0, share * (double) file.bytes(), open, false));
     }
     List<Unit> all = new ArrayList<>();
     long first = 0;
-    for (int group = 0; group < file.rowGroups().size(); group++) {
-      long count = file.rowGroups().get(group);
+    for (int group = 0; group < lengths.size(); group++) {
+      long count = lengths.get(group);
       if (count > 0) {
         double read =
             filter.reads(source.name(), file, group)

@@ -29,7 +29,10 @@ public final class GrowingParts {
   /** The rows of the first part of a text file. */
   private static final long TEXT_FIRST_ROWS = 100_000;
 
-  /** A part of a text file parses all rows in front of it, too, so these parts grow quickly. */
+  /**
+   * Without a division, a part of a text file parses all rows in front of it, too, so these parts
+   * grow quickly.
+   */
   private static final int TEXT_GROWTH = 8;
 
   /**
@@ -105,13 +108,15 @@ public final class GrowingParts {
     // Each part sniffs the leading files again.
     double leastBytes = table.leadingWeight();
     for (SourceFile file : table.files()) {
-      if (parts.isEmpty() && !table.function().equals(TaskSql.READ_PARQUET)) {
+      if (parts.isEmpty()
+          && !table.function().equals(TaskSql.READ_PARQUET)
+          && table.division().isEmpty()) {
         addText(table, file);
-      } else if (file.rowGroups().size() > 1
+      } else if (file.units().size() > 1
           && rows(file) > 0
           && file.bytes() > wantedBytes - wholeBytes) {
         end(table);
-        addRowGroups(table, file);
+        addRanges(table, file);
       } else {
         whole.add(new FileSlice(file.path(), null));
         wholeBytes += file.bytes();
@@ -147,17 +152,18 @@ public final class GrowingParts {
   }
 
   private static long rows(SourceFile file) {
-    return file.rowGroups().stream().mapToLong(Long::longValue).sum();
+    return file.units().stream().mapToLong(Long::longValue).sum();
   }
 
-  private void addRowGroups(TableSource table, SourceFile file) {
+  private void addRanges(TableSource table, SourceFile file) {
+    List<Long> units = file.units();
     long rows = rows(file);
     long first = 0;
     long end = 0;
-    for (int group = 0; group < file.rowGroups().size(); group++) {
-      end += file.rowGroups().get(group);
+    for (int group = 0; group < units.size(); group++) {
+      end += units.get(group);
       double bytes = (double) file.bytes() * (end - first) / rows;
-      if (end > first && (bytes >= wantedBytes || group == file.rowGroups().size() - 1)) {
+      if (end > first && (bytes >= wantedBytes || group == units.size() - 1)) {
         add(table, List.of(new FileSlice(file.path(), new RowRange(first, end - 1))), bytes);
         first = end;
       }

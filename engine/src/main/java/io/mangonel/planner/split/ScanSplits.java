@@ -13,8 +13,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Divides the files of a table among tasks, balanced by bytes: whole files, or runs of row groups
- * of a Parquet file that is too big for one task.
+ * Divides the files of a table among tasks, balanced by bytes: whole files, or ranges of a file
+ * that is too big for one task.
  */
 public final class ScanSplits {
   private static final double UNEVEN_MAX = 1.02;
@@ -145,7 +145,7 @@ public final class ScanSplits {
     if (isIndivisible(source)) {
       return 1;
     }
-    return source.files().stream().mapToInt(file -> Math.max(1, file.rowGroups().size())).sum();
+    return source.files().stream().mapToInt(file -> Math.max(1, file.units().size())).sum();
   }
 
   private static List<Part> parts(TableSource source, int tasks) {
@@ -169,7 +169,7 @@ public final class ScanSplits {
       return parts;
     }
     for (SourceFile file : source.files()) {
-      boolean big = file.bytes() > all / tasks && file.rowGroups().size() > 1 && tasks > 1;
+      boolean big = file.bytes() > all / tasks && file.units().size() > 1 && tasks > 1;
       if (!big) {
         parts.add(new Part(parts.size(), new FileSlice(file.path(), null), file.bytes()));
         continue;
@@ -179,16 +179,17 @@ public final class ScanSplits {
     return parts;
   }
 
-  /** Cuts a file at row group boundaries into up to one part per task, of about equal rows. */
+  /** Cuts a file between its units into up to one part per task, of about equal length. */
   private static void addRanges(SourceFile file, int tasks, List<Part> parts) {
-    long rows = file.rowGroups().stream().mapToLong(Long::longValue).sum();
-    int pieces = Math.min(tasks, file.rowGroups().size());
+    List<Long> units = file.units();
+    long rows = units.stream().mapToLong(Long::longValue).sum();
+    int pieces = Math.min(tasks, units.size());
     long first = 0;
     long end = 0;
     int piece = 1;
-    for (int group = 0; group < file.rowGroups().size(); group++) {
-      end += file.rowGroups().get(group);
-      boolean last = group == file.rowGroups().size() - 1;
+    for (int group = 0; group < units.size(); group++) {
+      end += units.get(group);
+      boolean last = group == units.size() - 1;
       if (last || end * pieces >= rows * piece) {
         if (end > first) {
           double bytes = (double) file.bytes() * (end - first) / rows;

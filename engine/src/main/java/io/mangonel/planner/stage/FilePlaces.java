@@ -2,6 +2,7 @@ package io.mangonel.planner.stage;
 
 import io.mangonel.input.Copies;
 import io.mangonel.input.FilePin;
+import io.mangonel.input.TextSection;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.text.Token;
 import io.mangonel.planner.text.Tokens;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param tables the queries for the scans and views of Iceberg and Delta tables, by their names
  * @param masks the bits that those queries expect in variables
  * @param leading the paths of {@link LeadingFiles}, by the names of their scans
+ * @param sections the paths of the sections of text files
  * @param parquet gives what is read for a call of {@code read_parquet}
  */
 public record FilePlaces(
@@ -32,19 +34,24 @@ public record FilePlaces(
     Map<String, String> tables,
     Map<String, Supplier<byte[]>> masks,
     Map<String, List<String>> leading,
+    Map<TextSection, String> sections,
     Function<ParquetCall, ParquetCall.Source> parquet) {
   public static final FilePlaces IN_PLACE = new FilePlaces(Map.of(), "");
 
   public FilePlaces(Map<FilePin, String> copies, String prefixPattern) {
-    this(copies, prefixPattern, Map.of(), Map.of(), Map.of(), ParquetCall::itself);
+    this(copies, prefixPattern, Map.of(), Map.of(), Map.of(), Map.of(), ParquetCall::itself);
   }
 
   public FilePlaces withParquet(Function<ParquetCall, ParquetCall.Source> sources) {
-    return new FilePlaces(copies, prefixPattern, tables, masks, leading, sources);
+    return new FilePlaces(copies, prefixPattern, tables, masks, leading, sections, sources);
+  }
+
+  public FilePlaces withSections(Map<TextSection, String> paths) {
+    return new FilePlaces(copies, prefixPattern, tables, masks, leading, paths, parquet);
   }
 
   public FilePlaces withLeading(Map<String, List<String>> paths) {
-    return new FilePlaces(copies, prefixPattern, tables, masks, paths, parquet);
+    return new FilePlaces(copies, prefixPattern, tables, masks, paths, sections, parquet);
   }
 
   /**
@@ -54,7 +61,7 @@ public record FilePlaces(
     Map<String, List<String>> paths = new HashMap<>();
     for (StageInput input : stage.inputs()) {
       if (input instanceof StageInput.Scan scan && !scan.splits().get(task).isEmpty()) {
-        LeadingFiles led = scan.leading().orElse(null);
+        LeadingFiles led = LeadingFiles.of(scan.function(), scan.sectionOptions()).orElse(null);
         if (led != null) {
           paths.put(scan.name(), led.place(scan.files(), scan.columns(), holder, this::path));
         }
@@ -149,5 +156,9 @@ public record FilePlaces(
   /** Returns the path at which DuckDB reads an input. */
   public String path(FilePin file) {
     return copies.getOrDefault(file, file.path());
+  }
+
+  String path(TextSection section) {
+    return Objects.requireNonNull(sections.get(section), "a section is not placed");
   }
 }

@@ -101,7 +101,10 @@ public final class PlanText {
     boolean ranges =
         scan.splits().stream().flatMap(List::stream).anyMatch(slice -> slice.range() != null);
     long used = scan.splits().stream().filter(slices -> !slices.isEmpty()).count();
-    String unit = scan.function().equals(TaskSql.READ_PARQUET) ? " by row groups" : " by rows";
+    String unit =
+        scan.function().equals(TaskSql.READ_PARQUET)
+            ? " by row groups"
+            : scan.division() == null ? " by rows" : " by bytes";
     return count(used, "part") + (ranges ? unit : "");
   }
 

@@ -98,18 +98,19 @@ public final class RowHints {
   /** Estimates the rows of a task's CSV or JSON files that DuckDB does not expect. */
   static long overlookedLines(Scan scan, List<FileSlice> slices, Map<String, FilePin> pins) {
     ToLongFunction<FileSlice> rows =
-        slice -> rowsOf(slice, Objects.requireNonNull(pins.get(slice.path())));
+        slice -> rowsOf(scan, slice, Objects.requireNonNull(pins.get(slice.path())));
     boolean unsniffed =
         scan.leading().isPresent()
+            || slices.stream().anyMatch(scan::isInSections)
             || UNSNIFFED.matcher(scan.options()).find()
             || (scan.function().contains("json") && scan.files().size() > 1);
     return unsniffed ? slices.stream().mapToLong(rows).sum() : overlooked(slices, rows);
   }
 
-  private static long rowsOf(FileSlice slice, FilePin file) {
+  private static long rowsOf(Scan scan, FileSlice slice, FilePin file) {
     RowRange range = slice.range();
     return range == null || range.last() == RowRange.NO_END
         ? file.bytes() / LINE_BYTES
-        : range.last() + 1 - range.first();
+        : range.length() / (scan.isInSections(slice) ? LINE_BYTES : 1);
   }
 }

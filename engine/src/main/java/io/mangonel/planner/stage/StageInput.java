@@ -3,7 +3,9 @@ package io.mangonel.planner.stage;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.mangonel.core.graph.EdgeKind;
 import io.mangonel.input.FilePin;
+import io.mangonel.input.TextSection;
 import io.mangonel.planner.text.Tokens;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -72,8 +74,9 @@ public sealed interface StageInput {
    *     relation
    * @param files every file read, as the plan saw it
    * @param cut the key by whose ranges the rows are divided, or null when they are divided by bytes
-   * @param demand what is fetched of objects, or null for files
+   * @param demand what is needed of objects and sections, or null for files
    * @param table the snapshot that the files belong to, or null
+   * @param division how ranges of text files are read, which then count bytes and not rows; or null
    */
   record Scan(
       String name,
@@ -84,7 +87,8 @@ public sealed interface StageInput {
       List<FilePin> files,
       @Nullable KeyCut cut,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ScanDemand demand,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable TableRead table)
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable TableRead table,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable TextDivision division)
       implements Named {
     public Scan {
       columns = List.copyOf(columns);
@@ -101,7 +105,7 @@ public sealed interface StageInput {
         List<List<FileSlice>> splits,
         List<FilePin> files,
         @Nullable KeyCut cut) {
-      this(name, function, options, columns, splits, files, cut, null, null);
+      this(name, function, options, columns, splits, files, cut, null, null, null);
     }
 
     /** Returns whether the options, which are the user's own text, may call a function. */
@@ -123,6 +127,33 @@ public sealed interface StageInput {
       return LeadingFiles.sniffed(function, options, files);
     }
 
+    /** Returns whether a slice is read in sections, and not from its file. */
+    public boolean isInSections(FileSlice slice) {
+      return division != null && slice.range != null;
+    }
+
+    /** Returns the sections of some of a task's slices, in order. */
+    public List<TextSection> sections(int task, List<FileSlice> slices) {
+      if (division == null) {
+        return List.of();
+      }
+      Map<String, FilePin> pins = pinsByPath();
+      List<TextSection> sections = new ArrayList<>();
+      for (FileSlice slice : slices) {
+        if (slice.range != null) {
+          sections.addAll(
+              division.sections(
+                  Objects.requireNonNull(pins.get(slice.path)), slice.range, splits.get(task)));
+        }
+      }
+      return sections;
+    }
+
+    /** Returns the options with which sections are read, or files if it has none. */
+    String sectionOptions() {
+      return division == null ? options : division.options();
+    }
+
     public Map<String, FilePin> pinsByPath() {
       Map<String, FilePin> pins = new HashMap<>();
       files.forEach(pin -> pins.put(pin.path(), pin));
@@ -135,15 +166,21 @@ public sealed interface StageInput {
     }
 
     Scan withFiles(List<FilePin> others) {
-      return new Scan(name, function, options, columns, splits, others, cut, demand, table);
+      return new Scan(
+          name, function, options, columns, splits, others, cut, demand, table, division);
     }
 
     public Scan withDemand(ScanDemand other) {
-      return new Scan(name, function, options, columns, splits, files, cut, other, table);
+      return new Scan(name, function, options, columns, splits, files, cut, other, table, division);
     }
 
     public Scan withTable(@Nullable TableRead other) {
-      return new Scan(name, function, options, columns, splits, files, cut, demand, other);
+      return new Scan(
+          name, function, options, columns, splits, files, cut, demand, other, division);
+    }
+
+    public Scan withSplits(List<List<FileSlice>> others, @Nullable TextDivision how) {
+      return new Scan(name, function, options, columns, others, files, cut, demand, table, how);
     }
   }
 
@@ -180,7 +217,8 @@ public sealed interface StageInput {
   /**
    * A file, or rows of it.
    *
-   * @param range its row numbers, or null for the whole file
+   * @param range its row numbers, its bytes under a {@link TextDivision}, or null for the whole
+   *     file
    * @param cut whether rows whose keys are not in the task's range are left out: another task reads
    *     the file, too
    */
@@ -199,6 +237,10 @@ public sealed interface StageInput {
   record RowRange(long first, long last) {
     /** The last row of a range that goes to the end of its file. */
     public static final long NO_END = Long.MAX_VALUE;
+
+    public long length() {
+      return last + 1 - first;
+    }
   }
 
   /**

@@ -226,7 +226,8 @@ public final class StagePlanCodec {
             input ->
                 input.pins().stream().anyMatch(FilePin::needsCopy)
                     || !input.tables().isEmpty()
-                    || (input instanceof StageInput.Scan scan && scan.leading().isPresent())
+                    || (input instanceof StageInput.Scan scan
+                        && (scan.leading().isPresent() || scan.division() != null))
                     || (input instanceof StageInput.Files files && !files.views().isEmpty()));
   }
 

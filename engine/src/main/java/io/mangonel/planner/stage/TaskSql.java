@@ -2,6 +2,7 @@ package io.mangonel.planner.stage;
 
 import io.mangonel.core.graph.EdgeKind;
 import io.mangonel.input.FilePin;
+import io.mangonel.input.TextSection;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.stage.StageInput.Column;
 import io.mangonel.planner.stage.StageInput.Exchange;
@@ -250,22 +251,36 @@ public final class TaskSql {
     Map<String, FilePin> pins = scan.pinsByPath();
     // Slices stay in their order: it is that of the rows.
     List<InputRows> parts = new ArrayList<>();
-    List<FilePin> together = new ArrayList<>();
-    String condition = "";
-    for (FileSlice slice : slices) {
-      String next = condition(scan, slice, task);
-      if (!together.isEmpty() && !next.equals(condition)) {
-        parts.add(read(stage, scan, together, condition, places));
-        together.clear();
+    int start = 0;
+    for (int end = 1; end <= slices.size(); end++) {
+      FileSlice first = slices.get(start);
+      if (end == slices.size() || !shareCall(scan, first, slices.get(end), task)) {
+        List<FileSlice> together = slices.subList(start, end);
+        ParquetCall.Source source =
+            scan.isInSections(first)
+                ? sections(scan, scan.sections(task, together), places)
+                : source(
+                    scan,
+                    together.stream()
+                        .map(slice -> Objects.requireNonNull(pins.get(slice.path())))
+                        .toList(),
+                    places);
+        parts.add(read(stage, scan, source, condition(scan, first, task), places));
+        start = end;
       }
-      together.add(Objects.requireNonNull(pins.get(slice.path()), "pin of a slice"));
-      condition = next;
     }
-    parts.add(read(stage, scan, together, condition, places));
     InputRows all = union(parts);
     return scan.function().equals(READ_PARQUET)
         ? all
         : new InputRows(all.select(), all.table(), RowHints.overlookedLines(scan, slices, pins));
+  }
+
+  private static boolean shareCall(Scan scan, FileSlice one, FileSlice other, int task) {
+    TextDivision division = scan.division();
+    if (division != null && (scan.isInSections(one) || scan.isInSections(other))) {
+      return division.ofJson() && scan.isInSections(one) && scan.isInSections(other);
+    }
+    return condition(scan, one, task).equals(condition(scan, other, task));
   }
 
   private static InputRows union(List<InputRows> parts) {
@@ -284,23 +299,23 @@ public final class TaskSql {
       return " WHERE " + by.ranges().condition(Sql.identifier(by.column()), task);
     }
     RowRange range = slice.range();
-    if (range == null) {
+    if (range == null || scan.isInSections(slice)) {
       return "";
     }
     if (scan.function().equals(READ_PARQUET)) {
       return PositionFilters.where(range);
     }
-    String limit =
-        range.last() == RowRange.NO_END ? "" : " LIMIT " + (range.last() + 1 - range.first());
+    String limit = range.last() == RowRange.NO_END ? "" : " LIMIT " + range.length();
     return limit + " OFFSET " + range.first();
   }
 
   private static InputRows read(
-      StagePlan stage, Scan scan, List<FilePin> files, String where, FilePlaces places) {
-    ParquetCall.Source source = source(scan, files, places);
+      StagePlan stage, Scan scan, ParquetCall.Source source, String where, FilePlaces places) {
     boolean typed = hasFileTypes(scan) || source.typed().containsAll(scan.columns());
     String nameColumn =
-        places.copies().isEmpty() ? null : FilePlaces.nameColumn(scan.options(), scan.columns());
+        places.prefixPattern().isEmpty()
+            ? null
+            : FilePlaces.nameColumn(scan.options(), scan.columns());
     String columns =
         scan.columns().stream()
             .map(
@@ -328,8 +343,14 @@ public final class TaskSql {
         source.overlookedRows());
   }
 
+  private static ParquetCall.Source sections(
+      Scan scan, List<TextSection> sections, FilePlaces places) {
+    List<String> paths = sections.stream().map(places::path).toList();
+    return new ParquetCall.Source(call(scan, scan.sectionOptions(), paths, places), Set.of());
+  }
+
   private static ParquetCall.Source source(Scan scan, List<FilePin> files, FilePlaces places) {
-    String call = call(scan, files.stream().map(places::path).toList(), places);
+    String call = call(scan, scan.options(), files.stream().map(places::path).toList(), places);
     if (!mayBeDecoded(scan)) {
       return new ParquetCall.Source(call, Set.of());
     }
@@ -351,10 +372,10 @@ public final class TaskSql {
         && !scan.options().toLowerCase(Locale.ROOT).contains("encryption");
   }
 
-  private static String call(Scan scan, List<String> files, FilePlaces places) {
-    return scan.leading()
+  private static String call(Scan scan, String options, List<String> files, FilePlaces places) {
+    return LeadingFiles.of(scan.function(), options)
         .map(led -> led.from(places.leadingPaths(scan), files))
-        .orElseGet(() -> scan.function() + "(" + list(files) + scan.options() + ")");
+        .orElseGet(() -> scan.function() + "(" + list(files) + options + ")");
   }
 
   private static InputRows exchange(Exchange exchange, int task, List<LocalFile> files) {

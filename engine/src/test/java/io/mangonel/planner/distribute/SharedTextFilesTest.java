@@ -222,6 +222,15 @@ class SharedTextFilesTest {
   }
 
   @Test
+  void datesOfCsvFilesThatAreAlikeMayHaveAnyFormThatCasts() throws Exception {
+    String rows = "n,d\n" + "1,2020-01-31\n".repeat(25_000);
+    write("a.csv", rows);
+    write("b.csv", rows + "2,2020/02/03\n3,2020-02-04 10:00:00\n");
+
+    assertThat(files.answersAsDuckDb("SELECT max(d) FROM read_csv('{dir}/*.csv')")).isTrue();
+  }
+
+  @Test
   void aLateCsvFileWithFractionsIsNotRounded() throws Exception {
     for (int i = 10; i < 21; i++) {
       write(i + ".csv", i < 20 ? "a,b\n1,2\n" : "a,b\n1,2.5\n2,0.4\n");
