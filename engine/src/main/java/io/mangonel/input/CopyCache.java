@@ -153,9 +153,8 @@ public final class CopyCache {
    */
   synchronized Entry hold(FilePin pin, String form) throws IOException {
     String id = id(pin + form);
-    if (!root.equals(directory) && !Files.isSymbolicLink(root)) {
-      Files.createDirectories(ScratchDirectory.claim(root.resolveSibling("")));
-      Files.createSymbolicLink(root, Files.createDirectories(directory));
+    if (!root.equals(directory)) {
+      link();
     }
     Entry entry = entries.get(id);
     if (entry == null) {
@@ -176,6 +175,16 @@ public final class CopyCache {
     entry.users++;
     idle.remove(entry);
     return entry;
+  }
+
+  /** The link is made again if something has tidied the temporary directory. */
+  private void link() throws IOException {
+    if (!Files.isSymbolicLink(root) || !Files.readSymbolicLink(root).equals(directory)) {
+      ScratchDirectory.release(root.resolveSibling(""));
+      ScratchDirectory.claim(root.resolveSibling(""));
+      Files.createDirectories(directory);
+      Files.createSymbolicLink(root, directory);
+    }
   }
 
   private String localName(FilePin pin) throws InputException {

@@ -12,6 +12,10 @@ public record RowSyntax(boolean crlf, char delimiter, char quote, char escape, i
 
   public static final RowSyntax JSON_LINES = new RowSyntax(false, NONE, NONE, NONE, 0);
 
+  public boolean ofJson() {
+    return equals(JSON_LINES);
+  }
+
   /** What a reader has just seen. */
   enum State {
     ROW_END,

@@ -76,9 +76,7 @@ public record TextSection(FilePin file, RowSyntax syntax, long blockBytes, long 
     var counter = new RowCounter(syntax);
     new TextSection(file, syntax, blockBytes, 0, from).writeTo(counter, copies);
     // DuckDB does not count blank lines in JSON.
-    return syntax.equals(RowSyntax.JSON_LINES)
-        ? counter.filledRows()
-        : counter.rows() - syntax.leadingLines();
+    return syntax.ofJson() ? counter.filledRows() : counter.rows() - syntax.leadingLines();
   }
 
   /** Passes on those bytes from {@code from} on that belong to the section. */

@@ -103,6 +103,8 @@ class LargeTextFilesTest {
           true  | FROM read_csv('$/k=07/a.csv', filename = true, nullstr = '7', types = {id: 'INT'})
           true  | FROM read_csv('$/titled.csv', skip = 2, sep = ';', decimal_separator = ',')
           true  | FROM read_csv('$/titled.csv', skip = 3, columns = {a: 'INT', b: 'TEXT', c: 'TEXT'})
+          true  | FROM read_csv('$/k=07/a.csv', dateformat = 'auto')
+          false | FROM read_csv('$/k=07/a.csv', delim = chr(44))
           true  | FROM '$/glob/*.csv'
           true  | SELECT id FROM 'URL/k=07/a.csv' UNION ALL SELECT -id FROM 'URL/k=07/a.csv'
           false | SELECT id FROM '$/k=07/a.csv' UNION ALL SELECT -id FROM '$/k=07/a.csv'

@@ -46,8 +46,9 @@ final class PinnedInputs implements AutoCloseable {
   private final @Nullable TableInputs tables;
   private Set<FilePin> sparse = Set.of();
   private final Set<FilePin> streamable = new HashSet<>();
-  private final Map<TextSection, Integer> sectionReaders = new HashMap<>();
-  private final Map<TextSection, String> sections = new ConcurrentHashMap<>();
+  private final Set<TextSection> sections = new HashSet<>();
+  private final Set<TextSection> pipedSections = new HashSet<>();
+  private final Map<TextSection, String> sectionPaths = new ConcurrentHashMap<>();
 
   /** The inputs that are read whole as JSON. DuckDB keeps all of such a pipe in memory. */
   private final Set<FilePin> json = new HashSet<>();
@@ -74,10 +75,7 @@ final class PinnedInputs implements AutoCloseable {
                   .collect(Collectors.toSet());
           scan.files().stream().filter(file -> read.contains(file.path())).forEach(files::add);
           scan.sniffed().stream().filter(file -> !file.needsCopy()).forEach(files::add);
-          scan.sections(task, scan.splits().get(task))
-              .forEach(
-                  section ->
-                      sectionReaders.merge(section, hasOneReader(scan) ? 1 : 2, Integer::sum));
+          addSections(scan);
         }
         case StageInput.Files whole ->
             whole.files().forEach(pin -> files.add(whole.grown() == null ? pin.frozen() : pin));
@@ -119,6 +117,16 @@ final class PinnedInputs implements AutoCloseable {
         .forEach(streamable::add);
   }
 
+  private void addSections(StageInput.Scan scan) {
+    for (TextSection section : scan.sections(task, scan.splits().get(task))) {
+      if (sections.add(section) && hasOneReader(scan)) {
+        pipedSections.add(section);
+      } else {
+        pipedSections.remove(section);
+      }
+    }
+  }
+
   private static boolean hasOneReader(StageInput.Scan scan) {
     return scan.demand() != null && scan.demand().once();
   }
@@ -138,7 +146,7 @@ final class PinnedInputs implements AutoCloseable {
   }
 
   private void openPipes(DuckDbEngine engine, TaskStop stop) throws IOException, SQLException {
-    if (pipes != null || (streamable.isEmpty() && sectionReaders.isEmpty())) {
+    if (pipes != null || (streamable.isEmpty() && pipedSections.isEmpty())) {
       return;
     }
     for (CsvHeaders call : plan.inputs().stream().flatMap(CsvHeaders::of).toList()) {
@@ -150,10 +158,8 @@ final class PinnedInputs implements AutoCloseable {
     for (FilePin file : streamable) {
       opened.open(file).ifPresent(path -> paths.put(file, path));
     }
-    for (var read : sectionReaders.entrySet()) {
-      if (read.getValue() == 1) {
-        opened.open(read.getKey()).ifPresent(path -> sections.put(read.getKey(), path));
-      }
+    for (TextSection section : pipedSections) {
+      opened.open(section).ifPresent(path -> sectionPaths.put(section, path));
     }
   }
 
@@ -162,8 +168,7 @@ final class PinnedInputs implements AutoCloseable {
    * them.
    */
   Optional<Failure> changed() {
-    Set<FilePin> divided =
-        sectionReaders.keySet().stream().map(TextSection::file).collect(Collectors.toSet());
+    Set<FilePin> divided = sections.stream().map(TextSection::file).collect(Collectors.toSet());
     for (FilePin file : Sets.union(files, divided)) {
       Optional<String> change =
           paths.containsKey(file) && !streamable.contains(file) && !divided.contains(file)
@@ -207,14 +212,14 @@ final class PinnedInputs implements AutoCloseable {
     }
     ParallelCalls.each(whole, file -> paths.put(file, copies.of(file, Copies.Extent.WHOLE)));
     ParallelCalls.each(
-        List.copyOf(Sets.difference(sectionReaders.keySet(), sections.keySet())),
-        section -> sections.put(section, copies.of(section)));
+        List.copyOf(Sets.difference(sections, sectionPaths.keySet())),
+        section -> sectionPaths.put(section, copies.of(section)));
     placed = true;
     var places =
         (paths.isEmpty() && sections.isEmpty()
                 ? FilePlaces.IN_PLACE
                 : new FilePlaces(paths, cache.prefixPattern()))
-            .withSections(sections)
+            .withSections(sectionPaths)
             .withLeading(plan, task, copies)
             .withParquet(decoded::source);
     return tables == null ? places : tables.place(places, objects, copies, engine, stop);
@@ -250,7 +255,8 @@ final class PinnedInputs implements AutoCloseable {
   }
 
   /**
-   * Returns whether pipes may have filled the memory. Copies, which need less, then replace them.
+   * Returns whether pipes of JSON may have filled the memory. Copies, which need less, then replace
+   * them.
    */
   private boolean turnToCopies(Failure failure) {
     if (!(failure instanceof Failure.ResourceExhausted) || FailureClassifier.isFullDisk(failure)) {
@@ -258,15 +264,15 @@ final class PinnedInputs implements AutoCloseable {
     }
     Set<FilePin> piped = Set.copyOf(Sets.intersection(json, streamable));
     piped.forEach(paths::remove);
-    boolean anySection =
-        sectionReaders.containsValue(1)
-            && cache.hasRoomFor(
-                sectionReaders.keySet().stream().mapToLong(each -> each.to() - each.from()).sum());
-    if (anySection) {
-      sectionReaders.replaceAll((_, readers) -> readers + 1);
-      sections.clear();
+    boolean anyFile = streamable.removeAll(piped);
+    List<TextSection> kept = pipedSections.stream().filter(each -> each.syntax().ofJson()).toList();
+    if (kept.isEmpty()
+        || !cache.hasRoomFor(kept.stream().mapToLong(each -> each.to() - each.from()).sum())) {
+      return anyFile;
     }
-    return streamable.removeAll(piped) || anySection;
+    kept.forEach(pipedSections::remove);
+    kept.forEach(sectionPaths::remove);
+    return true;
   }
 
   private boolean makeRoom() {

@@ -16,6 +16,7 @@ import io.mangonel.planner.stage.FilePlaces;
 import io.mangonel.planner.stage.LeadingFiles;
 import io.mangonel.planner.stage.StageInput.Column;
 import io.mangonel.planner.stage.TextDivision;
+import io.mangonel.planner.text.Tokens;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -51,7 +52,7 @@ public final class LargeTextFiles {
   /** The 20,480 documents in which DuckDB detects dates mostly lie within this. */
   private static final int DATES_BYTES = 8 << 20;
 
-  /** What these options of {@code read_csv} say is part of the {@link CsvDialect}. */
+  /** What these options of {@code read_csv} say is part of the {@link DetectedCsv}. */
   private static final Set<String> OF_DIALECT =
       Set.of(
           "all_varchar",
@@ -113,7 +114,10 @@ public final class LargeTextFiles {
             .filter(file -> file.bytes() >= FILE_BYTES_MIN && TextSection.suits(file))
             .filter(file -> !FileFormats.isGlob(RemoteNames.withoutQuery(file.path())))
             .toList();
-    if (large.isEmpty() || large.size() > FILES_MAX) {
+    // An option that calls a function may have another value in the next statement.
+    if (large.isEmpty()
+        || large.size() > FILES_MAX
+        || Tokens.of(table.options()).stream().anyMatch(token -> token.isSymbol('('))) {
       return table;
     }
     boolean csv = table.function().equals(FileFormats.CSV);
@@ -172,7 +176,7 @@ public final class LargeTextFiles {
     String sniffing = given.without(FileCall.OF_PATHS).sql();
     return readings
         .known(table.pins().getFirst(), sniffing)
-        .or(() -> CsvDialect.of(connection, path, sniffing + ", force_match = false"))
+        .or(() -> DetectedCsv.of(connection, path, sniffing + ", force_match = false"))
         .flatMap(
             dialect ->
                 dialect

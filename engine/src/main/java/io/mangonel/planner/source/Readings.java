@@ -54,7 +54,7 @@ public final class Readings {
   private final Copies copies;
 
   /** A second look asks what the first has asked, and DuckDB's answer takes longer than a look. */
-  private final Map<Question, Optional<CsvDialect>> sniffed = new HashMap<>();
+  private final Map<Question, Optional<DetectedCsv>> sniffed = new HashMap<>();
 
   private record Question(FilePin file, String options, boolean briefly) {}
 
@@ -199,7 +199,7 @@ public final class Readings {
     }
     Set<String> names = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
     return known(file, "")
-        .map(CsvDialect::columns)
+        .map(DetectedCsv::columns)
         .filter(
             columns ->
                 columns.stream()
@@ -220,7 +220,7 @@ public final class Readings {
   }
 
   /** Returns what DuckDB has detected in a file with these options, if the look has asked it. */
-  Optional<CsvDialect> known(FilePin file, String options) {
+  Optional<DetectedCsv> known(FilePin file, String options) {
     return sniffed.getOrDefault(new Question(file, options, false), Optional.empty());
   }
 
@@ -230,20 +230,20 @@ public final class Readings {
   }
 
   private Optional<Sniffed> sniff(Question question) throws IOException {
-    Optional<CsvDialect> answer =
+    Optional<DetectedCsv> answer =
         sniffed.containsKey(question) ? sniffed.get(question) : ask(question);
     sniffed.put(question, answer);
-    return Objects.requireNonNull(answer).map(CsvDialect::forLook);
+    return Objects.requireNonNull(answer).map(DetectedCsv::forLook);
   }
 
-  private Optional<CsvDialect> ask(Question question) throws IOException {
+  private Optional<DetectedCsv> ask(Question question) throws IOException {
     FilePin file = question.file;
     boolean inPlace = !question.briefly && !file.needsCopy() && !LocalPins.hasGrown(file);
     String path =
         inPlace
             ? file.path()
             : copies.of(file, question.briefly ? Copies.Extent.CSV_START : Copies.Extent.CSV_HEAD);
-    Optional<CsvDialect> found = CsvDialect.of(connection, path, question.options);
+    Optional<DetectedCsv> found = DetectedCsv.of(connection, path, question.options);
     return inPlace && LocalPins.hasGrown(file) ? ask(question) : found;
   }
 }

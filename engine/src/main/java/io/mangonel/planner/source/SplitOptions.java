@@ -158,12 +158,13 @@ record SplitOptions(String options, @Nullable String whole) {
         || files.stream().anyMatch(file -> !hiveKeys(file).isEmpty())) {
       return new SplitOptions(call.options(), different);
     }
-    Optional<CsvDialect> first = CsvDialect.of(connection, files.getFirst().path(), call.options());
+    Optional<DetectedCsv> first =
+        DetectedCsv.of(connection, files.getFirst().path(), call.options());
     if (first.isEmpty()
         || !files.stream()
             .skip(1)
             .allMatch(
-                file -> CsvDialect.of(connection, file.path(), call.options()).equals(first))) {
+                file -> DetectedCsv.of(connection, file.path(), call.options()).equals(first))) {
       return new SplitOptions(call.options(), different);
     }
     // With options of the user's each task sniffs for itself, and finds what was found here.

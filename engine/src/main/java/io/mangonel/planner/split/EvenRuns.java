@@ -158,7 +158,6 @@ public final class EvenRuns {
     double open = file.pin().needsCopy() ? OPEN_OBJECT_BYTES : OPEN_BYTES;
     long rows = lengths.stream().mapToLong(Long::longValue).sum();
     if (rows == 0) {
-
       return List.of(new Unit(0, 0, share * (double) file.bytes(), open, false));
     }
     List<Unit> all = new ArrayList<>();

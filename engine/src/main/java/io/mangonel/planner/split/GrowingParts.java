@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /**
  * Divides files into parts that keep their order: a few small ones, so that the first rows are
  * there at once, then larger ones, because each costs some milliseconds. A part is whole files, or
- * rows of one file.
+ * a range of one file.
  */
 public final class GrowingParts {
   /** Two parts have the same size, then it doubles: two executors have as much to do. */

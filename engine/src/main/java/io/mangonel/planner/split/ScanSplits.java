@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * Divides the files of a table among tasks, balanced by bytes: whole files, or ranges of a file
@@ -66,6 +67,13 @@ public final class ScanSplits {
       return inOrder(source, tasks); // Each task then reads few manifests.
     }
     List<Part> parts = parts(source, tasks);
+    if (source.files().size() == 1 && source.division().isPresent() && parts.size() <= tasks) {
+      // Functions such as first and last then see the rows of a log in their order.
+      return IntStream.range(0, tasks)
+          .mapToObj(
+              task -> task < parts.size() ? List.of(parts.get(task).slice) : List.<FileSlice>of())
+          .toList();
+    }
     List<List<Part>> inOrder = inOrder(parts, tasks);
     List<List<Part>> even = even(parts, tasks);
     return slices(largestBytes(inOrder) <= largestBytes(even) * UNEVEN_MAX ? inOrder : even);

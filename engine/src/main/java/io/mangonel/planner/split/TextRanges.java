@@ -27,7 +27,9 @@ public final class TextRanges {
             .collect(Collectors.toMap(SourceFile::path, file -> file, (first, _) -> first));
     // As one pipe, JSON would stay in memory, and a single CSV object would get one thread.
     boolean wholeObjects =
-        demand.once() && !demand.firstRows() && (division.ofJson() || table.fileCount() == 1);
+        demand.once()
+            && !demand.firstRows()
+            && (division.syntax().ofJson() || table.fileCount() == 1);
     List<List<FileSlice>> splits =
         scan.splits().stream()
             .map(
@@ -42,6 +44,11 @@ public final class TextRanges {
         : scan.withSplits(splits, null);
   }
 
+  /**
+   * Returns what a task reads in place of a slice.
+   *
+   * @param file null if it has no division
+   */
   private static Stream<FileSlice> settled(
       FileSlice slice, @Nullable SourceFile file, ScanDemand demand, boolean wholeObjects) {
     if (file == null) {
@@ -50,7 +57,6 @@ public final class TextRanges {
     var whole = new FileSlice(slice.path(), null);
     RowRange range = Objects.requireNonNullElse(slice.range(), new RowRange(0, file.bytes() - 1));
     if (range.length() == file.bytes()) {
-
       boolean sections = file.pin().needsCopy() && wholeObjects;
       return Stream.of(sections ? new FileSlice(slice.path(), range) : whole);
     }

@@ -278,7 +278,7 @@ public final class TaskSql {
   private static boolean shareCall(Scan scan, FileSlice one, FileSlice other, int task) {
     TextDivision division = scan.division();
     if (division != null && (scan.isInSections(one) || scan.isInSections(other))) {
-      return division.ofJson() && scan.isInSections(one) && scan.isInSections(other);
+      return division.syntax().ofJson() && scan.isInSections(one) && scan.isInSections(other);
     }
     return condition(scan, one, task).equals(condition(scan, other, task));
   }

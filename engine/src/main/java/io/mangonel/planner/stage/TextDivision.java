@@ -28,10 +28,6 @@ public record TextDivision(String options, RowSyntax syntax, long blockBytes) {
   /** A task with more bytes gets larger sections, because it has only so many pipes. */
   private static final long JSON_SECTIONS_MAX = 512;
 
-  public boolean ofJson() {
-    return syntax.equals(RowSyntax.JSON_LINES);
-  }
-
   /** Returns the lengths of a file's blocks. */
   public List<Long> blocks(long bytes) {
     return LongStream.iterate(bytes, left -> left > 0, left -> left - blockBytes)
@@ -52,7 +48,7 @@ public record TextDivision(String options, RowSyntax syntax, long blockBytes) {
             .mapToLong(RowRange::length)
             .sum();
     long wanted =
-        ofJson()
+        syntax.ofJson()
             ? Math.max(JSON_SECTION_BYTES, all / JSON_SECTIONS_MAX)
             : Math.ceilDiv(range.length(), CSV_SECTIONS);
     long step = Math.ceilDiv(wanted, blockBytes) * blockBytes;

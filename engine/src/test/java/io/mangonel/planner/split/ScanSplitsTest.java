@@ -3,6 +3,7 @@ package io.mangonel.planner.split;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mangonel.input.FilePin;
+import io.mangonel.input.RowSyntax;
 import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.cost.TableSource.SourceFile;
 import io.mangonel.planner.cost.TableSource.TableStatistics;
@@ -12,18 +13,47 @@ import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.stage.StageInput.Column;
 import io.mangonel.planner.stage.StageInput.FileSlice;
 import io.mangonel.planner.stage.StageInput.RowRange;
+import io.mangonel.planner.stage.TextDivision;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ScanSplitsTest {
+  @Test
+  void theTasksOfOneTextFileHaveAllItsBytesInOrder() {
+    var division = new TextDivision("", RowSyntax.JSON_LINES, 100);
+    for (int tasks : new int[] {2, 3, 16, 32}) {
+      for (long bytes = 800; bytes < 20_000; bytes += 37) {
+        var file =
+            new TableSource.SourceFile(new FilePin.Fixed("/a", bytes, 0), List.of())
+                .divided(division);
+        var table =
+            new TableSource(
+                "a",
+                "read_json",
+                "",
+                List.of(),
+                List.of(file),
+                new TableSource.TableStatistics(1, new TreeMap<>()));
+        long next = 0;
+        for (var slice : ScanSplits.divided(table, tasks).stream().flatMap(List::stream).toList()) {
+          var range = Objects.requireNonNull(slice.range());
+          assertThat(range.first()).isEqualTo(next);
+          next += range.length();
+        }
+        assertThat(next).isEqualTo(bytes);
+      }
+    }
+  }
+
   @Test
   void balancesWholeFilesByBytes() {
     TableSource source =

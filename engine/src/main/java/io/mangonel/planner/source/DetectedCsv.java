@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What DuckDB's sniffer detects in a CSV file. A text is empty where the file has no such thing.
  */
-record CsvDialect(
+record DetectedCsv(
     int skip,
     boolean header,
     String delimiter,
@@ -33,7 +33,7 @@ record CsvDialect(
   private static final String CAST_DATES = "%Y-%m-%d";
 
   /** Returns empty if the sniffer refuses the file or the options. */
-  static Optional<CsvDialect> of(PlanningConnection connection, String path, String options) {
+  static Optional<DetectedCsv> of(PlanningConnection connection, String path, String options) {
     List<List<@Nullable String>> rows;
     try {
       rows =
@@ -52,7 +52,7 @@ record CsvDialect(
         .findFirst()
         .map(
             row ->
-                new CsvDialect(
+                new DetectedCsv(
                     Integer.parseInt(text(row, 2)),
                     Boolean.parseBoolean(text(row, 3)),
                     text(row, 4),
@@ -78,7 +78,9 @@ record CsvDialect(
    */
   String options(CallOptions given) {
     boolean cast =
-        dateFormat.equals(CAST_DATES) && given.only(Set.of("dateformat", "date_format")).isEmpty();
+        dateFormat.equals(CAST_DATES)
+            && given.only(Set.of("dateformat", "date_format")).all().stream()
+                .allMatch(format -> "auto".equalsIgnoreCase(format.text()));
     return ", auto_detect = false, skip = "
         + skip
         + ", header = "
