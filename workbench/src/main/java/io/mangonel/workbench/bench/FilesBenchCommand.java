@@ -22,17 +22,20 @@ import picocli.CommandLine.Spec;
       "look: the time to plan a statement over a new CSV file, with the look and without it.",
       "glob: a sum over a new directory, and the same again, beside plain DuckDB.",
       "series: the scheduler's memory while each statement reads another file.",
+      "large: a sum over one large CSV or JSON file, beside plain DuckDB.",
       ""
     })
 final class FilesBenchCommand implements Callable<Integer> {
   private static final int FILES_MAX = 100_000;
+  private static final int ROWS_MAX = 100_000_000;
 
   /** The names are those of the option. */
   @SuppressWarnings("IdentifierName")
   private enum Part {
     look,
     glob,
-    series
+    series,
+    large
   }
 
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -60,16 +63,24 @@ final class FilesBenchCommand implements Callable<Integer> {
   private int seriesFiles;
 
   @Option(
+      names = "--large-rows",
+      paramLabel = "N",
+      defaultValue = "10000000",
+      description = "Rows of a large file, of about 100 bytes each. Default: ${DEFAULT-VALUE}.")
+  private int largeRows;
+
+  @Option(
       names = "--runs",
       paramLabel = "N",
       defaultValue = "3",
-      description = "New globs of each format; each look has five times as many runs. Default: 3.")
+      description = "Runs for each format; each look has five times as many. Default: 3.")
   private int runs;
 
   @Override
   public Integer call() {
     ClusterOptions.between("--glob-files", globFiles, FILES_MAX);
     ClusterOptions.between("--series-files", seriesFiles, FILES_MAX);
+    ClusterOptions.between("--large-rows", largeRows, ROWS_MAX);
     ClusterOptions.between("--runs", runs, BenchLimits.RUNS_MAX);
     Set<Part> chosen = parts.isEmpty() ? EnumSet.allOf(Part.class) : parts;
     try (Resources resources = Resources.in(cluster.root())) {
@@ -79,6 +90,7 @@ final class FilesBenchCommand implements Callable<Integer> {
           case look -> benchmark.look(5 * runs);
           case glob -> benchmark.glob(globFiles, runs);
           case series -> benchmark.series(seriesFiles);
+          case large -> benchmark.large(largeRows, runs);
         }
       }
       return 0;

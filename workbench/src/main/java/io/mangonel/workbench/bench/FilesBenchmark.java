@@ -222,6 +222,42 @@ final class FilesBenchmark {
     }
   }
 
+  /** Under DuckDB's own reading no file is divided. */
+  void large(int rows, int runs) throws IOException {
+    PlainDuckDb plain = plain();
+    ContestCluster cluster = start("large");
+    Contestant whole =
+        resources.add(cluster.connect("whole", Map.of("mangonel_file_reading", "duckdb")));
+    Contestant divided = resources.add(cluster.connect("divided", Map.of()));
+    out.printf(
+        "%-12s%8s%18s%14s%14s%n",
+        "one file", "MB", "plain DuckDB, ms", "one task, ms", "divided, ms");
+    for (String format : List.of("csv", "json")) {
+      Path file = data.resolve("large." + format);
+      plain.execute(
+          """
+          COPY (SELECT i %% 7 AS k, i AS n, i / 8 AS amount, DATE '2020-01-01' + (i %% 999)::INT AS day,
+            md5(i::VARCHAR) AS token, 'text, ' || i AS s FROM range(%s) t(i)) TO %s"""
+              .formatted(rows, Sql.literal(file.toString())));
+      List<List<Double>> times = List.of(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+      for (int run = 0; run < runs; run++) {
+        Outcome.Answered right = Outcome.expectAnswer(plain, sum(file), options.timeLimitMs());
+        times.getFirst().add(right.ms());
+        times.get(1).add(answerMs(whole, sum(file), right));
+        times.getLast().add(answerMs(divided, sum(file), right));
+      }
+      out.printf(
+          Locale.ROOT,
+          "%-12s%8.0f%18.0f%14.0f%14.0f%n",
+          format,
+          Files.size(file) / 1e6,
+          Figures.median(times.getFirst()),
+          Figures.median(times.get(1)),
+          Figures.median(times.getLast()));
+      Files.delete(file);
+    }
+  }
+
   private static String sum(Path files) {
     return "SELECT k, count(*), sum(n)::BIGINT FROM %s WHERE n > 5 GROUP BY k ORDER BY k"
         .formatted(Sql.literal(files.toString()));

@@ -22,7 +22,7 @@ class BenchFlagsTest {
     "tpch, --slots --runs --queries --executors --memory-gb --time-limit",
     "lake, --runs --queries --executors --memory-gb --time-limit",
     "latency, --queries --warm-up --executors --memory-gb --time-limit",
-    "files, --glob-files --series-files --runs --executors --memory-gb --time-limit",
+    "files, --glob-files --series-files --large-rows --runs --executors --memory-gb --time-limit",
     "tables, --files --columns --runs --executors --memory-gb --time-limit",
     "spill, --memory-mb --times --runs --time-limit"
   })

@@ -22,11 +22,17 @@ class FilesBenchCommandTest {
     int exit =
         new CommandLine(new FilesBenchCommand())
             .setOut(new PrintWriter(out))
-            .execute("--glob-files=30", "--series-files=2", "--runs=1", "--dir=" + directory);
+            .execute(
+                "--glob-files=30",
+                "--series-files=2",
+                "--large-rows=100",
+                "--runs=1",
+                "--dir=" + directory);
     assertThat(exit).isZero();
     assertThat(out.toString())
         .containsPattern("German, CP1252( +\\d+){4}\n")
         .containsPattern("30 parquet( +\\d+){3}\n30 csv( +\\d+){3}\n")
+        .containsPattern("\ncsv( +\\d+){4}\njson( +\\d+){4}\n")
         .containsPattern("after 2 files of [\\d.]+ ms each, the scheduler has [\\d.]+ MB");
   }
 }
