@@ -35,28 +35,21 @@ public record RowSyntax(boolean crlf, char delimiter, char quote, char escape, i
    */
   State next(State state, byte next) {
     boolean isQuote = quote != NONE && next == quote;
+    boolean isSpace = next == ' ' && delimiter != ' ';
     return switch (state) {
       case ROW_END, DELIMITER ->
-          isQuote
-              ? State.QUOTED
-              : next == ' ' && delimiter != ' '
-                  ? State.SPACE
-                  : unquoted(next, state == State.DELIMITER);
+          isQuote ? State.QUOTED : isSpace ? State.SPACE : unquoted(next, state == State.DELIMITER);
       case SPACE -> isQuote ? State.QUOTED : unquoted(next, true);
       case PLAIN -> unquoted(next, false);
       case RETURN ->
           next == '\n'
               ? State.ROW_END
-              : isQuote
-                  ? State.QUOTED
-                  : next == ' ' && delimiter != ' ' ? State.SPACE : State.PLAIN;
+              : isQuote ? State.QUOTED : isSpace ? State.SPACE : State.PLAIN;
       case QUOTED ->
           isQuote ? State.CLOSING_QUOTE : escape != NONE && next == escape ? State.ESCAPE : state;
       case ESCAPE -> State.QUOTED;
       case CLOSING_QUOTE ->
-          isQuote && escape == quote
-              ? State.QUOTED
-              : next == ' ' && delimiter != ' ' ? state : unquoted(next, false);
+          isQuote && escape == quote ? State.QUOTED : isSpace ? state : unquoted(next, false);
     };
   }
 

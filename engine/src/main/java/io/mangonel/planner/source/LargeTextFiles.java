@@ -15,8 +15,8 @@ import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.stage.FilePlaces;
 import io.mangonel.planner.stage.LeadingFiles;
 import io.mangonel.planner.stage.StageInput.Column;
+import io.mangonel.planner.stage.StageInput.Scan;
 import io.mangonel.planner.stage.TextDivision;
-import io.mangonel.planner.text.Tokens;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -115,9 +115,7 @@ public final class LargeTextFiles {
             .filter(file -> !FileFormats.isGlob(RemoteNames.withoutQuery(file.path())))
             .toList();
     // An option that calls a function may have another value in the next statement.
-    if (large.isEmpty()
-        || large.size() > FILES_MAX
-        || Tokens.of(table.options()).stream().anyMatch(token -> token.isSymbol('('))) {
+    if (large.isEmpty() || large.size() > FILES_MAX || Scan.callsIn(table.options())) {
       return table;
     }
     boolean csv = table.function().equals(FileFormats.CSV);

@@ -110,6 +110,10 @@ public sealed interface StageInput {
 
     /** Returns whether the options, which are the user's own text, may call a function. */
     public boolean callsInOptions() {
+      return callsIn(options);
+    }
+
+    public static boolean callsIn(String options) {
       return Tokens.of(options).stream().anyMatch(token -> token.isSymbol('('));
     }
 
