@@ -2,7 +2,6 @@ package io.mangonel.executor.task;
 
 import io.mangonel.core.task.Failure;
 import io.mangonel.core.task.JobId;
-import io.mangonel.executor.task.DecodingDemand.Order;
 import io.mangonel.planner.database.DuckDbError;
 import io.mangonel.shuffle.ShuffleDirectory;
 import java.io.IOException;
@@ -28,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps Parquet files that tasks read again and again in DuckDB's own format, which scans two to
- * three times as fast. Thread-safe.
+ * Keeps files that tasks read again and again in DuckDB's own format, which scans two to three
+ * times as fast as Parquet, and many times as fast as text. Thread-safe.
  *
  * <p>No task waits for a table. One thread of the lowest priority writes them, in a DuckDB of its
  * own. The tasks' DuckDB only reads them, so it can drop their blocks whenever it needs the memory.
@@ -63,6 +62,7 @@ public final class DecodedCache implements AutoCloseable {
   private final LongSupplier clockMs;
   private final DecodedTables tables;
   private final DecodingDemand demand = new DecodingDemand();
+  private final TextDemand textDemand = new TextDemand();
   private final Set<TaskStop> pending = ConcurrentHashMap.newKeySet();
   private final TaskPauses pauses = new TaskPauses();
   private final AtomicLong reads = new AtomicLong();
@@ -105,6 +105,16 @@ public final class DecodedCache implements AutoCloseable {
     return tables.hold(key, columns);
   }
 
+  /** Returns the spans of a share. The caller must release the table of each. */
+  List<TextShare.Span> hold(TextShare share) {
+    return tables.hold(share);
+  }
+
+  /** Counts a task that had no table for some parts of its share. */
+  void parsed(TextShare share, List<TextPart> parts, TextDemand.Reader reader, long taskNs) {
+    textDemand.count(share, parts, reader, taskNs, this::enqueue);
+  }
+
   void served(int scans) {
     reads.addAndGet(scans);
   }
@@ -118,9 +128,14 @@ public final class DecodedCache implements AutoCloseable {
   }
 
   /** Removes a table that may be damaged. */
-  void distrust(DecodedKey key, DecodedTable table) {
-    tables.remove(key, table);
-    demand.failed(key);
+  void distrust(DecodedTable table) {
+    tables.remove(table);
+    TextIndex text = table.content().text();
+    if (text == null) {
+      demand.failed(table.key());
+    } else {
+      textDemand.failed(text.reading(), text.numbers().keySet());
+    }
   }
 
   void sweep() {
@@ -137,7 +152,7 @@ public final class DecodedCache implements AutoCloseable {
     return tables.removeUnused(0) || !orders.isEmpty();
   }
 
-  private boolean enqueue(Order order) {
+  private boolean enqueue(DecodingOrder order) {
     if (pending.size() >= ORDERS_MAX) {
       return false;
     }
@@ -158,13 +173,13 @@ public final class DecodedCache implements AutoCloseable {
     }
   }
 
-  private void carryOut(Order order, TaskStop stop) {
+  private void carryOut(DecodingOrder order, TaskStop stop) {
     boolean made = false;
     try {
       made =
           stop.reason().isEmpty()
               && order.key().isCurrent()
-              && tables.makeRoom(order.key().bytes())
+              && tables.makeRoom(order.expectedBytes())
               && make(order, stop)
               && load(order, stop);
     } catch (IOException | SQLException failed) {
@@ -174,34 +189,35 @@ public final class DecodedCache implements AutoCloseable {
       LOG.error("decoding failed by a bug", bug);
     } finally {
       stop.end();
-      if (made) {
-        demand.made(order);
-      } else {
-        demand.failed(order.key());
-      }
+      restartCount(order, made);
       pending.remove(stop);
     }
   }
 
-  private boolean make(Order order, TaskStop stop) throws IOException, SQLException {
+  private void restartCount(DecodingOrder order, boolean made) {
+    switch (order) {
+      case DecodingDemand.Order parquet when made -> demand.made(parquet);
+      case DecodingDemand.Order parquet -> demand.failed(parquet.key());
+      case TextDemand.Order text when made -> textDemand.made(text);
+      case TextDemand.Order text -> textDemand.failed(text.share().reading(), text.parts());
+    }
+  }
+
+  private boolean make(DecodingOrder order, TaskStop stop) throws IOException, SQLException {
     long startMs = clockMs.getAsLong();
     Path file = directory.resolve(UUID.randomUUID().toString());
     Path scratch = Files.createDirectories(Path.of(file + ".new"));
     Path written = scratch.resolve("table");
     Future<?> checks = every(SIZE_CHECK_MS, () -> requireRoom(written, stop));
     try {
-      Optional<TableDecoder.Content> content;
-      try (DuckDbEngine own = DuckDbEngine.open(decoderConfig(scratch));
-          Connection connection = own.connectUnmeasured()) {
-        content = new TableDecoder(connection, order, stop).write(written);
-      }
+      Optional<DecodedTable.Content> content = write(order, written, stop);
       requireRoom(written, stop);
       if (content.isEmpty() || stop.reason().isPresent() || !order.key().isCurrent()) {
         return false;
       }
       Files.move(written, file);
-      var table = new DecodedTable(engine, file, content.get(), clockMs.getAsLong());
-      tables.add(order.key(), table);
+      var table = new DecodedTable(order.key(), engine, file, content.get(), clockMs.getAsLong());
+      tables.add(table);
       LOG.info(
           "decoded {} columns of {} files into {} KiB in {} ms",
           content.get().columns().size(),
@@ -215,11 +231,25 @@ public final class DecodedCache implements AutoCloseable {
     }
   }
 
+  private Optional<DecodedTable.Content> write(DecodingOrder order, Path file, TaskStop stop)
+      throws IOException, SQLException {
+    int threads = order instanceof TextDemand.Order text ? TextDecoder.pretendedThreads(text) : 1;
+    try (DuckDbEngine own = DuckDbEngine.open(decoderConfig(file.resolveSibling("")), threads);
+        Connection connection = own.connectUnmeasured()) {
+      var writer = new DecodedWriter(connection, stop);
+      writer.open(file, order.key().settings());
+      return switch (order) {
+        case DecodingDemand.Order parquet -> new ParquetDecoder(writer, parquet).write();
+        case TextDemand.Order text -> new TextDecoder(own, writer, text).write();
+      };
+    }
+  }
+
   /**
    * Spares a new table's first reader the loading, which takes longer than its scan. Any task ends
    * this, because it would share their threads and locks. Returns false if the table has failed.
    */
-  private boolean load(Order order, TaskStop stop) throws SQLException {
+  private boolean load(DecodingOrder order, TaskStop stop) throws SQLException {
     DecodedTable table = tables.hold(order.key(), Set.of()).orElse(null);
     if (table == null) {
       return true;
@@ -236,7 +266,7 @@ public final class DecodedCache implements AutoCloseable {
         return true;
       }
       LOG.debug("a new decoded table cannot be read", failed);
-      tables.remove(order.key(), table);
+      tables.remove(table);
       if (fatal) {
         engine.replace(instance);
       }

@@ -1,12 +1,14 @@
 package io.mangonel.executor.task;
 
 import io.mangonel.core.task.Failure;
-import io.mangonel.core.task.JobId;
 import io.mangonel.planner.stage.EngineSettings;
+import io.mangonel.planner.stage.FilePlaces;
 import io.mangonel.planner.stage.ParquetCall;
 import io.mangonel.planner.stage.StageInput;
+import io.mangonel.planner.stage.StageInput.FileSlice;
 import io.mangonel.planner.stage.StagePlan;
 import io.mangonel.planner.stage.TaskTerms;
+import io.mangonel.planner.stage.TextRun;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,20 +31,25 @@ final class DecodedReads implements AutoCloseable {
   /** Each task looks at the version of each file, and the cache holds their names. */
   private static final int FILES_MAX = 1_000;
 
-  private record Read(DecodedKey key, DecodedTable table, int columns) {}
+  /** A scan of a table, which stands for so many bytes and rows of files. */
+  private record Read(DecodedTable table, long bytes, long rows) {}
+
+  private record Parsed(TextShare share, List<TextPart> parts) {}
 
   private final DecodedCache cache;
-  private final JobId job;
+  private final TextDemand.Reader reader;
   private final List<String> settings;
-  private final long startNs = System.nanoTime();
+
   private final List<Read> held = new ArrayList<>();
   private final Map<DecodedKey, Set<String>> missed = new HashMap<>();
+  private final List<Parsed> parsed = new ArrayList<>();
+  private final Map<String, List<TextRun>> runs = new HashMap<>();
   private List<Read> suspects = List.of();
   private boolean allowed;
 
-  DecodedReads(DecodedCache cache, StagePlan plan, JobId job) {
+  DecodedReads(DecodedCache cache, StagePlan plan, TextDemand.Reader reader) {
     this.cache = cache;
-    this.job = job;
+    this.reader = reader;
     this.settings = plan.prelude().stream().filter(EngineSettings::isSetStatement).toList();
     this.allowed = cache.isOn() && suits(plan);
     cache.pauses().taskBegan();
@@ -57,11 +65,76 @@ final class DecodedReads implements AutoCloseable {
         && !plan.sql().contains("USING SAMPLE");
   }
 
+  /**
+   * Returns the stage without the text for which this task has tables. {@link #into} adds those.
+   */
+  StagePlan withoutDecodedText(StagePlan plan, int task) {
+    runs.clear();
+    List<StageInput> inputs = new ArrayList<>();
+    for (StageInput input : plan.inputs()) {
+      inputs.add(
+          allowed && input instanceof StageInput.Scan scan
+              ? TextShare.of(scan, task, settings).map(share -> rest(share, task)).orElse(scan)
+              : input);
+    }
+    return runs.isEmpty() ? plan : plan.withInputs(inputs);
+  }
+
+  private StageInput.Scan rest(TextShare share, int task) {
+    List<TextRun> all = new ArrayList<>();
+    List<TextPart> parts = new ArrayList<>();
+    List<FileSlice> slices = new ArrayList<>();
+    for (TextShare.Span span : cache.hold(share)) {
+      var run =
+          new TextRun(
+              share.slicesOf(span),
+              Optional.ofNullable(span.table())
+                  .flatMap(table -> rowsIn(table, share.partsOf(span)))
+                  .orElse(null));
+      all.add(run);
+      if (run.table() == null) {
+        parts.addAll(share.partsOf(span));
+        slices.addAll(run.slices());
+      }
+    }
+    parsed.add(new Parsed(share, parts));
+    StageInput.Scan scan = share.scan();
+    if (parts.size() == share.parts().size()) {
+      return scan;
+    }
+    runs.put(scan.name(), all);
+    List<List<FileSlice>> splits = new ArrayList<>(scan.splits());
+    splits.set(task, slices);
+    return scan.withSplits(splits, scan.division());
+  }
+
+  private Optional<String> rowsIn(DecodedTable table, List<TextPart> parts) {
+    long rows = table.content().rows() * parts.size() / table.entries();
+    return attached(new Read(table, TextPart.bytesOf(parts), rows))
+        .map(source -> table.text().select(source.sql(), parts));
+  }
+
+  /**
+   * Returns whether the tables of {@link #withoutDecodedText} are given up, so that its stage lacks
+   * rows.
+   */
+  boolean hasLostText() {
+    return !allowed && !runs.isEmpty();
+  }
+
+  /**
+   * Returns the places of a round with the decoded tables. Each round finds those of Parquet anew.
+   */
+  FilePlaces into(FilePlaces places) {
+    release(read -> read.table.content().text() == null);
+    return places.withRuns(Map.copyOf(runs)).withParquet(this::source);
+  }
+
   /** Returns a decoded table, or else the call itself. */
-  ParquetCall.Source source(ParquetCall call) {
+  private ParquetCall.Source source(ParquetCall call) {
     Optional<DecodedKey> key =
         allowed && call.files().size() <= FILES_MAX
-            ? DecodedKey.of(call, settings)
+            ? DecodedKey.of(call.sql(), call.files(), settings)
             : Optional.empty();
     return key.flatMap(known -> decoded(known, call.columns())).orElseGet(call::itself);
   }
@@ -72,28 +145,33 @@ final class DecodedReads implements AutoCloseable {
       missed.computeIfAbsent(key, _ -> new HashSet<>()).addAll(columns);
       return Optional.empty();
     }
+    DecodedTable.Content content = table.content();
+    return attached(new Read(table, content.columnBytes() * columns.size(), content.rows()));
+  }
+
+  private Optional<ParquetCall.Source> attached(Read read) {
     try {
-      ParquetCall.Source source = table.attach();
-      held.add(new Read(key, table, columns.size()));
+      ParquetCall.Source source = read.table.attach();
+      held.add(read);
       return Optional.of(source);
     } catch (SQLException failed) {
       LOG.warn("cannot open a decoded table: {}", failed.getMessage());
-      cache.distrust(key, table);
-      table.release();
+      cache.distrust(read.table);
+      read.table.release();
       return Optional.empty();
     }
   }
 
   /**
-   * Estimates the bytes of Parquet that this round's tables stand for. DuckDB counts no reads from
+   * Estimates the bytes of files that this round's tables stand for. DuckDB counts no reads from
    * its memory, so a user's share of the reading would otherwise depend on who came first.
    */
-  long parquetBytes(long scannedRows) {
+  long fileBytes(long scannedRows) {
     double bytes = 0;
     double rows = 0;
     for (Read read : held) {
-      bytes += (double) read.table.content().columnBytes() * read.columns;
-      rows += (double) read.table.content().rows();
+      bytes += (double) read.bytes;
+      rows += (double) read.rows;
     }
     return (long) Math.ceil(bytes * Math.min(1, (double) scannedRows / Math.max(1, rows)));
   }
@@ -105,7 +183,7 @@ final class DecodedReads implements AutoCloseable {
     }
     // The statement may be what was fatal to DuckDB, so only a new attempt runs it again.
     if (!held.stream().allMatch(read -> read.table.isAttached())) {
-      held.forEach(read -> cache.distrust(read.key, read.table));
+      held.forEach(read -> cache.distrust(read.table));
       return false;
     }
     allowed = false;
@@ -113,7 +191,7 @@ final class DecodedReads implements AutoCloseable {
     if (failure instanceof Failure.Io || failure.message().startsWith("Data Corruption")) {
       suspects = List.copyOf(held);
     }
-    release();
+    release(_ -> true);
     return true;
   }
 
@@ -121,30 +199,31 @@ final class DecodedReads implements AutoCloseable {
   boolean makeRoom() {
     allowed = false;
     missed.clear();
-    release();
+    parsed.clear();
+    release(_ -> true);
     return cache.clear();
   }
 
   /** Tells the cache what the attempt has read. */
   void succeeded() {
-    long taskNs = System.nanoTime() - startNs;
+    long taskNs = System.nanoTime() - reader.startNs();
     cache.served(held.size());
-    missed.forEach((key, columns) -> cache.missed(key, columns, job, taskNs));
+    missed.forEach((key, columns) -> cache.missed(key, columns, reader.job(), taskNs));
+    parsed.forEach(each -> cache.parsed(each.share, each.parts, reader, taskNs));
     if (!suspects.isEmpty()) {
       LOG.warn("the task failed over decoded tables but not over their files, so they are deleted");
-      suspects.forEach(read -> cache.distrust(read.key, read.table));
+      suspects.forEach(read -> cache.distrust(read.table));
     }
   }
 
   @Override
   public void close() {
-    release();
+    release(_ -> true);
     cache.pauses().taskEnded();
   }
 
-  /** Lets go of the tables of a round, so that the next one counts only its own. */
-  void release() {
-    held.forEach(read -> read.table.release());
-    held.clear();
+  private void release(Predicate<Read> which) {
+    held.stream().filter(which).forEach(read -> read.table.release());
+    held.removeIf(which);
   }
 }

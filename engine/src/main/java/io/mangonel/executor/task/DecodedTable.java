@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
@@ -17,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One file of a {@link TableDecoder}, which is deleted when its last holder releases it.
+ * One file of a {@link DecodedWriter}, which is deleted when its last holder releases it.
  *
  * <p>Statements of all users run in the DuckDB to which it is attached. It is therefore hidden from
  * the catalogue, and has its file's random name.
@@ -25,11 +26,19 @@ import org.slf4j.LoggerFactory;
 final class DecodedTable {
   private static final Logger LOG = LoggerFactory.getLogger(DecodedTable.class);
 
+  /**
+   * @param columns those that tasks may read
+   * @param columnBytes the mean size of a column in Parquet files
+   * @param text null for Parquet
+   */
+  record Content(Set<Column> columns, long rows, long columnBytes, @Nullable TextIndex text) {}
+
+  private final DecodedKey key;
   private final DuckDbEngine engine;
   private final Path file;
   private final long bytes;
   private final String database;
-  private final TableDecoder.Content content;
+  private final Content content;
   private final Set<String> names;
   private final ParquetCall.Source source;
   private final AtomicInteger holders = new AtomicInteger(1);
@@ -39,8 +48,9 @@ final class DecodedTable {
   private @Nullable Object attachedTo;
 
   /** Its maker is its first holder. */
-  DecodedTable(DuckDbEngine engine, Path file, TableDecoder.Content content, long nowMs)
+  DecodedTable(DecodedKey key, DuckDbEngine engine, Path file, Content content, long nowMs)
       throws IOException {
+    this.key = key;
     this.engine = engine;
     this.file = file;
     this.bytes = Files.size(file);
@@ -48,15 +58,37 @@ final class DecodedTable {
     this.content = content;
     this.names =
         content.columns().stream().map(Column::name).collect(Collectors.toUnmodifiableSet());
-    this.source = new ParquetCall.Source(database + "." + TableDecoder.TABLE, content.columns());
+    this.source = new ParquetCall.Source(database + "." + DecodedWriter.TABLE, content.columns());
     this.usedMs = nowMs;
+  }
+
+  DecodedKey key() {
+    return key;
+  }
+
+  TextIndex text() {
+    return Objects.requireNonNull(content.text, "the table is of Parquet files");
+  }
+
+  /**
+   * Returns whether it has the columns of a share, read in the same way. It may have other parts.
+   */
+  boolean suits(TextShare share) {
+    return content.text != null
+        && content.text.reading().equals(share.reading())
+        && content.columns.containsAll(share.scan().columns());
+  }
+
+  /** Returns how many files or parts of them it names. */
+  int entries() {
+    return content.text == null ? key.files().size() : content.text.numbers().size();
   }
 
   long bytes() {
     return bytes;
   }
 
-  TableDecoder.Content content() {
+  Content content() {
     return content;
   }
 

@@ -1,11 +1,13 @@
 package io.mangonel.executor.task;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /** The decoded tables that an executor keeps, within a number of bytes. Thread-safe. */
 final class DecodedTables {
@@ -38,9 +40,30 @@ final class DecodedTables {
     if (table == null || !table.has(columns)) {
       return Optional.empty();
     }
-    table.hold(clockMs.getAsLong());
-    tables.putLast(key, table);
+    hold(table);
     return Optional.of(table);
+  }
+
+  /** Returns the spans of a share. The caller must release the table of each. */
+  synchronized List<TextShare.Span> hold(TextShare share) {
+    // The widest table is preferred, so that those which it has replaced expire.
+    List<TextShare.Span> spans =
+        share.spans(
+            tables.values().stream()
+                .filter(table -> table.suits(share))
+                .sorted(
+                    Comparator.comparingInt(
+                            (DecodedTable table) -> table.content().columns().size())
+                        .thenComparingLong(DecodedTable::bytes)
+                        .reversed())
+                .toList());
+    spans.stream().flatMap(span -> Stream.ofNullable(span.table())).forEach(this::hold);
+    return spans;
+  }
+
+  private void hold(DecodedTable table) {
+    table.hold(clockMs.getAsLong());
+    tables.putLast(table.key(), table);
   }
 
   synchronized boolean has(DecodedKey key, Set<String> columns) {
@@ -48,10 +71,10 @@ final class DecodedTables {
     return table != null && table.has(columns);
   }
 
-  void add(DecodedKey key, DecodedTable table) {
+  void add(DecodedTable table) {
     DecodedTable replaced;
     synchronized (this) {
-      replaced = tables.putLast(key, table);
+      replaced = tables.putLast(table.key(), table);
     }
     if (replaced != null) {
       replaced.release();
@@ -63,7 +86,7 @@ final class DecodedTables {
     List<DecodedTable> removed = new ArrayList<>();
     synchronized (this) {
       long freeBytes = bytesMax - bytes();
-      int files = tables.keySet().stream().mapToInt(key -> key.files().size()).sum();
+      int files = tables.values().stream().mapToInt(DecodedTable::entries).sum();
       var oldest = tables.entrySet().iterator();
       while (freeBytes < wantedBytes
           || files >= FILES_MAX
@@ -74,7 +97,7 @@ final class DecodedTables {
         }
         removed.add(next.getValue());
         freeBytes += next.getValue().bytes();
-        files -= next.getKey().files().size();
+        files -= next.getValue().entries();
       }
       tables.values().removeAll(removed);
     }
@@ -82,10 +105,10 @@ final class DecodedTables {
     return true;
   }
 
-  void remove(DecodedKey key, DecodedTable table) {
+  void remove(DecodedTable table) {
     boolean removed;
     synchronized (this) {
-      removed = tables.remove(key, table);
+      removed = tables.remove(table.key(), table);
     }
     if (removed) {
       table.release();

@@ -13,10 +13,10 @@ final class DecodingDemand {
   private static final int FILES_MAX = 50_000;
 
   /** After a try that gave no table, the next one needs this many times as much reading. */
-  private static final int BACKOFF = 4;
+  static final int BACKOFF = 4;
 
   /** Tries that keep failing then take a few percent of the tasks' time. */
-  private static final int PATIENCE_MAX = 256;
+  static final int PATIENCE_MAX = 256;
 
   /**
    * A file may be in this many tables on trust: one of a task's share, and one of a whole scan.
@@ -24,12 +24,12 @@ final class DecodingDemand {
    * tables expire. Tasks must then have taken as long as the decoding will, so that it about
    * doubles their cost at worst.
    */
-  private static final int TRUSTED_TABLES = 2;
+  static final int TRUSTED_TABLES = 2;
 
   /** Making a decoded table, beside its bytes. */
   private static final double DECODE_NS = 100e6;
 
-  /** One byte of a Parquet file into a decoded table. */
+  /** One byte of a file into a decoded table. */
   private static final double DECODE_BYTE_NS = 25;
 
   /** Decoding has the lowest priority, so its time counts this much beside that of a task. */
@@ -42,7 +42,13 @@ final class DecodingDemand {
    * @param read the columns of all tasks
    * @param widens whether it replaces a table that lacks a column
    */
-  record Order(DecodedKey key, Set<String> needed, Set<String> read, boolean widens) {}
+  record Order(DecodedKey key, Set<String> needed, Set<String> read, boolean widens)
+      implements DecodingOrder {
+    @Override
+    public long expectedBytes() {
+      return key.bytes();
+    }
+  }
 
   private static final class Reading {
     private final JobId firstJob;
@@ -90,11 +96,11 @@ final class DecodingDemand {
   }
 
   /**
-   * Returns whether Parquet files of this size should be decoded, after tasks of so much time.
+   * Returns whether files of this size should be decoded, after tasks of so much time.
    *
    * @param doubted the share of the bytes whose decoding counts in full, from 0 to 1
    */
-  private static boolean isWorthDecoding(long bytes, double doubted, double tasksNs) {
+  static boolean isWorthDecoding(long bytes, double doubted, double tasksNs) {
     double weight = doubted + (1 - doubted) * DECODE_WEIGHT;
     return tasksNs >= (DECODE_NS + bytes * DECODE_BYTE_NS) * weight;
   }

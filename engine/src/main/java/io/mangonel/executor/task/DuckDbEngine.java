@@ -109,7 +109,14 @@ public final class DuckDbEngine implements AutoCloseable {
   }
 
   public static DuckDbEngine open(Config config) throws SQLException {
-    Instance instance = openInstance(config, config.memoryBytes(), config.spill());
+    return open(config, 1);
+  }
+
+  /**
+   * @param callers how many threads DuckDB takes to be ours. It plans for them, but starts none
+   */
+  static DuckDbEngine open(Config config, int callers) throws SQLException {
+    Instance instance = openInstance(config, config.memoryBytes(), config.spill(), callers);
     try (Statement statement = instance.connection.createStatement();
         ResultSet row = statement.executeQuery("SELECT version()")) {
       row.next();
@@ -117,10 +124,11 @@ public final class DuckDbEngine implements AutoCloseable {
     }
   }
 
-  private static Instance openInstance(Config config, long memoryBytes, Path spill)
+  private static Instance openInstance(Config config, long memoryBytes, Path spill, int callers)
       throws SQLException {
     Properties properties = new Properties();
-    properties.setProperty("threads", "1");
+    properties.setProperty("threads", Integer.toString(callers));
+    properties.setProperty("external_threads", Integer.toString(callers));
     properties.setProperty("memory_limit", bytes(memoryBytes));
     properties.setProperty("temp_directory", spill.toString());
     // An interrupted COPY to Parquet can deadlock with these threads (DuckDB 2.0.0.1). Without them
@@ -457,7 +465,7 @@ public final class DuckDbEngine implements AutoCloseable {
     } catch (IOException failed) {
       throw new SQLException("cannot make " + config.spill() + ": " + failed.getMessage(), failed);
     }
-    Instance fresh = openInstance(config, memoryBytes, spill);
+    Instance fresh = openInstance(config, memoryBytes, spill, 1);
     closeInstance();
     instance = fresh;
   }

@@ -1,5 +1,6 @@
 package io.mangonel.executor.task;
 
+import io.mangonel.input.FilePin;
 import io.mangonel.planner.database.PlannerLimits;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,6 +15,11 @@ import java.util.Optional;
  * @param changedMs the time of the inode's change, which no program can set
  */
 record FileVersion(long inode, long changedMs) {
+  /** Returns whether an input is a local file. */
+  static boolean existsFor(FilePin file) {
+    return !(file instanceof FilePin.Converted converted ? converted.original() : file).needsCopy();
+  }
+
   /**
    * Returns empty if the file is gone or has just changed, because it could change again within the
    * same tick of the clock.

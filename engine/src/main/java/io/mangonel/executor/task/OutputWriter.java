@@ -66,7 +66,7 @@ final class OutputWriter {
 
   /** Returns a writer whose outputs include these reads in their usage. */
   OutputWriter counting(DecodedReads reads) {
-    return new OutputWriter(shuffle, allocator, limits, reads::parquetBytes);
+    return new OutputWriter(shuffle, allocator, limits, reads::fileBytes);
   }
 
   /** Rows for other stages. */

@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +40,7 @@ final class PinnedInputs implements AutoCloseable {
   private final Map<FilePin, String> paths = new ConcurrentHashMap<>();
   private final CopyCache cache;
   private final Copies copies;
-  private final DecodedReads decoded;
+
   private final StagePlan plan;
   private final int task;
   private final ObjectDemands objects;
@@ -58,8 +59,7 @@ final class PinnedInputs implements AutoCloseable {
   private int rounds;
   private boolean placed;
 
-  PinnedInputs(StagePlan plan, int task, CopyCache cache, TableCache known, DecodedReads decoded) {
-    this.decoded = decoded;
+  PinnedInputs(StagePlan plan, int task, CopyCache cache, TableCache known) {
     this.plan = plan;
     this.task = task;
     this.cache = cache;
@@ -187,10 +187,13 @@ final class PinnedInputs implements AutoCloseable {
   /**
    * Copies what cannot be read in place. The third call copies every log, so that logs which take
    * turns at growing cannot keep the task going.
+   *
+   * @param decoded adds the decoded tables
    */
-  FilePlaces place(DuckDbEngine engine, TaskStop stop) throws IOException, SQLException {
+  FilePlaces place(DuckDbEngine engine, TaskStop stop, UnaryOperator<FilePlaces> decoded)
+      throws IOException, SQLException {
     rounds++;
-    decoded.release();
+
     placed = false;
     sparse.forEach(paths::remove);
     sparse = Set.of();
@@ -216,12 +219,12 @@ final class PinnedInputs implements AutoCloseable {
         section -> sectionPaths.put(section, copies.of(section)));
     placed = true;
     var places =
-        (paths.isEmpty() && sections.isEmpty()
-                ? FilePlaces.IN_PLACE
-                : new FilePlaces(paths, cache.prefixPattern()))
-            .withSections(sectionPaths)
-            .withLeading(plan, task, copies)
-            .withParquet(decoded::source);
+        decoded.apply(
+            (paths.isEmpty() && sections.isEmpty()
+                    ? FilePlaces.IN_PLACE
+                    : new FilePlaces(paths, cache.prefixPattern()))
+                .withSections(sectionPaths)
+                .withLeading(plan, task, copies));
     return tables == null ? places : tables.place(places, objects, copies, engine, stop);
   }
 
@@ -236,14 +239,14 @@ final class PinnedInputs implements AutoCloseable {
    * Returns whether the outcome is due to how the inputs were placed, so that another round is
    * needed.
    */
-  boolean mustRepeat(TaskOutcome outcome) {
+  boolean mustRepeat(TaskOutcome outcome, DecodedReads decoded) {
     if (outcome instanceof TaskOutcome.Failed(Failure failure)) {
       if ((!sparse.isEmpty() || (tables != null && tables.isSparse()))
           && ObjectDemands.mayBeHole(failure)) {
         objects.widen();
         return true;
       }
-      if (FailureClassifier.isFullDisk(failure) && !madeRoom && makeRoom()) {
+      if (FailureClassifier.isFullDisk(failure) && !madeRoom && makeRoom(decoded)) {
         madeRoom = true;
         return true;
       }
@@ -275,7 +278,7 @@ final class PinnedInputs implements AutoCloseable {
     return true;
   }
 
-  private boolean makeRoom() {
+  private boolean makeRoom(DecodedReads decoded) {
     boolean hadTables = decoded.makeRoom();
     return cache.clear() || hadTables;
   }

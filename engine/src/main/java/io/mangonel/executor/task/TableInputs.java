@@ -138,6 +138,7 @@ final class TableInputs {
           sql.masks(),
           others.leading(),
           others.sections(),
+          others.runs(),
           others.parquet());
     } finally {
       stop.runs(null);

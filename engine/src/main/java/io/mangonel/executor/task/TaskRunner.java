@@ -15,6 +15,7 @@ import io.mangonel.executor.write.Uploader;
 import io.mangonel.files.FileProblem;
 import io.mangonel.input.CopyCache;
 import io.mangonel.memory.ProcessMemory;
+import io.mangonel.objectstore.ScopedKeys;
 import io.mangonel.planner.database.DuckDbError;
 import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.source.DataDirectories;
@@ -78,7 +79,11 @@ public final class TaskRunner {
    * @param uploader null unless it writes to an object store
    */
   private record Run(
-      TaskAttemptId id, List<LocalInput> inputs, TaskStop stop, @Nullable Uploader uploader) {}
+      TaskAttemptId id,
+      List<LocalInput> inputs,
+      TaskStop stop,
+      @Nullable Uploader uploader,
+      List<ScopedKeys> keys) {}
 
   /**
    * @param dataDirectories absolute: where statements may write
@@ -194,7 +199,7 @@ public final class TaskRunner {
       case Located.Failed failed -> failed(stop.reason().orElse(failed.failure()));
       case Located.Here here -> {
         try (Uploader uploader = uploader(launch.id(), task.plan(), stop)) {
-          var run = new Run(launch.id(), here.inputs(), stop, uploader);
+          var run = new Run(launch.id(), here.inputs(), stop, uploader, task.keys());
           yield uploaded(
               TermsCheck.checked(runExpanded(run, task.plan()), task.plan()), run, task.plan());
         }
@@ -229,7 +234,7 @@ public final class TaskRunner {
             true,
             1);
     try {
-      var run = new Run(launch.id(), List.of(), stop, null);
+      var run = new Run(launch.id(), List.of(), stop, null, List.of());
       TaskOutcome outcome = runOnEngine(run, count, FilePlaces.IN_PLACE, outputs, false);
       // A result that was stopped may lack its row.
       return stop.reason().map(TaskRunner::failed).orElse(outcome);
@@ -311,44 +316,57 @@ public final class TaskRunner {
    * @param nullable whether all columns are written as nullable; see {@link WrongNullCounts}
    */
   private TaskOutcome runPinned(Run run, StagePlan plan, boolean nullable) throws IOException {
+    var asker = new TextDemand.Reader(run.id.job(), System.nanoTime(), copies, run.keys);
+    try (var reads = new DecodedReads(decoded, plan, asker)) {
+      Optional<TaskOutcome> outcome = runRounds(run, plan, reads, nullable);
+      return outcome.isPresent()
+          ? outcome.get()
+          : runRounds(run, plan, reads, nullable).orElseThrow();
+    }
+  }
+
+  /** Returns empty if text that was taken from decoded tables has to be parsed after all. */
+  private Optional<TaskOutcome> runRounds(
+      Run run, StagePlan plan, DecodedReads reads, boolean nullable) throws IOException {
     TaskAttemptId id = run.id;
-    try (var reads = new DecodedReads(decoded, plan, id.job());
-        var pinned = new PinnedInputs(plan, id.partition(), copies, tables, reads)) {
+    try (var pinned =
+        new PinnedInputs(
+            reads.withoutDecodedText(plan, id.partition()), id.partition(), copies, tables)) {
       var key = RepeatedScans.key(plan, id.partition());
       Optional<Failure> failure = pinned.changed();
       Optional<TaskOutput> known =
           key.isPresent() && failure.isEmpty() ? repeated.recall(key.get(), id) : Optional.empty();
       if (known.isPresent()) {
-        return new TaskOutcome.Succeeded(known.get());
+        return Optional.of(new TaskOutcome.Succeeded(known.get()));
       }
-      while (failure.isEmpty()) {
-        TaskOutcome outcome = runPlaced(run, pinned, outputs.counting(reads), nullable);
+      while (failure.isEmpty() && !reads.hasLostText()) {
+        TaskOutcome outcome = runPlaced(run, pinned, reads, nullable);
         // A changed input file invalidates a success, and is the likely cause of an error.
         failure = run.stop.reason().or(pinned::changed);
-        if (failure.isEmpty() && !pinned.mustRepeat(outcome)) {
+        if (failure.isEmpty() && !pinned.mustRepeat(outcome, reads)) {
           if (outcome instanceof TaskOutcome.Succeeded(var output)) {
             reads.succeeded();
             if (key.isPresent()) {
               repeated.remember(key.get(), output);
             }
           }
-          return outcome;
+          return Optional.of(outcome);
         }
         if (failure.isEmpty()) {
           takeBack(run, plan);
         }
       }
-      return failed(failure.get());
+      return failure.map(TaskRunner::failed);
     }
   }
 
-  private TaskOutcome runPlaced(Run run, PinnedInputs pinned, OutputWriter writer, boolean nullable)
+  private TaskOutcome runPlaced(Run run, PinnedInputs pinned, DecodedReads reads, boolean nullable)
       throws IOException {
     TaskStop stop = run.stop;
     FilePlaces places;
     stop.waits();
     try {
-      places = pinned.place(engine, stop);
+      places = pinned.place(engine, stop, reads::into);
     } catch (TableException unreadable) {
       return failed(new Failure.UserError(unreadable.getMessage()));
     } catch (IOException failed) {
@@ -358,7 +376,7 @@ public final class TaskRunner {
     } finally {
       stop.waited();
     }
-    return runOnEngine(run, pinned.stage(), places, writer, nullable);
+    return runOnEngine(run, pinned.stage(), places, outputs.counting(reads), nullable);
   }
 
   private TaskOutcome runOnEngine(

@@ -52,37 +52,6 @@ public final class LargeTextFiles {
   /** The 20,480 documents in which DuckDB detects dates mostly lie within this. */
   private static final int DATES_BYTES = 8 << 20;
 
-  /** What these options of {@code read_csv} say is part of the {@link DetectedCsv}. */
-  private static final Set<String> OF_DIALECT =
-      Set.of(
-          "all_varchar",
-          "auto_detect",
-          "auto_type_candidates",
-          "column_names",
-          "column_types",
-          "columns",
-          "comment",
-          "date_format",
-          "dateformat",
-          "delim",
-          "dtypes",
-          "escape",
-          "header",
-          "names",
-          "new_line",
-          "normalize_names",
-          "quote",
-          "sample_size",
-          "sep",
-          "skip",
-          "timestamp_format",
-          "timestampformat",
-          "types");
-
-  /** These concern single values. Any further option may change where a row ends. */
-  private static final Set<String> OF_VALUES =
-      Set.of("allow_quoted_nulls", "decimal_separator", "force_not_null", "nullstr", "thousands");
-
   /**
    * DuckDB orders the day and month of such JSON anew for each 2,048 rows, which a division would
    * shift.
@@ -165,9 +134,9 @@ public final class LargeTextFiles {
   /** Without leading files, all files have the dialect of the first. */
   private Optional<TextDivision> ofCsv(ReadableFiles readable, Readings readings) {
     var given = CallOptions.of(readable.call().options());
-    CallOptions kept = given.without(OF_DIALECT);
+    CallOptions kept = given.without(TextOptions.OF_DIALECT);
     if (table.leading().isPresent()
-        || !kept.without(OF_VALUES).without(FileCall.OF_PATHS).isEmpty()) {
+        || !kept.without(TextOptions.OF_VALUES).without(FileCall.OF_PATHS).isEmpty()) {
       return Optional.empty();
     }
     String path = readable.stamps().getFirst().path();

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param masks the bits that those queries expect in variables
  * @param leading the paths of {@link LeadingFiles}, by the names of their scans
  * @param sections the paths of the sections of text files
+ * @param runs all that is read of the scans that have decoded text, by their names
  * @param parquet gives what is read for a call of {@code read_parquet}
  */
 public record FilePlaces(
@@ -35,23 +36,36 @@ public record FilePlaces(
     Map<String, Supplier<byte[]>> masks,
     Map<String, List<String>> leading,
     Map<TextSection, String> sections,
+    Map<String, List<TextRun>> runs,
     Function<ParquetCall, ParquetCall.Source> parquet) {
   public static final FilePlaces IN_PLACE = new FilePlaces(Map.of(), "");
 
   public FilePlaces(Map<FilePin, String> copies, String prefixPattern) {
-    this(copies, prefixPattern, Map.of(), Map.of(), Map.of(), Map.of(), ParquetCall::itself);
+    this(
+        copies,
+        prefixPattern,
+        Map.of(),
+        Map.of(),
+        Map.of(),
+        Map.of(),
+        Map.of(),
+        ParquetCall::itself);
   }
 
   public FilePlaces withParquet(Function<ParquetCall, ParquetCall.Source> sources) {
-    return new FilePlaces(copies, prefixPattern, tables, masks, leading, sections, sources);
+    return new FilePlaces(copies, prefixPattern, tables, masks, leading, sections, runs, sources);
   }
 
   public FilePlaces withSections(Map<TextSection, String> paths) {
-    return new FilePlaces(copies, prefixPattern, tables, masks, leading, paths, parquet);
+    return new FilePlaces(copies, prefixPattern, tables, masks, leading, paths, runs, parquet);
+  }
+
+  public FilePlaces withRuns(Map<String, List<TextRun>> others) {
+    return new FilePlaces(copies, prefixPattern, tables, masks, leading, sections, others, parquet);
   }
 
   public FilePlaces withLeading(Map<String, List<String>> paths) {
-    return new FilePlaces(copies, prefixPattern, tables, masks, paths, sections, parquet);
+    return new FilePlaces(copies, prefixPattern, tables, masks, paths, sections, runs, parquet);
   }
 
   /**

@@ -17,7 +17,7 @@ final class JsonSpecimen {
   private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
   /** Without any key, the documents would not count as rows. */
-  private static final String SPARE_KEY = "mangonel specimen";
+  static final String SPARE_KEY = "mangonel specimen";
 
   private JsonSpecimen() {}
 

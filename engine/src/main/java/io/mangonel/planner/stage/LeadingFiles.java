@@ -45,7 +45,7 @@ public record LeadingFiles(String function, String options, String column) {
   private static final String MARK = "leading_files";
 
   /** DuckDB's default for {@code files_to_sniff}. */
-  private static final int CSV_FILES = 10;
+  public static final int CSV_FILES = 10;
 
   /** DuckDB sniffs 20,480 lines, which have about this size. */
   public static final long SNIFFED_BYTES_MAX = 2 << 20;
@@ -79,6 +79,11 @@ public record LeadingFiles(String function, String options, String column) {
   /** Returns the options under which a plan keeps this. */
   public String marked() {
     return options + ", " + MARK + " = " + Sql.literal(column);
+  }
+
+  /** Returns whether a column of {@link #from} is none of the table's. */
+  public static boolean isMadeUp(Column column) {
+    return column.name().equals(ADDED_COLUMN) || column.name().equals(JsonSpecimen.SPARE_KEY);
   }
 
   public boolean isSpecimen() {
@@ -127,6 +132,14 @@ public record LeadingFiles(String function, String options, String column) {
       paths.add(path.substring(0, slash) + DETOUR + path.substring(slash + 1));
     }
     return paths;
+  }
+
+  /** Returns an expression over {@link #from} for the place of a row's file among these, from 0. */
+  public String placeOfFile(int leading, List<String> files) {
+    return column.equals(INDEX)
+        ? INDEX + " - " + leading
+        : "system.main.list_position(%s, %s) - 1"
+            .formatted(TaskSql.list(files), Sql.identifier(column));
   }
 
   /** Returns what follows FROM in a query of these files. It may give further columns. */

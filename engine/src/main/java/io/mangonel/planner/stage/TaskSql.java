@@ -2,7 +2,6 @@ package io.mangonel.planner.stage;
 
 import io.mangonel.core.graph.EdgeKind;
 import io.mangonel.input.FilePin;
-import io.mangonel.input.TextSection;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.stage.StageInput.Column;
 import io.mangonel.planner.stage.StageInput.Exchange;
@@ -23,6 +22,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** The SQL of one task: its stage's SQL behind a WITH clause that defines the stage's inputs. */
 public final class TaskSql {
@@ -244,7 +244,24 @@ public final class TaskSql {
   }
 
   private static InputRows scan(StagePlan stage, Scan scan, int task, FilePlaces places) {
-    List<FileSlice> slices = scan.splits().get(task);
+    List<TextRun> runs = places.runs().get(scan.name());
+    return runs == null
+        ? files(stage, scan, scan.splits().get(task), task, places)
+        : union(runs.stream().map(run -> run(stage, scan, run, task, places)).toList());
+  }
+
+  private static InputRows run(
+      StagePlan stage, Scan scan, TextRun run, int task, FilePlaces places) {
+    if (run.table() == null) {
+      return files(stage, scan, run.slices(), task, places);
+    }
+    var table = new ParquetCall.Source(run.table(), Set.copyOf(scan.columns()));
+    return read(
+        stage, scan, table, condition(scan, run.slices().getFirst(), task), FilePlaces.IN_PLACE);
+  }
+
+  private static InputRows files(
+      StagePlan stage, Scan scan, List<FileSlice> slices, int task, FilePlaces places) {
     if (slices.isEmpty()) {
       return new InputRows(empty(scan.columns()));
     }
@@ -255,16 +272,7 @@ public final class TaskSql {
     for (int end = 1; end <= slices.size(); end++) {
       FileSlice first = slices.get(start);
       if (end == slices.size() || !shareCall(scan, first, slices.get(end), task)) {
-        List<FileSlice> together = slices.subList(start, end);
-        ParquetCall.Source source =
-            scan.isInSections(first)
-                ? sections(scan, scan.sections(task, together), places)
-                : source(
-                    scan,
-                    together.stream()
-                        .map(slice -> Objects.requireNonNull(pins.get(slice.path())))
-                        .toList(),
-                    places);
+        ParquetCall.Source source = source(scan, slices.subList(start, end), task, pins, places);
         parts.add(read(stage, scan, source, condition(scan, first, task), places));
         start = end;
       }
@@ -312,29 +320,16 @@ public final class TaskSql {
   private static InputRows read(
       StagePlan stage, Scan scan, ParquetCall.Source source, String where, FilePlaces places) {
     boolean typed = hasFileTypes(scan) || source.typed().containsAll(scan.columns());
-    String nameColumn =
-        places.prefixPattern().isEmpty()
-            ? null
-            : FilePlaces.nameColumn(scan.options(), scan.columns());
-    String columns =
-        scan.columns().stream()
-            .map(
-                column -> {
-                  String name = Sql.identifier(column.name());
-                  if (column.name().equals(nameColumn)) {
-                    return places.originalName(column.name()) + " AS " + name;
-                  }
-                  return typed ? name : "CAST(" + name + " AS " + column.type() + ") AS " + name;
-                })
-            .collect(Collectors.joining(", "));
-    String all = "SELECT " + columns + " FROM " + source.sql();
+    String all = "SELECT " + values(scan, typed, places) + " FROM " + source.sql();
     String select =
         source.sql().startsWith(READ_PARQUET)
             ? PositionFilters.inFiles(stage, scan, all, where)
             : all + where;
     if (where.isEmpty()) {
       return new InputRows(
-          select, typed && nameColumn == null ? source.sql() : "", source.overlookedRows());
+          select,
+          typed && copiedName(scan, places) == null ? source.sql() : "",
+          source.overlookedRows());
     }
     // Without parentheses a LIMIT would apply to all of a UNION.
     return new InputRows(
@@ -343,13 +338,48 @@ public final class TaskSql {
         source.overlookedRows());
   }
 
-  private static ParquetCall.Source sections(
-      Scan scan, List<TextSection> sections, FilePlaces places) {
-    List<String> paths = sections.stream().map(places::path).toList();
-    return new ParquetCall.Source(call(scan, scan.sectionOptions(), paths, places), Set.of());
+  /** Returns the column that would have the names of copies, or null. */
+  private static @Nullable String copiedName(Scan scan, FilePlaces places) {
+    return places.prefixPattern().isEmpty()
+        ? null
+        : FilePlaces.nameColumn(scan.options(), scan.columns());
   }
 
-  private static ParquetCall.Source source(Scan scan, List<FilePin> files, FilePlaces places) {
+  /**
+   * Returns the select list that gives the columns of a scan.
+   *
+   * @param typed whether they need no casts
+   */
+  public static String values(Scan scan, boolean typed, FilePlaces places) {
+    String nameColumn = copiedName(scan, places);
+    return scan.columns().stream()
+        .map(
+            column -> {
+              String name = Sql.identifier(column.name());
+              if (column.name().equals(nameColumn)) {
+                return places.originalName(column.name()) + " AS " + name;
+              }
+              return typed ? name : "CAST(" + name + " AS " + column.type() + ") AS " + name;
+            })
+        .collect(Collectors.joining(", "));
+  }
+
+  /**
+   * Returns what follows FROM for a scan of one task, whose slices are all sections or all whole
+   * files.
+   */
+  public static String onlyCall(Scan scan, FilePlaces places) {
+    return source(scan, scan.splits().getFirst(), 0, scan.pinsByPath(), places).sql();
+  }
+
+  private static ParquetCall.Source source(
+      Scan scan, List<FileSlice> slices, int task, Map<String, FilePin> pins, FilePlaces places) {
+    if (scan.isInSections(slices.getFirst())) {
+      List<String> paths = scan.sections(task, slices).stream().map(places::path).toList();
+      return new ParquetCall.Source(call(scan, scan.sectionOptions(), paths, places), Set.of());
+    }
+    List<FilePin> files =
+        slices.stream().map(slice -> Objects.requireNonNull(pins.get(slice.path()))).toList();
     String call = call(scan, scan.options(), files.stream().map(places::path).toList(), places);
     if (!mayBeDecoded(scan)) {
       return new ParquetCall.Source(call, Set.of());

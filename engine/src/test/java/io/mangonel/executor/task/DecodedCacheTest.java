@@ -181,12 +181,20 @@ class DecodedCacheTest {
       StagePlan plan = over("a", SUM);
       var copies =
           new CopyCache(executor.work.copies(), ROOMY_BYTES, new ObjectStores(StoreSettings.NONE));
-      try (var reads = new DecodedReads(executor.decoded, plan, nextJob().job());
-          var inputs = new PinnedInputs(plan, 0, copies, new TableCache(), reads)) {
+      try (var reads =
+              new DecodedReads(
+                  executor.decoded,
+                  plan,
+                  new TextDemand.Reader(nextJob().job(), 0, copies, List.of()));
+          var inputs = new PinnedInputs(plan, 0, copies, new TableCache())) {
         for (int round = 0; round < 2; round++) {
           assertThat(
-                  TaskSql.select(plan, 0, Map.of(), inputs.place(executor.engine, new TaskStop())))
-              .contains(TableDecoder.TABLE);
+                  TaskSql.select(
+                      plan,
+                      0,
+                      Map.of(),
+                      inputs.place(executor.engine, new TaskStop(), reads::into)))
+              .contains(DecodedWriter.TABLE);
         }
         reads.succeeded();
       }

@@ -1,0 +1,143 @@
+package io.mangonel.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Decoded tables of CSV and JSON give the answers that plain DuckDB gives over their files. */
+class DecodedTextTest {
+  @TempDir static Path directory;
+  private static TableCluster lake;
+  private static Decoding decoding;
+
+  @BeforeAll
+  static void start() throws Exception {
+    lake = new TableCluster(directory);
+    decoding = lake.cluster.decoding();
+    lake.duckDb.execute(
+        here(
+"""
+CREATE TABLE t AS SELECT i AS id, i % 12 AS k, if(i < 2100, 0, -(0::DOUBLE)) AS rowid,
+  DATE '2020-01-01' + i::INT AS day, to_timestamp(i) AS instant, nullif(i % 3, 2) = 0 AS yes,
+  ['', e'a\\n"b', '😀', NULL][1 + i % 4] AS "a ""name" FROM range(3000) r(i);
+COPY t TO '{d}/t.csv';
+COPY t TO '{d}/t.csv.gz';
+COPY t TO '{d}/array.json' (ARRAY);
+COPY (SELECT id, k, day FROM t LIMIT 99) TO '{d}/csv' (FORMAT csv, PARTITION_BY k);
+COPY t TO '{d}/json' (FORMAT json, PARTITION_BY k);
+COPY (SELECT id, if(k = 1, NULL, {a: nullif(k, 3), b: [{c: id / 7, d: day}, NULL], z: rowid}) AS s,
+  map {'k' || id: [k]} AS m, ['1', '[]', '"x"'][1 + k % 3]::JSON AS j, hash(id) AS large
+  FROM t) TO '{d}/nested.json';
+CREATE TABLE large AS SELECT i AS id, i % 7 AS k, repeat(md5(i::VARCHAR), 4) || e'\\n1,2,' AS text
+  FROM range(300000) r(i);
+COPY large TO '{d}/large.csv';
+COPY large TO '{d}/large.json'"""));
+    Files.writeString(lake.data.resolve("differ1.csv"), "a,b\n1,x\n2,y\n");
+    Files.writeString(lake.data.resolve("differ2.csv"), "b,a\nz,3\n");
+    Files.writeString(lake.data.resolve("differ3.csv"), "b,a\nw,4\n");
+    Files.writeString(lake.data.resolve("bad.csv"), "a,b\n" + "1,2\n".repeat(30_000) + "1,oops\n");
+    Files.writeString(
+        lake.data.resolve("key.json"), "{\"a\": 1, \"b\": 2}\n".repeat(30_000) + "{\"c\": 3}\n");
+    Files.writeString(lake.data.resolve("nan.json"), "{\"a\": 1, \"s\": {\"l\": [NaN, -NaN]}}\n");
+    Files.writeString(
+        lake.data.resolve("german.csv"),
+        "Ort;Betrag\nKöln;1.234,5\nZürich;2,5\n",
+        StandardCharsets.ISO_8859_1);
+    lake.bucket.put("d", lake.data);
+  }
+
+  @AfterAll
+  static void stop() throws Exception {
+    lake.close();
+  }
+
+  private static String here(String sql) {
+    return sql.replace("{d}", lake.data.toString());
+  }
+
+  private static void assertDecodedAnswer(String sql, String place, String... modes)
+      throws Exception {
+    List<String> expected =
+        lake.plain(here(sql)).stream().map(row -> row.replace(here("{d}"), place)).toList();
+    for (String mode : modes) {
+      decoding.repeatUntilDecoded(
+          () -> assertThat(lake.rows(sql.replace("{d}", place), mode)).isEqualTo(expected));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "FROM '{d}/t.csv'",
+        "FROM '{d}/t.csv.gz'",
+        "FROM '{d}/array.json'",
+        "FROM read_csv('{d}/t.csv', all_varchar = true, nullstr = '7')",
+        "FROM read_csv('{d}/csv/*/*', filename = true)",
+        "FROM '{d}/csv/*/*.csv'",
+        "SELECT k, sum(id) FROM '{d}/csv/*/*.csv' WHERE k IN (0, 3, 4, 11) GROUP BY k",
+        "SELECT id, day, k, filename FROM '{d}/json/*/*.json'",
+        "SELECT id, instant FROM '{d}/json/*/*.json' LIMIT 9 OFFSET 996",
+        "FROM '{d}/nested.json'",
+        "SELECT s.b[1].d, m['k3'], j->>'$' FROM '{d}/nested.json' WHERE s.a IS NULL OR s.a > 10",
+        "FROM read_json_objects('{d}/nested.json')",
+        "SELECT k, count(*), sum(hash(id, text)) FROM '{d}/large.csv' GROUP BY k",
+        "SELECT id FROM '{d}/large.csv' WHERE k > 0 LIMIT 9 OFFSET 200000",
+        "SELECT count(*), sum(hash(id, text)) FROM '{d}/large.json'"
+      })
+  void filesAndObjectsHaveTheirRows(String sql) throws Exception {
+    assertDecodedAnswer(sql, here("{d}"), "auto", "hash");
+    assertDecodedAnswer(sql, lake.bucket.url("d"), "hash");
+  }
+
+  @Test
+  void filesThatDifferAreMatchedByName() throws Exception {
+    assertDecodedAnswer(
+        "SELECT b, sum(a) FROM '{d}/differ*.csv' GROUP BY b", here("{d}"), "auto", "hash");
+  }
+
+  @Test
+  void aConvertedFileKeepsItsReading() {
+    decoding.repeatUntilDecoded(
+        () ->
+            assertThat(lake.rows(here("FROM '{d}/german.csv'")))
+                .containsExactly("[Köln, 1234.5]", "[Zürich, 2.5]"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"bad.csv, oops", "key.json, unknown key"})
+  void aLateFaultFailsOnlyTheStatementsThatItFailsWithoutATable(String file, String words)
+      throws Exception {
+    assertDecodedAnswer("SELECT sum(a) FROM '{d}/" + file + "'", here("{d}"), "auto");
+    lake.assertRefused(here("SELECT sum(a + b) FROM '{d}/" + file + "'"), words);
+  }
+
+  @Test
+  void aNestedNanKeepsItsSign() throws Exception {
+    assertDecodedAnswer("SELECT a FROM '{d}/nan.json'", here("{d}"), "auto");
+    String sql = here("SELECT signbit(s.l[1]), signbit(s.l[2]) FROM '{d}/nan.json'");
+    assertThat(decoding.readsDecoded(() -> assertThat(lake.rows(sql)).isEqualTo(lake.plain(sql))))
+        .isFalse();
+  }
+
+  @Test
+  void aReplacedObjectIsReadAnew(@TempDir Path files) throws Exception {
+    for (int n = 1; n <= 2; n++) {
+      String url =
+          lake.bucket.put("replaced.csv", Files.writeString(files.resolve("a"), "n\n" + n + "\n"));
+      String expected = "[" + n + "]";
+      decoding.repeatUntilDecoded(
+          () ->
+              assertThat(lake.rows("SELECT sum(n) FROM '" + url + "'")).containsExactly(expected));
+    }
+  }
+}
