@@ -2,6 +2,8 @@ package io.mangonel.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mangonel.objectstore.StoreSettings;
+import io.mangonel.objectstore.TestBucket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,6 +55,8 @@ COPY large TO '{d}/large.json'"""));
         lake.data.resolve("german.csv"),
         "Ort;Betrag\nKöln;1.234,5\nZürich;2,5\n",
         StandardCharsets.ISO_8859_1);
+    Files.writeString(lake.data.resolve("keys1.json"), "{\"a\": 1, \"b\": \"x\", \"n\": 1}\n");
+    Files.writeString(lake.data.resolve("keys2.json"), "{\"a\": 2, \"n\": 0.5}\n");
     lake.bucket.put("d", lake.data);
   }
 
@@ -102,7 +106,20 @@ COPY large TO '{d}/large.json'"""));
   @Test
   void filesThatDifferAreMatchedByName() throws Exception {
     assertDecodedAnswer(
-        "SELECT b, sum(a) FROM '{d}/differ*.csv' GROUP BY b", here("{d}"), "auto", "hash");
+        "SELECT b, max(a) FROM '{d}/differ*.csv' GROUP BY b", here("{d}"), "auto", "hash");
+  }
+
+  /** Alone, the larger file would have integers for {@code n}. */
+  @Test
+  void keysThatNobodyHasReadAreDecodedIfTheirTypesAreRight() throws Exception {
+    assertDecodedAnswer("SELECT sum(a) FROM '{d}/keys*.json'", here("{d}"), "auto");
+    assertThat(readsDecoded("SELECT max(b) FROM '{d}/keys*.json'")).isTrue();
+    assertThat(readsDecoded("SELECT sum(n) FROM '{d}/keys*.json'")).isFalse();
+  }
+
+  private static boolean readsDecoded(String sql) {
+    return decoding.readsDecoded(
+        () -> assertThat(lake.rows(here(sql), "auto")).isEqualTo(lake.plain(here(sql))));
   }
 
   @Test
@@ -124,8 +141,7 @@ COPY large TO '{d}/large.json'"""));
   @Test
   void aNestedNanKeepsItsSign() throws Exception {
     assertDecodedAnswer("SELECT a FROM '{d}/nan.json'", here("{d}"), "auto");
-    String sql = here("SELECT signbit(s.l[1]), signbit(s.l[2]) FROM '{d}/nan.json'");
-    assertThat(decoding.readsDecoded(() -> assertThat(lake.rows(sql)).isEqualTo(lake.plain(sql))))
+    assertThat(readsDecoded("SELECT signbit(s.l[1]), signbit(s.l[2]) FROM '{d}/nan.json'"))
         .isFalse();
   }
 
@@ -138,6 +154,31 @@ COPY large TO '{d}/large.json'"""));
       decoding.repeatUntilDecoded(
           () ->
               assertThat(lake.rows("SELECT sum(n) FROM '" + url + "'")).containsExactly(expected));
+    }
+  }
+
+  /** The executors' own credentials are wrong, and an object of this size leaves no copy. */
+  @Test
+  void theDecoderSignsWithTheSecretOfItsTask(@TempDir Path place) throws Exception {
+    var stores =
+        lake.bucket.settings().withKeys(new StoreSettings.AccessKeys("unknown", "unknown"));
+    try (var guarded = new GuardedCluster(place, stores)) {
+      guarded.admin(
+"""
+CREATE SECRET lake (TYPE s3, KEY_ID '%s', SECRET '%s', ENDPOINT '%s', USE_SSL false,
+  URL_STYLE 'path', SCOPE '%s')"""
+              .formatted(
+                  TestBucket.KEYS.id(),
+                  TestBucket.KEYS.secret(),
+                  lake.bucket.relay().endpoint().replace("http://", ""),
+                  lake.bucket.url("d")),
+          "GRANT ALL ON PATH '" + lake.bucket.url("") + "' TO USER ann");
+      String sql = "SELECT max(id) FROM '" + lake.bucket.url("d/large.csv") + "'";
+      guarded
+          .decoding()
+          .repeatUntilDecoded(
+              () -> assertThat(guarded.run(GuardedCluster.ADMIN, sql)).isEqualTo("299999"));
+      assertThat(guarded.run("ann", sql)).contains("lacks USAGE on secret lake");
     }
   }
 }

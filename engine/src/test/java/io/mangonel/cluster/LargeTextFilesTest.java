@@ -75,7 +75,7 @@ class LargeTextFilesTest {
     bucket = new TestBucket();
     bucket.put("k=07", data.resolve("k=07"));
     // The executors' own directories must name no partition.
-    cluster = TestCluster.withStores(directory.resolve("id=1"), data, 2, bucket.settings());
+    cluster = TestCluster.withoutDecoding(directory.resolve("id=1"), data, 2, bucket.settings());
   }
 
   @AfterAll
@@ -193,7 +193,8 @@ class LargeTextFilesTest {
             "id,t\n0,\"a\"\n",
             i -> i + (i == ROWS - 9 ? ",\"" : ",") + PAD.repeat(3) + "\n");
     String sql = "SELECT count(*) FROM '" + bucket.put("open.csv", file) + "'";
-    try (var one = TestCluster.withStores(directory.resolve("one"), data, 1, bucket.settings())) {
+    try (var one =
+        TestCluster.withoutDecoding(directory.resolve("one"), data, 1, bucket.settings())) {
       assertThat(one.queries().openResult(one.submit(sql, Map.of()), TestCluster.ANSWER_WAIT_MS))
           .asString()
           .contains("unterminated quote");
@@ -219,7 +220,7 @@ class LargeTextFilesTest {
     String row = "{\"id\": 1, \"t\": \"" + "x".repeat(2_000) + "\"}\n";
     String url = bucket.put("large.json", write("large.json", "", _ -> row));
     try (var small =
-        TestCluster.withStores(directory.resolve("small"), data, 0, bucket.settings())) {
+        TestCluster.withoutDecoding(directory.resolve("small"), data, 0, bucket.settings())) {
       small.addExecutor("e", 300L << 20);
       for (String counted : new String[] {"id", "id + length(t)"}) {
         assertThat(

@@ -92,7 +92,7 @@ class ObjectReadTest {
     Files.copy(data.resolve("long.jsonl"), data.resolve("long2.jsonl"));
     bucket = new TestBucket();
     bucket.put("d", data);
-    cluster = TestCluster.withStores(directory.resolve("cluster"), data, 2, bucket.settings());
+    cluster = TestCluster.withoutDecoding(directory.resolve("cluster"), data, 2, bucket.settings());
   }
 
   @AfterEach
@@ -458,7 +458,7 @@ class ObjectReadTest {
     server.start();
     String url = "http://127.0.0.1:" + server.getAddress().getPort();
     try (var web =
-        TestCluster.withStores(
+        TestCluster.withoutDecoding(
             directory.resolve("web"), data, 1, bucket.settings().withPrefixes(List.of(url)))) {
       assertThat(web.rows("SELECT max(id) FROM '" + url + "/t.csv.gz?v=1'", Map.of()).values())
           .hasToString("[[49999]]");
@@ -482,7 +482,7 @@ class ObjectReadTest {
   @Test
   void cachedCopiesMakeRoomOnAFullDisk() throws Exception {
     try (var disk = SmallDisk.mount(directory.resolve("disk"), 48);
-        var small = TestCluster.withStores(disk.path(), data, 1, bucket.settings())) {
+        var small = TestCluster.withoutDecoding(disk.path(), data, 1, bucket.settings())) {
       Rows first = small.rows("SELECT bit_xor(h) FROM '" + fresh() + "'", Map.of());
       Files.write(
           disk.path().resolve("stranger"),
@@ -498,7 +498,7 @@ class ObjectReadTest {
     String copy = "COPY (%s) TO '%s' (FORMAT parquet%s)";
     String target = bucket.url("full/out");
     try (var disk = SmallDisk.mount(directory.resolve("written"), 48);
-        var small = TestCluster.withStores(disk.path(), data, 1, bucket.settings())) {
+        var small = TestCluster.withoutDecoding(disk.path(), data, 1, bucket.settings())) {
       assertThatThrownBy(
               () -> small.rows(copy.formatted(rows, target, ", PARTITION_BY k"), Map.of()))
           .hasMessageContaining("space");

@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +48,7 @@ final class TestCluster implements AutoCloseable {
   private final List<ExecutorServer> executors = new ArrayList<>();
   private final AtomicReference<@Nullable Throwable> fatal = new AtomicReference<>();
   private SchedulerServer scheduler;
+  private OptionalLong decodedBytes = OptionalLong.empty();
 
   /** How the executors of a cluster get work and each other's files. */
   enum Kind {
@@ -100,6 +102,14 @@ final class TestCluster implements AutoCloseable {
             SchedulerConfig.Jobs.DEFAULTS,
             stores)
         .withExecutors(executorCount);
+  }
+
+  /** Works like {@link #withStores}, but each task reads the files themselves. */
+  static TestCluster withoutDecoding(
+      Path directory, Path data, int executorCount, StoreSettings stores) throws IOException {
+    TestCluster cluster = withStores(directory, data, 0, stores);
+    cluster.decodedBytes = OptionalLong.of(0);
+    return cluster.withExecutors(executorCount);
   }
 
   private TestCluster withExecutors(int count) throws IOException {
@@ -179,7 +189,9 @@ final class TestCluster implements AutoCloseable {
             memoryBytes,
             kind == Kind.PULL,
             List.of(data),
-            stores);
+            stores,
+            null,
+            decodedBytes);
     ExecutorLimits limits = ExecutorLimits.of(directory);
     ExecutorServer executor =
         ExecutorServer.start(

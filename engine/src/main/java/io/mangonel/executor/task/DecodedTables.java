@@ -45,20 +45,32 @@ final class DecodedTables {
   }
 
   /** Returns the spans of a share. The caller must release the table of each. */
-  synchronized List<TextShare.Span> hold(TextShare share) {
-    // The widest table is preferred, so that those which it has replaced expire.
-    List<TextShare.Span> spans =
-        share.spans(
-            tables.values().stream()
-                .filter(table -> table.suits(share))
-                .sorted(
-                    Comparator.comparingInt(
-                            (DecodedTable table) -> table.content().columns().size())
-                        .thenComparingLong(DecodedTable::bytes)
-                        .reversed())
-                .toList());
-    spans.stream().flatMap(span -> Stream.ofNullable(span.table())).forEach(this::hold);
+  List<TextShare.Span> hold(TextShare share) {
+    List<TextShare.Span> spans;
+    do {
+      spans = share.spans(suiting(share));
+    } while (!holdAll(spans.stream().flatMap(span -> Stream.ofNullable(span.table())).toList()));
     return spans;
+  }
+
+  /** The widest table comes first, so that those which it has replaced expire. */
+  private synchronized List<DecodedTable> suiting(TextShare share) {
+    return tables.values().stream()
+        .filter(table -> table.suits(share))
+        .sorted(
+            Comparator.comparingInt((DecodedTable table) -> table.content().columns().size())
+                .thenComparingLong(DecodedTable::bytes)
+                .reversed())
+        .toList();
+  }
+
+  /** Holds none, and returns false, if one has been removed. */
+  private synchronized boolean holdAll(List<DecodedTable> wanted) {
+    if (!wanted.stream().allMatch(table -> table.equals(tables.get(table.key())))) {
+      return false;
+    }
+    wanted.forEach(this::hold);
+    return true;
   }
 
   private void hold(DecodedTable table) {

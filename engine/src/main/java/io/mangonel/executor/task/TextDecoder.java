@@ -23,6 +23,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -33,6 +34,9 @@ import java.util.stream.Stream;
 record TextDecoder(DuckDbEngine engine, DecodedWriter writer, TextDemand.Order order) {
   /** Files that need leading ones share a call, which sniffs those. Any other part has its own. */
   private static final int LED_FILES_MAX = 100;
+
+  /** A larger copy would displace those that tasks need. */
+  private static final long COPIED_BYTES_MAX = 256L << 20;
 
   /**
    * Returns how many threads DuckDB must believe to have. With more than two CSV files for each,
@@ -52,6 +56,17 @@ record TextDecoder(DuckDbEngine engine, DecodedWriter writer, TextDemand.Order o
         && keeps(TypeText.parse(column.type()));
   }
 
+  /** Returns whether a table can have a part. */
+  static boolean takes(Scan scan, TextPart part) {
+    return part.isSettled()
+        && (isPiped(scan, part) || !part.file().needsCopy() || part.bytes() <= COPIED_BYTES_MAX);
+  }
+
+  /** DuckDB keeps all JSON of a pipe in memory. */
+  private static boolean isPiped(Scan scan, TextPart part) {
+    return part.division() != null || scan.function().equals(FileFormats.CSV);
+  }
+
   private static boolean keeps(DataType type) {
     return switch (type) {
       case DataType.ListOf(var element) -> keeps(element);
@@ -68,16 +83,19 @@ record TextDecoder(DuckDbEngine engine, DecodedWriter writer, TextDemand.Order o
     List<Column> columns = new ArrayList<>(order.columns());
     List<TextPart> parts = order.parts();
     try (var _ = order.reader().copies().stores().using(order.reader().keys())) {
+      List<TextPart> largest =
+          List.of(Collections.max(parts, Comparator.comparingLong(TextPart::bytes)));
+      if (order.takesUnread()) {
+        read(
+            scanOf(largest, columns, this::withoutSpecimen),
+            (scan, places) -> columns.addAll(unread(TaskSql.onlyCall(scan, places))));
+      }
       read(
-          List.of(Collections.max(parts, Comparator.comparingLong(TextPart::bytes))),
-          columns,
-          (scan, places) -> {
-            String call = TaskSql.onlyCall(scan, places);
-            columns.addAll(unread(call));
-            writer.create(
-                Stream.concat(columns.stream(), Stream.of(TextIndex.COLUMN)).toList(),
-                writer.variedTexts(columns, call));
-          });
+          scanOf(largest, columns, UnaryOperator.identity()),
+          (scan, places) ->
+              writer.create(
+                  Stream.concat(columns.stream(), Stream.of(TextIndex.COLUMN)).toList(),
+                  writer.variedTexts(columns, TaskSql.onlyCall(scan, places))));
       // Only within a transaction does DuckDB write the rows of small inserts as their row groups
       // fill.
       writer.execute("BEGIN");
@@ -95,26 +113,32 @@ record TextDecoder(DuckDbEngine engine, DecodedWriter writer, TextDemand.Order o
         : Optional.empty();
   }
 
-  /** Returns the further columns that are decoded. Behind a specimen, JSON shows none. */
+  /**
+   * A plan names only the keys that its stage reads, so DuckDB detects the others. Where the
+   * planner has found another type, the column serves no task.
+   */
+  private String withoutSpecimen(String options) {
+    return LeadingFiles.of(order.share().scan().function(), options)
+        .filter(LeadingFiles::isSpecimen)
+        .map(LeadingFiles::options)
+        .orElse(options);
+  }
+
+  /** Returns the further columns that are decoded. */
   private List<Column> unread(String call) throws SQLException {
-    List<Column> all = order.takesUnread() ? writer.describe("*", call) : List.of();
-    Set<String> read = order.read();
+    List<Column> all = writer.describe("*", call);
+    Set<String> taken = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+    taken.addAll(order.read());
+    taken.add(LeadingFiles.ADDED_COLUMN);
     return all.size() > DecodedWriter.ALL_COLUMNS_MAX
         ? List.of()
-        : all.stream()
-            .filter(
-                column ->
-                    takes(column)
-                        && !read.contains(column.name())
-                        && !LeadingFiles.isMadeUp(column))
-            .toList();
+        : all.stream().filter(column -> takes(column) && !taken.contains(column.name())).toList();
   }
 
   private void insert(List<TextPart> parts, int first, List<Column> columns)
       throws IOException, SQLException {
     read(
-        parts,
-        columns,
+        scanOf(parts, columns, UnaryOperator.identity()),
         (scan, places) -> {
           String place =
               parts.size() == 1
@@ -137,9 +161,8 @@ record TextDecoder(DuckDbEngine engine, DecodedWriter writer, TextDemand.Order o
   }
 
   /** Runs statements over some parts, and fails unless they have got exactly the pinned bytes. */
-  private void read(List<TextPart> parts, List<Column> columns, Statements statements)
-      throws IOException, SQLException {
-    Scan scan = scanOf(parts, columns);
+  private void read(Scan scan, Statements statements) throws IOException, SQLException {
+
     var stage =
         new StagePlan(0, 1, List.of(), "", List.of(scan), new StageOutput.Result(), true, 0);
     TaskStop stop = writer.stop();
@@ -159,16 +182,14 @@ record TextDecoder(DuckDbEngine engine, DecodedWriter writer, TextDemand.Order o
     }
   }
 
-  private Scan scanOf(List<TextPart> parts, List<Column> columns) {
+  private Scan scanOf(List<TextPart> parts, List<Column> columns, UnaryOperator<String> options) {
+    TextDivision division = parts.getFirst().division();
     Scan scan = order.share().scan();
     List<FilePin> sniffed = order.share().reading().files();
-    TextDivision division = parts.getFirst().division();
-    // DuckDB keeps all JSON of a pipe in memory.
-    boolean piped = division != null || scan.function().equals(FileFormats.CSV);
     return new Scan(
         scan.name(),
         scan.function(),
-        scan.options(),
+        options.apply(scan.options()),
         columns,
         List.of(parts.stream().map(TextPart::slice).toList()),
         Stream.concat(
@@ -176,8 +197,11 @@ record TextDecoder(DuckDbEngine engine, DecodedWriter writer, TextDemand.Order o
                 parts.stream().map(TextPart::file).filter(file -> !sniffed.contains(file)))
             .toList(),
         null,
-        new ScanDemand(List.of(), ScanDemand.UNFILTERED, false, piped),
+        new ScanDemand(List.of(), ScanDemand.UNFILTERED, false, isPiped(scan, parts.getFirst())),
         null,
-        division);
+        division == null
+            ? null
+            : new TextDivision(
+                options.apply(division.options()), division.syntax(), division.blockBytes()));
   }
 }

@@ -1,5 +1,7 @@
 package io.mangonel.executor.task;
 
+import com.google.common.collect.Interner;
+import com.google.common.collect.Interners;
 import io.mangonel.core.task.JobId;
 import io.mangonel.input.CopyCache;
 import io.mangonel.input.FilePin;
@@ -11,6 +13,7 @@ import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
@@ -18,6 +21,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which parts of CSV and JSON files are read often enough to be decoded, by the rules of
@@ -86,7 +90,8 @@ final class TextDemand {
   }
 
   private static final class Count {
-    private final JobId firstJob;
+    /** The first that has parsed it after its last table. */
+    private @Nullable JobId firstJob;
 
     /** Tasks that began earlier could not know of its last table. */
     private OptionalLong decodedNs = OptionalLong.empty();
@@ -98,11 +103,11 @@ final class TextDemand {
 
     /** Whether tasks have read further columns after its last table. */
     private boolean widens;
-
-    Count(JobId firstJob) {
-      this.firstJob = firstJob;
-    }
   }
+
+  // Each version of a log has a count, and each task its own long options and columns.
+  private final Interner<DecodedKey> readings = Interners.newWeakInterner();
+  private final Interner<List<Column>> columnLists = Interners.newWeakInterner();
 
   private final LruCache<Counted, Count> counts = new LruCache<>(PARTS_MAX);
   private final LruCache<Place, Integer> tablesOfPlace = new LruCache<>(PARTS_MAX);
@@ -116,22 +121,26 @@ final class TextDemand {
       TextShare share, List<TextPart> parsed, Reader reader, long taskNs, Predicate<Order> queue) {
     double byteNs = (double) taskNs / (double) Math.max(1, TextPart.bytesOf(parsed));
     List<Column> needed = share.scan().columns();
+    DecodedKey reading = readings.intern(share.reading());
     // Thousands of parts share each list.
     var widened = new IdentityHashMap<List<Column>, List<Column>>();
     Map<TextPart, Count> due = new LinkedHashMap<>();
-    for (TextPart part : parsed.stream().filter(TextPart::isSettled).toList()) {
-      var counted = new Counted(share.reading(), part);
-      Count count = counts.get(counted).orElseGet(() -> new Count(reader.job));
+    for (TextPart part :
+        parsed.stream().filter(each -> TextDecoder.takes(share.scan(), each)).toList()) {
+      var counted = new Counted(reading, part);
+      Count count = counts.get(counted).orElseGet(Count::new);
       var _ = counts.put(counted, count);
       if (count.ordered || reader.startNs - count.decodedNs.orElse(reader.startNs) < 0) {
         continue;
       }
       List<Column> columns =
-          widened.computeIfAbsent(count.columns, old -> union(needed, Stream.of(old)));
+          widened.computeIfAbsent(
+              count.columns, old -> columnLists.intern(union(needed, Stream.of(old))));
       count.widens |= count.decodedNs.isPresent() && columns.size() > count.columns.size();
       count.columns = columns;
       count.tasksNs += byteNs * (double) part.bytes();
-      if (!reader.job.equals(count.firstJob)) {
+      count.firstJob = Objects.requireNonNullElse(count.firstJob, reader.job);
+      if (count.widens || !reader.job.equals(count.firstJob)) {
         due.put(part, count);
       }
     }
@@ -183,6 +192,7 @@ final class TextDemand {
         order.parts,
         (part, count) -> {
           count.decodedNs = OptionalLong.of(System.nanoTime());
+          count.firstJob = null;
           var _ = tablesOfPlace.put(Place.of(part), tablesOf(part) + (count.widens ? 0 : 1));
         });
   }

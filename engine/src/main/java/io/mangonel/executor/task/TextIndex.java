@@ -45,12 +45,14 @@ record TextIndex(DecodedKey reading, Map<TextPart, Integer> numbers) {
     }
     int first = number(parts.getFirst());
     int last = number(parts.getLast());
-    String wanted =
-        last - first < parts.size()
-            ? "BETWEEN " + first + " AND " + last
-            : parts.stream()
-                .map(part -> Integer.toString(number(part)))
-                .collect(Collectors.joining(", ", "IN (", ")"));
-    return "(FROM %s WHERE %s %s)".formatted(table, Sql.identifier(COLUMN.name()), wanted);
+    String column = Sql.identifier(COLUMN.name());
+    String wanted = column + " BETWEEN " + first + " AND " + last;
+    if (last - first >= parts.size()) {
+      // DuckDB would turn a list of numbers into a join, which loses the order of the rows.
+      var bits = new StringBuilder("0".repeat(numbers.size()));
+      parts.forEach(part -> bits.setCharAt(number(part), '1'));
+      wanted += " AND system.main.get_bit(CAST('%s' AS BIT), %s) = 1".formatted(bits, column);
+    }
+    return "(FROM " + table + " WHERE " + wanted + ")";
   }
 }

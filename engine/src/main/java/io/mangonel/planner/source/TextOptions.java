@@ -1,5 +1,6 @@
 package io.mangonel.planner.source;
 
+import com.google.common.collect.Sets;
 import io.mangonel.planner.stage.LeadingFiles;
 import io.mangonel.planner.stage.StageInput.Scan;
 import java.util.Set;
@@ -50,6 +51,9 @@ public final class TextOptions {
   private static final Set<String> OF_BYTES =
       Set.of("compression", "encoding", "max_line_size", "maximum_line_size");
 
+  /** DuckDB 2.0.0.1 applies this by a column's place among those that are read. */
+  private static final Set<String> BY_PLACE = Set.of("force_not_null");
+
   private TextOptions() {}
 
   /**
@@ -61,7 +65,7 @@ public final class TextOptions {
         && !scan.callsInOptions()
         && CallOptions.of(scan.leading().map(LeadingFiles::options).orElse(scan.options()))
             .without(OF_DIALECT)
-            .without(OF_VALUES)
+            .without(Sets.difference(OF_VALUES, BY_PLACE))
             .without(OF_JSON)
             .without(OF_BYTES)
             .without(FileCall.OF_PATHS)

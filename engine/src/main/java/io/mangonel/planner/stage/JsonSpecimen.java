@@ -17,7 +17,7 @@ final class JsonSpecimen {
   private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
   /** Without any key, the documents would not count as rows. */
-  static final String SPARE_KEY = "mangonel specimen";
+  private static final String SPARE_KEY = "mangonel specimen";
 
   private JsonSpecimen() {}
 

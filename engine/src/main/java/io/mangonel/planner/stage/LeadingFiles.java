@@ -81,11 +81,6 @@ public record LeadingFiles(String function, String options, String column) {
     return options + ", " + MARK + " = " + Sql.literal(column);
   }
 
-  /** Returns whether a column of {@link #from} is none of the table's. */
-  public static boolean isMadeUp(Column column) {
-    return column.name().equals(ADDED_COLUMN) || column.name().equals(JsonSpecimen.SPARE_KEY);
-  }
-
   public boolean isSpecimen() {
     return function.contains("json");
   }

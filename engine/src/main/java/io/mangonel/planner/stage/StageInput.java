@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.mangonel.core.graph.EdgeKind;
 import io.mangonel.input.FilePin;
 import io.mangonel.input.TextSection;
+import io.mangonel.planner.text.Token;
 import io.mangonel.planner.text.Tokens;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** An input of a stage. */
@@ -90,6 +92,10 @@ public sealed interface StageInput {
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable TableRead table,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable TextDivision division)
       implements Named {
+    /** The functions of the clock that need no parentheses. */
+    private static final Pattern BARE_CALL =
+        Pattern.compile("(?i)current_(date|time|timestamp)|localtime(stamp)?");
+
     public Scan {
       columns = List.copyOf(columns);
       splits = splits.stream().map(List::copyOf).toList();
@@ -114,7 +120,12 @@ public sealed interface StageInput {
     }
 
     public static boolean callsIn(String options) {
-      return Tokens.of(options).stream().anyMatch(token -> token.isSymbol('('));
+      return Tokens.of(options).stream()
+          .anyMatch(
+              token ->
+                  token.isSymbol('(')
+                      || (token.kind() == Token.Kind.WORD
+                          && BARE_CALL.matcher(token.value()).matches()));
     }
 
     /** Returns what the files stand for if they are slices of manifests, else null. */
