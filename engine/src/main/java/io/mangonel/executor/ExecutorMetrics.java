@@ -69,7 +69,7 @@ final class ExecutorMetrics {
         .register(registry);
     CounterWithCallback.builder()
         .name("mangonel_decoded_reads")
-        .help("Scans that read a decoded table instead of Parquet files.")
+        .help("Scans that read a decoded table instead of its files.")
         .callback(value -> value.call((double) decoded.usage().reads()))
         .register(registry);
     VirtualMachineMetrics.register(registry);

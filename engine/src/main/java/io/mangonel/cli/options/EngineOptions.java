@@ -39,7 +39,7 @@ public final class EngineOptions {
       names = "--decoded-cache",
       paramLabel = "SIZE",
       description =
-          "Disk space of each executor for decoded copies of Parquet files that are read often; 0 for"
+          "Disk space of each executor for decoded copies of files that are read often; 0 for"
               + " none. Default: twice the memory limit, and at most a tenth of the free disk.")
   private @Nullable String decodedCache;
 

@@ -209,11 +209,17 @@ final class DecodedReads implements AutoCloseable {
     long taskNs = System.nanoTime() - reader.startNs();
     cache.served(held.size());
     missed.forEach((key, columns) -> cache.missed(key, columns, reader.job(), taskNs));
-    parsed.forEach(each -> cache.parsed(each.share, each.parts, reader, taskNs));
+    countParsed();
     if (!suspects.isEmpty()) {
       LOG.warn("the task failed over decoded tables but not over their files, so they are deleted");
       suspects.forEach(read -> cache.distrust(read.table));
     }
+  }
+
+  /** A cancelled attempt counts, too. Rule D17 may cancel each one that has no table. */
+  void countParsed() {
+    long taskNs = System.nanoTime() - reader.startNs();
+    parsed.forEach(each -> cache.parsed(each.share, each.parts, reader, taskNs));
   }
 
   @Override

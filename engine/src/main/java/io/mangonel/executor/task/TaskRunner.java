@@ -356,6 +356,9 @@ public final class TaskRunner {
           takeBack(run, plan);
         }
       }
+      if (failure.orElse(null) instanceof Failure.Killed) {
+        reads.countParsed();
+      }
       return failure.map(TaskRunner::failed);
     }
   }

@@ -43,11 +43,9 @@ record TextDecoder(DuckDbEngine engine, DecodedWriter writer, TextDemand.Order o
    * version 2.0.0.1 drops the rows behind an unclosed quote, which a task might refuse.
    */
   static int pretendedThreads(TextDemand.Order order) {
-    return isLed(order) ? Math.ceilDiv(LED_FILES_MAX + LeadingFiles.CSV_FILES, 2) : 1;
-  }
-
-  private static boolean isLed(TextDemand.Order order) {
-    return !order.share().reading().files().isEmpty();
+    return order.share().reading().files().isEmpty()
+        ? 1
+        : Math.ceilDiv(LED_FILES_MAX + LeadingFiles.CSV_FILES, 2);
   }
 
   /** Returns whether a table can have a column. */
@@ -99,9 +97,11 @@ record TextDecoder(DuckDbEngine engine, DecodedWriter writer, TextDemand.Order o
       // Only within a transaction does DuckDB write the rows of small inserts as their row groups
       // fill.
       writer.execute("BEGIN");
-      int step = isLed(order) ? LED_FILES_MAX : 1;
-      for (int first = 0; first < parts.size(); first += step) {
-        insert(parts.subList(first, Math.min(first + step, parts.size())), first, columns);
+      int first = 0;
+      while (first < parts.size()) {
+        int end = endOfCall(first);
+        insert(parts.subList(first, end), first, columns);
+        first = end;
       }
       writer.execute("COMMIT");
     }
@@ -133,6 +133,21 @@ record TextDecoder(DuckDbEngine engine, DecodedWriter writer, TextDemand.Order o
     return all.size() > DecodedWriter.ALL_COLUMNS_MAX
         ? List.of()
         : all.stream().filter(column -> takes(column) && !taken.contains(column.name())).toList();
+  }
+
+  /** Returns the number behind the last part that shares a call with this one. */
+  private int endOfCall(int first) {
+    List<TextPart> parts = order.parts();
+    boolean shares =
+        order.share().scan().leading().isPresent() && parts.get(first).division() == null;
+    int endMax = Math.min(parts.size(), first + (shares ? LED_FILES_MAX : 1));
+    int end = first + 1;
+    while (end < endMax
+        && parts.get(end).division() == null
+        && TextPart.bytesOf(parts.subList(first, end)) < COPIED_BYTES_MAX) {
+      end++;
+    }
+    return end;
   }
 
   private void insert(List<TextPart> parts, int first, List<Column> columns)

@@ -3,7 +3,9 @@ package io.mangonel.executor.task;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.mangonel.core.task.Failure;
 import io.mangonel.core.task.TaskAttemptId;
+import io.mangonel.core.task.TaskOutcome;
 import io.mangonel.input.CopyCache;
 import io.mangonel.input.FilePin;
 import io.mangonel.input.RowSyntax;
@@ -169,6 +171,22 @@ class DecodedPartsTest {
       awaitDecoder();
       assertThat(files).isLessThan(FILES);
     }
+  }
+
+  @Test
+  void textIsDecodedEvenIfEachOfItsTasksIsCancelled() throws Exception {
+    Scan scan = numbered(IntStream.of(1));
+    StagePlan endless =
+        Plans.result("SELECT sum(n * i) FROM input, range(1000000000000) r(i)", scan);
+    for (int job = 0; job < 2; job++) {
+      var stop = new TaskStop();
+      var outcome = executor.start(endless, nextJob(), stop);
+      await().until(() -> stop.runsMs() > 100);
+      stop.stop(new Failure.Killed("it starts again in stages"));
+      assertThat(outcome.get()).isInstanceOf(TaskOutcome.Failed.class);
+    }
+    awaitDecoder();
+    assertThat(tableReads(NUMBERS, scan)).isOne();
   }
 
   @Test
