@@ -102,7 +102,14 @@ final class TpchBenchCommand implements Callable<Integer> {
           "Run the queries of this file over the benchmark's tables, in place of its own.")
   private @Nullable Path file;
 
-  @Option(names = "--no-decoding", description = "Executors read the Parquet files in every run.")
+  @Option(
+      names = "--format",
+      paramLabel = "FORMAT",
+      defaultValue = "parquet",
+      description = "The tables' files: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
+  private TableFormat format = TableFormat.PARQUET;
+
+  @Option(names = "--no-decoding", description = "Executors read the files in every run.")
   private boolean noDecoding;
 
   @Option(
@@ -146,7 +153,9 @@ final class TpchBenchCommand implements Callable<Integer> {
     suite = new Suite(suite.data(), suite.views(), own.orElse(suite.statements()));
     var setup =
         new TpchReport.Setup(
-            (file == null ? "" : file + " over ") + (tpcds ? "TPC-DS" : "TPC-H"),
+            (file == null ? "" : file + " over ")
+                + (tpcds ? "TPC-DS" : "TPC-H")
+                + (format == TableFormat.PARQUET ? "" : " as " + format),
             scale,
             cluster.executors(),
             cluster.memoryMb(),
@@ -159,6 +168,7 @@ final class TpchBenchCommand implements Callable<Integer> {
     try (Resources resources = Resources.in(cluster.root())) {
       List<String> flags =
           setup.exchange() ? resources.add(new BenchExchange(stores)).flags() : List.of();
+      suite = format.of(suite, resources.directory().resolve("tables").toAbsolutePath());
       var benchmark = new TpchBenchmark(setup, suite, cluster.timeLimitMs(), resources, flags);
       report = benchmark.run(chosen, why, out);
     }
