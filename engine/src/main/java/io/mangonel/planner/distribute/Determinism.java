@@ -7,6 +7,7 @@ import io.mangonel.planner.ir.Expression.AggregateCall;
 import io.mangonel.planner.ir.Expression.SortKey;
 import io.mangonel.planner.ir.Expression.WindowCall;
 import io.mangonel.planner.ir.Relation;
+import io.mangonel.planner.print.ListForm;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -79,19 +80,26 @@ final class Determinism {
   }
 
   /**
-   * Whether the rows also come in the same order each time. Only then can a part of an answer be
-   * made again for a client that has some of it.
+   * Whether the rows also come in the same order each time, with lists that are {@link
+   * ListForm#COMPARED}. Only then can a part of an answer be made again for a client that has some
+   * of it.
    */
   static boolean hasFixedOrder(Relation relation) {
     boolean keepsOrder =
-        relation instanceof Relation.Scan
-            || relation instanceof Relation.Filter
-            || relation instanceof Relation.Project
-            || relation instanceof Relation.Unnest
-            || (relation instanceof Relation.SetOperation union
-                && union.kind() == Relation.SetKind.UNION
-                && union.all());
+        switch (relation) {
+          case Relation.Scan scan -> keepOrder(scan.filters());
+          case Relation.Filter filter -> keepOrder(filter.conditions());
+          case Relation.Project project -> keepOrder(project.expressions());
+          case Relation.Unnest unnest -> keepOrder(unnest.calls());
+          case Relation.Limit _ -> true;
+          case Relation.SetOperation union -> union.kind() == Relation.SetKind.UNION && union.all();
+          case Relation _ -> false;
+        };
     return keepsOrder && relation.inputs().stream().allMatch(Determinism::hasFixedOrder);
+  }
+
+  private static boolean keepOrder(List<? extends Expression> expressions) {
+    return expressions.stream().allMatch(ListForm.COMPARED::keepsOrder);
   }
 
   private static boolean isExact(Relation relation) {

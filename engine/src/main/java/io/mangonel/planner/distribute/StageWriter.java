@@ -12,6 +12,7 @@ import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.print.ExpressionPrinter;
+import io.mangonel.planner.print.ListForm;
 import io.mangonel.planner.print.SqlPrinter;
 import io.mangonel.planner.split.Colocation;
 import io.mangonel.planner.split.EvenRuns;
@@ -152,16 +153,21 @@ final class StageWriter {
     for (ReadOutput read : ReadOutput.in(rows.relation(), drafts)) {
       inputs.add(exchange(read.producer(), read.reading(), stageTasks));
     }
+    boolean ordered =
+        !(output instanceof StageOutput.Shuffle(var _, Partitioning.ByExpression _))
+            && Determinism.hasFixedOrder(rows.relation());
     var plan =
         new StagePlan(
             id,
             stageTasks,
             prelude,
-            SqlPrinter.print(names.renamed(rows.relation()), this::printed),
+            SqlPrinter.print(
+                names.renamed(rows.relation()),
+                this::printed,
+                ordered ? ListForm.COMPARED : ListForm.PLAIN),
             inputs,
             output,
-            Determinism.isDeterministic(rows.relation())
-                && (!inParts || Determinism.hasFixedOrder(rows.relation())),
+            Determinism.isDeterministic(rows.relation()) && (!inParts || ordered),
             rows.estimate().rows());
     SourceMap source = SourceMap.ofCasts(casts);
     casts.clear();

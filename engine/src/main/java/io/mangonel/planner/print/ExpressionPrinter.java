@@ -63,9 +63,6 @@ public final class ExpressionPrinter {
 
   private static final String PARAMETERS = "p";
 
-  /** A join takes about as long as comparing each row with this many values. */
-  private static final int JOINED_MEMBERS_MIN = 16;
-
   private static final DataType BIGINT = new DataType.Simple("BIGINT");
 
   private static final Pattern BIGINT_CONSTANT =
@@ -77,7 +74,7 @@ public final class ExpressionPrinter {
   /** The name of a lambda's parameters, ahead of their number. */
   private final String parameters;
 
-  private final boolean joinsLists;
+  private final ListForm lists;
 
   /**
    * @param columns the SQL of column {@code i}, which must be able to stand beside an operator
@@ -91,23 +88,22 @@ public final class ExpressionPrinter {
    */
   public ExpressionPrinter(
       IntFunction<String> columns, BiConsumer<String, Expression.Origin> casts) {
-    this(columns, casts, PARAMETERS, false);
+    this(columns, casts, PARAMETERS, ListForm.PLAIN);
   }
 
   private ExpressionPrinter(
       IntFunction<String> columns,
       BiConsumer<String, Expression.Origin> casts,
       String parameters,
-      boolean joinsLists) {
+      ListForm lists) {
     this.columns = columns;
     this.casts = casts;
     this.parameters = parameters;
-    this.joinsLists = joinsLists;
+    this.lists = lists;
   }
 
-  /** Returns a printer that writes the long lists of {@code IN} as subqueries. */
-  ExpressionPrinter joiningLists() {
-    return new ExpressionPrinter(columns, casts, parameters, true);
+  ExpressionPrinter with(ListForm form) {
+    return new ExpressionPrinter(columns, casts, parameters, form);
   }
 
   /** Prints an expression without outer parentheses. */
@@ -194,7 +190,7 @@ public final class ExpressionPrinter {
     while (read.contains(prefix + 0) || read.contains(prefix + 1)) {
       prefix += PARAMETERS;
     }
-    var inner = new ExpressionPrinter(columns, casts, prefix, false);
+    var inner = new ExpressionPrinter(columns, casts, prefix, ListForm.PLAIN);
     return IntStream.range(0, lambda.parameters())
         .mapToObj(index -> inner.parameters + index)
         .collect(Collectors.joining(", ", "lambda ", ": " + inner.operand(lambda.body())));
@@ -230,25 +226,32 @@ public final class ExpressionPrinter {
       case NOT -> "NOT " + first;
       case IS_NULL -> first + " IS NULL";
       case IS_NOT_NULL -> first + " IS NOT NULL";
-      case IN -> first + " IN (" + members(operands) + ")";
-      case NOT_IN -> first + " NOT IN (" + members(operands) + ")";
+      case IN -> printIn(first, operation, false);
+      case NOT_IN -> printIn(first, operation, true);
       case COALESCE -> "coalesce(" + list(operands) + ")";
       case TRY -> "TRY(" + print(operands.getFirst()) + ")";
     };
   }
 
-  /** Prints all operands but the first. */
-  private String members(List<Expression> operands) {
+  private String printIn(String first, Operation in, boolean negated) {
+    List<Expression> operands = in.operands();
+    Expression tested = operands.getFirst();
     List<Expression> members = operands.subList(1, operands.size());
+    if (lists.compares(in)) {
+      return members.stream()
+          .map(
+              member ->
+                  first + (negated ? " <> " : " = ") + beside(tested, member, operand(member)))
+          .collect(Collectors.joining(negated ? " AND " : " OR ", "(", ")"));
+    }
     String list =
         members.stream()
-            .map(member -> beside(operands.getFirst(), member, print(member)))
+            .map(member -> beside(tested, member, print(member)))
             .collect(Collectors.joining(", "));
-    return joinsLists
-            && members.size() >= JOINED_MEMBERS_MIN
-            && members.stream().allMatch(Constant.class::isInstance)
-        ? "SELECT unnest([" + list + "])"
-        : list;
+    return first
+        + (negated ? " NOT IN (" : " IN (")
+        + (lists.joins(members) ? "SELECT unnest([" + list + "])" : list)
+        + ")";
   }
 
   /**

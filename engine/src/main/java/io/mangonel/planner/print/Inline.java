@@ -48,12 +48,18 @@ final class Inline {
         .anyMatch(child -> bindsConstant(child, function, block));
   }
 
-  /** A column in a lambda is read once for each element, which counts as twice. */
+  /**
+   * A column in a lambda, or ahead of a short list, is read once for each element, which counts as
+   * twice.
+   */
   private static void count(Expression expression, int times, Map<Integer, Integer> uses) {
     if (expression instanceof Column column) {
       uses.merge(column.index(), times, Integer::sum);
     }
-    int inner = expression instanceof Expression.Lambda ? 2 : times;
+    int inner =
+        expression instanceof Expression.Lambda || ListForm.COMPARED.compares(expression)
+            ? 2
+            : times;
     Columns.children(expression).forEach(child -> count(child, inner, uses));
   }
 

@@ -37,12 +37,12 @@ public final class SqlPrinter {
 
   private final JoinPrinter joins = new JoinPrinter(this);
   private final BiConsumer<String, Expression.Origin> casts;
-  private final boolean joinsLists;
+  private final ListForm lists;
   private int aliases;
 
-  private SqlPrinter(BiConsumer<String, Expression.Origin> casts, boolean joinsLists) {
+  private SqlPrinter(BiConsumer<String, Expression.Origin> casts, ListForm lists) {
     this.casts = casts;
-    this.joinsLists = joinsLists;
+    this.lists = lists;
   }
 
   /** The relation's SQL, without a semicolon. */
@@ -54,7 +54,12 @@ public final class SqlPrinter {
    * @param casts receives the SQL and the origin of each printed cast that has an origin
    */
   public static String print(Relation relation, BiConsumer<String, Expression.Origin> casts) {
-    return new SqlPrinter(casts, false).query(relation);
+    return print(relation, casts, ListForm.PLAIN);
+  }
+
+  public static String print(
+      Relation relation, BiConsumer<String, Expression.Origin> casts, ListForm lists) {
+    return new SqlPrinter(casts, lists).query(relation);
   }
 
   /**
@@ -62,7 +67,7 @@ public final class SqlPrinter {
    * {@code IN} into a join, and would compare every row with every value.
    */
   public static String printForSample(Relation relation) {
-    return new SqlPrinter((_, _) -> {}, true).query(relation);
+    return print(relation, (_, _) -> {}, ListForm.JOINED);
   }
 
   private String query(Relation relation) {
@@ -77,7 +82,7 @@ public final class SqlPrinter {
 
   ExpressionPrinter over(List<Output> columns) {
     var printer = new ExpressionPrinter(i -> columns.get(i).sql(), casts);
-    return joinsLists ? printer.joiningLists() : printer;
+    return printer.with(lists);
   }
 
   String nextAlias() {

@@ -3,6 +3,10 @@ package io.mangonel.executor.task;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mangonel.core.task.TaskOutput;
+import io.mangonel.planner.PlanRequest;
+import io.mangonel.planner.PlanResult;
+import io.mangonel.planner.Planner;
+import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.stage.StageOutput;
 import io.mangonel.planner.stage.StagePlan;
 import java.io.ByteArrayInputStream;
@@ -20,6 +24,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.RootAllocator;
@@ -29,6 +35,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Rows without an ORDER BY: a task of several threads gives them in the order in which plain DuckDB
@@ -99,6 +108,70 @@ class RowOrderTest {
         .containsExactlyElementsOf(LongStream.range(0, LINES).mapToObj(String::valueOf).toList());
   }
 
+  /** Plain DuckDB would join these lists, and lose the order. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "k IN (1, 3, 5, 9)",
+        "k IN (1, 3, 5, 9, NULL)",
+        "k NOT IN (1, 3, 5, 9, 11) AND line > 9",
+        "list_contains([1, 3, 5, 9, 11], k)",
+        "(k NOT IN (1, 3, 5, 9, NULL)) IS NULL"
+      })
+  void isKeptBehindAShortList(String condition) throws IOException, SQLException {
+    String sql = "SELECT line FROM " + keyed() + " WHERE " + condition;
+    for (String page : List.of("", " LIMIT 20000 OFFSET 20000")) {
+      StagePlan stage = planned(sql + page, 1);
+      List<String> rows = new ArrayList<>();
+      for (int task = 0; task < stage.tasks(); task++) {
+        rows.addAll(rows(stage, task));
+      }
+      assertThat(rows.equals(plainRows(sql + " ORDER BY line" + page))).as(stage.sql()).isTrue();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"k, 15, true", "k, 16, false", "k % 99, 4, true", "k % 99, 5, false"})
+  void aPartOfAnAnswerIsMadeAgainOnlyIfItsListIsNoJoin(
+      String tested, int values, boolean repeatable) throws SQLException {
+    String list =
+        LongStream.range(0, values)
+            .mapToObj(i -> Long.toString(3 * i))
+            .collect(Collectors.joining(", "));
+    StagePlan stage =
+        planned("SELECT line, %s IN (%s) FROM %s".formatted(tested, list, keyed()), 2);
+
+    assertThat(stage.tasks()).isGreaterThan(1);
+    assertThat(stage.deterministic()).isEqualTo(repeatable);
+  }
+
+  @Test
+  void aRandomValueIsDrawnOnceForAllOfItsComparisons() throws IOException, SQLException {
+    String sql =
+        "SELECT r IN (0, 2, 4, 6, 8) FROM (SELECT 2 * floor(5 * random())::INT AS r FROM %s) LIMIT 99";
+    assertThat(rows(planned(sql.formatted(keyed()), 1), 0)).containsOnly("true");
+  }
+
+  private String keyed() throws SQLException {
+    String file = Sql.literal(harness.data.resolve("keyed.parquet").toString());
+    try (Statement statement = plain.createStatement()) {
+      statement.execute(
+          "COPY (SELECT i AS line, nullif(i %% 20, 7) AS k FROM range(%s) r(i)) TO %s (ROW_GROUP_SIZE 9999)"
+              .formatted(3 * LINES, file));
+    }
+    return file;
+  }
+
+  private StagePlan planned(String sql, int executors) throws SQLException {
+    try (var planner = Planner.open(List.of(harness.data))) {
+      var query =
+          (PlanResult.Query)
+              planner.plan(
+                  new PlanRequest(sql, new TreeMap<>(), List.of(), "/", executors, executors));
+      return assertThat(query.plan().stages()).singleElement().actual();
+    }
+  }
+
   @Test
   void isKeptInFilesForOneReader() throws IOException, SQLException {
     Path lines = harness.data.resolve("lines.parquet");
@@ -129,8 +202,11 @@ class RowOrderTest {
   }
 
   private List<String> rows(String sql) throws IOException {
-    StagePlan plan = Plans.stage(0, 1, sql, new StageOutput.Result());
-    TaskOutput output = harness.succeed(plan, Plans.id("job-" + tasks++, 0, 0));
+    return rows(Plans.stage(0, 1, sql, new StageOutput.Result()), 0);
+  }
+
+  private List<String> rows(StagePlan plan, int task) throws IOException {
+    TaskOutput output = harness.succeed(plan, Plans.id("job-" + tasks++, 0, task));
     List<String> rows = new ArrayList<>();
     try (BufferAllocator allocator = new RootAllocator();
         ArrowStreamReader reader = new ArrowStreamReader(arrow(output), allocator)) {
