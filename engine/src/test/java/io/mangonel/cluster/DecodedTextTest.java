@@ -4,10 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mangonel.objectstore.StoreSettings;
 import io.mangonel.objectstore.TestBucket;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -111,15 +116,29 @@ COPY large TO '{d}/large.json'"""));
 
   /** Alone, the larger file would have integers for {@code n}. */
   @Test
-  void keysThatNobodyHasReadAreDecodedIfTheirTypesAreRight() throws Exception {
-    assertDecodedAnswer("SELECT sum(a) FROM '{d}/keys*.json'", here("{d}"), "auto");
-    assertThat(readsDecoded("SELECT max(b) FROM '{d}/keys*.json'")).isTrue();
-    assertThat(readsDecoded("SELECT sum(n) FROM '{d}/keys*.json'")).isFalse();
+  void keysThatNobodyHasReadAreDecodedIfTheirTypesAreRight(@TempDir Path place) throws Exception {
+    assertThat(decodedBesideA(place, "keys*.json", "max(b)", "sum(n)")).containsExactly("max(b)");
   }
 
-  private static boolean readsDecoded(String sql) {
-    return decoding.readsDecoded(
-        () -> assertThat(lake.rows(here(sql), "auto")).isEqualTo(lake.plain(here(sql))));
+  /**
+   * Has one executor decode the key {@code a}, and returns the further values that its table
+   * serves.
+   */
+  private static List<String> decodedBesideA(Path place, String files, String... values)
+      throws IOException {
+    try (var one = new TestCluster(place, lake.data, "memory", 1)) {
+      Function<String, ThrowingRunnable> check =
+          value ->
+              () -> {
+                String sql = here("SELECT " + value + " FROM '{d}/" + files + "'");
+                assertThat(one.rows(sql, Map.of()).values())
+                    .isEqualTo(Rows.ofPlainDuckDb(sql).values());
+              };
+      one.decoding().repeatUntilDecoded(check.apply("max(a)"));
+      return Stream.of(values)
+          .filter(value -> one.decoding().readsDecoded(check.apply(value)))
+          .toList();
+    }
   }
 
   @Test
@@ -139,10 +158,8 @@ COPY large TO '{d}/large.json'"""));
   }
 
   @Test
-  void aNestedNanKeepsItsSign() throws Exception {
-    assertDecodedAnswer("SELECT a FROM '{d}/nan.json'", here("{d}"), "auto");
-    assertThat(readsDecoded("SELECT signbit(s.l[1]), signbit(s.l[2]) FROM '{d}/nan.json'"))
-        .isFalse();
+  void aNestedNanKeepsItsSign(@TempDir Path place) throws Exception {
+    assertThat(decodedBesideA(place, "nan.json", "signbit(s.l[1]), signbit(s.l[2])")).isEmpty();
   }
 
   @Test

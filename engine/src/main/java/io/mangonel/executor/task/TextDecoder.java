@@ -35,7 +35,7 @@ record TextDecoder(DuckDbEngine engine, DecodedWriter writer, TextDemand.Order o
   /** Files that need leading ones share a call, which sniffs those. Any other part has its own. */
   private static final int LED_FILES_MAX = 100;
 
-  /** A larger copy would displace those that tasks need. */
+  /** More copies at once would displace those that tasks need. */
   private static final long COPIED_BYTES_MAX = 256L << 20;
 
   /**
@@ -144,7 +144,7 @@ record TextDecoder(DuckDbEngine engine, DecodedWriter writer, TextDemand.Order o
     int end = first + 1;
     while (end < endMax
         && parts.get(end).division() == null
-        && TextPart.bytesOf(parts.subList(first, end)) < COPIED_BYTES_MAX) {
+        && TextPart.bytesOf(parts.subList(first, end + 1)) <= COPIED_BYTES_MAX) {
       end++;
     }
     return end;

@@ -43,6 +43,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A task takes from decoded tables what they have of its text, and parses the rest. */
 class DecodedPartsTest {
   private static final int FILES = 40;
+
+  /** These take the decoder two calls. */
+  private static final int LED_FILES = 105;
+
+  private static final String LED = ", leading_files = 'mangonel file'";
   private static final int BLOCK_BYTES = 1 << 10;
   private static final List<Column> COLUMNS =
       List.of(new Column("n", "BIGINT"), new Column("t", "VARCHAR"));
@@ -57,6 +62,9 @@ class DecodedPartsTest {
 
   @BeforeAll
   static void writeFiles() throws IOException {
+    for (int file = 0; file < LED_FILES; file++) {
+      write("led" + file + ".csv", file * 10, 10, "");
+    }
     for (int file = 0; file < FILES; file++) {
       write(file + ".csv", file * 10, file % 9 == 8 ? 0 : 10, "");
     }
@@ -219,6 +227,16 @@ class DecodedPartsTest {
   }
 
   @Test
+  void filesBehindLeadingOnesKeepTheirNumbersFromCallToCall() throws Exception {
+    Scan all = scan(LED, IntStream.range(0, LED_FILES).mapToObj(file -> "led" + file + ".csv"));
+    decode(all);
+    assertThat(
+            tableReads(
+                NUMBERS, all.withSplits(List.of(all.splits().getFirst().subList(97, 103)), null)))
+        .isOne();
+  }
+
+  @Test
   void anyRangeOfBlocksHasItsRows() throws Exception {
     decode(blocks(3, 9));
     decode(blocks(12, 99));
@@ -292,12 +310,18 @@ class DecodedPartsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {DIALECT, ", leading_files = 'mangonel file'"})
+  @ValueSource(strings = {DIALECT, LED})
   void noTableHidesAQuoteThatIsNeverClosed(String options) throws Exception {
-    Scan scan = scan(options, Stream.of("1.csv", "2.csv", "open.csv"));
-    decode(scan);
-    assertThat(executor.fail(Plans.result("SELECT count(*) FROM input", scan), nextJob()).message())
-        .contains("unterminated quote");
+    Scan all =
+        scan(
+            options,
+            Stream.concat(
+                Stream.of("open.csv"),
+                IntStream.range(0, LED_FILES).mapToObj(file -> "led" + file + ".csv")));
+    decode(all);
+    assertThat(executor.work.decoded()).isEmptyDirectory();
+    decode(all.withSplits(List.of(all.splits().getFirst().subList(1, 3)), null));
+    assertThat(executor.work.decoded()).isNotEmptyDirectory();
   }
 
   @ParameterizedTest
