@@ -111,3 +111,5 @@ SELECT k, v FROM facts a WHERE k < 60 AND EXISTS (FROM facts b WHERE b.v = a.v A
 SELECT k, v FROM facts a WHERE k < 60 AND NOT EXISTS (FROM facts b WHERE b.v = a.v AND b.g <> a.g AND b.k < 300) ORDER BY k;
 SELECT k, v FROM facts a WHERE k < 60 AND EXISTS (FROM facts b WHERE b.v = a.v AND b.g > a.g) AND NOT EXISTS (FROM facts c WHERE c.v = a.v AND c.h = a.h AND c.k <> a.k) ORDER BY k;
 SELECT count(*), sum(id) FROM dims d WHERE NOT EXISTS (FROM facts b WHERE b.h = d.id AND b.g <> d.id % 6 AND b.v < d.name);
+WITH c AS MATERIALIZED (SELECT k, g = 1 OR h = 2 AS wanted FROM facts WHERE k % 7 = 0) SELECT k FROM c WHERE wanted ORDER BY k;
+SELECT k FROM facts WHERE h IN (1, 3, 5, 9, 11) AND k % 7 = 0;

@@ -94,8 +94,7 @@ record TextDecoder(DuckDbEngine engine, DecodedWriter writer, TextDemand.Order o
               writer.create(
                   Stream.concat(columns.stream(), Stream.of(TextIndex.COLUMN)).toList(),
                   writer.variedTexts(columns, TaskSql.onlyCall(scan, places))));
-      // Only within a transaction does DuckDB write the rows of small inserts as their row groups
-      // fill.
+      // Within one transaction, DuckDB writes each row group as soon as small inserts fill it.
       writer.execute("BEGIN");
       int first = 0;
       while (first < parts.size()) {

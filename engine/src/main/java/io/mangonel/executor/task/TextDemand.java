@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which parts of CSV and JSON files are read often enough to be decoded, by the rules of
- * {@link DecodingDemand}. Each part has its own count, which so outlasts the growth of a glob.
- * Thread-safe.
+ * {@link DecodingDemand}. Each part has its own count, which therefore outlasts the growth of a
+ * glob. Thread-safe.
  */
 final class TextDemand {
   private static final int PARTS_MAX = 50_000;

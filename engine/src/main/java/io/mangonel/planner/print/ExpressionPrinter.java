@@ -242,7 +242,7 @@ public final class ExpressionPrinter {
           .map(
               member ->
                   first + (negated ? " <> " : " = ") + beside(tested, member, operand(member)))
-          .collect(Collectors.joining(negated ? " AND " : " OR ", "(", ")"));
+          .collect(Collectors.joining(negated ? " AND " : " OR "));
     }
     String list =
         members.stream()

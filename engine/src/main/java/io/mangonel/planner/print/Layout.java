@@ -1,5 +1,7 @@
 package io.mangonel.planner.print;
 
+import io.mangonel.planner.text.Token;
+import io.mangonel.planner.text.Tokens;
 import java.util.List;
 
 /** Breaks and indents the lines of printed SQL. */
@@ -38,6 +40,22 @@ final class Layout {
    */
   static String indent(String sql) {
     return sql.replace("\n", "\n" + INDENT);
+  }
+
+  /**
+   * Removes the parentheses of an operand, unless an AND beside it would then bind more tightly.
+   * Only the text tells, because a column or a list may be printed as an OR.
+   */
+  static String besideAnd(String operand) {
+    String open = open(operand);
+    int depth = 0;
+    for (Token token : open.contains("OR") ? Tokens.of(open) : List.<Token>of()) {
+      depth += token.opens() ? 1 : token.closes() ? -1 : 0;
+      if (depth == 0 && token.is("OR")) {
+        return operand;
+      }
+    }
+    return open;
   }
 
   /** Removes a pair of parentheses that encloses the whole text, if there is one. */

@@ -221,11 +221,7 @@ public final class SqlPrinter {
 
   /** An operand of AND, on a line of its own. */
   private static String conjunct(ExpressionPrinter printer, Expression condition) {
-    return switch (condition) {
-      case Expression.Conjunction conjunction when !conjunction.and() ->
-          printer.operand(conjunction);
-      default -> Layout.open(printer.print(condition));
-    };
+    return Layout.besideAnd(printer.operand(condition));
   }
 
   private Block project(Block input, List<Expression> expressions) {

@@ -114,6 +114,9 @@ class RowOrderTest {
       strings = {
         "k IN (1, 3, 5, 9)",
         "k IN (1, 3, 5, 9, NULL)",
+        "k IN (1, 3, 5, 9, 11) AND line % 7 > 0",
+        "line % 7 = 0 OR k NOT IN (1, 3, 5, 9, 11)",
+        "(k IN (1, 3, 5, 9, 11)) = (line % 7 > 0)",
         "k NOT IN (1, 3, 5, 9, 11) AND line > 9",
         "list_contains([1, 3, 5, 9, 11], k)",
         "(k NOT IN (1, 3, 5, 9, NULL)) IS NULL"
@@ -148,8 +151,19 @@ class RowOrderTest {
   @Test
   void aRandomValueIsDrawnOnceForAllOfItsComparisons() throws IOException, SQLException {
     String sql =
-        "SELECT r IN (0, 2, 4, 6, 8) FROM (SELECT 2 * floor(5 * random())::INT AS r FROM %s) LIMIT 99";
-    assertThat(rows(planned(sql.formatted(keyed()), 1), 0)).containsOnly("true");
+        "SELECT r IN (0, 2, 4, 6, 8) FROM (SELECT 2 * floor(5 * random())::INT AS r FROM "
+            + keyed()
+            + ") LIMIT 99";
+    assertThat(rows(planned(sql, 1), 0)).containsOnly("true");
+  }
+
+  @Test
+  void aColumnThatIsAnOrStaysOneCondition() throws IOException, SQLException {
+    String sql =
+        "WITH c AS MATERIALIZED (SELECT line, k = 1 OR k = 2 AS wanted FROM "
+            + keyed()
+            + " WHERE line < 30) SELECT line FROM c WHERE wanted LIMIT 9";
+    assertThat(rows(planned(sql, 1), 0)).containsExactly("1", "2", "21", "22");
   }
 
   private String keyed() throws SQLException {
