@@ -78,6 +78,11 @@ public final class PlainDuckDb implements Contestant {
 
   @Override
   public ContestAnswer answer(String sql) throws IOException, SQLException {
+    return answer(sql, Integer.MAX_VALUE);
+  }
+
+  /** Fails as soon as the answer has more rows than the limit. */
+  public ContestAnswer answer(String sql, int rowsMax) throws IOException, SQLException {
     List<List<@Nullable Object>> rows = new ArrayList<>();
     try (Statement statement = connection.createStatement()) {
       running = statement;
@@ -86,6 +91,9 @@ public final class PlainDuckDb implements Contestant {
           ArrowReader reader = (ArrowReader) result.arrowExportStream(allocator, BATCH_ROWS)) {
         while (reader.loadNextBatch()) {
           ContestAnswer.append(reader.getVectorSchemaRoot(), rows);
+          if (rows.size() > rowsMax) {
+            throw new IOException("the answer has more than " + rowsMax + " rows");
+          }
         }
       }
     } finally {

@@ -22,6 +22,8 @@ final class Comparison {
   private static final Pattern HEAD =
       Pattern.compile("([0-9]+) stages?, [0-9]+ tasks?(?:, runs whole on one executor: (.*))?");
 
+  private static final int ROWS_MAX = 20_000;
+
   private final ClusterClient cluster;
   private final PlainDuckDb plain;
 
@@ -47,6 +49,19 @@ final class Comparison {
     } catch (IOException | SQLException e) {
       return refused(sql, String.valueOf(e.getMessage()));
     }
+    return verdict(sql, expected);
+  }
+
+  /** Returns plain DuckDB's answer, unless it fails or Arrow's reader cannot make values of it. */
+  Optional<ContestAnswer> plainAnswer(String sql) {
+    try {
+      return Optional.of(plain.answer(asClientsSee(sql), ROWS_MAX));
+    } catch (IOException | SQLException | RuntimeException e) {
+      return Optional.empty();
+    }
+  }
+
+  Verdict verdict(String sql, ContestAnswer expected) {
     try {
       ContestAnswer actual = cluster.answer(sql);
       Optional<String> difference = difference(sql, actual, expected);
@@ -58,8 +73,7 @@ final class Comparison {
     }
   }
 
-  private static Optional<String> difference(
-      String sql, ContestAnswer actual, ContestAnswer expected) {
+  static Optional<String> difference(String sql, ContestAnswer actual, ContestAnswer expected) {
     Optional<String> difference = actual.differenceTo(expected);
     boolean ordered = Suite.isOrdered(sql);
     return difference.isEmpty() && ordered ? actual.differenceInOrder(expected) : difference;

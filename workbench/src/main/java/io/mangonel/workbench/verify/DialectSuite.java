@@ -9,12 +9,12 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The statements of DuckDB's dialect that the engine's tests have, over their tables as Parquet
- * files. Columns that Parquet does not keep are in the files as text; views cast them back.
+ * files.
  */
 final class DialectSuite {
   private static final List<String> FILES =
@@ -43,17 +43,6 @@ final class DialectSuite {
 
   private static final int PARTS = 3;
   private static final long MEMORY_MB = 500;
-
-  private static final Set<String> LOST =
-      Set.of(
-          "HUGEINT",
-          "UHUGEINT",
-          "BIGNUM",
-          "BIT",
-          "INTERVAL",
-          "TIME WITH TIME ZONE",
-          "TIMESTAMP_S",
-          "TIMESTAMP_MS");
 
   private DialectSuite() {}
 
@@ -85,27 +74,13 @@ final class DialectSuite {
   /** The view that gives back what is written. */
   private static String write(PlainDuckDb duckDb, String table, Path data)
       throws IOException, SQLException {
-    List<String> written = new ArrayList<>();
-    List<String> read = new ArrayList<>();
-    for (List<@Nullable Object> column :
-        duckDb.answer("DESCRIBE " + Sql.identifier(table)).rows()) {
-      String name = Sql.identifier(String.valueOf(column.get(0)));
-      String type = String.valueOf(column.get(1));
-      boolean lost = LOST.contains(type) || type.startsWith("ENUM");
-      written.add(lost ? "CAST(" + name + " AS VARCHAR) AS " + name : name);
-      read.add(lost ? "CAST(" + name + " AS " + type + ") AS " + name : name);
-    }
-    Path directory = Files.createDirectories(data.resolve(table));
-    for (int part = 0; part < PARTS; part++) {
-      String rows = " FROM " + Sql.identifier(table) + " WHERE rowid % " + PARTS + " = " + part;
-      duckDb.write(
-          "SELECT " + String.join(", ", written) + rows, directory.resolve(part + ".parquet"));
-    }
+    List<String> parts =
+        IntStream.range(0, PARTS)
+            .mapToObj(part -> "WHERE rowid % " + PARTS + " = " + part)
+            .toList();
     return "CREATE VIEW "
         + Sql.identifier(table)
-        + " AS SELECT "
-        + String.join(", ", read)
-        + " FROM "
-        + Sql.literal(directory + "/*.parquet");
+        + " AS "
+        + TableFiles.write(duckDb, table, data.resolve(table), parts);
   }
 }

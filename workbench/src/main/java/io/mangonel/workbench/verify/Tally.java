@@ -10,6 +10,7 @@ final class Tally {
   private int errors;
   private int wrong;
   private int withRows;
+  private int untried;
 
   void add(Verdict verdict) {
     switch (verdict) {
@@ -27,11 +28,12 @@ final class Tally {
       }
       case Verdict.Refused _ -> errors++;
       case Verdict.Wrong _ -> wrong++;
+      case Verdict.Untried _ -> untried++;
     }
   }
 
   private int all() {
-    return severalStages + oneStage + whole + errors + wrong;
+    return severalStages + oneStage + whole + errors + wrong + untried;
   }
 
   /** Right ones that ran distributed. */
@@ -56,6 +58,7 @@ final class Tally {
         + line("whole on one executor", whole)
         + line("error", errors)
         + line("wrong", wrong)
+        + (untried > 0 ? line("not compared", untried) : "")
         + line("right, with rows", withRows);
   }
 

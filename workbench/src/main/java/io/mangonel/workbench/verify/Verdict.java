@@ -15,10 +15,13 @@ sealed interface Verdict {
 
   record Wrong(String difference) implements Verdict {}
 
+  /** Plain DuckDB has no answer, or no single one, to compare with. */
+  record Untried() implements Verdict {}
+
   /** What there is to say about it. */
   default Optional<String> line() {
     return switch (this) {
-      case Right _ -> Optional.empty();
+      case Right _, Untried _ -> Optional.empty();
       case Whole(String reason, int _) -> Optional.of("whole: " + reason);
       case Refused(String message) -> Optional.of("ERROR: " + message);
       case Wrong(String difference) -> Optional.of("WRONG: " + difference);

@@ -4,10 +4,15 @@ import io.mangonel.cli.options.CommandFailure;
 import io.mangonel.cli.options.DirectoryOptions;
 import io.mangonel.planner.distribute.JoinMode;
 import io.mangonel.workbench.contest.Resources;
+import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -31,8 +36,14 @@ public final class VerifyCommand implements Callable<Integer> {
 
   @Mixin private DirectoryOptions directory = new DirectoryOptions();
 
-  @Parameters(paramLabel = "SUITE", description = "${COMPLETION-CANDIDATES}")
+  @Parameters(index = "0", paramLabel = "SUITE", description = "${COMPLETION-CANDIDATES}")
   private SuiteName suite = SuiteName.DIALECT;
+
+  @Parameters(
+      index = "1..*",
+      paramLabel = "PATH",
+      description = "For scripts: files in the sqllogictest format, or directories with *.test.")
+  private List<Path> paths = new ArrayList<>();
 
   @Option(
       names = "--join-mode",
@@ -59,23 +70,30 @@ public final class VerifyCommand implements Callable<Integer> {
   enum SuiteName {
     DIALECT,
     TPCH,
-    TPCDS
+    TPCDS,
+    SCRIPTS
   }
 
   /** Made by picocli. */
   VerifyCommand() {}
 
   @Override
-  public Integer call() {
+  public Integer call() throws IOException {
     PrintStream out = System.out;
-    if (suite == SuiteName.DIALECT && scaleFactor != null) {
-      throw CommandFailure.usage("--sf is for tpch and tpcds: dialect has tables of its own");
+    if ((suite == SuiteName.DIALECT || suite == SuiteName.SCRIPTS) && scaleFactor != null) {
+      throw CommandFailure.usage("--sf is for tpch and tpcds: the others have tables of their own");
     }
+    List<Path> scripts = scripts();
     boolean bad = false;
     try (Resources resources = Resources.in(directory.root().resolve("verify"))) {
       Suite loaded =
           switch (suite) {
             case DIALECT -> DialectSuite.make(resources.directory());
+            case SCRIPTS ->
+                new Suite(
+                    Files.createDirectory(resources.directory().resolve("data")),
+                    List.of(),
+                    List.of());
             case TPCH -> TpchSuite.make(resources.directory(), scaleFactor(TpchSuite.SCALE_FACTOR));
             case TPCDS ->
                 TpcdsSuite.make(resources.directory(), scaleFactor(TpcdsSuite.SCALE_FACTOR));
@@ -83,7 +101,7 @@ public final class VerifyCommand implements Callable<Integer> {
       SuiteRun run = new SuiteRun(loaded, resources);
       for (JoinMode mode : joinModes) {
         out.println("join mode " + mode.name().toLowerCase(Locale.ROOT));
-        Tally tally = run.verify(mode, out);
+        Tally tally = scripts.isEmpty() ? run.verify(mode, out) : run.verify(scripts, mode, out);
         out.println(tally.table());
         bad |= tally.isBad();
       }
@@ -92,6 +110,27 @@ public final class VerifyCommand implements Callable<Integer> {
       throw CommandFailure.failed("not every statement was answered as by plain DuckDB");
     }
     return 0;
+  }
+
+  private List<Path> scripts() throws IOException {
+    if (paths.isEmpty() == (suite == SuiteName.SCRIPTS)) {
+      throw CommandFailure.usage(
+          "scripts needs files or directories, and the other suites take none");
+    }
+    List<Path> scripts = new ArrayList<>();
+    for (Path path : paths) {
+      try (Stream<Path> below = Files.exists(path) ? Files.walk(path) : Stream.empty()) {
+        if (!scripts.addAll(
+            below
+                .filter(Files::isRegularFile)
+                .filter(file -> file.equals(path) || file.toString().endsWith(".test"))
+                .sorted()
+                .toList())) {
+          throw CommandFailure.usage(path + " is neither a script nor a directory with *.test");
+        }
+      }
+    }
+    return scripts;
   }
 
   private double scaleFactor(double standard) {
