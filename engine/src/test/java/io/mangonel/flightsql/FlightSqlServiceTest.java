@@ -162,6 +162,8 @@ class FlightSqlServiceTest {
         "INTERVAL 1 DAY",
         "uuid '11111111-2222-3333-4444-555555555555'",
         "'a'::ENUM('a', 'b')",
+        "[sum(1) EXPORT_STATE]",
+        "get_type(1)",
         "row('a'::ENUM('a', 'b'), 3::BIGNUM, NULL, row(), [row(1, TIMESTAMPTZ '2020-01-01')])",
         "'101'::BIT",
         "[1, 2]",

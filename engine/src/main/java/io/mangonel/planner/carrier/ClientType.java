@@ -11,10 +11,12 @@ public final class ClientType {
   /**
    * Arrow has no such type, or DuckDB's export changes the value: UHUGEINT does not fit Arrow's
    * 128-bit decimal, TIME WITH TIME ZONE loses its offset, BIT, BIGNUM and VARIANT become DuckDB's
-   * internal bytes. A HUGEINT is an exact DECIMAL(38,0) there and stays.
+   * internal bytes. The name AGGREGATE_STATE does not tell the fields of a state. A HUGEINT is an
+   * exact DECIMAL(38,0) there and stays.
    */
   private static final Set<String> AS_TEXT =
-      Set.of("UHUGEINT", "BIGNUM", "BIT", "VARIANT", "TIME WITH TIME ZONE");
+      Set.of(
+          "UHUGEINT", "BIGNUM", "BIT", "VARIANT", "TIME WITH TIME ZONE", "AGGREGATE_STATE", "TYPE");
 
   private ClientType() {}
 
