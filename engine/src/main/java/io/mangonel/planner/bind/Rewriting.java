@@ -359,15 +359,17 @@ final class Rewriting {
     return absolute;
   }
 
-  /** A view has no hidden columns, so those that the statement names are asked for by options. */
+  /**
+   * Neither a view nor a shadow table has hidden columns, so those that the statement names are
+   * asked for by options.
+   */
   private Shadow shadow(FileReference file, List<String> patterns, TextEdits edits)
       throws RejectedException, SQLException {
     Shadow shadow = resolve(file, patterns, "");
-    if (!needsView(shadow, true)) {
-      return shadow;
-    }
+
     List<String> hidden =
         file.hidden().names().stream()
+            .filter(name -> takes(shadow.call(), name))
             .filter(
                 name ->
                     shadow.source().columns().stream()
@@ -376,13 +378,28 @@ final class Rewriting {
     if (hidden.isEmpty()) {
       return shadow;
     }
+    Shadow wider =
+        resolve(
+            file,
+            patterns,
+            hidden.stream().map(name -> ", " + name + " = true").collect(Collectors.joining()));
+    // DuckDB puts them ahead of the partitions' columns.
+    if (wider.source().columns().stream()
+        .limit(file.hidden().renamed())
+        .anyMatch(column -> hidden.contains(column.name()))) {
+      return shadow;
+    }
     for (int star : file.hidden().stars()) {
       edits.replace(star, star + 1, "* EXCLUDE (" + String.join(", ", hidden) + ")");
     }
-    return resolve(
-        file,
-        patterns,
-        hidden.stream().map(name -> ", " + name + " = true").collect(Collectors.joining()));
+    return wider;
+  }
+
+  /** Returns whether a call can be given the option for a hidden column. */
+  private static boolean takes(FileCall call, String option) {
+    return !call.hasOption(option)
+        && (call.function().equals(FileFormats.PARQUET)
+            || (FileFormats.isText(call.function()) && option.equals("filename")));
   }
 
   private Shadow resolve(FileReference file, List<String> patterns, String moreOptions)

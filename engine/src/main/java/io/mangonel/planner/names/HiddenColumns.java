@@ -15,9 +15,11 @@ import java.util.stream.Collectors;
  * else.
  *
  * @param stars the positions of the stars that then have to exclude them
+ * @param renamed how many of the first columns the table's alias names, which must keep their
+ *     places
  */
-public record HiddenColumns(List<String> names, List<Integer> stars) {
-  static final HiddenColumns NONE = new HiddenColumns(List.of(), List.of());
+public record HiddenColumns(List<String> names, List<Integer> stars, int renamed) {
+  static final HiddenColumns NONE = new HiddenColumns(List.of(), List.of(), 0);
 
   private static final List<String> NAMES = List.of("filename", "file_row_number");
   private static final List<String> STAR_PARTS =
@@ -53,7 +55,7 @@ public record HiddenColumns(List<String> names, List<Integer> stars) {
             .toList();
     return stars.size() + ordersByAll(select) < allStars || named.contains(alias)
         ? NONE
-        : new HiddenColumns(NAMES.stream().filter(named::contains).toList(), stars);
+        : new HiddenColumns(NAMES.stream().filter(named::contains).toList(), stars, 0);
   }
 
   /**
@@ -76,7 +78,26 @@ public record HiddenColumns(List<String> names, List<Integer> stars) {
             || select.findValuesAsText("ref_type").contains("NATURAL")
         ? NONE
         : new HiddenColumns(
-            NAMES.stream().filter(name -> named.contains(alias + "." + name)).toList(), List.of());
+            NAMES.stream().filter(name -> named.contains(alias + "." + name)).toList(),
+            List.of(),
+            0);
+  }
+
+  /**
+   * Returns the columns that may be added although the SELECT or its table name others by their
+   * positions.
+   */
+  HiddenColumns besidePositions(JsonNode select, JsonNode table) {
+    List<String> aliases =
+        table
+            .path("column_name_alias")
+            .valueStream()
+            .map(alias -> alias.asText().toLowerCase(Locale.ROOT))
+            .toList();
+    return select.findValuesAsText("class").contains("POSITIONAL_REFERENCE")
+        ? NONE
+        : new HiddenColumns(
+            names.stream().filter(name -> !aliases.contains(name)).toList(), stars, aliases.size());
   }
 
   /** ORDER BY ALL is parsed as a star, but means the columns that are selected. */

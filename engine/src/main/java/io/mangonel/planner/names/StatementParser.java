@@ -263,10 +263,11 @@ public final class StatementParser {
               return file;
             }
             String alias = file.alias() ? from.path("alias").asText() : file.defaultAlias();
-            return file.with(
+            HiddenColumns named =
                 joined
                     ? HiddenColumns.inJoin(select, alias)
-                    : HiddenColumns.of(select, alias, this::starAt));
+                    : HiddenColumns.of(select, alias, this::starAt);
+            return file.with(named.besidePositions(select, from));
           };
       files.replaceAll(withHidden);
       computed.replaceAll(withHidden);
@@ -296,7 +297,7 @@ public final class StatementParser {
       if (commons == null || FileFormats.canonicalFunction(name).isPresent()) {
         return;
       }
-      List<String> texts = function.findValuesAsText("text");
+      List<String> texts = new ArrayList<>(function.findValuesAsText("text"));
       function.findValues("column_names").forEach(names -> texts.add(names.toString()));
       String mentioned = String.join(" ", texts).toLowerCase(Locale.ROOT);
       for (Common common = commons; common != null; common = common.before()) {

@@ -82,7 +82,7 @@ public record FileCall(String function, List<String> patterns, String options, b
     return PARQUET_OPTIONS.containsAll(optionNames());
   }
 
-  boolean hasOption(String name) {
+  public boolean hasOption(String name) {
     return optionNames().contains(name);
   }
 

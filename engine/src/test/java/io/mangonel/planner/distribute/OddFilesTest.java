@@ -92,6 +92,37 @@ class OddFilesTest {
     planned.answersAsDuckDb(sql);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"parquet", "csv"})
+  void hiddenColumnsAreDividedAndMoveNoOthers(String format) throws Exception {
+    write("SELECT 5 AS a, 'x' AS b", "n=1/t." + format);
+    write("SELECT 6 AS a, 'y' AS b", "n=2/t." + format);
+    String call = " FROM read_" + format + "('{dir}/*/*." + format + "'";
+    assertThat(planned.answersAsDuckDb("SELECT filename, sum(a)" + call + ") GROUP BY ALL"))
+        .isTrue();
+    assertThat(planned.answersAsDuckDb("SELECT *, filename" + call + ") t(k) ORDER BY k")).isTrue();
+    planned.answersAsDuckDb(call + ") t(filename) ORDER BY filename");
+    planned.answersAsDuckDb("SELECT #3, filename" + call + ")");
+    planned.answersAsDuckDb("SELECT y AS filename" + call + ") t(k, v, y) ORDER BY filename");
+    planned.answersAsDuckDb("SELECT filename" + call + ", filename = false)");
+    planned.answersAsDuckDb("SELECT a AS file_row_number" + call + ") ORDER BY file_row_number");
+  }
+
+  @Test
+  void rowsKeepTheirNumbersInADividedFile() throws Exception {
+    write("SELECT -i AS a FROM range(300000) t(i)", "t.parquet");
+    assertThat(
+            planned.answersAsDuckDb(
+                "SELECT *, file_row_number FROM '{dir}/t.parquet' WHERE file_row_number % 99999 = 0 ORDER BY a LIMIT 3"))
+        .isTrue();
+  }
+
+  @Test
+  void aTableFunctionBesideWithNeedsNoConstant() throws Exception {
+    write("SELECT [1, 2] AS l", "t.parquet");
+    planned.answersAsDuckDb("WITH c AS (FROM '{dir}/t.parquet') SELECT x FROM c, unnest(l) u(x)");
+  }
+
   @Test
   void aDirtyCellFailsOnlyStatementsThatReadIt() throws Exception {
     write("SELECT i AS id, if(i = 21500, 'n/a', '1') AS qty FROM range(22000) r(i)", "dirty.csv");
