@@ -59,3 +59,16 @@ SELECT count(*), max(ps_availqty - l_quantity)
 FROM lineitem FULL JOIN partsupp ON l_partkey = ps_partkey AND l_suppkey = ps_suppkey;
 SELECT count(*), max(o_comment || c_comment) > ''
 FROM (FROM orders FULL JOIN customer ON o_custkey = c_custkey LIMIT 1000);
+
+-- 34 to 41: one branch of a union, an open end, a recursive calendar, lateral rows, a wide pivot, nested lambdas
+SELECT kind, sum(amount) FROM (SELECT 'line' AS source, l_shipmode AS kind, l_extendedprice AS amount FROM lineitem
+  UNION ALL SELECT 'order', o_orderpriority, o_totalprice FROM orders) WHERE source = 'line' GROUP BY kind;
+SELECT l_shipmode, max(coalesce(l_receiptdate, TIMESTAMP '9999-12-31')), sum(l_extendedprice) FROM lineitem GROUP BY ALL;
+WITH RECURSIVE days(day) AS (SELECT DATE '1995-01-01' UNION ALL SELECT day + 1 FROM days WHERE day < DATE '1995-12-31')
+SELECT day, sum(l_extendedprice) FROM days LEFT JOIN lineitem ON l_shipdate = day GROUP BY day;
+SELECT day, count(*) FROM lineitem, generate_series(l_shipdate, l_receiptdate, INTERVAL 7 DAY) t(day) GROUP BY day;
+SELECT kind, sum(amount) FROM lineitem, LATERAL (VALUES ('price', l_extendedprice), ('tax', l_tax)) t(kind, amount) GROUP BY kind;
+SELECT e.key, max(e.value::VARCHAR) FROM (SELECT to_json(p) AS doc FROM part p), json_each(doc) e GROUP BY ALL;
+PIVOT lineitem ON day(l_shipdate) IN (1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21)
+USING sum(l_quantity) GROUP BY l_shipmode;
+SELECT sum(len(list_filter(split(o_comment, ' '), lambda w: len(list_filter(['fur', 'sly'], lambda s: w ^@ s)) > 0))) FROM orders;

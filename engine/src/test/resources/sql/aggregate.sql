@@ -70,3 +70,9 @@ SELECT dept, string_agg(DISTINCT boss ORDER BY boss DESC), string_agg(DISTINCT h
 SELECT string_agg(DISTINCT id % 3, '-' ORDER BY id % 3), list(DISTINCT id::VARCHAR ORDER BY id::VARCHAR) FROM emp;
 -- whole: distinct aggregate that is sorted by another value
 SELECT string_agg(DISTINCT name, NULL ORDER BY name) FROM emp;
+PIVOT emp ON boss IN (NULL, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21) USING sum(salary), avg(id), min(name), max(hired), count(name), count(*), approx_count_distinct(id), median(id), quantile_cont(id, 0.25), quantile_disc(id, 0.75), stddev(id), bool_and(active), bool_or(active) GROUP BY dept;
+PIVOT emp ON id IN (1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21) USING first(name), last(name), any_value(name), arg_min(name, id), arg_max(name, id), list(name), string_agg(name) GROUP BY active;
+PIVOT (SELECT name, id, salary FROM emp) ON name IN ('ann', 'eve', 'NULL', NULL), id IN (1, 2, 3, 5, 6, 7) USING sum(salary) * 2;
+PIVOT void ON id IN (1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21) USING count(name);
+-- whole: PIVOT of many values with entropy
+PIVOT emp ON id IN (1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21) USING entropy(name) GROUP BY dept;

@@ -59,14 +59,12 @@ SELECT list_filter(l, lambda x, i: x > i + k), apply(arr, lambda x: x * k), list
 SELECT list_transform(list_filter(l, lambda x: x IS NOT NULL), lambda x, i: {'i': i, 'x': x, 's': s.b}) FROM nest;
 SELECT list_transform(l, lambda x: k + 1) AS g, count(*) FROM nest GROUP BY g;
 SELECT e, list_transform(list_sort(list(k)), lambda x: x || e) FROM nest GROUP BY e;
--- whole: lambda in list_reduce
 SELECT list_reduce(l, lambda a, b: a + b, 0) FROM nest;
 SELECT p0, list_transform(l, lambda x: x + p0) FROM (SELECT k AS p0, l FROM nest) WHERE len(list_filter(l, lambda x: x >= p0 - 1)) > 0;
 SELECT list_transform(l, lambda x: x + n) FROM (SELECT l, sum(k) OVER (ORDER BY k) AS n FROM nest);
 SELECT len(list_distinct(list_transform([1, 2, 3], lambda x: r))) FROM (SELECT random() AS r FROM nest);
 SELECT list_filter(l, lambda x: x), list_filter(l, lambda x: NULL), list_transform(l, lambda x: 'a') FROM nest;
 SELECT id, k FROM emp JOIN nest ON len(list_filter(l, lambda x: x = id)) > 0;
--- whole: lambda in a lambda
 SELECT list_transform(ll, lambda x: list_transform(x, lambda y: y || k)) FROM nest;
 SELECT id, w FROM emp, unnest(string_split(name, 'n')) t(w);
 SELECT id, w FROM emp, unnest(string_split(name, 'n')) t(w) WHERE w <> '' AND id < 5 AND len(w) < id;
@@ -79,5 +77,11 @@ SELECT k, x FROM nest LEFT JOIN unnest(list_filter(l, lambda y: y > k)) t(x) ON 
 SELECT k, x, y FROM nest, unnest(list_sort(l)) a(x), unnest([x, k]) b(y);
 SELECT k, name FROM nest, unnest(list_sort(l)) a(x), emp WHERE id = x;
 SELECT count(*) FROM nest, unnest(map_keys(m)) t(x);
--- whole: table function unnest in this kind of join
+-- whole: lateral table function or VALUES in this kind of join
 SELECT k, x FROM nest LEFT JOIN unnest(list_sort(l)) t(x) ON x > 1;
+SELECT struct_update(s, b := k, c := l) FROM nest;
+SELECT list_transform(ll, lambda x, i: list_transform(x, lambda y, n: list_transform(l, lambda z: concat(len(x), i, y, n, z, k)))) FROM nest;
+SELECT list_transform(list_filter(l, lambda x: x > 1), lambda x: list_filter(list_transform(l, lambda y: y - x), lambda x: x < k - 4)) FROM nest;
+SELECT list_reduce(l, lambda a, b, i: concat(a, '/', b, i, k), s.b), list_reduce(l, lambda a, b: a * 2 - b) FROM nest WHERE len(l) > 0;
+-- whole: lambda in list_reduce that changes the type of its first value
+SELECT list_reduce(l, lambda a, b: a + b * 0.5) FROM nest WHERE len(l) > 0;

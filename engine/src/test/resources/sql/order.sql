@@ -43,3 +43,5 @@ SELECT a FROM (SELECT id AS a, -id AS b FROM emp WHERE id < 7 LIMIT 100) ORDER B
 SELECT id FROM (SELECT id, rank() OVER (ORDER BY salary) AS r FROM emp) ORDER BY -r, id;
 -- ordered
 SELECT id, r + 1 FROM (SELECT id, rank() OVER (ORDER BY salary) AS r FROM emp) ORDER BY r DESC, id;
+-- ordered
+SELECT DISTINCT name FROM emp ORDER BY reverse(name) DESC;

@@ -14,7 +14,6 @@ SELECT * FROM emp WHERE seen > TIMESTAMP '2024-01-01 10:00:00';
 SELECT * FROM emp WHERE active;
 SELECT * FROM emp WHERE active IS NOT TRUE;
 SELECT * FROM emp WHERE bonus > 1 OR bonus IS NULL;
--- whole: plan has no JSON form
 SELECT * FROM emp WHERE bonus = 'nan'::DOUBLE;
 SELECT * FROM emp WHERE name IN ('ann', 'bob', NULL);
 SELECT * FROM emp WHERE name = 'ann' AND name = 'bob';
@@ -72,3 +71,9 @@ SELECT count(*) FROM emp LEFT JOIN dept ON emp.dept = dept.id;
 SELECT 1 AS x FROM emp WHERE id IN (SELECT head FROM dept);
 SELECT 1 AS x FROM (SELECT (SELECT max(budget) FROM dept WHERE dept.id = emp.dept) FROM emp);
 WITH c AS MATERIALIZED (SELECT id, name FROM emp) SELECT count(*) FROM c, c AS d;
+SELECT nullif(bonus, 'nan'), coalesce(bonus, '-inf'), bonus::FLOAT < 'infinity', bonus::FLOAT IN ('-nan', 0.5), name || '{"value":NAN}' FROM emp;
+-- whole: constant number "NaN"
+SELECT coalesce(bonus, '-nan')::VARCHAR FROM emp WHERE id = 2;
+SELECT replace(name || chr(0) || e'\n' || name, chr(0), '-'), list_contains([chr(0), 'ann'], name) FROM emp WHERE name > 'ann' || chr(0);
+SELECT coalesce(seen, '9999-12-31 23:59:59.999999')::VARCHAR, coalesce(hired, DATE '9999-12-31' + 1)::VARCHAR, coalesce(hired, DATE '0001-01-01' - 1)::VARCHAR FROM emp WHERE seen IS NULL OR seen < '9999-12-31';
+SELECT epoch_us(coalesce(seen::TIMESTAMPTZ, '9999-12-31 23:00:00-05')), epoch_us(coalesce(seen::TIMESTAMPTZ, '0001-01-01 00:00:00+01')) FROM emp;

@@ -20,3 +20,5 @@ SELECT s, e FROM nest UNION SELECT s, e FROM nest;
 SELECT 1 AS a UNION ALL SELECT 2 UNION ALL SELECT NULL;
 SELECT a.id FROM (SELECT id FROM emp UNION SELECT id FROM dept) a JOIN emp b ON a.id = b.id;
 SELECT DISTINCT id FROM (SELECT id FROM emp UNION ALL SELECT id FROM emp);
+FROM (SELECT 'emp' AS source, dept FROM emp UNION ALL SELECT 'dept', id FROM dept) WHERE source = 'emp';
+FROM (SELECT 'dept' AS source, id FROM dept UNION SELECT 'emp', dept FROM emp) WHERE source = 'emp';

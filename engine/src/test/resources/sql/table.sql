@@ -3,7 +3,6 @@ SELECT * FROM range(5);
 -- whole: table function generate_series
 SELECT * FROM generate_series(1, 10, 3) t(x) WHERE x > 2;
 SELECT e.id, r.range FROM emp e, range(3) r WHERE e.id = r.range;
--- whole: table function range
 SELECT e.id, r.range FROM emp e, LATERAL range(e.id) r WHERE e.id < 3;
 -- whole: operator LOGICAL_CHUNK_GET
 SELECT * FROM (DESCRIBE emp);
@@ -29,3 +28,17 @@ SELECT x, id FROM unnest([1, 1, NULL, 99]) t(x) FULL JOIN emp ON id = x;
 SELECT id FROM emp UNION ALL SELECT * FROM range(3) UNION ALL SELECT * FROM range(5, 2);
 -- whole: table function range
 SELECT * FROM emp, range(100000000000) LIMIT 1;
+WITH lists AS (SELECT k, l FROM nest) SELECT k, x FROM lists, unnest(l) t(x);
+SELECT day, count(*) FROM emp, generate_series(hired, hired + id, INTERVAL 2 DAY) t(day) WHERE day > hired GROUP BY ALL;
+SELECT id, n, place FROM emp LEFT JOIN range(boss, 1, -1) WITH ORDINALITY t(n, place) ON true;
+SELECT k, t.* FROM nest, json_tree(j) t;
+SELECT k, t.key, t.value FROM nest LEFT JOIN json_each(j, '$.a') t ON true;
+SELECT k, a.key, b.value FROM nest, json_each(j) a, json_each(a.value) b WHERE a.type = 'ARRAY';
+SELECT count(*) FROM emp, range(boss);
+SELECT kind, sum(amount), count(*) FROM emp, LATERAL (VALUES ('pay', salary), ('dept', dept), ('pay', NULL), ('pay', salary)) t(kind, amount) GROUP BY ALL;
+SELECT id, t.* FROM emp LEFT JOIN LATERAL (VALUES (id, name), (boss, upper(name))) t ON true;
+SELECT id, n FROM emp JOIN LATERAL (VALUES (boss + 1)) t(n) ON n < id;
+-- whole: lateral table function or VALUES in this kind of join
+SELECT id, (SELECT max(n) FROM (VALUES (boss), (dept)) t(n)) FROM emp;
+-- whole: table function range with a computed interval
+SELECT id, max(day) FROM emp, range(DATE '2024-01-01', DATE '2025-01-01', if(id < 3, INTERVAL 1 MONTH, INTERVAL 30 DAY)) t(day) GROUP BY id;

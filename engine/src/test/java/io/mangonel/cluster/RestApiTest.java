@@ -158,7 +158,7 @@ class RestApiTest {
     get("/api/jobs/{id}/result", "/api/jobs/" + failing + "/result?wait_ms=30000", 400);
     submit("SELECT nothing FROM 'a.csv'", 400);
     submit("EXPLAIN SELECT 1", 200);
-    String whole = job("SELECT list_reduce([k, v], lambda x, y: x + y) AS l FROM 'a.csv'");
+    String whole = job("SELECT k::VARCHAR COLLATE NOCASE AS l FROM 'a.csv'");
     rows(whole, "");
     assertThat(detail(whole).path("fallback").isTextual()).isTrue();
 

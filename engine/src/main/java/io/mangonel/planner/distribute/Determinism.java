@@ -90,7 +90,7 @@ final class Determinism {
           case Relation.Scan scan -> keepOrder(scan.filters());
           case Relation.Filter filter -> keepOrder(filter.conditions());
           case Relation.Project project -> keepOrder(project.expressions());
-          case Relation.Unnest unnest -> keepOrder(unnest.calls());
+          case Relation.Unnest unnest -> !unnest.isLateralJoin() && keepOrder(unnest.calls());
           case Relation.Limit _ -> true;
           case Relation.SetOperation union -> union.kind() == Relation.SetKind.UNION && union.all();
           case Relation _ -> false;
@@ -121,6 +121,7 @@ final class Determinism {
       case Relation.Window window -> window.calls().stream().allMatch(Determinism::isExact);
       case Relation.Unnest unnest -> areStable(unnest.calls());
       case Relation.SetOperation _ -> true;
+      case Relation.Recursive recursive -> isDeterministic(recursive.step());
     };
   }
 

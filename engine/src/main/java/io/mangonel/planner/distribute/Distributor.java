@@ -28,6 +28,15 @@ import org.jspecify.annotations.Nullable;
  * it needs.
  */
 final class Distributor {
+  /**
+   * With more rows than this the rounds are the work, and DuckDB does them better over the files
+   * themselves.
+   */
+  private static final double RECURSION_INPUT_ROWS_MAX = 1_000_000;
+
+  /** A recursion without a table mostly makes a calendar. */
+  private static final double RECURSION_ROWS_MIN = 1_000;
+
   private final Exchanges exchanges;
   private final Colocation colocation;
   private final LaterKeys later;
@@ -144,6 +153,7 @@ final class Distributor {
       case Relation.Window window -> windows.window(window, distribute(window.input()));
       case Relation.Unnest unnest -> unnest(unnest, distribute(unnest.input()));
       case Relation.SetOperation operation -> setOperation(operation);
+      case Relation.Recursive query -> recursive(query);
       case Relation.Sample sample -> limits.sample(sample.draw(), distribute(sample.input()));
       case Relation.Common common -> {
         commons.put(common.id(), new Common(common));
@@ -432,6 +442,25 @@ final class Distributor {
             .append(
                 Collections.nCopies(
                     unnest.calls().size(), ColumnStatistics.upTo(input.estimate().rows()))));
+  }
+
+  /** One task does all rounds. */
+  private Located recursive(Relation.Recursive query) {
+    if (!query.inputs().stream().skip(1).allMatch(Determinism::isDeterministic)) {
+      throw new Undistributable("recursive query over rows that may differ in each round");
+    }
+    List<Located> inputs = query.inputs().stream().map(this::distribute).toList();
+    double rows = inputs.stream().mapToDouble(input -> input.estimate().rows()).sum();
+    if (rows > RECURSION_INPUT_ROWS_MAX) {
+      throw new Undistributable("recursive query over a large table");
+    }
+    return new Located(
+        new Relation.Recursive(
+            query.all(),
+            query.step(),
+            inputs.stream().map(input -> exchanges.gather(input).relation()).toList()),
+        new Distribution.Single(),
+        Cardinality.unknown(Math.max(RECURSION_ROWS_MIN, rows), query.types().size()));
   }
 
   private Located setOperation(Relation.SetOperation operation) {

@@ -70,11 +70,15 @@ final class Exchanges {
   }
 
   StageWork.Effort effort(Located rows) {
-    unnests |= rows.relation() instanceof Relation.Unnest;
+    unnests |=
+        rows.relation() instanceof Relation.Unnest || rows.relation() instanceof Relation.Recursive;
     return work.of(rows);
   }
 
-  /** Returns whether lists were unnested, after which no estimate bounds the rows. */
+  /**
+   * Returns whether lists were unnested or a query recursed, after which no estimate bounds the
+   * rows.
+   */
   boolean unnests() {
     return unnests;
   }

@@ -95,6 +95,7 @@ final class LaterKeys {
           Relation.Input _,
           Relation.Values _,
           Relation.Series _,
+          Relation.Recursive _,
           Relation.Sort _,
           Relation.TopN _,
           Relation.Limit _,

@@ -87,7 +87,10 @@ final class StageWork {
     double scansNs = 0;
     double operatorsNs = 0;
     double repeatedNs = 0;
-    boolean movable = !(relation instanceof Relation.Unnest || relation instanceof Relation.Input);
+    boolean movable =
+        !(relation instanceof Relation.Unnest
+            || relation instanceof Relation.Recursive
+            || relation instanceof Relation.Input);
     List<Double> inputRows = new ArrayList<>();
     for (Relation input : relation.inputs()) {
       Effort below =

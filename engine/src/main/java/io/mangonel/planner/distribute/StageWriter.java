@@ -198,7 +198,7 @@ final class StageWriter {
     while (below instanceof Relation.Filter
         || below instanceof Relation.Project
         || below instanceof Relation.Limit
-        || below instanceof Relation.Unnest) {
+        || (below instanceof Relation.Unnest unnest && !unnest.isLateralJoin())) {
       below = below.inputs().getFirst();
     }
     return below instanceof Relation.Scan

@@ -46,6 +46,7 @@ record StreamedScans(List<TableSource> tables, List<Passage> joins) {
           Relation.Sample _,
           Relation.Values _,
           Relation.Series _,
+          Relation.Recursive _,
           Relation.CommonReference _,
           Relation.Input _ ->
           Optional.empty();

@@ -63,7 +63,8 @@ final class UnusedSorts {
       }
       case Relation.Sort sort -> over(sort, belowSort(sort.keys(), sort.input()));
       case Relation.TopN top -> over(top, belowSort(top.keys(), top.input()));
-      case Relation.Limit _, Relation.Sample _ -> over(relation, Order.DECISIVE);
+      case Relation.Limit _, Relation.Sample _, Relation.Recursive _ ->
+          over(relation, Order.DECISIVE);
       case Relation.Filter filter ->
           over(filter, order.onlyIf(Determinism.areStable(filter.conditions())));
       case Relation.Project project ->

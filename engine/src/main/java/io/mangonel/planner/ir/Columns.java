@@ -63,6 +63,7 @@ public final class Columns {
       case Operation operation -> operation.operands();
       case Call call -> call.arguments();
       case Lambda lambda -> List.of(lambda.body());
+      case Expression.TableColumn column -> column.arguments();
       case Parameter _ -> List.of();
       case UnnestCall unnest -> List.of(unnest.operand());
       case AggregateCall call -> {
@@ -146,7 +147,11 @@ public final class Columns {
           new Operation(operator, replace(operands, by), type);
       case Call c ->
           new Call(c.name(), replace(c.arguments(), by), c.argumentNames(), c.stable(), c.type());
-      case Lambda(int parameters, var body) -> new Lambda(parameters, replace(body, by));
+      case Expression.TableColumn c ->
+          new Expression.TableColumn(
+              c.function(), replace(c.arguments(), by), c.positions(), c.padded(), c.type());
+      case Lambda(int first, int parameters, var body) ->
+          new Lambda(first, parameters, replace(body, by));
       case Parameter parameter -> parameter;
       case UnnestCall(var operand, var type) -> new UnnestCall(replace(operand, by), type);
       case AggregateCall call -> aggregate(call, by);

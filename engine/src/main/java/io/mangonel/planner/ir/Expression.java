@@ -124,19 +124,32 @@ public sealed interface Expression {
   /**
    * A function of a list's elements, only as an argument of a {@link Call}. Its body is evaluated
    * for each element, and may read the columns of the row.
+   *
+   * @param first the number of its first parameter, which is above those of the lambdas in its body
    */
-  record Lambda(int parameters, Expression body) implements Expression {
+  record Lambda(int first, int parameters, Expression body) implements Expression {
     @Override
     public DataType type() {
       return body.type();
     }
   }
 
-  /** A parameter of the nearest {@link Lambda}, counted from 0. */
+  /** A parameter of the nearest {@link Lambda} that has one of this number. */
   record Parameter(int index, DataType type) implements Expression {}
 
   /** {@code unnest(x)}, only in {@link Relation.Unnest}. */
   record UnnestCall(Expression operand, DataType type) implements Expression {}
+
+  /**
+   * A column of a table function that is called for each row. A {@link Relation.Unnest} has all
+   * columns of one such call, in their order, and nothing else.
+   *
+   * @param positions whether the call is WITH ORDINALITY
+   * @param padded whether a row for which the call gives nothing stays, with NULLs
+   */
+  record TableColumn(
+      String function, List<Expression> arguments, boolean positions, boolean padded, DataType type)
+      implements Expression {}
 
   /**
    * An aggregate function, only in {@link Relation.Aggregate}.

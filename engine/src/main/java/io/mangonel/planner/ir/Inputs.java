@@ -47,6 +47,8 @@ public final class Inputs {
       case Relation.SetOperation o ->
           new Relation.SetOperation(
               o.kind(), o.all(), o.inputs().stream().map(by).toList(), o.types());
+      case Relation.Recursive r ->
+          new Relation.Recursive(r.all(), r.step(), r.inputs().stream().map(by).toList());
       case Relation.Sample sample -> new Relation.Sample(by.apply(sample.input()), sample.draw());
       case Relation.Common common ->
           new Relation.Common(common.id(), by.apply(common.definition()), by.apply(common.input()));

@@ -7,6 +7,7 @@ import io.mangonel.planner.ir.Expression.SortKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -277,6 +278,11 @@ public sealed interface Relation {
 
   /** The input's columns, then one per call. */
   record Unnest(Relation input, List<Expression> calls) implements Relation {
+    /** Returns whether it calls a table function, which DuckDB joins to the rows in no order. */
+    public boolean isLateralJoin() {
+      return calls.getFirst() instanceof Expression.TableColumn;
+    }
+
     @Override
     public List<DataType> types() {
       return append(input.types(), calls.stream().map(Expression::type).toList());
@@ -346,6 +352,26 @@ public sealed interface Relation {
     }
   }
 
+  /**
+   * A recursive query. {@link Recursions} makes it, and gives its whole step back.
+   *
+   * @param all whether it keeps duplicates
+   * @param step the operators that depend on the previous round. It is no input, so no rewrite sees
+   *     it
+   * @param inputs the first rows, then the relations that the step reads again in every round
+   */
+  record Recursive(boolean all, Relation step, List<Relation> inputs) implements Relation {
+    @Override
+    public List<DataType> types() {
+      return step.types();
+    }
+  }
+
+  /** Returns whether it, or an operator below it, passes the test. */
+  default boolean has(Predicate<Relation> test) {
+    return test.test(this) || inputs().stream().anyMatch(input -> input.has(test));
+  }
+
   private static List<DataType> append(List<DataType> first, List<DataType> second) {
     return Stream.concat(first.stream(), second.stream()).toList();
   }
@@ -398,7 +424,7 @@ public sealed interface Relation {
 
   /** Returns whether it has a sort. */
   default boolean sorts() {
-    return this instanceof Sort || inputs().stream().anyMatch(Relation::sorts);
+    return has(Sort.class::isInstance);
   }
 
   /** Returns whether it has a window, or a DISTINCT of rows or in an aggregate. */

@@ -123,6 +123,11 @@ public final class ExpressionPrinter {
       case Lambda lambda -> printLambda(lambda);
       case Parameter parameter -> parameters + parameter.index();
       case UnnestCall unnest -> "unnest(" + print(unnest.operand()) + ")";
+      case Expression.TableColumn call ->
+          call.function()
+              + "("
+              + list(call.arguments())
+              + (call.positions() ? ") WITH ORDINALITY" : ")");
       case AggregateCall call -> printAggregate(call);
       case WindowCall call -> printWindow(call);
     };
@@ -137,7 +142,7 @@ public final class ExpressionPrinter {
           case Cast cast -> true;
           case Case when -> true;
           case Parameter parameter -> true;
-          case UnnestCall unnest -> true;
+          case UnnestCall _, Expression.TableColumn _ -> true;
           case AggregateCall call -> call.filter() == null && !call.exportState();
           case Call call -> !isOperator(call);
           case Operation operation ->
@@ -187,11 +192,11 @@ public final class ExpressionPrinter {
             .collect(Collectors.joining(" "))
             .toLowerCase(Locale.ROOT);
     String prefix = parameters;
-    while (read.contains(prefix + 0) || read.contains(prefix + 1)) {
+    while (Pattern.compile(prefix + "[0-9]").matcher(read).find()) {
       prefix += PARAMETERS;
     }
     var inner = new ExpressionPrinter(columns, casts, prefix, ListForm.PLAIN);
-    return IntStream.range(0, lambda.parameters())
+    return IntStream.range(lambda.first(), lambda.first() + lambda.parameters())
         .mapToObj(index -> inner.parameters + index)
         .collect(Collectors.joining(", ", "lambda ", ": " + inner.operand(lambda.body())));
   }
@@ -226,14 +231,14 @@ public final class ExpressionPrinter {
       case NOT -> "NOT " + first;
       case IS_NULL -> first + " IS NULL";
       case IS_NOT_NULL -> first + " IS NOT NULL";
-      case IN -> printIn(first, operation, false);
-      case NOT_IN -> printIn(first, operation, true);
+      case IN, NOT_IN -> printIn(first, operation);
       case COALESCE -> "coalesce(" + list(operands) + ")";
       case TRY -> "TRY(" + print(operands.getFirst()) + ")";
     };
   }
 
-  private String printIn(String first, Operation in, boolean negated) {
+  private String printIn(String first, Operation in) {
+    boolean negated = in.operator() == Expression.Operator.NOT_IN;
     List<Expression> operands = in.operands();
     Expression tested = operands.getFirst();
     List<Expression> members = operands.subList(1, operands.size());

@@ -161,15 +161,7 @@ final class JoinPrinter {
   }
 
   private static String and(List<String> conditions) {
-    return String.join(" AND ", conditions.stream().map(JoinPrinter::comparisonOpen).toList());
-  }
-
-  /** A comparison needs no parentheses beside AND; anything else keeps them. */
-  private static String comparisonOpen(String condition) {
-    String open = Layout.open(condition);
-    return open.contains(" OR ") || open.contains("BETWEEN") || open.contains("CASE")
-        ? condition
-        : open;
+    return String.join(" AND ", conditions.stream().map(Layout::besideAnd).toList());
   }
 
   private static String keyword(JoinType type) {

@@ -56,6 +56,7 @@ public final class RelationText {
       case Relation.Window(var input, var calls) -> "Window " + list(calls);
       case Relation.Unnest(var input, var calls) -> "Unnest " + list(calls);
       case Relation.SetOperation operation -> operation.kind() + (operation.all() ? " ALL" : "");
+      case Relation.Recursive query -> "Recursive" + (query.all() ? " ALL" : "");
       case Relation.Sample(var input, var draw) -> "Sample " + draw.sql();
       case Relation.Common(var id, var definition, var input) -> "Common " + id;
       case Relation.CommonReference(var id, var types) ->

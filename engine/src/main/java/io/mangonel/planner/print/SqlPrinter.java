@@ -4,6 +4,7 @@ import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.SortKey;
+import io.mangonel.planner.ir.Recursions;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.print.Block.Kind;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,16 +49,12 @@ public final class SqlPrinter {
 
   /** The relation's SQL, without a semicolon. */
   public static String print(Relation relation) {
-    return print(relation, (_, _) -> {});
+    return print(relation, (_, _) -> {}, ListForm.PLAIN);
   }
 
   /**
    * @param casts receives the SQL and the origin of each printed cast that has an origin
    */
-  public static String print(Relation relation, BiConsumer<String, Expression.Origin> casts) {
-    return print(relation, casts, ListForm.PLAIN);
-  }
-
   public static String print(
       Relation relation, BiConsumer<String, Expression.Origin> casts, ListForm lists) {
     return new SqlPrinter(casts, lists).query(relation);
@@ -118,6 +116,8 @@ public final class SqlPrinter {
       case Relation.Limit(var input, var limit, var offset) -> limit(block(input), limit, offset);
       case Relation.Distinct distinct -> distinct(distinct);
       case Relation.Window(var input, var calls) -> extend(block(input), calls, Phase.WINDOWED);
+      case Relation.Recursive query -> recursive(query);
+      case Relation.Unnest unnest when unnest.isLateralJoin() -> lateral(unnest);
       case Relation.Unnest(var input, var calls) -> extend(block(input), calls, Phase.CLOSED);
       case Relation.SetOperation operation -> setOperation(operation);
       case Relation.Sample(var input, var draw) -> {
@@ -335,6 +335,40 @@ public final class SqlPrinter {
     block.outputs = List.copyOf(outputs);
     block.phase = phase;
     return block;
+  }
+
+  private Block lateral(Relation.Unnest unnest) {
+    var call = (Expression.TableColumn) unnest.calls().getFirst();
+    Block block = nest(block(unnest.input()));
+    List<String> names = Block.columnNames(unnest.calls().size());
+    Block called = Block.table(over(block).print(call), nextAlias(), names);
+    String table = called.from + "(" + String.join(", ", names) + ")";
+    block.from +=
+        call.padded()
+            ? "\nLEFT JOIN LATERAL " + table + " ON true"
+            : "\nCROSS JOIN LATERAL " + table;
+    block.soleSource = false;
+    block.outputs = Stream.concat(block.outputs.stream(), called.outputs.stream()).toList();
+    return nest(block);
+  }
+
+  private Block recursive(Relation.Recursive query) {
+    var previous = new Relation.Input("rounds_" + nextAlias(), query.types());
+    var rounds =
+        new Relation.SetOperation(
+            Relation.SetKind.UNION,
+            query.all(),
+            List.of(query.inputs().getFirst(), Recursions.step(query, previous)),
+            query.types());
+    String sql =
+        "WITH RECURSIVE "
+            + previous.name()
+            + " AS "
+            + Layout.subquery(setOperation(rounds).render())
+            + "\nFROM "
+            + previous.name();
+    // A stage must not begin with this WITH, so the subquery is never passed on.
+    return Block.table(Layout.subquery(sql), nextAlias(), Block.columnNames(query.types().size()));
   }
 
   private Block setOperation(Relation.SetOperation operation) {

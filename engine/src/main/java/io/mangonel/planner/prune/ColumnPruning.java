@@ -6,6 +6,7 @@ import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.AggregateCall;
 import io.mangonel.planner.ir.Expression.SortKey;
 import io.mangonel.planner.ir.Expression.WindowCall;
+import io.mangonel.planner.ir.Recursions;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.ir.Relation.SetKind;
 import java.util.ArrayList;
@@ -79,6 +80,13 @@ public final class ColumnPruning {
       case Relation.Distinct distinct -> distinct(distinct, needed);
       case Relation.Window window -> window(window, needed);
       case Relation.Unnest unnest -> unnest(unnest, needed);
+      case Relation.Recursive query ->
+          Pruned.whole(
+              Recursions.of(
+                  query.all(),
+                  exactly(query.inputs().getFirst(), all(query)).relation(),
+                  exactly(Recursions.step(query, Recursions.previous(query.types())), all(query))
+                      .relation()));
       case Relation.SetOperation operation -> setOperation(operation, needed);
       case Relation.Common(var id, var definition, var input) -> {
         commons.putIfAbsent(id, new TreeSet<>());

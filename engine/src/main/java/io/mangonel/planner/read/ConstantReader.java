@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Turns a constant, {@code {"type": ..., "is_null": false, "value": ...}}, into SQL. */
 final class ConstantReader {
+  /** Each zero byte of a text makes its expression two levels deeper. */
+  private static final int ZERO_BYTES_MAX = 16;
+
   private ConstantReader() {}
 
   static Constant read(@Nullable JsonNode json) {
@@ -24,6 +27,17 @@ final class ConstantReader {
     JsonNode value = constant.optional("value");
     constant.end();
     return new Constant(sql(type, isNull ? null : value), type);
+  }
+
+  /**
+   * Reads an operand of a comparison. Only that may be NaN, because a plan does not tell its sign.
+   */
+  static Constant compared(JsonNode json) {
+    if (!Double.isNaN(json.path("value").doubleValue())) {
+      return read(json);
+    }
+    DataType type = TypeReader.read(json.get("type"));
+    return new Constant(cast("'NaN'", type), type);
   }
 
   /** The number that a DECIMAL constant stands for. */
@@ -126,14 +140,14 @@ final class ConstantReader {
     if (!value.isTextual()) {
       throw new UnsupportedPlan("constant text " + value);
     }
-    if (value.textValue().indexOf('\0') >= 0) {
-      throw new UnsupportedPlan("constant text with a zero byte");
+    if (value.textValue().chars().filter(character -> character == 0).count() > ZERO_BYTES_MAX) {
+      throw new UnsupportedPlan("constant text with many zero bytes");
     }
     return value.textValue();
   }
 
   private static String floating(JsonNode value) {
-    if (!value.isNumber()) {
+    if (!value.isNumber() || Double.isNaN(value.doubleValue())) {
       throw new UnsupportedPlan("constant number " + value);
     }
     return value.asText();

@@ -68,6 +68,12 @@ final class ExpressionReader {
     return read;
   }
 
+  Expression compared(JsonNode json) {
+    return expressionClass(json).equals("BOUND_CONSTANT")
+        ? ConstantReader.compared(json.path("value"))
+        : read(json);
+  }
+
   /** A failed cast is the only error at run time for which DuckDB shows a place. */
   private static Expression withOrigin(Expression expression, JsonNode json) {
     if (!(expression instanceof Cast cast) || cast.tryCast()) {
@@ -156,7 +162,8 @@ final class ExpressionReader {
   }
 
   private Expression operation(String kind, JsonObject fields) {
-    List<Expression> operands = readAll(fields.elements("children"));
+    List<Expression> operands =
+        fields.map("children", kind.startsWith("COMPARE_") ? this::compared : this::read);
     DataType type = TypeReader.read(fields.get("return_type"));
     return switch (kind) {
       case "OPERATOR_NOT" -> fixed(Operator.NOT, operands, 1, type);

@@ -82,7 +82,7 @@ final class FilterReader {
                   ExpressionReader.compare(
                       ExpressionReader.comparison(filter.text("comparison_type")),
                       column,
-                      ConstantReader.read(filter.get("constant"))));
+                      ConstantReader.compared(filter.get("constant"))));
           case "LEGACY_IS_NULL" -> Optional.of(operation(Operator.IS_NULL, List.of(column)));
           case "LEGACY_IS_NOT_NULL" ->
               Optional.of(operation(Operator.IS_NOT_NULL, List.of(column)));
@@ -90,7 +90,7 @@ final class FilterReader {
           case "LEGACY_CONJUNCTION_OR" -> conjunction(false, filter, over);
           case "LEGACY_IN_FILTER" -> {
             List<Expression> operands = new ArrayList<>(List.of(column));
-            operands.addAll(filter.map("values", ConstantReader::read));
+            operands.addAll(filter.map("values", ConstantReader::compared));
             yield Optional.of(operation(Operator.IN, operands));
           }
           case "LEGACY_STRUCT_EXTRACT" -> {

@@ -24,6 +24,7 @@ final class FunctionReader {
           "row",
           "struct_pack",
           "struct_insert",
+          "struct_update",
           "union_value",
           "list_sort",
           "list_reverse_sort",
@@ -61,8 +62,8 @@ final class FunctionReader {
         }
         yield ExpressionReader.compare(
             ExpressionReader.comparison(kind),
-            expressions.read(children.get(0)),
-            expressions.read(children.get(1)));
+            expressions.compared(children.get(0)),
+            expressions.compared(children.get(1)));
       }
     };
   }
@@ -113,7 +114,8 @@ final class FunctionReader {
   private Expression call(String name, JsonObject fields, List<JsonNode> children, DataType type) {
     if (children.stream().anyMatch(LambdaReader::isLambda)) {
       fields.ignore("function_data", "positional_arguments").empty("named_arguments");
-      return new LambdaReader(expressions, stability).call(name, children, type);
+      return new LambdaReader(expressions, stability)
+          .call(name, children, fields.get("function_data").path("has_initial").asBoolean(), type);
     }
     if (BINDS_FROM_ARGUMENTS.contains(name)) {
       fields.ignore("function_data");

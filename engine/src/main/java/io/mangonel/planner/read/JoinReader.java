@@ -67,7 +67,10 @@ final class JoinReader {
     if (!plain && (correlated > conditions.size() || !residuals.isEmpty())) {
       throw new UnsupportedPlan("join MARK with other conditions");
     }
-    if (type == JoinType.SINGLE && residuals.isEmpty() && UniqueRows.match(right, conditions)) {
+    if (type == JoinType.SINGLE && !residuals.isEmpty()) {
+      throw new UnsupportedPlan("join SINGLE with other conditions");
+    }
+    if (type == JoinType.SINGLE && UniqueRows.match(right, conditions)) {
       type = JoinType.LEFT;
     }
     Relation join = join(left, right, type, conditions, plain ? 0 : correlated, and(residuals));

@@ -8,14 +8,16 @@ import io.mangonel.planner.ir.Expression;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Reads a function that applies a lambda to each element of a list. Its arguments in the plan are
- * the list, the lambda, and the values that the lambda captures. The lambda's body refers to its
- * parameters, the last one first, and then to the captured values.
+ * the list, the lambda, any initial value, and the values that the lambda captures. The lambda's
+ * body refers to its parameters, the last one first, and then to the captured values.
  */
 final class LambdaReader {
-  /** {@code list_reduce} is missing: it binds its lambda again to find the accumulator's type. */
+  private static final Set<String> REDUCING = Set.of("list_reduce", "array_reduce", "reduce");
+
   private static final Set<String> FUNCTIONS =
       Set.of(
           "list_transform",
@@ -41,45 +43,76 @@ final class LambdaReader {
     return ExpressionReader.expressionClass(json).equals("BOUND_LAMBDA");
   }
 
-  Expression call(String name, List<JsonNode> children, DataType type) {
-    if (!FUNCTIONS.contains(name) || children.size() < 2 || !isLambda(children.get(1))) {
+  Expression call(String name, List<JsonNode> children, boolean hasInitial, DataType type) {
+    int written = hasInitial ? 3 : 2;
+    boolean reduces = REDUCING.contains(name);
+    if (!(reduces || FUNCTIONS.contains(name))
+        || children.size() < written
+        || !isLambda(children.get(1))) {
       throw new UnsupportedPlan("lambda in " + name);
     }
     Expression list = expressions.read(children.getFirst());
     if (!(list.type() instanceof DataType.ListOf(DataType element))) {
       throw new UnsupportedPlan("lambda over " + list.type().sql());
     }
-    List<Expression> captured = expressions.readAll(children.subList(2, children.size()));
+    List<Expression> captured = expressions.readAll(children.subList(written, children.size()));
     // They are printed inside the body. It is evaluated for each element, and hides a barrier from
     // DuckDB's optimizer.
     if (captured.stream().anyMatch(value -> !value.isStable() || Barrier.isIn(value))) {
       throw new UnsupportedPlan("lambda that captures a guarded or changing value");
     }
-    Expression lambda = lambda(children.get(1), element, captured);
-    return new Expression.Call(name, List.of(list, lambda), List.of(), true, type);
+    Expression lambda =
+        lambda(
+            children.get(1),
+            reduces ? List.of(type, element, POSITION) : List.of(element, POSITION),
+            captured);
+    List<Expression> initial = expressions.readAll(children.subList(2, written));
+    // DuckDB binds the lambda again until the accumulator's type is stable. A task must start with
+    // that type.
+    DataType start = initial.isEmpty() ? element : initial.getFirst().type();
+    if (reduces && !(start.equals(type) && lambda.type().equals(type))) {
+      throw new UnsupportedPlan("lambda in " + name + " that changes the type of its first value");
+    }
+    return new Expression.Call(
+        name,
+        Stream.concat(Stream.of(list, lambda), initial.stream()).toList(),
+        List.of(),
+        true,
+        type);
   }
 
-  private Expression lambda(JsonNode json, DataType element, List<Expression> captured) {
+  /**
+   * @param types those of the parameters, of which the last one may be left out
+   */
+  private Expression lambda(JsonNode json, List<DataType> types, List<Expression> captured) {
     JsonObject fields = ExpressionReader.open(json);
-    JsonNode body = fields.get("lambda_expr");
-    long parameters = fields.number("parameter_count");
+    JsonNode written = fields.get("lambda_expr");
+    int count = (int) fields.number("parameter_count");
     fields.ignore("return_type", "parameter_names").empty("captures").end();
-    if (!body.findValues("lambda_expr").isEmpty()) {
-      throw new UnsupportedPlan("lambda in a lambda");
+    if (count < types.size() - 1 || count > types.size()) {
+      throw new UnsupportedPlan("lambda of " + count + " parameters");
     }
-    if (parameters < 1 || parameters > 2) {
-      throw new UnsupportedPlan("lambda of " + parameters + " parameters");
-    }
-    List<Expression> references = new ArrayList<>();
-    if (parameters == 2) {
-      references.add(new Expression.Parameter(1, POSITION));
-    }
-    references.add(new Expression.Parameter(0, element));
-    references.addAll(captured);
-    var reader =
-        new ExpressionReader(stability, references.stream().map(Expression::type).toList());
+    List<DataType> references = new ArrayList<>(types.subList(0, count).reversed());
+    captured.forEach(value -> references.add(value.type()));
+    Expression body = new ExpressionReader(stability, references).read(written);
+    int first = firstFreeNumber(body);
     return new Expression.Lambda(
-        (int) parameters,
-        Columns.replace(reader.read(body), reference -> references.get(reference.index())));
+        first,
+        count,
+        Columns.replace(
+            body,
+            reference ->
+                reference.index() < count
+                    ? new Expression.Parameter(
+                        first + count - 1 - reference.index(), reference.type())
+                    : captured.get(reference.index() - count)));
+  }
+
+  private static int firstFreeNumber(Expression expression) {
+    return Columns.children(expression).stream()
+        .mapToInt(LambdaReader::firstFreeNumber)
+        .reduce(
+            expression instanceof Expression.Lambda inner ? inner.first() + inner.parameters() : 0,
+            Math::max);
   }
 }

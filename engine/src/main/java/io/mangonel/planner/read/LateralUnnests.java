@@ -16,16 +16,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
  * Reads {@code FROM t, unnest(...)} in one plan. DuckDB materialises {@code t}, unnests the list of
  * each distinct key, and joins the elements with {@code t} again by that key. Each row of {@code t}
- * finds exactly the elements of its own list, so it is unnested in place, without any exchange.
+ * finds exactly the elements of its own list, so it is unnested in place, without any exchange. The
+ * same holds for the rows of other table functions, and of a lateral {@code VALUES}.
  */
 final class LateralUnnests {
-  private static final DataType BIGINT = new DataType.Simple("BIGINT");
-  private static final Expression ONE = new Expression.Constant("CAST(1 AS BIGINT)", BIGINT);
+  private static final DataType INTEGER = new DataType.Simple("INTEGER");
 
   /** The calls that were read, and whose join was not. */
   private final IdentityHashMap<Relation, Elements> open = new IdentityHashMap<>();
@@ -36,8 +37,8 @@ final class LateralUnnests {
   private final Set<Integer> unshared = new HashSet<>();
 
   /**
-   * The side of a join that has the elements. Its expressions are over the keys, then the element,
-   * then the element's position.
+   * The side of a join that has the elements. Its expressions are over the keys, then the columns
+   * that are added.
    *
    * @param keys columns of the common relation
    */
@@ -45,12 +46,12 @@ final class LateralUnnests {
       Relation call,
       int common,
       List<Integer> keys,
-      Expression list,
-      boolean positions,
+      List<Expression> arguments,
+      LateralRows added,
       List<Expression> outputs,
       List<Expression> conditions) {
     Elements with(List<Expression> otherOutputs, List<Expression> otherConditions) {
-      return new Elements(call, common, keys, list, positions, otherOutputs, otherConditions);
+      return new Elements(call, common, keys, arguments, added, otherOutputs, otherConditions);
     }
   }
 
@@ -64,28 +65,99 @@ final class LateralUnnests {
     String function = FunctionReader.name(fields);
     List<DataType> types = fields.map("returned_types", TypeReader::read);
     boolean positions = fields.text("source_ordinality").equals("WITH_ORDINALITY");
-    if (!function.equals("unnest")
-        || types.size() != (positions ? 2 : 1)
-        || !(input.unprojected() instanceof Relation.Aggregate distinct)
-        || !(distinct.input() instanceof Relation.CommonReference common)
-        || !distinct.groups().stream().allMatch(Column.class::isInstance)
-        || distinct.groupingSets().size() != 1
-        || distinct.groupingSets().getFirst().size() != distinct.types().size()) {
+    boolean unnests = function.equals("unnest") && types.size() == (positions ? 2 : 1);
+    if (!unnests && !LateralRows.OfFunction.KNOWN.containsKey(function)) {
       throw new UnsupportedPlan("table function " + function);
     }
+    Relation.Aggregate keys = distinctKeys(input, "table function " + function);
     fields.empty("parameters").ignore("ordinality_idx");
-    List<Expression> arguments = overKeys(input);
-    var outputs = new ArrayList<>(TableFunctions.columns(fields, types, distinct.types().size()));
-    fields.indexes("projected_input").forEach(index -> outputs.add(arguments.get(index)));
+    List<Expression> given = overKeys(input);
+    List<Expression> arguments =
+        given.subList(0, unnests ? 1 : fields.elements("input_table_types").size());
+    // A task's DuckDB makes one call for equal arguments, and takes a month for equal to 30 days.
+    if (arguments.stream()
+        .anyMatch(each -> each.type().sql().equals("INTERVAL") && !Columns.read(each).isEmpty())) {
+      throw new UnsupportedPlan("table function " + function + " with a computed interval");
+    }
+    var outputs = new ArrayList<>(TableFunctions.columns(fields, types, keys.types().size()));
+    fields.indexes("projected_input").forEach(index -> outputs.add(given.get(index)));
+    return standIn(
+        keys,
+        arguments,
+        unnests
+            ? new LateralRows.Elements(positions)
+            : new LateralRows.OfFunction(function, types, positions),
+        outputs);
+  }
+
+  /**
+   * Works like {@link #call} for rows over an input. Their numbers are unnested, and choose the
+   * cells.
+   */
+  Relation values(Relation.Values values, Relation input) {
+    Relation.Aggregate keys = distinctKeys(input, "values over an input");
+    List<Expression> given = overKeys(input);
+    List<Expression> numbers =
+        IntStream.range(0, values.rows().size())
+            .<Expression>mapToObj(row -> new Expression.Constant(Integer.toString(row), INTEGER))
+            .toList();
+    List<Expression> outputs = new ArrayList<>();
+    for (DataType type : values.types()) {
+      List<Expression> cells =
+          values.rows().stream().map(row -> over(row.get(outputs.size()), given)).toList();
+      outputs.add(chosen(cells, new Column(keys.types().size(), INTEGER), numbers, type));
+    }
+    var list =
+        new Expression.Call("list_value", numbers, List.of(), true, new DataType.ListOf(INTEGER));
+    return standIn(keys, List.of(list), new LateralRows.Elements(false), outputs);
+  }
+
+  private static Expression chosen(
+      List<Expression> cells, Column row, List<Expression> numbers, DataType type) {
+    // CASE does not take arrays.
+    if (type.sql().matches(".*\\[[0-9]+].*")
+        || !cells.stream().allMatch(cell -> cell.type().equals(type))) {
+      throw new UnsupportedPlan("lateral VALUES of " + type.sql());
+    }
+    List<Expression.When> others =
+        IntStream.range(0, cells.size())
+            .filter(i -> !cells.get(i).equals(cells.getLast()))
+            .mapToObj(
+                i ->
+                    new Expression.When(
+                        ExpressionReader.compare(
+                            Expression.ComparisonOperator.EQUAL, row, numbers.get(i)),
+                        cells.get(i)))
+            .toList();
+    return others.isEmpty() ? cells.getLast() : new Expression.Case(others, cells.getLast(), type);
+  }
+
+  /** Returns the distinct keys of a common relation, which lie below an input's projections. */
+  private static Relation.Aggregate distinctKeys(Relation input, String reader) {
+    if (input.unprojected() instanceof Relation.Aggregate distinct
+        && distinct.input() instanceof Relation.CommonReference
+        && distinct.groups().stream().allMatch(Column.class::isInstance)
+        && distinct.groupingSets().size() == 1
+        && distinct.groupingSets().getFirst().size() == distinct.types().size()) {
+      return distinct;
+    }
+    throw new UnsupportedPlan(reader);
+  }
+
+  private Relation standIn(
+      Relation.Aggregate keys,
+      List<Expression> arguments,
+      LateralRows added,
+      List<Expression> outputs) {
     var call = new Relation.Values(List.of(), outputs.stream().map(Expression::type).toList());
     open.put(
         call,
         new Elements(
             call,
-            common.id(),
-            distinct.groups().stream().map(key -> ((Column) key).index()).toList(),
-            arguments.getFirst(),
-            positions,
+            ((Relation.CommonReference) keys.input()).id(),
+            keys.groups().stream().map(key -> ((Column) key).index()).toList(),
+            arguments,
+            added,
             outputs,
             List.of()));
     return call;
@@ -160,20 +232,24 @@ final class LateralUnnests {
         tied.size() == elements.keys.size()
             || (definition != null && tied.stream().anyMatch(key -> isRowNumber(definition, key)));
     if (!findsItsOwn
-        || !elements.list.isStable()
+        || !Stream.concat(elements.arguments.stream(), elements.outputs.stream())
+            .allMatch(Expression::isStable)
         || (padded ? filters : join.joinType() != JoinType.INNER)) {
       return Optional.empty();
     }
     open.remove(elements.call);
     unshared.add(elements.common);
 
-    Expression list = over(elements.list, columns);
-    Relation all = unnest(rows, list, elements.positions, padded);
+    List<Expression> arguments = over(elements.arguments, columns);
     List<Expression> own = Columns.all(rows.types());
+    var given = new Relation.Project(rows, concat(own, arguments));
+    Relation all = elements.added.appended(given, columnsFrom(given, own.size()), padded);
+    List<Expression> added = columnsFrom(all, given.types().size());
     if (padded) {
-      columns.replaceAll(key -> unlessEmpty(list, key));
+      columns.replaceAll(
+          key -> Expression.Case.orNull(elements.added.found(arguments, added), key));
     }
-    columns.addAll(Columns.all(all.types()).subList(own.size() + 1, all.types().size()));
+    columns.addAll(added);
     List<Expression> outputs = over(elements.outputs, columns);
     List<Expression> left = onRight ? own : outputs;
     List<Expression> right = onRight ? outputs : own;
@@ -230,50 +306,8 @@ final class LateralUnnests {
     };
   }
 
-  /**
-   * Returns the rows' columns, the list, its element and, if wanted, the element's position.
-   *
-   * @param padded whether an empty list gives one row. Shorter lists are filled up with NULL, so a
-   *     further list of one element does that
-   */
-  private static Relation unnest(
-      Relation rows, Expression list, boolean positions, boolean padded) {
-    var listed = new Relation.Project(rows, concat(Columns.all(rows.types()), List.of(list)));
-    var column = new Column(rows.types().size(), list.type());
-    DataType element =
-        switch (list.type()) {
-          case DataType.ListOf(var type) -> type;
-          case DataType.ArrayOf(var type, var _) -> type;
-          default -> throw new UnsupportedPlan("unnest of " + list.type().sql());
-        };
-    List<Expression> calls = new ArrayList<>(List.of(new Expression.UnnestCall(column, element)));
-    if (positions) {
-      calls.add(countTo(length(column)));
-    }
-    if (padded) {
-      calls.add(countTo(ONE));
-    }
-    return new Relation.Unnest(listed, calls);
-  }
-
-  private static Expression countTo(Expression last) {
-    return new Expression.UnnestCall(
-        new Expression.Call(
-            "generate_series", List.of(ONE, last), List.of(), true, new DataType.ListOf(BIGINT)),
-        BIGINT);
-  }
-
-  private static Expression length(Expression list) {
-    return new Expression.Call("len", List.of(list), List.of(), true, BIGINT);
-  }
-
-  private static Expression unlessEmpty(Expression list, Expression value) {
-    Expression hasElements =
-        ExpressionReader.compare(Expression.ComparisonOperator.GREATER_OR_EQUAL, length(list), ONE);
-    return new Expression.Case(
-        List.of(new Expression.When(hasElements, value)),
-        new Expression.Constant(ConstantReader.cast("NULL", value.type()), value.type()),
-        value.type());
+  private static List<Expression> columnsFrom(Relation relation, int first) {
+    return Columns.all(relation.types()).subList(first, relation.types().size());
   }
 
   /** Puts the definition in the place of its reader, if only one is left. */
@@ -298,7 +332,7 @@ final class LateralUnnests {
   /** Checks that no stand-in is left in the plan. */
   void end() {
     if (!open.isEmpty()) {
-      throw new UnsupportedPlan("table function unnest in this kind of join");
+      throw new UnsupportedPlan("lateral table function or VALUES in this kind of join");
     }
   }
 

@@ -33,6 +33,8 @@ final class OperatorReader {
   /** The function of the first series that was read, or null. */
   private @Nullable String series;
 
+  private boolean recursive;
+
   OperatorReader(FunctionStability stability) {
     this.stability = stability;
     this.joins = new JoinReader(stability);
@@ -43,8 +45,12 @@ final class OperatorReader {
     Relation plan = read(json);
     laterals.end();
     // Without a table there is nothing to divide, and nothing tells how long the statement takes.
-    if (series != null && plan.scans().isEmpty()) {
-      throw new UnsupportedPlan("table function " + series);
+    if ((series != null || recursive) && plan.scans().isEmpty()) {
+      throw new UnsupportedPlan(
+          recursive ? "recursive query without a table" : "table function " + series);
+    }
+    if (recursive) {
+      RecursionReader.check(plan);
     }
     return plan;
   }
@@ -95,6 +101,11 @@ final class OperatorReader {
         int id = (int) fields.number("table_index");
         yield laterals.inlined(new Relation.Common(id, inputs.get(0), inputs.get(1)));
       }
+      case "LOGICAL_RECURSIVE_CTE" -> {
+        count(type, inputs, 2);
+        recursive = true;
+        yield RecursionReader.read(fields, inputs.get(0), inputs.get(1));
+      }
       case "LOGICAL_UNION" -> setOperation(SetKind.UNION, fields, inputs);
       case "LOGICAL_EXCEPT" -> setOperation(SetKind.EXCEPT, fields, inputs);
       case "LOGICAL_INTERSECT" -> setOperation(SetKind.INTERSECT, fields, inputs);
@@ -122,6 +133,7 @@ final class OperatorReader {
       return SeriesReader.read(function, fields);
     }
     if (inputs.size() == 1) {
+      series = series == null && !function.equals("unnest") ? function : series;
       return laterals.call(fields, inputs.getFirst());
     }
     count("LOGICAL_GET", inputs, 0);
@@ -170,6 +182,7 @@ final class OperatorReader {
         yield new Relation.Limit(
             input, limit(fields.get("limit_val")), limit(fields.get("offset_val")));
       }
+      case "LOGICAL_PIVOT" -> PivotReader.read(fields, input);
       case "LOGICAL_DISTINCT" -> distinct(fields, input, expressions);
       case "LOGICAL_WINDOW" -> {
         fields.ignore("window_index");
@@ -189,17 +202,17 @@ final class OperatorReader {
 
   private Relation values(JsonObject fields, List<Relation> inputs) {
     fields.ignore("table_index");
-    if (!inputs.stream().allMatch(ONE_ROW::equals)) {
-      throw new UnsupportedPlan("values over an input");
-    }
-    ExpressionReader expressions = new ExpressionReader(stability, List.of());
+    boolean lateral = !inputs.stream().allMatch(ONE_ROW::equals);
+    var expressions =
+        new ExpressionReader(stability, lateral ? inputs.getFirst().types() : List.of());
     List<List<Expression>> rows = new ArrayList<>();
     for (JsonNode row : fields.elements("expressions")) {
       List<Expression> cells = new ArrayList<>();
       row.forEach(cell -> cells.add(expressions.read(cell)));
       rows.add(List.copyOf(cells));
     }
-    return new Relation.Values(List.copyOf(rows), fields.map("expr_types", TypeReader::read));
+    var values = new Relation.Values(List.copyOf(rows), fields.map("expr_types", TypeReader::read));
+    return lateral ? laterals.values(values, inputs.getFirst()) : values;
   }
 
   private static Relation setOperation(SetKind kind, JsonObject fields, List<Relation> inputs) {
@@ -210,6 +223,12 @@ final class OperatorReader {
       if (!input.types().equals(types)) {
         throw new UnsupportedPlan(kind + " of different types");
       }
+    }
+    // A filter has excluded all other branches.
+    if (kind == SetKind.UNION && inputs.size() == 1) {
+      return all
+          ? inputs.getFirst()
+          : new Relation.Distinct(inputs.getFirst(), List.of(), List.of());
     }
     if (inputs.size() < 2 || (kind != SetKind.UNION && inputs.size() > 2)) {
       throw new UnsupportedPlan(kind + " of " + inputs.size());
@@ -228,12 +247,10 @@ final class OperatorReader {
       modifier.ignore("type").end();
     }
     return switch (fields.text("distinct_type")) {
-      case "DISTINCT" -> {
-        if (targets.size() != input.types().size()) {
-          throw new UnsupportedPlan("distinct over some columns");
-        }
-        yield new Relation.Distinct(input, List.of(), List.of());
-      }
+      // Further columns are the keys of an ORDER BY, which come from any row of their group.
+      case "DISTINCT" ->
+          new Relation.Distinct(
+              input, targets.size() == input.types().size() ? List.of() : targets, List.of());
       case "DISTINCT_ON" -> new Relation.Distinct(input, targets, keys);
       default -> throw new UnsupportedPlan("distinct " + fields.text("distinct_type"));
     };

@@ -86,7 +86,7 @@ public final class PlanReader {
       return new ReadOutcome.Unsupported(NO_JSON);
     }
     try {
-      JsonNode document = JSON.readTree(json);
+      JsonNode document = parsed(json);
       if (!document.isObject()) {
         return new ReadOutcome.Unsupported(NO_JSON);
       }
@@ -105,6 +105,15 @@ public final class PlanReader {
       return new ReadOutcome.Unsupported(unsupported.reason());
     } catch (JsonProcessingException notJson) {
       return new ReadOutcome.Unsupported(NO_JSON);
+    }
+  }
+
+  /** DuckDB spells NaN in a way that Jackson does not know. */
+  private static JsonNode parsed(String json) throws JsonProcessingException {
+    try {
+      return JSON.readTree(json);
+    } catch (JsonProcessingException unknownWord) {
+      return JSON.readTree(json.replace("\"value\":NAN", "\"value\":NaN"));
     }
   }
 }

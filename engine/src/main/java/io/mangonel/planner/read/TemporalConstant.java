@@ -20,10 +20,13 @@ final class TemporalConstant {
 
   private static final int ZONE_BITS = 24;
 
-  /** Outside these years, DuckDB and java.time write era and sign differently. */
-  private static final int YEAR_MIN = 1;
+  /**
+   * The first and last days of the years 1 to 9999 stand for open ends, and a time zone may move
+   * them by a day.
+   */
+  private static final int YEAR_MIN = 0;
 
-  private static final int YEAR_MAX = 9999;
+  private static final int YEAR_MAX = 10_000;
 
   private static final DateTimeFormatter TIME =
       new DateTimeFormatterBuilder()
@@ -40,9 +43,7 @@ final class TemporalConstant {
     if (days == -Integer.MAX_VALUE) {
       return "-infinity";
     }
-    LocalDate date = LocalDate.ofEpochDay(days);
-    requireYear(date.getYear());
-    return date.toString();
+    return day(LocalDate.ofEpochDay(days));
   }
 
   static String time(long micros) {
@@ -102,12 +103,11 @@ final class TemporalConstant {
     }
     long seconds = Math.floorDiv(value, perSecond);
     long nanos = Math.floorMod(value, perSecond) * (NANOS_PER_SECOND / perSecond);
-    if (Math.abs(seconds) > LocalDate.of(YEAR_MAX, 1, 1).toEpochDay() * 86_400) {
+    if (Math.abs(seconds) > LocalDate.of(YEAR_MAX + 1, 1, 1).toEpochDay() * 86_400) {
       throw new UnsupportedPlan("constant of a year beyond " + YEAR_MAX);
     }
     LocalDateTime instant = LocalDateTime.ofEpochSecond(seconds, (int) nanos, ZoneOffset.UTC);
-    requireYear(instant.getYear());
-    return instant.toLocalDate() + " " + TIME.format(instant);
+    return day(instant.toLocalDate()) + " " + TIME.format(instant);
   }
 
   private static String timeText(long nanos) {
@@ -117,9 +117,12 @@ final class TemporalConstant {
     return TIME.format(LocalTime.ofNanoOfDay(nanos));
   }
 
-  private static void requireYear(int year) {
+  /** DuckDB takes no plus sign in front of a year. */
+  private static String day(LocalDate date) {
+    int year = date.getYear();
     if (year < YEAR_MIN || year > YEAR_MAX) {
       throw new UnsupportedPlan("constant of the year " + year);
     }
+    return date.toString().replace("+", "");
   }
 }

@@ -87,9 +87,9 @@ final class KeyUses {
         yield extended(input, window.types().size());
       }
       case Relation.Unnest unnest -> extended(origins(unnest.input()), unnest.types().size());
-      case Relation.SetOperation operation -> {
-        operation.inputs().forEach(this::origins);
-        yield unknown(operation.types().size());
+      case Relation.SetOperation _, Relation.Recursive _ -> {
+        relation.inputs().forEach(this::origins);
+        yield unknown(relation.types().size());
       }
       case Relation.Join join -> join(join);
       case Relation.Common common -> {

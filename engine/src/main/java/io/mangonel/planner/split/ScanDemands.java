@@ -90,13 +90,20 @@ public final class ScanDemands {
 
   /**
    * DuckDB inlines common table expressions, and turns some windows into joins of their input with
-   * itself.
+   * itself. It makes a common table expression for a lateral join, and a recursion scans in every
+   * round.
    */
   private boolean mayCopyScan(Relation relation) {
-    return (relation instanceof Relation.Common common
-            && common.definition().scans().stream().anyMatch(scan -> scan.table().equals(table)))
+    return (relation instanceof Relation.Common common && isScannedIn(common.definition()))
+        || ((relation instanceof Relation.Recursive
+                || (relation instanceof Relation.Unnest unnest && unnest.isLateralJoin()))
+            && isScannedIn(relation))
         || relation instanceof Relation.Window
         || relation.inputs().stream().anyMatch(this::mayCopyScan);
+  }
+
+  private boolean isScannedIn(Relation relation) {
+    return relation.scans().stream().anyMatch(scan -> scan.table().equals(table));
   }
 
   private void collect(Relation relation, List<Expression> above, boolean limited) {

@@ -81,6 +81,15 @@ public final class ComposedQueries {
             QUALIFY row_number() OVER ({part} ORDER BY a {|DESC}) {=|<=} {1|3};
           SELECT a, unnest({[b, c]|range(c % 3)}), c, t FROM $L;
           SELECT a, u, c, t FROM $L, unnest([b, a]) e(u);
+          SELECT a, u, c, t FROM $L {|LEFT} JOIN {range|generate_series}(1, {value} % 3) e(u) ON true;
+          SELECT a, e.value, e.key, t FROM $L, json_each(to_json([b, c][:a % 3])) e;
+          SELECT a, u, v, t FROM $L, LATERAL (VALUES ({value}, 1), ({value}, {c|1})) e(u, v);
+          WITH RECURSIVE w AS (SELECT a, b, 0 AS c, t FROM $L WHERE {test} UNION {|ALL}
+            SELECT r.b, l.a, l.c + 1, r.t FROM w l {|LEFT} JOIN $R r ON l.{key} = r.a WHERE l.c < 2) FROM w;
+          FROM (SELECT a, b, 1 AS c, t FROM $L UNION {|ALL} SELECT a, b, 2, t FROM $R) WHERE c = {1|2};
+          SELECT a, "3", "20", t FROM (PIVOT $L ON (b % 22) IN (0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12,
+            13, 14, 15, 16, 17, 18, 19, 20) USING {sum|count}({|DISTINCT} c) GROUP BY a, t);
+          SELECT DISTINCT a % 9, b, c, t FROM $L ORDER BY {upper(t)|b + c};
           WITH w AS MATERIALIZED (FROM $L) FROM w WHERE {test};
           WITH w AS {|NOT MATERIALIZED} (FROM $L)
             SELECT l.a, r.b, l.c, r.t FROM w l {|LEFT} JOIN (FROM w WHERE {test}) r ON {on};

@@ -1,9 +1,11 @@
 package io.mangonel.planner.distribute;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.mangonel.planner.cost.CostModel;
 import io.mangonel.planner.cost.Tables;
+import io.mangonel.planner.split.ScanDemands;
 import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.stage.StagePlan;
 import java.io.IOException;
@@ -17,6 +19,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -49,7 +52,12 @@ class ComposedQueriesTest {
     List<List<String>> expected = made.plain(sql);
     Set<QueryPlan> tried = new HashSet<>();
     for (int i = 0; i < PLANS; i++) {
-      QueryPlan plan = MadeTables.plan(request(made, sql, random));
+      DistributeOutcome outcome = QueryDistributor.distribute(request(made, sql, random));
+      if (outcome instanceof DistributeOutcome.Unsupported(String reason)) {
+        assertThat(reason).startsWith("recursive query over");
+        continue;
+      }
+      QueryPlan plan = ((DistributeOutcome.Stages) outcome).plan();
       if (tried.add(plan)) {
         assertThatCode(() -> SameRows.as(expected).accept(made.run(plan, random.nextBoolean())))
             .as("seed %d: %s%n%s", seed, sql, plan.stages().stream().map(StagePlan::sql).toList())
@@ -67,6 +75,34 @@ class ComposedQueriesTest {
             + " JOIN heads h ON e.b = h.b AND day >= a",
         1,
         2);
+  }
+
+  @Test
+  void aRecursionIsOneTaskBesideDividedTables() throws SQLException, IOException {
+    String sql =
+        """
+        WITH RECURSIVE up(a) AS (SELECT 7::BIGINT UNION SELECT b FROM up JOIN heads USING (a))
+        SELECT c, count(*) FROM up JOIN lines USING (a) GROUP BY c""";
+    List<StagePlan> stages = FILES.answerAsIf(sql, 2, Map.of("lines", 1e8)).stages();
+    assertThat(stages)
+        .filteredOn(stage -> stage.sql().contains("RECURSIVE"))
+        .map(StagePlan::tasks)
+        .containsExactly(1);
+    assertThat(stages).anyMatch(stage -> stage.tasks() > 1 && stage.sql().contains("lines"));
+    DistributeRequest large = FILES.requestAsIf(sql, 2, Map.of("heads", 1e8));
+    assertThat(QueryDistributor.distribute(large))
+        .isEqualTo(new DistributeOutcome.Unsupported("recursive query over a large table"));
+    // A pipe would be empty in the second round.
+    assertThat(ScanDemands.of(large.relation(), "heads").once()).isFalse();
+    assertThat(ScanDemands.of(large.relation(), "lines").once()).isTrue();
+  }
+
+  @Test
+  void aLateralJoinPromisesNoOrder() throws SQLException {
+    assertThat(
+            Determinism.hasFixedOrder(
+                FILES.request("FROM lines, range(c)", JoinMode.AUTO, 2).relation()))
+        .isFalse();
   }
 
   /** A query that runs whole would test nothing here. */
