@@ -51,3 +51,5 @@ SELECT json_extract(j, p) FROM (SELECT '[1, 2]' AS j, '$[*]' AS p);
 SELECT json_extract(j, '$[*]'), json_extract_string(j, ['$[0]', '$[1]']) FROM (SELECT '[1, 2]' AS j);
 SELECT e.id, head FROM (SELECT 'x' AS p, id FROM emp) AS e LEFT JOIN dept ON concat(p, e.id) = concat('x', head);
 SELECT upper(x), count(*) FROM (SELECT 'x' AS x, dept FROM emp) WHERE starts_with(x, 'x') GROUP BY upper(x);
+-- whole: function json_serialize_sql, which reads the names of its arguments
+SELECT json_serialize_sql('SELECT ' || id, skip_null := true) FROM emp;

@@ -38,6 +38,10 @@ final class FunctionReader {
           "array_aggregate",
           "aggregate");
 
+  /** These read the names of their arguments, which a stage's SQL does not keep. */
+  private static final Set<String> READS_NAMES =
+      Set.of("alias", "json_serialize_plan", "json_serialize_sql", "make_type", "write_log");
+
   private final ExpressionReader expressions;
   private final FunctionStability stability;
 
@@ -116,6 +120,9 @@ final class FunctionReader {
       fields.ignore("function_data", "positional_arguments").empty("named_arguments");
       return new LambdaReader(expressions, stability)
           .call(name, children, fields.get("function_data").path("has_initial").asBoolean(), type);
+    }
+    if (READS_NAMES.contains(name)) {
+      throw new UnsupportedPlan("function " + name + ", which reads the names of its arguments");
     }
     if (BINDS_FROM_ARGUMENTS.contains(name)) {
       fields.ignore("function_data");
