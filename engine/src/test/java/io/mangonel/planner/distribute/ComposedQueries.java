@@ -85,7 +85,9 @@ public final class ComposedQueries {
           SELECT a, e.value, e.key, t FROM $L, json_each(to_json([b, c][:a % 3])) e;
           SELECT a, u, v, t FROM $L, LATERAL (VALUES ({value}, 1), ({value}, {c|1})) e(u, v);
           WITH RECURSIVE w AS (SELECT a, b, 0 AS c, t FROM $L WHERE {test} UNION {|ALL}
-            SELECT r.b, l.a, l.c + 1, r.t FROM w l {|LEFT} JOIN $R r ON l.{key} = r.a WHERE l.c < 2) FROM w;
+            SELECT r.b, l.a, l.c + 1, r.t FROM w l {|LEFT}
+            JOIN {heads|(SELECT DISTINCT * FROM lines WHERE {test})} r ON l.{key} = r.a
+            WHERE l.c < 2) FROM w;
           FROM (SELECT a, b, 1 AS c, t FROM $L UNION {|ALL} SELECT a, b, 2, t FROM $R) WHERE c = {1|2};
           SELECT a, "3", "20", t FROM (PIVOT $L ON (b % 22) IN (0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12,
             13, 14, 15, 16, 17, 18, 19, 20) USING {sum|count}({|DISTINCT} c) GROUP BY a, t);

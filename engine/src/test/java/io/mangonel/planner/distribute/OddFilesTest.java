@@ -113,7 +113,8 @@ class OddFilesTest {
     write("SELECT -i AS a FROM range(300000) t(i)", "t.parquet");
     assertThat(
             planned.answersAsDuckDb(
-                "SELECT *, file_row_number FROM '{dir}/t.parquet' WHERE file_row_number % 99999 = 0 ORDER BY a LIMIT 3"))
+                "SELECT *, file_row_number FROM '{dir}/t.parquet'"
+                    + " WHERE file_row_number % 99999 = 0 ORDER BY a LIMIT 3"))
         .isTrue();
   }
 

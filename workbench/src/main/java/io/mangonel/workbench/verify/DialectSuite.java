@@ -81,6 +81,6 @@ final class DialectSuite {
     return "CREATE VIEW "
         + Sql.identifier(table)
         + " AS "
-        + TableFiles.write(duckDb, table, data.resolve(table), parts);
+        + TableExport.write(duckDb, table, data.resolve(table), parts);
   }
 }

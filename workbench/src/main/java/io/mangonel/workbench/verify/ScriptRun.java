@@ -63,8 +63,9 @@ final class ScriptRun implements AutoCloseable {
 
   private static PlainDuckDb confined(Path directory) {
     PlainDuckDb duckDb = PlainDuckDb.open(1, MEMORY_MB, directory.resolve("spill"));
+    duckDb.execute("SET max_temp_directory_size = '0B'");
     duckDb.execute(
-        "SET max_temp_directory_size = '0B'; SET allowed_directories = [%s]; SET enable_external_access = false"
+        "SET allowed_directories = [%s]; SET enable_external_access = false"
             .formatted(Sql.literal(directory.toString())));
     duckDb.execute("SET max_execution_time = " + PLAIN_TIME_MAX.toMillis());
     return duckDb;
@@ -154,9 +155,9 @@ final class ScriptRun implements AutoCloseable {
     writes++;
     try {
       return define(
-          view + TableFiles.write(tables, table, directory.resolve("t" + writes), parts),
+          view + TableExport.write(tables, table, directory.resolve("t" + writes), parts),
           view
-              + TableFiles.write(
+              + TableExport.write(
                   tables, table, directory.resolve("r" + writes), List.of("ORDER BY rowid DESC")));
     } catch (CommandFailure noParquetType) {
       return false;

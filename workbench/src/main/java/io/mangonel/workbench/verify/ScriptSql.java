@@ -30,7 +30,8 @@ record ScriptSql(String text, List<Token> tokens) {
   private static final Pattern VARIES =
       Pattern.compile(
           "(?i)\\b((random|\\w*uuid\\w*|now|today|stats|vector_type|pragma_\\w+|\\w*sleep\\w*)\\s*\\("
-              + "|(get_)?current_\\w+|duckdb_\\w+|(table)?sample\\b|localtime|information_schema|sqlite_|pg_)");
+              + "|(get_)?current_\\w+|duckdb_\\w+|(table)?sample\\b|localtime"
+              + "|information_schema|sqlite_|pg_)");
 
   static List<ScriptSql> split(String text) {
     List<ScriptSql> statements = new ArrayList<>();

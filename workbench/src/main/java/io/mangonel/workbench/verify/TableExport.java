@@ -12,7 +12,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Writes a table as Parquet files. Columns that Parquet does not keep are written as text. */
-final class TableFiles {
+final class TableExport {
   private static final Set<String> LOST =
       Set.of(
           "HUGEINT",
@@ -24,7 +24,7 @@ final class TableFiles {
           "TIMESTAMP_S",
           "TIMESTAMP_MS");
 
-  private TableFiles() {}
+  private TableExport() {}
 
   /**
    * Returns the query that gives the table back.
