@@ -21,3 +21,5 @@ SELECT min(x), max(x), arg_min(x, id), arg_max(s, id) FROM t;
 SELECT current_setting('default_order'), current_setting('default_null_order');
 WITH RECURSIVE r AS (SELECT 0 AS n UNION ALL SELECT n + 1 FROM r WHERE n < 2) SELECT n, list(x ORDER BY x, id) FROM r JOIN t ON g = n GROUP BY n ORDER BY n;
 SELECT id, list_transform(list_sort([x, NULL, id]), lambda v: v + 1) FROM t ORDER BY x, id;
+SELECT g, list(x ORDER BY x, id) FROM t POSITIONAL JOIN (SELECT NULL) GROUP BY g ORDER BY g;
+SELECT id, x FROM t ORDER BY x, id LIMIT (SELECT 20);
