@@ -42,7 +42,8 @@ public sealed interface Relation {
 
   /**
    * Rows that the executor defines under a name with columns {@code c0, c1, ...}: the output of
-   * another stage. Made by the cut, never by the reader.
+   * another stage. Within the step of a {@link Recursive}, it stands for an input or the previous
+   * round.
    */
   record Input(String name, List<DataType> types) implements Relation {
     @Override
