@@ -72,3 +72,14 @@ SELECT e.key, max(e.value::VARCHAR) FROM (SELECT to_json(p) AS doc FROM part p),
 PIVOT lineitem ON day(l_shipdate) IN (1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21)
 USING sum(l_quantity) GROUP BY l_shipmode;
 SELECT sum(len(list_filter(split(o_comment, ' '), lambda w: len(list_filter(['fur', 'sly'], lambda s: w ^@ s)) > 0))) FROM orders;
+
+-- 42 to 46: windows over all rows, or over few partitions
+SELECT tile, sum(l_quantity), max(l_extendedprice)
+FROM (SELECT *, ntile(10) OVER (ORDER BY l_extendedprice, l_quantity) AS tile FROM lineitem) GROUP BY tile;
+SELECT count(*) FROM (FROM lineitem
+  QUALIFY sum(l_extendedprice) OVER (ORDER BY l_extendedprice DESC) < 0.8 * sum(l_extendedprice) OVER ());
+SELECT l_orderkey, l_extendedprice - avg(l_extendedprice) OVER (ORDER BY l_shipdate, l_orderkey, l_linenumber ROWS 99 PRECEDING) AS peak
+FROM lineitem ORDER BY peak DESC, l_orderkey LIMIT 10;
+SELECT count(*) FROM (FROM lineitem QUALIFY l_comment = lag(l_comment) OVER (ORDER BY l_comment));
+SELECT l_shipmode, avg(place) FROM (SELECT *, percent_rank() OVER (PARTITION BY l_linestatus ORDER BY l_extendedprice) AS place
+  FROM lineitem) GROUP BY l_shipmode;

@@ -36,7 +36,7 @@ public record CostModel(int tasks, double taskMemoryBytes) {
   /** Finding, checking and opening the file that one task of an earlier stage has written. */
   private static final double EXCHANGED_FILE_NS = 0.5e6;
 
-  private static final double READ_NS = 5;
+  static final double READ_NS = 5;
 
   /** One row into a join's hash table, in every task that builds it. */
   private static final double BUILD_NS = 80;
@@ -86,7 +86,7 @@ public record CostModel(int tasks, double taskMemoryBytes) {
   private static final double FOOTER_CHUNK_NS = 2_500;
 
   /** Binding, starting and ending a task. The tasks of a stage take this time side by side. */
-  private static final double TASK_NS = 12e6;
+  static final double TASK_NS = 12e6;
 
   /**
    * What a stage adds to a statement with joins, beside {@link #TASK_NS}: its tasks optimize and
@@ -125,21 +125,6 @@ public record CostModel(int tasks, double taskMemoryBytes) {
   /** One byte of a text file, or of texts that Parquet stores without a dictionary. */
   private static final double TEXT_BYTE_NS = 3;
 
-  /** Sorting one value, and writing it to the answer or to a file. */
-  private static final double SORT_VALUE_NS = 40;
-
-  /** What that takes more for a text. */
-  private static final double SORT_TEXT_NS = 200;
-
-  /** Drawing a row's lot, or telling its range of a sort. */
-  private static final double SORT_PLACE_NS = 20;
-
-  /** The sample of a sort reads about this many columns. */
-  private static final double SAMPLED_COLUMNS = 3;
-
-  /** A sort of more values has gigabytes, which one executor should not have to spill. */
-  private static final double SORTED_ALONE_VALUES_MAX = 500e6;
-
   /** What a task adds to the planning, the scheduling and the next stage, one after the other. */
   private static final double SERIAL_TASK_NS = 2e6;
 
@@ -155,7 +140,7 @@ public record CostModel(int tasks, double taskMemoryBytes) {
   public static final double ALWAYS_DIVIDED_FACTOR = 4;
 
   /** A division that is in doubt must promise to leave no more than this share of the time. */
-  private static final double DIVIDED_SHARE_MAX = 0.85;
+  static final double DIVIDED_SHARE_MAX = 0.85;
 
   /** At worst, a choice may lose this many times what it is expected to save. */
   private static final double RISK_FACTOR_MAX = 10;
@@ -182,7 +167,7 @@ public record CostModel(int tasks, double taskMemoryBytes) {
   private static final double EVEN_VALUES_PER_TASK = 100;
 
   /** An alternative that is legal but the last resort. */
-  private static final double PROHIBITIVE_NS = 1e15;
+  static final double PROHIBITIVE_NS = 1e15;
 
   /** Makes the model for tasks whose memory is not known. */
   public CostModel(int tasks) {
@@ -258,7 +243,7 @@ public record CostModel(int tasks, double taskMemoryBytes) {
   }
 
   /** Writing one value for its partition. In a shared file, all other tasks read it in vain. */
-  private double partitionedNs() {
+  double partitionedNs() {
     return writesFileForEachPartition() ? WRITE_PARTITIONED_NS : WRITE_NS + (tasks - 1) * READ_NS;
   }
 
@@ -363,34 +348,6 @@ public record CostModel(int tasks, double taskMemoryBytes) {
   /** Returns whether a hash of keys with so many values gives the tasks about equal shares. */
   public boolean dividesEvenly(double values) {
     return values >= tasks * EVEN_VALUES_PER_TASK;
-  }
-
-  /**
-   * Returns the time to compute, sort and deliver a statement's rows. That of one task counts for
-   * less, because a division that is in doubt takes more CPU.
-   *
-   * @param ns the time to compute the rows
-   * @param texts how many of their columns are texts
-   */
-  public double sort(SortWay way, double ns, Estimate rows, long texts, double oneStageBelowMs) {
-    double values = rows.rows() * columns(rows);
-    double sortNs = values * SORT_VALUE_NS + rows.rows() * (double) texts * SORT_TEXT_NS;
-    double placeNs = rows.rows() * SORT_PLACE_NS;
-    double shuffleNs = (values + rows.rows()) * (partitionedNs() + READ_NS);
-    double passes = 1 + Math.min(1, SAMPLED_COLUMNS / columns(rows));
-    return switch (way) {
-      case ALONE ->
-          values > SORTED_ALONE_VALUES_MAX
-              ? PROHIBITIVE_NS
-              : (Math.min(ns, elapsed(ns, rows, true) + read(rows))
-                      + sortNs * ONE_STAGE_BELOW_MS / oneStageBelowMs)
-                  * DIVIDED_SHARE_MAX;
-      case WRITTEN ->
-          elapsed(ns, rows, true)
-              + sort(SortWay.SHUFFLED, read(rows), rows, texts, oneStageBelowMs);
-      case SHUFFLED -> 3 * TASK_NS + (passes * ns + 2 * placeNs + shuffleNs + sortNs) / tasks;
-      case FILTERED -> 2 * TASK_NS + ns + placeNs + ((passes - 1) * ns + placeNs + sortNs) / tasks;
-    };
   }
 
   /** The time for one more task in each slot, with the pause ahead of it and without its rows. */
@@ -688,7 +645,7 @@ public record CostModel(int tasks, double taskMemoryBytes) {
         .sum();
   }
 
-  private static double columns(Estimate estimate) {
+  static double columns(Estimate estimate) {
     return Math.max(1, estimate.columns().size());
   }
 }

@@ -1,6 +1,6 @@
 package io.mangonel.planner.cost;
 
-/** How the rows of a statement's last sort reach the tasks that sort them. */
+/** How the rows of a last sort or of an ordered window reach the tasks that sort them. */
 public enum SortWay {
   /** One task sorts all rows. */
   ALONE,

@@ -74,7 +74,7 @@ final class AggregateDistribution {
             joined,
             tasks);
     boolean shuffles =
-        isPlain(aggregate) && !exchanges.unnests() && partial.rows() >= GATHER_ROWS_MAX;
+        isPlain(aggregate) && !exchanges.hasUnboundedRows() && partial.rows() >= GATHER_ROWS_MAX;
     Estimate sent = splits(aggregate).isPresent() ? partial : partial.withRows(joined.rows());
     return new GroupsAbove(
         groupColumns(aggregate),

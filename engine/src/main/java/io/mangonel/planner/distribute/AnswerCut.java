@@ -44,7 +44,7 @@ record AnswerCut(List<StageDraft> stages, Located answer, List<GrowingParts.Part
             exchanges,
             new Cardinality(request.tables()),
             cost,
-            request.joinMode(),
+            request,
             Colocation.none(),
             LaterKeys.none(),
             streamed.joins());

@@ -61,7 +61,11 @@ public record DistributeRequest(
 
   /** Returns the request for another form of its statement. */
   DistributeRequest of(Relation other) {
-    return with(other, oneStageBelowMs, taskMemoryBytes);
+    return with(other, joinMode, oneStageBelowMs, taskMemoryBytes);
+  }
+
+  DistributeRequest in(JoinMode mode) {
+    return with(relation, mode, oneStageBelowMs, taskMemoryBytes);
   }
 
   /**
@@ -69,21 +73,12 @@ public record DistributeRequest(
    * stages, because work that moves to its reader loses the estimates of its operators.
    */
   DistributeRequest withAllMemory() {
-    return with(relation, 0, taskMemoryBytes * slots);
+    return with(relation, joinMode, 0, taskMemoryBytes * slots);
   }
 
-  private DistributeRequest with(Relation rows, double belowMs, double memoryBytes) {
+  private DistributeRequest with(Relation rows, JoinMode mode, double belowMs, double memoryBytes) {
     return new DistributeRequest(
-        rows,
-        columnNames,
-        tables,
-        prelude,
-        slots,
-        joinMode,
-        belowMs,
-        root,
-        partsFromRows,
-        memoryBytes);
+        rows, columnNames, tables, prelude, slots, mode, belowMs, root, partsFromRows, memoryBytes);
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.mangonel.planner.distribute;
 
+import com.google.common.base.Suppliers;
 import io.mangonel.planner.cost.Cardinality;
 import io.mangonel.planner.cost.CostModel;
 import io.mangonel.planner.cost.Estimate;
@@ -21,6 +22,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +49,9 @@ final class Distributor {
   private final EarlyAggregation early;
   private final LimitDistribution limits;
   private final WindowDistribution windows;
+  private final RangedWindows ranges;
+  private final SortDistribution sorts;
+  private final Supplier<Predicate<Relation.Window>> unordered;
   private final int tasks;
   private final Map<Integer, Common> commons = new HashMap<>();
 
@@ -54,6 +60,9 @@ final class Distributor {
   private final IdentityHashMap<Relation, Estimate> estimates = new IdentityHashMap<>();
   private final List<Located> sidesInEachTask = new ArrayList<>();
 
+  /** Operators that were distributed ahead of their turn, to decide about those above them. */
+  private final IdentityHashMap<Relation, Located> ahead = new IdentityHashMap<>();
+
   /**
    * @param streamed joins of which one side must stay where it is
    */
@@ -61,7 +70,7 @@ final class Distributor {
       Exchanges exchanges,
       Cardinality cardinality,
       CostModel cost,
-      JoinMode mode,
+      DistributeRequest request,
       Colocation colocation,
       LaterKeys later,
       List<StreamedScans.Passage> streamed) {
@@ -70,11 +79,15 @@ final class Distributor {
     this.colocation = colocation;
     this.later = later;
     this.cardinality = cardinality;
-    this.joins = new JoinDistribution(exchanges, cardinality, cost, mode);
+    this.joins = new JoinDistribution(exchanges, cardinality, cost, request.joinMode());
     this.aggregates = new AggregateDistribution(exchanges, cardinality, cost);
     this.early = new EarlyAggregation(exchanges, cardinality, cost);
     this.limits = new LimitDistribution(exchanges, cost);
-    this.windows = new WindowDistribution(this, exchanges, cardinality, later, joins, aggregates);
+    this.ranges = new RangedWindows(request, exchanges, cost);
+    this.sorts = new SortDistribution(request, exchanges, cost);
+    this.unordered = Suppliers.memoize(() -> UnusedSorts.unorderedWindows(request.relation()));
+    this.windows =
+        new WindowDistribution(this, exchanges, cardinality, later, joins, aggregates, ranges);
     this.tasks = cost.tasks();
   }
 
@@ -99,21 +112,46 @@ final class Distributor {
   }
 
   /** Distributes a whole statement, whose last sort may leave its rows in several tasks. */
-  Located statement(Relation relation, SortDistribution sorts) {
+  Located statement(Relation asked) {
+    Optional<ShownWindow> shown = ShownWindow.of(asked).filter(this::divideAhead);
+    Relation relation = shown.map(ShownWindow::statement).orElse(asked);
     Located rows =
         switch (relation.unprojected()) {
+          case Relation.Sort sort when shown.filter(ShownWindow::byNumber).isPresent() ->
+              sorts.withinTasks(sort, distribute(sort.input()));
           case Relation.Sort sort -> sorts.sort(sort, distribute(sort.input()));
           case Relation.Common common -> {
             commons.put(common.id(), new Common(common));
-            yield statement(common.input(), sorts);
+            yield statement(common.input());
           }
           case Relation other -> distribute(other);
         };
     return projected(relation, noted(rows));
   }
 
+  /**
+   * Divides a window by ranges if that pays, which it does not if one task then sorts all rows
+   * again.
+   */
+  private boolean divideAhead(ShownWindow shown) {
+    Relation.Window window = shown.window();
+    Located input = distribute(window.input());
+    Optional<Located> divided =
+        ranges
+            .division(window.calls(), input, shown.keepsAll() && shown.byNumber())
+            .filter(_ -> !shown.keepsAll() || sorts.mayStayApart(input))
+            .map(division -> ranges.divided(division, input));
+    ahead.put(divided.isPresent() ? window : window.input(), divided.orElse(input));
+    return divided.isPresent();
+  }
+
+  private Located window(Relation.Window window, Located input) {
+    return windows.window(window, input, unordered.get().test(window));
+  }
+
   Located distribute(Relation relation) {
-    Located rows = noted(locate(relation));
+    Located rows = ahead.remove(relation);
+    rows = noted(rows == null ? locate(relation) : rows);
     estimates.put(relation, rows.estimate());
     return rows;
   }
@@ -150,7 +188,7 @@ final class Distributor {
       case Relation.TopN top -> limits.topN(top, distribute(top.input()));
       case Relation.Limit limit -> limit(limit);
       case Relation.Distinct distinct -> distinct(distinct, distribute(distinct.input()));
-      case Relation.Window window -> windows.window(window, distribute(window.input()));
+      case Relation.Window window -> window(window, distribute(window.input()));
       case Relation.Unnest unnest -> unnest(unnest, distribute(unnest.input()));
       case Relation.SetOperation operation -> setOperation(operation);
       case Relation.Recursive query -> recursive(query);
@@ -319,7 +357,7 @@ final class Distributor {
     if (exchanges.movesMany(rows, window.calls().getFirst().partitionBy())) {
       rows = noted(ranks.get().thinned(rows, cardinality, tasks));
     }
-    return projected(filter.input(), noted(windows.window(window, rows)));
+    return projected(filter.input(), noted(window(window, rows)));
   }
 
   private Located filter(Relation.Filter filter, Located input) {

@@ -1,10 +1,7 @@
 package io.mangonel.planner.distribute;
 
-import com.google.common.primitives.Ints;
-import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.WindowCall;
 import io.mangonel.planner.ir.Relation;
-import io.mangonel.planner.table.RowFilters;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -79,14 +76,8 @@ final class EarlyStops {
 
   /** Returns the constant offset of a lag or lead. A negative one looks the other way. */
   static OptionalLong offset(WindowCall call) {
-    if (call.arguments().size() == 1) {
-      return OptionalLong.of(1);
-    }
-    String text =
-        call.arguments().get(1) instanceof Expression.Constant(String sql, var _)
-            ? RowFilters.literal(sql)
-            : null;
-    Integer rows = text == null ? null : Ints.tryParse(text);
-    return rows == null ? OptionalLong.empty() : OptionalLong.of(rows);
+    return call.arguments().size() == 1
+        ? OptionalLong.of(1)
+        : Formulas.integer(call.arguments().get(1));
   }
 }

@@ -45,8 +45,9 @@ final class Exchanges {
   private final boolean hasAllSlots;
   private final boolean sampled;
   private int commons;
+  private int rangedWindows;
 
-  private boolean unnests;
+  private boolean unbounded;
 
   /**
    * @param savesStages whether cheap work stays in the stage that reads it
@@ -70,7 +71,7 @@ final class Exchanges {
   }
 
   StageWork.Effort effort(Located rows) {
-    unnests |=
+    unbounded |=
         rows.relation() instanceof Relation.Unnest || rows.relation() instanceof Relation.Recursive;
     return work.of(rows);
   }
@@ -79,13 +80,21 @@ final class Exchanges {
    * Returns whether lists were unnested or a query recursed, after which no estimate bounds the
    * rows.
    */
-  boolean unnests() {
-    return unnests;
+  boolean hasUnboundedRows() {
+    return unbounded;
   }
 
   /** Returns whether the estimated numbers of different values are more than guesses. */
   boolean knowsValues() {
-    return sampled && !unnests;
+    return sampled && !unbounded;
+  }
+
+  void noteRangedWindow() {
+    rangedWindows++;
+  }
+
+  int rangedWindows() {
+    return rangedWindows;
   }
 
   Optional<Located> located(Relation relation) {
@@ -369,7 +378,7 @@ final class Exchanges {
 
   /** Returns whether a stage of their own would take longer than these rows do in one task. */
   boolean areFew(Located rows) {
-    return savesStages && !unnests && CostModel.isSmall(rows.estimate());
+    return savesStages && !unbounded && CostModel.isSmall(rows.estimate());
   }
 
   /** Returns whether many rows would have to move to meet those with the same keys. */

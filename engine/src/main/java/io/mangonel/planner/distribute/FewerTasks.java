@@ -27,6 +27,10 @@ final class FewerTasks {
           break;
         }
         Distributed fewer = QueryDistributor.cut(request, tasks);
+        // These prices make too little of a window in one task, which SortCost has weighed already.
+        if (fewer.exchanges().rangedWindows() < usual.exchanges().rangedWindows()) {
+          break;
+        }
         NarrowStages.Priced priced = NarrowStages.of(request, fewer.shapes(), tasks);
         if (fewer.work().spillNs() == 0 && priced.priceNs() < cheapest.priceNs()) {
           best = fewer;
@@ -45,7 +49,7 @@ final class FewerTasks {
     return request.hasRunOutOfMemory()
         || usual.work().spillNs() > 0
         || usual.tasks() > request.slots()
-        || usual.exchanges().unnests()
+        || usual.exchanges().hasUnboundedRows()
         || request.root().writesPartitions();
   }
 }

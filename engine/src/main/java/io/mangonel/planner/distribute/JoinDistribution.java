@@ -257,7 +257,7 @@ final class JoinDistribution {
         && !exchanges.areFew(other)
         && CostModel.isReduced(other.estimate(), kept.estimate())
         && (keys(join).isEmpty()
-            || (!exchanges.unnests()
+            || (!exchanges.hasUnboundedRows()
                 && CostModel.isSmall(kept.estimate())
                 && cost.holds(kept.estimate())));
   }

@@ -143,7 +143,7 @@ final class LimitDistribution {
    */
   private Located drawnByLot(long count, Located input) {
     List<Expression> columns = new ArrayList<>(Columns.all(input.types()));
-    columns.add(new Expression.Call("random", List.of(), List.of(), false, DOUBLE));
+    columns.add(Formulas.RANDOM);
     var lots =
         new Located(
             new Relation.Project(input.relation(), columns),

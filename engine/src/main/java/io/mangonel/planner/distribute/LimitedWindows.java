@@ -61,7 +61,7 @@ final class LimitedWindows {
   }
 
   /** An expression over expressions could double with each projection. */
-  private static boolean staysSmall(SortKey key, List<Expression> outputs) {
+  static boolean staysSmall(SortKey key, List<Expression> outputs) {
     return key.expression() instanceof Column
         || Columns.read(key.expression()).stream()
             .allMatch(column -> outputs.get(column) instanceof Column);
@@ -79,19 +79,30 @@ final class LimitedWindows {
       return Optional.empty();
     }
     int width = window.input().types().size();
-    List<SortKey> keys = new ArrayList<>();
-    for (SortKey key : wanted) {
-      boolean byRank =
-          key.expression() instanceof Column(int index, var _)
-              && index >= width
-              && !key.descending()
-              && FirstRanks.isRank(window.calls().get(index - width));
-      keys.addAll(byRank ? own : List.of(key));
-    }
+    List<SortKey> keys = withoutRanks(wanted, window);
     int common = Math.min(own.size(), keys.size());
     return Optional.of(Stream.concat(own.stream(), keys.stream()).distinct().toList())
         .filter(_ -> own.subList(0, common).equals(keys.subList(0, common)))
         .filter(all -> all.stream().allMatch(key -> isOfInput(key.expression(), width)));
+  }
+
+  /**
+   * Replaces each key that is an ascending rank by the keys of that rank, which has no partitions.
+   */
+  static List<SortKey> withoutRanks(List<SortKey> keys, Relation.Window window) {
+    int width = window.input().types().size();
+    List<SortKey> replaced = new ArrayList<>();
+    for (SortKey key : keys) {
+      WindowCall call =
+          key.expression() instanceof Column(int index, var _) && index >= width
+              ? window.calls().get(index - width)
+              : null;
+      replaced.addAll(
+          call != null && !key.descending() && FirstRanks.isRank(call)
+              ? call.orderBy()
+              : List.of(key));
+    }
+    return replaced;
   }
 
   private static boolean isOfInput(Expression key, int width) {

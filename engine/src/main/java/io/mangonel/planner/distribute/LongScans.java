@@ -75,7 +75,7 @@ record LongScans(DistributeRequest request, Distributed cut, StageWidths widths)
     return !bounded
         && request.savesStages()
         && !request.hasRunOutOfMemory()
-        && !cut.exchanges().unnests();
+        && !cut.exchanges().hasUnboundedRows();
   }
 
   /**

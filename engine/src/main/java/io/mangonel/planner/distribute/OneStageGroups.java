@@ -30,7 +30,7 @@ final class OneStageGroups {
             exchanges,
             cardinality,
             cost,
-            JoinMode.BROADCAST,
+            request.in(JoinMode.BROADCAST),
             Colocation.none(),
             LaterKeys.none(),
             List.of());

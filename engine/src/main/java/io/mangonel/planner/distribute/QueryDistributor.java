@@ -347,7 +347,7 @@ public final class QueryDistributor {
             .map(shared -> shared.insteadOf(usual))
             .orElse(usual);
     // The keys are broadcast, so their number must be known.
-    if (request.hasRunOutOfMemory() || usual.exchanges().unnests() || tasks == 1) {
+    if (request.hasRunOutOfMemory() || usual.exchanges().hasUnboundedRows() || tasks == 1) {
       return best;
     }
     return best.orQuicker(withKeyFilters(best))
@@ -378,10 +378,8 @@ public final class QueryDistributor {
     Exchanges exchanges = new Exchanges(request, cost, request.savesStages());
     var cardinality = new Cardinality(request.tables());
     Distributor distributor =
-        new Distributor(
-            exchanges, cardinality, cost, request.joinMode(), colocation, later, List.of());
-    Located rows =
-        distributor.statement(request.relation(), new SortDistribution(request, exchanges, cost));
+        new Distributor(exchanges, cardinality, cost, request, colocation, later, List.of());
+    Located rows = distributor.statement(request.relation());
     Located answer =
         rows.isPartitioned() && request.mayStayApart(rows.estimate().rows(), tasks)
             ? rows

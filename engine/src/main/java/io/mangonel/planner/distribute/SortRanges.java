@@ -26,8 +26,9 @@ import java.util.stream.IntStream;
  * sample that is the same in every attempt (rule T7). The sample's quantiles bound the ranges.
  *
  * @param lot over the columns of the sort's input, like the keys
+ * @param splitsTies false if places leave the lot out, which then only draws the sample
  */
-record SortRanges(List<SortKey> keys, Expression lot, int tasks) {
+record SortRanges(List<SortKey> keys, Expression lot, boolean splitsTies, int tasks) {
   static final DataType TASK = new DataType.Simple("INTEGER");
 
   private static final DataType BLOB = new DataType.Simple("BLOB");
@@ -72,10 +73,19 @@ record SortRanges(List<SortKey> keys, Expression lot, int tasks) {
   }
 
   static SortRanges of(Relation.Sort sort, Estimate rows, int tasks) {
-    return new SortRanges(sort.keys(), lot(sort, rows), tasks);
+    return new SortRanges(sort.keys(), lot(sort, rows), true, tasks);
   }
 
-  private static boolean isPlain(DataType type) {
+  /**
+   * Returns ranges that keep rows of equal keys together. A window's few columns may repeat often,
+   * so that the lowest hashes would be copies of one row. The lots are random instead, and attempts
+   * differ.
+   */
+  static SortRanges ofWindow(List<SortKey> keys, int tasks) {
+    return new SortRanges(keys, Formulas.RANDOM, false, tasks);
+  }
+
+  static boolean isPlain(DataType type) {
     return Arithmetic.isExact(type) || PLAIN.contains(type.sql());
   }
 
@@ -162,7 +172,7 @@ record SortRanges(List<SortKey> keys, Expression lot, int tasks) {
       arguments.addAll(List.of(values.get(i), text(keys.get(i).direction())));
     }
     // The sample has only low lots, which would bound equal keys unevenly.
-    Expression tie = call("hash", List.of(ofLot), UBIGINT);
+    Expression tie = splitsTies ? call("hash", List.of(ofLot), UBIGINT) : Unsigned.of(0);
     arguments.addAll(List.of(tie, text(new SortKey(tie, false, false).direction())));
     return call("create_sort_key", arguments, BLOB);
   }

@@ -10,10 +10,12 @@ import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.prune.ColumnPruning;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Removes the sorts inside a statement whose order nothing uses. A view that ends in {@code ORDER
@@ -41,6 +43,8 @@ final class UnusedSorts {
   /** The most that any reader asks of each common relation. */
   private final Map<Integer, Order> commons = new HashMap<>();
 
+  private final IdentityHashMap<Relation, Order> windows = new IdentityHashMap<>();
+
   private boolean changed;
 
   private UnusedSorts() {}
@@ -50,6 +54,18 @@ final class UnusedSorts {
     var sorts = new UnusedSorts();
     Relation unsorted = sorts.rewritten(statement, Order.SHOWN);
     return sorts.changed ? Optional.of(ColumnPruning.prune(unsorted)) : Optional.empty();
+  }
+
+  /** Returns the test whether a window of this statement may give its rows in any order. */
+  static Predicate<Relation.Window> unorderedWindows(Relation statement) {
+    var sorts = new UnusedSorts();
+    var _ = sorts.rewritten(statement, Order.SHOWN);
+    return window ->
+        switch (sorts.windows.getOrDefault(window, Order.DECISIVE)) {
+          case IGNORED -> true;
+          case SHOWN -> !ShownWindow.hasOrder(window);
+          case DECISIVE -> false;
+        };
   }
 
   private Relation rewritten(Relation relation, Order order) {
@@ -74,8 +90,11 @@ final class UnusedSorts {
       case Relation.Aggregate aggregate -> over(aggregate, below(aggregate, order));
       case Relation.Distinct distinct ->
           over(distinct, order.belowShuffle().onlyIf(distinct.on().isEmpty()));
-      case Relation.Window window ->
-          over(window, order.onlyIf(window.calls().stream().allMatch(UnusedSorts::ignoresOrder)));
+      case Relation.Window window -> {
+        windows.merge(window, order, Comparators::max);
+        yield over(
+            window, order.onlyIf(window.calls().stream().allMatch(UnusedSorts::ignoresOrder)));
+      }
       case Relation.SetOperation operation -> over(operation, order);
       case Relation.Join join -> join(join, order);
       case Relation.CommonReference reference -> {

@@ -2,7 +2,6 @@ package io.mangonel.planner.distribute;
 
 import io.mangonel.planner.cost.Cardinality;
 import io.mangonel.planner.cost.CostModel;
-import io.mangonel.planner.cost.Estimate;
 import io.mangonel.planner.cost.TableSource.ColumnStatistics;
 import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.Expression;
@@ -10,20 +9,23 @@ import io.mangonel.planner.ir.Expression.Column;
 import io.mangonel.planner.ir.Expression.WindowCall;
 import io.mangonel.planner.ir.Relation;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Windows: with the rows of each partition in one task, or with totals joined to the rows. */
+/**
+ * Windows: with each partition in one task, with totals joined to the rows, or by ranges of their
+ * order.
+ */
 final class WindowDistribution {
   /** Each step may shuffle all rows. */
   private static final int STEPS_MAX = 8;
@@ -34,6 +36,7 @@ final class WindowDistribution {
   private final LaterKeys later;
   private final JoinDistribution joins;
   private final AggregateDistribution aggregates;
+  private final RangedWindows ranges;
 
   WindowDistribution(
       Distributor operators,
@@ -41,20 +44,33 @@ final class WindowDistribution {
       Cardinality cardinality,
       LaterKeys later,
       JoinDistribution joins,
-      AggregateDistribution aggregates) {
+      AggregateDistribution aggregates,
+      RangedWindows ranges) {
     this.operators = operators;
     this.exchanges = exchanges;
     this.cardinality = cardinality;
     this.later = later;
     this.joins = joins;
     this.aggregates = aggregates;
+    this.ranges = ranges;
   }
 
-  Located window(Relation.Window window, Located input) {
+  /**
+   * @param unordered whether nothing uses the order in which the window leaves its rows
+   */
+  Located window(Relation.Window window, Located input, boolean unordered) {
     return totals(window.calls(), input)
         .map(totals -> withTotals(totals, input))
-        .or(() -> steps(window.calls(), input).map(steps -> inSteps(window, steps, input)))
+        .or(() -> unordered ? byRanges(window.calls(), input) : Optional.empty())
+        .or(
+            () ->
+                steps(window.calls(), input, unordered)
+                    .map(steps -> inSteps(window, steps, input, unordered)))
         .orElseGet(() -> partitioned(window, input));
+  }
+
+  private Optional<Located> byRanges(List<WindowCall> calls, Located input) {
+    return ranges.division(calls, input, false).map(division -> ranges.divided(division, input));
   }
 
   private Optional<WindowTotals> totals(List<WindowCall> calls, Located input) {
@@ -64,37 +80,48 @@ final class WindowDistribution {
 
   /**
    * Sorts calls without a common key into steps that tasks can divide. Calls of the same partitions
-   * stay in one step, so they agree on the order of ties.
+   * and order stay in one step, so they agree on the order of ties.
    *
    * @return nothing if all rows go to one task anyway
    */
-  private Optional<List<List<WindowCall>>> steps(List<WindowCall> calls, Located input) {
+  private Optional<List<List<WindowCall>>> steps(
+      List<WindowCall> calls, Located input, boolean unordered) {
     if (!commonPartition(calls).isEmpty() || !exchanges.movesMany(input, List.of())) {
       return Optional.empty();
     }
-    Map<List<Expression>, List<WindowCall>> byPartition =
-        calls.stream()
-            .collect(
-                Collectors.groupingBy(
-                    WindowCall::partitionBy, LinkedHashMap::new, Collectors.toList()));
     List<List<WindowCall>> steps = new ArrayList<>();
+    List<List<WindowCall>> ranged = new ArrayList<>();
     List<WindowCall> moving = new ArrayList<>();
-    for (List<WindowCall> alike : byPartition.values()) {
+    for (List<WindowCall> alike : grouped(calls, WindowCall::partitionBy)) {
       List<Expression> keys = List.copyOf(commonPartition(alike));
       if (!exchanges.movesMany(input, keys) || totals(alike, input).isPresent()) {
         steps.add(alike);
       } else if (keys.isEmpty()) {
-        return Optional.empty();
+        for (List<WindowCall> step : grouped(alike, WindowCall::orderBy)) {
+          if (!unordered
+              || (totals(step, input).isEmpty() && ranges.division(step, input, false).isEmpty())) {
+            return Optional.empty();
+          }
+          ranged.add(step);
+        }
       } else {
         moving.addAll(alike);
       }
     }
+    steps.addAll(ranged);
     while (!moving.isEmpty()) {
       List<WindowCall> step = sharingKeyOfFirst(moving, input);
       steps.add(step);
       moving.removeAll(step);
     }
     return Optional.of(steps).filter(_ -> steps.size() <= STEPS_MAX);
+  }
+
+  private static Collection<List<WindowCall>> grouped(
+      List<WindowCall> calls, Function<WindowCall, ?> key) {
+    return calls.stream()
+        .collect(Collectors.groupingBy(key, LinkedHashMap::new, Collectors.toList()))
+        .values();
   }
 
   /** Returns the most calls that one shuffle serves, by a key with many values if there is one. */
@@ -110,10 +137,11 @@ final class WindowDistribution {
   }
 
   /** Each step adds its columns behind the others, so all calls find theirs in the same places. */
-  private Located inSteps(Relation.Window window, List<List<WindowCall>> steps, Located input) {
+  private Located inSteps(
+      Relation.Window window, List<List<WindowCall>> steps, Located input, boolean unordered) {
     Located rows = input;
     for (List<WindowCall> step : steps) {
-      rows = operators.noted(window(new Relation.Window(rows.relation(), step), rows));
+      rows = operators.noted(window(new Relation.Window(rows.relation(), step), rows, unordered));
     }
     // Equal calls of random() have different values, so they are told apart by identity.
     IdentityHashMap<WindowCall, Column> columns = new IdentityHashMap<>();
@@ -171,16 +199,22 @@ final class WindowDistribution {
                 input, exchanges.advisedKeys(input, advised).orElse(List.copyOf(common)));
       }
     }
-    Estimate estimate =
-        together
-            .estimate()
-            .append(
-                Collections.nCopies(
-                    window.calls().size(), new ColumnStatistics(together.estimate().rows(), 8)));
-    return new Located(
+    return extended(
+        together,
         new Relation.Window(together.relation(), window.calls()),
-        together.distribution(),
-        estimate);
+        together.distribution());
+  }
+
+  /**
+   * Returns a relation that has the same rows, and the values of window functions behind their
+   * columns.
+   */
+  static Located extended(Located rows, Relation wider, Distribution distribution) {
+    var values = new ColumnStatistics(rows.estimate().rows(), 8);
+    return new Located(
+        wider,
+        distribution,
+        rows.estimate().append(Collections.nCopies(wider.types().size() - rows.width(), values)));
   }
 
   static Set<Expression> commonPartition(List<WindowCall> calls) {

@@ -45,7 +45,7 @@ record WindowTotals(Relation.Window window, List<Aggregate> totals) {
   }
 
   /** Without ORDER BY all rows are peers, so the default frame has all of them. */
-  private static boolean isTotal(WindowCall call) {
+  static boolean isTotal(WindowCall call) {
     Expression.WindowFrame frame = call.frame();
     boolean unbounded =
         frame.start().keyword().equals("UNBOUNDED PRECEDING")
@@ -75,7 +75,7 @@ record WindowTotals(Relation.Window window, List<Aggregate> totals) {
     return Aggregate.plain(window.input(), keys, calls);
   }
 
-  private static AggregateCall aggregate(WindowCall call) {
+  static AggregateCall aggregate(WindowCall call) {
     return new AggregateCall(
         call.name().equals("count") && call.arguments().isEmpty() ? "count_star" : call.name(),
         call.arguments(),
@@ -89,6 +89,12 @@ record WindowTotals(Relation.Window window, List<Aggregate> totals) {
 
   /** Joins each row to the one row of the totals whose groups are its keys. */
   static Relation.Join join(Relation rows, List<Expression> keys, Aggregate totals) {
+    return join(rows, Relation.JoinType.INNER, keys, totals);
+  }
+
+  /** Joins each row to those whose first columns are its keys. NULL is a value like any other. */
+  static Relation.Join join(
+      Relation rows, Relation.JoinType type, List<Expression> keys, Relation totals) {
     List<Relation.JoinCondition> conditions =
         IntStream.range(0, keys.size())
             .mapToObj(
@@ -101,7 +107,7 @@ record WindowTotals(Relation.Window window, List<Aggregate> totals) {
     return new Relation.Join(
         rows,
         totals,
-        Relation.JoinType.INNER,
+        type,
         conditions,
         0,
         null,

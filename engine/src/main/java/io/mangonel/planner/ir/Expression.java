@@ -230,6 +230,51 @@ public sealed interface Expression {
       partitionBy = List.copyOf(partitionBy);
       orderBy = List.copyOf(orderBy);
     }
+
+    /** Returns another function over the same partitions and order, with the default frame. */
+    public WindowCall sibling(String function, List<Expression> values, DataType result) {
+      return new WindowCall(
+          function,
+          values,
+          false,
+          false,
+          null,
+          List.of(),
+          partitionBy,
+          orderBy,
+          WindowFrame.DEFAULT,
+          result);
+    }
+
+    /** Returns the same call in another order and frame. */
+    public WindowCall over(List<SortKey> order, WindowFrame rows) {
+      return new WindowCall(
+          name,
+          arguments,
+          distinct,
+          ignoreNulls,
+          filter,
+          argumentOrder,
+          partitionBy,
+          order,
+          rows,
+          type);
+    }
+
+    /** Returns another function with the same filter, frame and treatment of NULLs. */
+    public WindowCall calling(String function, List<Expression> values, DataType result) {
+      return new WindowCall(
+          function,
+          values,
+          distinct,
+          ignoreNulls,
+          filter,
+          argumentOrder,
+          partitionBy,
+          orderBy,
+          frame,
+          result);
+    }
   }
 
   /**
@@ -242,6 +287,10 @@ public sealed interface Expression {
             new FrameBound("UNBOUNDED PRECEDING", null),
             new FrameBound("CURRENT ROW", null),
             "");
+
+    /** All rows of the partition. */
+    public static final WindowFrame ALL =
+        new WindowFrame("ROWS", DEFAULT.start, new FrameBound("UNBOUNDED FOLLOWING", null), "");
   }
 
   /**

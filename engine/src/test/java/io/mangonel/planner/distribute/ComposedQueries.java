@@ -119,7 +119,8 @@ public final class ComposedQueries {
           "window",
               "{rank()|dense_rank()|sum({n})} OVER ({part} ORDER BY {sort})"
                   + "|{count(*)|max({n})|count(DISTINCT {n})|median({n})} OVER ({part})"
-                  + "|{row_number()|lag({n})|lead({n}, 2)|ntile(4)} OVER ({part} ORDER BY {order})");
+                  + "|{row_number()|lag({n})|lead({n}, 2)|ntile(4)} OVER ({part} ORDER BY {order})"
+                  + "|{sum|min|count}({n}) OVER ({part} ORDER BY {order} ROWS {3|UNBOUNDED} PRECEDING)");
 
   private static final Pattern INNERMOST = Pattern.compile("\\{([^{}]*)}");
 

@@ -1,0 +1,60 @@
+package io.mangonel.planner.distribute;
+
+import com.google.common.primitives.Ints;
+import io.mangonel.planner.ir.DataType;
+import io.mangonel.planner.ir.Expression;
+import io.mangonel.planner.ir.Expression.ComparisonOperator;
+import io.mangonel.planner.table.RowFilters;
+import java.util.List;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/** Short ways to write the expressions that the planner adds to a statement. */
+final class Formulas {
+  static final DataType BIGINT = new DataType.Simple("BIGINT");
+  static final DataType BOOLEAN = new DataType.Simple("BOOLEAN");
+  static final DataType DOUBLE = new DataType.Simple("DOUBLE");
+  static final Expression RANDOM =
+      new Expression.Call("random", List.of(), List.of(), false, DOUBLE);
+
+  private Formulas() {}
+
+  static Expression number(long value) {
+    return new Expression.Constant("CAST('" + value + "' AS BIGINT)", BIGINT);
+  }
+
+  /** Returns the value of a constant that fits into an int. */
+  static OptionalLong integer(@Nullable Expression value) {
+    String text =
+        value instanceof Expression.Constant(String sql, var _) ? RowFilters.literal(sql) : null;
+    Integer number = text == null ? null : Ints.tryParse(text);
+    return number == null ? OptionalLong.empty() : OptionalLong.of(number);
+  }
+
+  /** Applies an operator or function whose result has the type of its operands. */
+  static Expression apply(Expression left, String operator, Expression right) {
+    return new Expression.Call(operator, List.of(left, right), List.of(), true, left.type());
+  }
+
+  static Expression compare(Expression left, ComparisonOperator operator, Expression right) {
+    return new Expression.Comparison(operator, left, right, BOOLEAN);
+  }
+
+  static Expression or(Expression left, Expression right) {
+    return new Expression.Conjunction(false, List.of(left, right), BOOLEAN);
+  }
+
+  static Expression choose(Expression condition, Expression then, Expression otherwise) {
+    return new Expression.Case(
+        List.of(new Expression.When(condition, then)), otherwise, then.type());
+  }
+
+  static Expression coalesce(Expression... values) {
+    return new Expression.Operation(
+        Expression.Operator.COALESCE, List.of(values), values[0].type());
+  }
+
+  static Expression cast(Expression value, DataType type) {
+    return value.type().equals(type) ? value : new Expression.Cast(value, false, type);
+  }
+}
