@@ -35,6 +35,7 @@ public record AggregateSplit(
 
   private static final DataType DOUBLE = new DataType.Simple("DOUBLE");
   private static final DataType BIGINT = new DataType.Simple("BIGINT");
+  private static final DataType UBIGINT = new DataType.Simple("UBIGINT");
   private static final DataType BOOLEAN = new DataType.Simple("BOOLEAN");
   private static final DataType HUGEINT = new DataType.Simple("HUGEINT");
 
@@ -80,7 +81,7 @@ public record AggregateSplit(
       case "count_if", "countif" ->
           call.type().equals(HUGEINT) ? Optional.of(sum(call, call.name())) : Optional.empty();
       case "sum", "sum_no_overflow" ->
-          isSummable(call.type()) ? Optional.of(sum(call, "sum")) : Optional.empty();
+          isSummable(summed(call)) ? Optional.of(sum(call, "sum")) : Optional.empty();
       case "avg", "mean" -> average(call);
       case "first", "arbitrary", "last" -> atEnd(call);
       case "arg_max", "argmax", "max_by" -> atExtreme(call, "max", true);
@@ -113,6 +114,13 @@ public record AggregateSplit(
         || call.arguments().getLast() instanceof Constant;
   }
 
+  /** The second phase of an average may be split again, and exports a sum of decimals. */
+  private static DataType summed(AggregateCall sum) {
+    return sum.exportState() && sum.argumentTypes().getFirst() instanceof DataType.Decimal decimal
+        ? decimal
+        : sum.type();
+  }
+
   private static boolean isSummable(DataType type) {
     return type.equals(HUGEINT) || type.equals(DOUBLE) || type instanceof DataType.Decimal;
   }
@@ -135,17 +143,23 @@ public record AggregateSplit(
 
   private static AggregateSplit sum(AggregateCall call, String partial) {
     DataType total =
-        call.type() instanceof DataType.Decimal(var _, var scale)
+        summed(call) instanceof DataType.Decimal(var _, var scale)
             ? new DataType.Decimal(38, scale)
             : call.type();
     return new AggregateSplit(
         List.of(aggregate(call, partial, total, false)),
         List.of(total),
-        at -> List.of(over("sum", new Column(at, total), total)),
+        at -> List.of(sumOf(new Column(at, total), call.exportState())),
         at ->
-            total.equals(call.type())
-                ? new Column(at, total)
+            total.equals(call.type()) || call.exportState()
+                ? new Column(at, call.type())
                 : new Cast(new Column(at, total), false, call.type()));
+  }
+
+  /** The state of a sum of decimals is its digits, which no function gives as quickly. */
+  private static AggregateCall sumOf(Column values, boolean asState) {
+    AggregateCall sum = over("sum", values, values.type());
+    return asState ? aggregate(sum, "sum", STATE, true) : sum;
   }
 
   /** Splits an average into the sum and the count that DuckDB itself divides. */
@@ -161,23 +175,64 @@ public record AggregateSplit(
     if (total.equals(STATE) || !call.type().equals(DOUBLE)) {
       return Optional.empty();
     }
+    boolean decimal = total instanceof DataType.Decimal;
     return Optional.of(
         new AggregateSplit(
             List.of(aggregate(call, "sum", total, false), aggregate(call, "count", BIGINT, false)),
             List.of(total, BIGINT),
             at ->
                 List.of(
-                    over("sum", new Column(at, total), total),
+                    sumOf(new Column(at, total), decimal),
                     over("sum", new Column(at + 1, BIGINT), HUGEINT)),
             at ->
-                new Call(
-                    "/",
-                    List.of(
-                        new Cast(new Column(at, total), false, DOUBLE),
-                        new Cast(new Column(at + 1, HUGEINT), false, DOUBLE)),
-                    List.of(),
-                    true,
-                    DOUBLE)));
+                quotient(
+                    argument,
+                    new Column(at, decimal ? STATE : total),
+                    new Column(at + 1, HUGEINT))));
+  }
+
+  /**
+   * DuckDB divides exact sums with more bits than a DOUBLE has, so it gets them as its own state. A
+   * division in SQL would make the average of three times 0.10 less than 0.10.
+   */
+  private static Expression quotient(DataType argument, Column sum, Column count) {
+    if (argument.equals(DOUBLE)) {
+      return new Call("/", List.of(sum, new Cast(count, false, DOUBLE)), List.of(), true, DOUBLE);
+    }
+    var state =
+        new Call(
+            "struct_pack",
+            List.of(new Cast(count, false, UBIGINT), new Cast(sum, false, HUGEINT)),
+            List.of("count", "value"),
+            true,
+            new DataType.Struct(
+                List.of(
+                    new DataType.Field("count", UBIGINT), new DataType.Field("value", HUGEINT))));
+    return new Call(
+        "finalize",
+        List.of(toState(state, signature("avg", List.of(argument)))),
+        List.of(),
+        true,
+        DOUBLE);
+  }
+
+  private static List<Expression> signature(String aggregate, List<DataType> arguments) {
+    var text = new DataType.Simple("VARCHAR");
+    String types =
+        arguments.stream()
+            .map(type -> Sql.literal(type.sql()))
+            .collect(Collectors.joining(", ", "[", "]"));
+    return List.of(
+        new Constant(Sql.literal(aggregate), text), new Constant(types, new DataType.ListOf(text)));
+  }
+
+  private static Expression toState(Expression fields, List<Expression> signature) {
+    return new Call(
+        "to_aggregate_state",
+        Stream.concat(Stream.of(fields), signature.stream()).toList(),
+        List.of(),
+        true,
+        STATE);
   }
 
   /** Splits the first or last value, which may be NULL. So each task also tells if it had rows. */
@@ -263,13 +318,7 @@ public record AggregateSplit(
   }
 
   private static AggregateSplit state(AggregateCall call, DataType state) {
-    String arguments =
-        call.argumentTypes().stream()
-            .map(type -> Sql.literal(type.sql()))
-            .collect(Collectors.joining(", ", "[", "]"));
-    List<Expression> signature = new ArrayList<>();
-    signature.add(new Constant(Sql.literal(call.name()), new DataType.Simple("VARCHAR")));
-    signature.add(new Constant(arguments, new DataType.ListOf(new DataType.Simple("VARCHAR"))));
+    List<Expression> signature = new ArrayList<>(signature(call.name(), call.argumentTypes()));
     if (call.name().equals(AggregateStates.DIGESTED)) {
       Expression quantiles = call.arguments().getLast();
       signature.add(
@@ -283,18 +332,7 @@ public record AggregateSplit(
     return new AggregateSplit(
         List.of(aggregate(call, call.name(), STATE, true)),
         List.of(state),
-        at ->
-            List.of(
-                over(
-                    "combine_aggr",
-                    new Call(
-                        "to_aggregate_state",
-                        Stream.concat(Stream.of(new Column(at, state)), signature.stream())
-                            .toList(),
-                        List.of(),
-                        true,
-                        STATE),
-                    STATE)),
+        at -> List.of(over("combine_aggr", toState(new Column(at, state), signature), STATE)),
         at ->
             call.exportState()
                 ? new Column(at, STATE)

@@ -340,7 +340,7 @@ record DistinctAggregates(
         false,
         filter,
         List.of(),
-        false,
+        call.exportState(),
         call.type());
   }
 

@@ -10,11 +10,13 @@ import static io.mangonel.planner.distribute.Formulas.compare;
 import static io.mangonel.planner.distribute.Formulas.number;
 
 import io.mangonel.planner.aggregate.AggregateSplit;
+import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.AggregateCall;
 import io.mangonel.planner.ir.Expression.Column;
 import io.mangonel.planner.ir.Expression.ComparisonOperator;
+import io.mangonel.planner.ir.Expression.Constant;
 import io.mangonel.planner.ir.Expression.FrameBound;
 import io.mangonel.planner.ir.Expression.WindowCall;
 import io.mangonel.planner.ir.Expression.WindowFrame;
@@ -146,7 +148,9 @@ record WindowSplit(List<Piece> pieces, Expression formula) {
   private static Optional<WindowSplit> moving(WindowCall call) {
     long start = distance(call.frame().start());
     long end = distance(call.frame().end());
-    return call.frame().unit().equals("ROWS") && start >= 0 && end >= 0
+    // Lists or texts of whole frames would be too large to write.
+    boolean small = Determinism.isCommutative(call.name()) || call.name().endsWith("_value");
+    return small && call.frame().unit().equals("ROWS") && start >= 0 && end >= 0
         ? only(new Near(call, Math.max(start, end)))
         : Optional.empty();
   }
@@ -196,7 +200,23 @@ record WindowSplit(List<Piece> pieces, Expression formula) {
               merge == Merge.COUNT ? "count" : partial.name(), partial.arguments(), partial.type());
       pieces.add(new Carried(local, local, merge, ofAll));
     }
-    return Optional.of(new WindowSplit(pieces, split.finish().apply(0)));
+    List<AggregateCall> combined = split.combine().apply(0);
+    Expression formula =
+        Columns.replace(
+            split.finish().apply(0),
+            value -> combined.get(value.index()).exportState() ? digits(value) : value);
+    return Optional.of(new WindowSplit(pieces, formula));
+  }
+
+  /** A window exports no states. That of a sum of decimals is its digits. */
+  private static Expression digits(Expression sum) {
+    var text = new DataType.Simple("VARCHAR");
+    return new Expression.Call(
+        "replace",
+        List.of(cast(sum, text), new Constant("'.'", text), new Constant("''", text)),
+        List.of(),
+        true,
+        text);
   }
 
   /** The first tiles each get one of the rows that are left over. */

@@ -1,6 +1,7 @@
 package io.mangonel.planner.print;
 
 import io.mangonel.planner.ir.Columns;
+import io.mangonel.planner.ir.DividedAverages;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.print.Block.Kind;
@@ -39,9 +40,14 @@ final class AggregatePrinter {
       Kind kind = Inline.output(aggregate.groups().get(i), block, expression).kind();
       outputs.add(new Output(groups.get(i), kind == Kind.COLUMN ? kind : Kind.COMPUTED));
     }
-    aggregate
-        .aggregates()
-        .forEach(call -> outputs.add(new Output(expression.operand(call), Kind.COMPUTED, true)));
+    for (Expression.AggregateCall call : aggregate.aggregates()) {
+      // Such an average was a window or had DISTINCT, so a task's DuckDB must not rewrite it.
+      String sql =
+          DividedAverages.isDivided(call, aggregate)
+              ? "finalize(" + expression.print(call) + " EXPORT_STATE)"
+              : expression.operand(call);
+      outputs.add(new Output(sql, Kind.COMPUTED, true));
+    }
     for (List<Integer> function : aggregate.groupingFunctions()) {
       outputs.add(new Output("grouping(" + pick(groups, function) + ")", Kind.COMPUTED));
     }

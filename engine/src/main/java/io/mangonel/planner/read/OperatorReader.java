@@ -3,6 +3,7 @@ package io.mangonel.planner.read;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mangonel.planner.ir.Barrier;
 import io.mangonel.planner.ir.DataType;
+import io.mangonel.planner.ir.DividedAverages;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.SortKey;
 import io.mangonel.planner.ir.Expression.UnnestCall;
@@ -52,7 +53,7 @@ final class OperatorReader {
     if (recursive) {
       RecursionReader.check(plan);
     }
-    return plan;
+    return DividedAverages.in(plan);
   }
 
   private Relation read(JsonNode json) {
