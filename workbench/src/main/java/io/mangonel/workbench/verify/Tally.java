@@ -51,6 +51,10 @@ final class Tally {
     return wrong + errors > 0;
   }
 
+  boolean isEmpty() {
+    return all() == untried;
+  }
+
   String table() {
     return "%nstatements               %5d%n".formatted(all())
         + line("right, several stages", severalStages)

@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
       "",
       "A line for each statement that is not answered as plain DuckDB does in several stages, then"
           + " a table: right, whole (right, as one task), error (only the cluster fails) and wrong."
-          + " Exit code 1 if any is wrong or an error.",
+          + " Exit code 1 if any is wrong or an error, or if none is compared.",
       ""
     })
 public final class VerifyCommand implements Callable<Integer> {
@@ -103,6 +103,10 @@ public final class VerifyCommand implements Callable<Integer> {
         out.println("join mode " + mode.name().toLowerCase(Locale.ROOT));
         Tally tally = scripts.isEmpty() ? run.verify(mode, out) : run.verify(scripts, mode, out);
         out.println(tally.table());
+        if (tally.isEmpty()) {
+          throw CommandFailure.failed(
+              "no query was compared: scripts must make their own tables, and plain DuckDB must answer");
+        }
         bad |= tally.isBad();
       }
     }
