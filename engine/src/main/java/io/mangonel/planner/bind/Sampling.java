@@ -39,7 +39,7 @@ public final class Sampling {
    */
   public static Optional<Bound> improve(
       StatementBinder binder, Bound bound, Relation relation, StatementContext context) {
-    boolean byArguments = groupsByArguments(relation);
+    boolean byArguments = groupsByArguments(relation) || relation.has(Sampling::ordersTable);
     if (!byArguments && hasFewGroups(withoutLastOrder(relation), bound)) {
       return Optional.empty();
     }
@@ -88,6 +88,14 @@ public final class Sampling {
             && aggregate.aggregates().stream()
                 .anyMatch(call -> call.distinct() || CountedQuantile.of(call).isPresent()))
         || relation.inputs().stream().anyMatch(Sampling::groupsByArguments);
+  }
+
+  /** Tasks share such a window unless many rows have the same key. */
+  private static boolean ordersTable(Relation operator) {
+    return operator instanceof Relation.Window window
+        && window.input().source() instanceof Relation.Scan
+        && window.calls().stream()
+            .anyMatch(call -> call.partitionBy().isEmpty() && call.orderBy().size() == 1);
   }
 
   /** An aggregate of one table into few groups has the same plan whatever its filters keep. */

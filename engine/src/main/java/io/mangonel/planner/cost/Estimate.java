@@ -28,8 +28,17 @@ public record Estimate(double rows, List<ColumnStatistics> columns) {
   }
 
   /** Returns the estimate of a set operation, in which the rows of other scans join these. */
-  public Estimate withOthers(double allRows) {
-    return new Estimate(allRows, columns.stream().map(column -> column.from(null)).toList());
+  public Estimate withOthers(Estimate others) {
+    return new Estimate(
+        rows + others.rows,
+        IntStream.range(0, columns.size())
+            .mapToObj(
+                i ->
+                    (others.distinct(i) > columns.get(i).distinct() ? others : this)
+                        .columns
+                        .get(i)
+                        .from(null))
+            .toList());
   }
 
   public Estimate append(List<ColumnStatistics> further) {

@@ -136,10 +136,11 @@ final class Distributor {
   private boolean divideAhead(ShownWindow shown) {
     Relation.Window window = shown.window();
     Located input = distribute(window.input());
+    boolean few = limits.areFewer(shown.needed(), input);
     Optional<Located> divided =
         ranges
-            .division(window.calls(), input, shown.keepsAll() && shown.byNumber())
-            .filter(_ -> !shown.keepsAll() || sorts.mayStayApart(input))
+            .division(window.calls(), input, !few && shown.byNumber())
+            .filter(_ -> few || (shown.needed() == Long.MAX_VALUE && sorts.mayStayApart(input)))
             .map(division -> ranges.divided(division, input));
     ahead.put(divided.isPresent() ? window : window.input(), divided.orElse(input));
     return divided.isPresent();
@@ -546,7 +547,6 @@ final class Distributor {
 
   private static Located combined(
       Relation.SetOperation operation, List<Located> inputs, Distribution distribution) {
-    double rows = inputs.stream().mapToDouble(input -> input.estimate().rows()).sum();
     return new Located(
         new Relation.SetOperation(
             operation.kind(),
@@ -554,7 +554,7 @@ final class Distributor {
             inputs.stream().map(Located::relation).toList(),
             operation.types()),
         distribution,
-        inputs.getFirst().estimate().withOthers(rows));
+        inputs.stream().map(Located::estimate).reduce(Estimate::withOthers).orElseThrow());
   }
 
   private Located common(Relation.CommonReference reference) {

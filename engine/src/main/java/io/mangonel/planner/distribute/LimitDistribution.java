@@ -157,7 +157,7 @@ final class LimitDistribution {
         atMost(input, (double) count));
   }
 
-  private boolean areFewer(long inEachTask, Located input) {
+  boolean areFewer(long inEachTask, Located input) {
     return CostModel.isReduced(input.estimate(), atMost(input, (double) inEachTask * tasks));
   }
 

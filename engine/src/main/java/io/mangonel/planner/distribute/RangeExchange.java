@@ -74,7 +74,7 @@ final class RangeExchange {
   }
 
   private Located bounds(SortRanges ranges, Located rows) {
-    Relation.TopN lowest = ranges.sample(rows.relation());
+    Relation.TopN lowest = ranges.sample(rows.relation(), rows.estimate().rows());
     Estimate lots = Cardinality.unknown(rows.estimate().rows(), lowest.types().size());
     Located sample = limits.topN(lowest, new Located(lowest.input(), rows.distribution(), lots));
     Relation bounds = ranges.bounds(sample.relation());

@@ -3,15 +3,20 @@ package io.mangonel.planner.distribute;
 import io.mangonel.planner.cost.Cardinality;
 import io.mangonel.planner.cost.CostModel;
 import io.mangonel.planner.cost.SortWay;
+import io.mangonel.planner.cost.TableSource.ColumnStatistics;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.SortKey;
 import io.mangonel.planner.ir.Expression.WindowCall;
 import io.mangonel.planner.ir.Relation;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
 /** Decides whether tasks share a {@link RangedWindow}, and cuts its stages. */
 final class RangedWindows {
+  /** A row takes about twice as long in a range, so nothing is gained if one has more of them. */
+  private static final double TIED_SHARE_MAX = 0.4;
+
   private final DistributeRequest request;
   private final Exchanges exchanges;
   private final RangeExchange ranges;
@@ -42,10 +47,11 @@ final class RangedWindows {
   private Optional<Division> division(RangedWindow window, Located input, boolean ordered) {
     double partitions = values(window.partitionBy(), input);
     double edges = (partitions + tasks) * window.edgesOfRun();
+    // A wrong number of partitions gives each task too many edges, which may be why memory ran out.
     if (partitions >= tasks
-        || !request.cost(tasks).dividesEvenly(input.estimate().rows())
-        || values(window.keys().stream().map(SortKey::expression).toList(), input) < tasks
-        || !CostModel.isSmall(input.estimate().withRows(edges))) {
+        || (request.hasRunOutOfMemory() && !window.partitionBy().isEmpty())
+        || !CostModel.isSmall(input.estimate().withRows(edges))
+        || !fillAllRanges(window.keys().stream().map(SortKey::expression).toList(), input)) {
       return Optional.empty();
     }
     SortWay way =
@@ -54,6 +60,15 @@ final class RangedWindows {
             request.joinMode() == JoinMode.AUTO && !request.hasRunOutOfMemory(),
             (times, each) -> times.window(each, window.localCalls(), partitions, ordered));
     return way == SortWay.ALONE ? Optional.empty() : Optional.of(new Division(window, way, edges));
+  }
+
+  /** Rows of equal keys share a range. */
+  private boolean fillAllRanges(List<Expression> keys, Located input) {
+    return request.cost(tasks).dividesEvenly(input.estimate().rows())
+        && values(keys, input) >= tasks
+        && (keys.size() > 1
+            || SkewedJoin.frequentShare(keys.getFirst(), input.relation(), 1, request.tables())
+                < TIED_SHARE_MAX);
   }
 
   /**
@@ -77,7 +92,12 @@ final class RangedWindows {
     return extended(input, window.corrected(written.relation(), edges.relation()));
   }
 
+  /** Tiles and running counts repeat, so the number of rows only bounds the further values. */
   private static Located extended(Located rows, Relation wider) {
-    return WindowDistribution.extended(rows, wider, new Distribution.Random());
+    var values = ColumnStatistics.upTo(rows.estimate().rows());
+    return new Located(
+        wider,
+        new Distribution.Random(),
+        rows.estimate().append(Collections.nCopies(wider.types().size() - rows.width(), values)));
   }
 }

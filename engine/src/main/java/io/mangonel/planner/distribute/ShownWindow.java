@@ -1,5 +1,6 @@
 package io.mangonel.planner.distribute;
 
+import com.google.common.math.LongMath;
 import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.Column;
@@ -19,15 +20,15 @@ import java.util.stream.Stream;
  * a sort by the rows' numbers.
  *
  * @param window the last window, with the number as a further call
- * @param keepsAll whether no filter or limit drops rows ahead of that sort
+ * @param needed how many of the sorted rows a limit reads, or the largest long
  * @param byNumber whether the number is the sort's only key, rather than its last
  */
-record ShownWindow(Relation statement, Relation.Window window, boolean keepsAll, boolean byNumber) {
+record ShownWindow(Relation statement, Relation.Window window, long needed, boolean byNumber) {
   /**
    * Returns whether DuckDB gives a window's rows in an order that the text of its calls suggests.
    */
   static boolean hasOrder(Relation.Window window) {
-    return window.calls().stream().allMatch(call -> call.partitionBy().isEmpty())
+    return window.calls().stream().map(WindowCall::partitionBy).distinct().count() == 1
         && window.calls().stream()
                 .flatMap(call -> call.orderBy().stream().limit(1))
                 .distinct()
@@ -42,22 +43,23 @@ record ShownWindow(Relation statement, Relation.Window window, boolean keepsAll,
       case Relation.Sort sort -> sorted(sort.input(), sort.keys(), Relation.Sort::new);
       case Relation.TopN top ->
           sorted(
-              top.input(),
-              top.keys(),
-              (rows, keys) -> new Relation.TopN(rows, keys, top.limit(), top.offset()));
+                  top.input(),
+                  top.keys(),
+                  (rows, keys) -> new Relation.TopN(rows, keys, top.limit(), top.offset()))
+              .map(shown -> shown.limited(LongMath.saturatedAdd(top.limit(), top.offset())));
       case Relation.Project project -> of(project.input()).map(shown -> shown.under(project));
       case Relation.Limit limit when limit.needed().isPresent() ->
-          of(limit.input()).map(shown -> shown.under(limit));
+          of(limit.input()).map(shown -> shown.under(limit).limited(limit.needed().getAsLong()));
       case Relation _ -> Optional.empty();
     };
   }
 
   private ShownWindow under(Relation operator) {
-    return new ShownWindow(
-        Inputs.replaced(operator, _ -> statement),
-        window,
-        keepsAll && operator instanceof Relation.Project,
-        byNumber);
+    return new ShownWindow(Inputs.replaced(operator, _ -> statement), window, needed, byNumber);
+  }
+
+  private ShownWindow limited(long rows) {
+    return new ShownWindow(statement, window, needed == Long.MAX_VALUE ? rows : needed, byNumber);
   }
 
   private static Optional<ShownWindow> sorted(
@@ -69,12 +71,17 @@ record ShownWindow(Relation statement, Relation.Window window, boolean keepsAll,
     }
     WindowCall ordered =
         window.calls().stream().filter(call -> !call.orderBy().isEmpty()).findFirst().orElseThrow();
+    // Numbers start again in each partition, so they can only follow the statement's own keys.
+    boolean partitioned = !ordered.partitionBy().isEmpty();
+    if (partitioned && keys.isEmpty()) {
+      return Optional.empty();
+    }
     var wider =
         new Relation.Window(
             window.input(),
             Stream.concat(window.calls().stream(), Stream.of(WindowSplit.rowNumber(ordered)))
                 .toList());
-    boolean byNumber = agrees(keys, rows, ordered.orderBy());
+    boolean byNumber = !partitioned && agrees(keys, rows, ordered.orderBy());
     List<SortKey> all = new ArrayList<>(byNumber ? List.of() : keys);
     all.add(new SortKey(numberBehind(rows), false, false));
     Relation sorted = sort.apply(numbered(rows, wider), all);
@@ -82,7 +89,7 @@ record ShownWindow(Relation statement, Relation.Window window, boolean keepsAll,
         new ShownWindow(
             new Relation.Project(sorted, Columns.all(rows.types())),
             wider,
-            sorted instanceof Relation.Sort && rows.unprojected() instanceof Relation.Window,
+            Long.MAX_VALUE,
             byNumber));
   }
 

@@ -58,6 +58,12 @@ record SortRanges(List<SortKey> keys, Expression lot, boolean splitsTies, int ta
   /** Each task sends this many candidates to one task. */
   private static final int SAMPLED_ROWS_MAX = 20_000;
 
+  /**
+   * A filter drops the other lots, because DuckDB would sort all of a task's rows for so large a
+   * limit. With a hundredth of the estimated rows, ranges differ by about a tenth.
+   */
+  private static final double CANDIDATES_PER_SAMPLED_ROW = 8;
+
   /** Estimates of values may be this much too high, and lots still tell the rows apart. */
   private static final double COMBINATIONS_PER_ROW = 100;
 
@@ -112,14 +118,26 @@ record SortRanges(List<SortKey> keys, Expression lot, boolean splitsTies, int ta
   }
 
   /** Returns the lot and the keys of the rows with the lowest lots. */
-  Relation.TopN sample(Relation rows) {
+  Relation.TopN sample(Relation rows, double estimatedRows) {
     List<Expression> values = new ArrayList<>(List.of(lot));
     keys.forEach(key -> values.add(key.expression()));
-    var lots = new Relation.Project(rows, values);
+    Relation lots = new Relation.Project(rows, values);
+    int wanted = Math.min(SAMPLED_ROWS_MAX, SAMPLED_ROWS_PER_TASK * tasks);
+    double share = CANDIDATES_PER_SAMPLED_ROW * wanted / estimatedRows;
+    if (share < 1) {
+      double bound = lot.type().equals(UBIGINT) ? Math.scalb(share, Long.SIZE) : share;
+      var highest = new Constant("CAST('" + bound + "' AS " + lot.type().sql() + ")", lot.type());
+      lots =
+          new Relation.Filter(
+              lots,
+              List.of(
+                  Formulas.compare(
+                      new Column(0, lot.type()), Expression.ComparisonOperator.LESS, highest)));
+    }
     return new Relation.TopN(
         lots,
         Columns.all(lots.types()).stream().map(value -> new SortKey(value, false, false)).toList(),
-        Math.min(SAMPLED_ROWS_MAX, SAMPLED_ROWS_PER_TASK * tasks),
+        wanted,
         0);
   }
 

@@ -199,22 +199,19 @@ final class WindowDistribution {
                 input, exchanges.advisedKeys(input, advised).orElse(List.copyOf(common)));
       }
     }
-    return extended(
-        together,
+    double rows = together.estimate().rows();
+    return new Located(
         new Relation.Window(together.relation(), window.calls()),
-        together.distribution());
+        together.distribution(),
+        together
+            .estimate()
+            .append(window.calls().stream().map(call -> values(call, rows)).toList()));
   }
 
-  /**
-   * Returns a relation that has the same rows, and the values of window functions behind their
-   * columns.
-   */
-  static Located extended(Located rows, Relation wider, Distribution distribution) {
-    var values = new ColumnStatistics(rows.estimate().rows(), 8);
-    return new Located(
-        wider,
-        distribution,
-        rows.estimate().append(Collections.nCopies(wider.types().size() - rows.width(), values)));
+  private static ColumnStatistics values(WindowCall call, double rows) {
+    return call.name().equals("ntile")
+        ? ColumnStatistics.upTo(rows)
+        : new ColumnStatistics(rows, 8);
   }
 
   static Set<Expression> commonPartition(List<WindowCall> calls) {

@@ -53,7 +53,7 @@ class RangedWindowsTest {
       row_number() OVER w, ntile(1) OVER w, ntile(11) OVER w, ntile(1500) OVER w, lag(title) OVER w,
       lead(price, 3, 0) OVER w, lag(id, -2, few) OVER w, lead(tags) OVER w, lag(id, 0) OVER w,
       sum(price) OVER (w ROWS UNBOUNDED PRECEDING), avg(price) OVER (w ROWS 4 PRECEDING),
-      list(id) OVER (w ROWS BETWEEN 4 PRECEDING AND 4 FOLLOWING),
+      sum(id * id) OVER (w ROWS BETWEEN 4 PRECEDING AND 4 FOLLOWING),
       count(DISTINCT title) FILTER (few > 9) OVER (w ROWS BETWEEN 2 FOLLOWING AND 4 FOLLOWING),
       nth_value(odd, 2 IGNORE NULLS) OVER (w ROWS BETWEEN 3 PRECEDING AND 1 PRECEDING),
       first_value(id) OVER w, first_value(rare) OVER w, first_value(rare IGNORE NULLS) OVER w,
@@ -72,7 +72,8 @@ class RangedWindowsTest {
       })
   void rowsThatTieGetTheSameValues(String window) throws SQLException, IOException {
     answersByRanges(
-        "SELECT id, " + OF_PEERS + " FROM events WINDOW w AS (" + window + ")", SameRows::as);
+        "SELECT id, " + OF_PEERS + " FROM events WINDOW w AS (" + window + ") ORDER BY id",
+        SameRows::as);
   }
 
   /**
@@ -90,7 +91,8 @@ class RangedWindowsTest {
       })
   void rowsSeeThoseOfOtherRanges(String source) throws SQLException, IOException {
     answersByRanges(
-        "SELECT id, percent_rank() OVER w, " + OF_ROWS + " FROM " + source, SameRows::as);
+        "SELECT id, percent_rank() OVER w, " + OF_ROWS + " FROM " + source + " ORDER BY id",
+        SameRows::as);
   }
 
   @ParameterizedTest
@@ -99,7 +101,7 @@ class RangedWindowsTest {
         "SELECT id, ntile(5) OVER (ORDER BY seen, id), ntile(5) OVER (ORDER BY price DESC, id), count(*) OVER () FROM events",
         "SELECT id, rank() OVER (ORDER BY seen), rank() OVER (PARTITION BY few ORDER BY seen) FROM events",
         "SELECT n, sum(id) FROM (SELECT id, ntile(9) OVER (ORDER BY id) AS n FROM events) GROUP BY n",
-        "SELECT few, rank() OVER (ORDER BY median(id)) FROM events GROUP BY few",
+        "SELECT id // 2, rank() OVER (ORDER BY median(few)) FROM events GROUP BY 1",
         """
    SELECT visit, count(*) FROM (SELECT count_if(gap > 1) OVER (ORDER BY id) AS visit
    FROM (SELECT id, id - lag(id) OVER (ORDER BY id) AS gap FROM events WHERE few > 0)) GROUP BY visit
@@ -123,7 +125,7 @@ class RangedWindowsTest {
         "SELECT id, rank() OVER (ORDER BY seen) AS r FROM events ORDER BY r, id DESC",
         "SELECT id, rank() OVER (ORDER BY id) AS r FROM events ORDER BY r DESC",
         "SELECT id FROM events QUALIFY few > lag(few) OVER (ORDER BY id)",
-        "SELECT id, ntile(700) OVER (ORDER BY id) FROM events LIMIT 20 OFFSET 290",
+        "SELECT id, ntile(700) OVER (ORDER BY id) FROM events LIMIT 20 OFFSET 90",
         "SELECT id, price - lag(price) OVER (ORDER BY id) AS rise FROM events ORDER BY rise DESC, id LIMIT 9"
       })
   void theAnswerHasDuckDbsOrder(String sql) throws SQLException, IOException {
@@ -175,6 +177,9 @@ class RangedWindowsTest {
         "rank() OVER (ORDER BY tags, id)",
         "rank() OVER (ORDER BY to_days(few))",
         "rank() OVER (ORDER BY kind)",
+        "rank() OVER (ORDER BY if(few = 0, id, NULL))",
+        "list(id) OVER (ORDER BY id ROWS 3 PRECEDING)",
+        "rank() OVER (PARTITION BY kind ORDER BY id)",
         "row_number() OVER (ORDER BY 1)",
         "rank() OVER (PARTITION BY few ORDER BY id)",
         "rank() OVER (ORDER BY id), row_number() OVER ()",
@@ -209,6 +214,22 @@ class RangedWindowsTest {
         .filteredOn(stage -> stage.sql().contains("random") || stage.sql().contains("row_number"))
         .hasSize(2)
         .noneMatch(StagePlan::deterministic);
+  }
+
+  @Test
+  void allBranchesOfAUnionCountForItsPartitions() throws SQLException {
+    String sql =
+        """
+        SELECT sum(n) FROM (SELECT rank() OVER (PARTITION BY who ORDER BY id) AS n
+        FROM (SELECT 0 AS who, id FROM events UNION ALL SELECT few, id FROM events))
+        """;
+    assertThat(hasRanges(MADE.planInParts(sql, JoinMode.HASH, FILES))).isFalse();
+  }
+
+  @Test
+  void rowsThatOneTaskWouldSortAgainGetNoRanges() throws SQLException {
+    String sql = "SELECT id FROM events QUALIFY lag(id) OVER (ORDER BY id) IS NOT NULL";
+    assertThat(hasRanges(MadeTables.plan(MADE.request(sql, JoinMode.HASH, FILES)))).isFalse();
   }
 
   @ParameterizedTest
