@@ -45,23 +45,22 @@ public record SortCost(
   }
 
   /**
-   * Returns the time to compute the rows and a window over them.
+   * Returns the time to compute the rows and a window over them. Spilling is left out, because
+   * ranges write as much.
    *
    * @param partitions so many tasks can share the work without ranges
    * @param ordered whether the rows must come in the window's order, which ranges have to restore
    */
   public double window(SortWay way, int calls, double partitions, boolean ordered) {
     double windowNs = sortNs() + rows.rows() * (WINDOW_ROW_NS + calls * WINDOW_CALL_NS);
-    double bytes = CostModel.heldBytes(rows);
+
     if (way == SortWay.ALONE) {
-      return alone(windowNs, partitions, Math.max(oneStageBelowMs, CostModel.ONE_STAGE_BELOW_MS))
-          + cost.spill(bytes / partitions);
+      return alone(windowNs, partitions, Math.max(oneStageBelowMs, CostModel.ONE_STAGE_BELOW_MS));
     }
     Estimate written = rows.append(Cardinality.unknown(1, calls + WINDOW_COLUMNS).columns());
     double correctionNs = CostModel.write(written) + CostModel.findPartition(written);
     return divided(way, rowsNs, windowNs + correctionNs + (ordered ? sortNs() : 0))
-        + 2 * (TASK_NS + CostModel.openOutputs(cost.tasks()))
-        + cost.spill(bytes / cost.tasks());
+        + 2 * (TASK_NS + CostModel.openOutputs(cost.tasks()));
   }
 
   private double values() {

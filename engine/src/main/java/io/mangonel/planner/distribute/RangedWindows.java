@@ -2,6 +2,7 @@ package io.mangonel.planner.distribute;
 
 import io.mangonel.planner.cost.Cardinality;
 import io.mangonel.planner.cost.CostModel;
+import io.mangonel.planner.cost.SortCost;
 import io.mangonel.planner.cost.SortWay;
 import io.mangonel.planner.cost.TableSource.ColumnStatistics;
 import io.mangonel.planner.ir.Expression;
@@ -11,6 +12,7 @@ import io.mangonel.planner.ir.Relation;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.ToDoubleBiFunction;
 
 /** Decides whether tasks share a {@link RangedWindow}, and cuts its stages. */
 final class RangedWindows {
@@ -20,6 +22,10 @@ final class RangedWindows {
   private final DistributeRequest request;
   private final Exchanges exchanges;
   private final RangeExchange ranges;
+
+  /** Tasks beyond the slots run in turn, and make a window no quicker. */
+  private final RangeExchange inOneRound;
+
   private final int tasks;
 
   /** A window that is worth dividing, and how many rows each task gets to correct its own. */
@@ -30,6 +36,8 @@ final class RangedWindows {
     this.exchanges = exchanges;
     this.ranges = new RangeExchange(request, exchanges, cost);
     this.tasks = cost.tasks();
+    this.inOneRound =
+        new RangeExchange(request, exchanges, request.cost(Math.min(tasks, request.slots())));
   }
 
   /**
@@ -54,12 +62,12 @@ final class RangedWindows {
         || !fillAllRanges(window.keys().stream().map(SortKey::expression).toList(), input)) {
       return Optional.empty();
     }
-    SortWay way =
-        ranges.quickest(
-            input,
-            request.joinMode() == JoinMode.AUTO && !request.hasRunOutOfMemory(),
-            (times, each) -> times.window(each, window.localCalls(), partitions, ordered));
-    return way == SortWay.ALONE ? Optional.empty() : Optional.of(new Division(window, way, edges));
+    ToDoubleBiFunction<SortCost, SortWay> time =
+        (times, way) -> times.window(way, window.localCalls(), partitions, ordered);
+    boolean mayBeAlone = request.joinMode() == JoinMode.AUTO && !request.hasRunOutOfMemory();
+    return inOneRound.quickest(input, mayBeAlone, time) == SortWay.ALONE
+        ? Optional.empty()
+        : Optional.of(new Division(window, ranges.quickest(input, false, time), edges));
   }
 
   /** Rows of equal keys share a range. */

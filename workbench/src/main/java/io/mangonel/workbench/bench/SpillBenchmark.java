@@ -49,11 +49,6 @@ final class SpillBenchmark {
         "SELECT sum(n)::BIGINT, bit_xor(hash(text, least)) >> 1"
             + " FROM (SELECT text, count(*) AS n, min(key) AS least FROM %s GROUP BY text)",
         "SELECT count(*), bit_xor(hash(text, key)) >> 1 FROM %s"),
-    window(
-        "SELECT count(*) FILTER (previous < key), max(n), bit_xor(hash(key, text)) >> 1"
-            + " FROM (SELECT *, row_number() OVER w AS n, lag(key) OVER w AS previous"
-            + " FROM %s WINDOW w AS (ORDER BY key))",
-        "SELECT count(*) - 1, count(*), bit_xor(hash(key, text)) >> 1 FROM %s"),
     sort(
         "COPY (FROM %s ORDER BY key) TO %s",
         "SELECT count(*), bit_xor(hash(key, partner, text)) >> 1, 0::BIGINT FROM %s");
@@ -128,7 +123,7 @@ final class SpillBenchmark {
   /** Prints a line for each kind and size, and returns the same figures. */
   JsonNode run(Set<Kind> kinds) throws IOException {
     ArrayNode figures = JsonNodeFactory.instance.arrayNode();
-    out.println("              rows  x memory   plain, s  growth   cluster, s  growth   ratio");
+    out.println("             rows  x memory   plain, s  growth   cluster, s  growth   ratio");
     for (Kind kind : kinds) {
       Medians smallest = null;
       for (int files = 1; files <= FILES; files *= 2) {
@@ -138,7 +133,7 @@ final class SpillBenchmark {
         String line =
             String.format(
                 Locale.ROOT,
-                "%-6s %,11d %9.2f %10.1f %7.2f %12.1f %7.2f %7.2f",
+                "%-5s %,11d %9.2f %10.1f %7.2f %12.1f %7.2f %7.2f",
                 kind,
                 rows,
                 (double) setup.times() * files / FILES,

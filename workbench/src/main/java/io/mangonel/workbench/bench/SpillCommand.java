@@ -20,7 +20,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "spill",
     mixinStandardHelpOptions = true,
-    header = "Join, group, number and sort more rows than fit in memory.",
+    header = "Join, group and sort more rows than fit in memory.",
     description = {
       "",
       "Two executors of one thread take turns with plain DuckDB, which has their threads and memory."
