@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +40,7 @@ public final class Sampling {
    */
   public static Optional<Bound> improve(
       StatementBinder binder, Bound bound, Relation relation, StatementContext context) {
-    boolean byArguments = groupsByArguments(relation) || relation.has(Sampling::ordersTable);
+    boolean byArguments = groupsByArguments(relation);
     if (!byArguments && hasFewGroups(withoutLastOrder(relation), bound)) {
       return Optional.empty();
     }
@@ -50,7 +51,7 @@ public final class Sampling {
             : ColumnPruning.prune(new Relation.Project(withoutLastOrder(relation), List.of()))
                 .scans();
     Map<String, Set<String>> wanted = new TreeMap<>();
-    for (Relation.Scan scan : scans) {
+    for (Relation.Scan scan : Stream.concat(scans.stream(), keysOfWindows(relation)).toList()) {
       Set<String> columns = wanted.computeIfAbsent(scan.table(), _ -> new TreeSet<>());
       scan.columns().stream().filter(Objects::nonNull).forEach(columns::add);
     }
@@ -90,12 +91,16 @@ public final class Sampling {
         || relation.inputs().stream().anyMatch(Sampling::groupsByArguments);
   }
 
-  /** Tasks share such a window unless many rows have the same key. */
-  private static boolean ordersTable(Relation operator) {
-    return operator instanceof Relation.Window window
-        && window.input().source() instanceof Relation.Scan
-        && window.calls().stream()
-            .anyMatch(call -> call.partitionBy().isEmpty() && call.orderBy().size() == 1);
+  /** Tasks share a window over all rows of a table, unless many of them have the same key. */
+  private static Stream<Relation.Scan> keysOfWindows(Relation relation) {
+    if (!(relation instanceof Relation.Window(var input, var calls)
+        && input.source() instanceof Relation.Scan)) {
+      return relation.inputs().stream().flatMap(Sampling::keysOfWindows);
+    }
+    return calls.stream()
+        .filter(call -> call.partitionBy().isEmpty() && call.orderBy().size() == 1)
+        .map(call -> new Relation.Project(input, List.of(call.orderBy().getFirst().expression())))
+        .flatMap(key -> ColumnPruning.prune(key).scans().stream());
   }
 
   /** An aggregate of one table into few groups has the same plan whatever its filters keep. */

@@ -28,17 +28,22 @@ public record Estimate(double rows, List<ColumnStatistics> columns) {
   }
 
   /** Returns the estimate of a set operation, in which the rows of other scans join these. */
-  public Estimate withOthers(Estimate others) {
-    return new Estimate(
-        rows + others.rows,
-        IntStream.range(0, columns.size())
-            .mapToObj(
-                i ->
-                    (others.distinct(i) > columns.get(i).distinct() ? others : this)
-                        .columns
-                        .get(i)
-                        .from(null))
-            .toList());
+  public Estimate withOthers(double allRows) {
+    return new Estimate(allRows, columns.stream().map(column -> column.from(null)).toList());
+  }
+
+  /** Returns the same rows, whose columns have at least as many values as those of some others. */
+  public Estimate withValuesOf(Estimate others) {
+    List<ColumnStatistics> united = new ArrayList<>(columns);
+    for (int i = 0; i < united.size(); i++) {
+      if (others.distinct(i) > columns.get(i).distinct()) {
+        united.set(
+            i,
+            new ColumnStatistics(
+                others.distinct(i), columns.get(i).bytes(), null, others.columns.get(i).atMost()));
+      }
+    }
+    return new Estimate(rows, united);
   }
 
   public Estimate append(List<ColumnStatistics> further) {

@@ -34,6 +34,9 @@ public record SortCost(
   /** A rank or a neighbour takes about 10 ns, and an aggregate over a frame 80. */
   private static final double WINDOW_CALL_NS = 40;
 
+  /** Other work in one task is taken to use half of its executor's threads. A window uses most. */
+  private static final double WINDOW_THREADS_FACTOR = 1.5;
+
   /** Rows that are written behind a window also have their range, their number and a mark. */
   private static final int WINDOW_COLUMNS = 3;
 
@@ -55,7 +58,10 @@ public record SortCost(
     double windowNs = sortNs() + rows.rows() * (WINDOW_ROW_NS + calls * WINDOW_CALL_NS);
 
     if (way == SortWay.ALONE) {
-      return alone(windowNs, partitions, Math.max(oneStageBelowMs, CostModel.ONE_STAGE_BELOW_MS));
+      return alone(
+          windowNs,
+          partitions,
+          WINDOW_THREADS_FACTOR * Math.max(oneStageBelowMs, CostModel.ONE_STAGE_BELOW_MS));
     }
     Estimate written = rows.append(Cardinality.unknown(1, calls + WINDOW_COLUMNS).columns());
     double correctionNs = CostModel.write(written) + CostModel.findPartition(written);

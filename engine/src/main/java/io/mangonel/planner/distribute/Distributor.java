@@ -547,6 +547,11 @@ final class Distributor {
 
   private static Located combined(
       Relation.SetOperation operation, List<Located> inputs, Distribution distribution) {
+    double rows = inputs.stream().mapToDouble(input -> input.estimate().rows()).sum();
+    Estimate values =
+        operation.kind() == Relation.SetKind.UNION
+            ? inputs.stream().map(Located::estimate).reduce(Estimate::withValuesOf).orElseThrow()
+            : inputs.getFirst().estimate();
     return new Located(
         new Relation.SetOperation(
             operation.kind(),
@@ -554,7 +559,7 @@ final class Distributor {
             inputs.stream().map(Located::relation).toList(),
             operation.types()),
         distribution,
-        inputs.stream().map(Located::estimate).reduce(Estimate::withOthers).orElseThrow());
+        values.withOthers(rows));
   }
 
   private Located common(Relation.CommonReference reference) {

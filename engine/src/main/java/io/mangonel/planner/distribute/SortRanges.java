@@ -1,6 +1,7 @@
 package io.mangonel.planner.distribute;
 
 import io.mangonel.planner.cost.Estimate;
+import io.mangonel.planner.ir.Barrier;
 import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
@@ -58,11 +59,11 @@ record SortRanges(List<SortKey> keys, Expression lot, boolean splitsTies, int ta
   /** Each task sends this many candidates to one task. */
   private static final int SAMPLED_ROWS_MAX = 20_000;
 
-  /**
-   * A filter drops the other lots, because DuckDB would sort all of a task's rows for so large a
-   * limit. With a hundredth of the estimated rows, ranges differ by about a tenth.
-   */
+  /** A filter drops the other lots, because DuckDB is slow with so large a limit over all rows. */
   private static final double CANDIDATES_PER_SAMPLED_ROW = 8;
+
+  /** A million rows then give a good sample, however many more were estimated. */
+  private static final double CANDIDATES_SHARE_MIN = 0.01;
 
   /** Estimates of values may be this much too high, and lots still tell the rows apart. */
   private static final double COMBINATIONS_PER_ROW = 100;
@@ -123,16 +124,16 @@ record SortRanges(List<SortKey> keys, Expression lot, boolean splitsTies, int ta
     keys.forEach(key -> values.add(key.expression()));
     Relation lots = new Relation.Project(rows, values);
     int wanted = Math.min(SAMPLED_ROWS_MAX, SAMPLED_ROWS_PER_TASK * tasks);
-    double share = CANDIDATES_PER_SAMPLED_ROW * wanted / estimatedRows;
+    double share =
+        Math.max(CANDIDATES_SHARE_MIN, CANDIDATES_PER_SAMPLED_ROW * wanted / estimatedRows);
     if (share < 1) {
       double bound = lot.type().equals(UBIGINT) ? Math.scalb(share, Long.SIZE) : share;
       var highest = new Constant("CAST('" + bound + "' AS " + lot.type().sql() + ")", lot.type());
+      // The keys may fail on the rows that the statement's own filters drop.
+      Expression drawn = call(Barrier.FUNCTION, List.of(new Column(0, lot.type())), lot.type());
       lots =
           new Relation.Filter(
-              lots,
-              List.of(
-                  Formulas.compare(
-                      new Column(0, lot.type()), Expression.ComparisonOperator.LESS, highest)));
+              lots, List.of(Formulas.compare(drawn, Expression.ComparisonOperator.LESS, highest)));
     }
     return new Relation.TopN(
         lots,

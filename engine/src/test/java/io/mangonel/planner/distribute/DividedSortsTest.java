@@ -2,11 +2,13 @@ package io.mangonel.planner.distribute;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mangonel.planner.ir.Barrier;
 import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.stage.StageOutput;
 import io.mangonel.planner.stage.StagePlan;
 import java.io.IOException;
 import java.sql.SQLException;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -25,6 +27,8 @@ class DividedSortsTest {
       new MadeTables(
           FILES,
           Map.of(
+              "codes",
+              "SELECT i, if(i % 9 = 0, 'none', i::VARCHAR) AS code FROM range({f}, 42000, 7) r(i)",
               "events",
               """
               SELECT i * 7919 % 14000 AS id, i AS rising, nullif(i % 4, 3)::TINYINT AS kind,
@@ -114,6 +118,21 @@ class DividedSortsTest {
         .hasSize(FILES)
         .allSatisfy(
             (_, rows) -> assertThat(rows * FILES / (double) tasks.size()).isBetween(0.9, 1.1));
+  }
+
+  @Test
+  void aLargeTableIsSampledFromLowLotsOfTheRowsThatItsFilterKeeps()
+      throws SQLException, IOException {
+    String sql =
+        "SELECT code::INTEGER AS n FROM codes WHERE i % 9 + len(md5(code)) > 32 ORDER BY n";
+    QueryPlan plan = MADE.planInParts(sql, JoinMode.HASH, 2);
+    StagePlan shuffle = plan.stages().get(plan.stages().size() - 2);
+    String task = ((StageOutput.Shuffle) shuffle.output()).carrier().getLast().name();
+    List<String> tasks = MADE.column(plan, shuffle.id(), task);
+
+    assertThat(plan.stages()).anyMatch(stage -> stage.sql().contains(Barrier.FUNCTION));
+    assertThat(Collections.frequency(tasks, "0") / (double) tasks.size()).isBetween(0.45, 0.55);
+    assertThat(MADE.answer(plan)).isEqualTo(MADE.plain(sql));
   }
 
   /** A lost stage is then made again for the tasks that need it, and the others keep their rows. */

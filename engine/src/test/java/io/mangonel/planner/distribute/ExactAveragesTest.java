@@ -25,7 +25,8 @@ class ExactAveragesTest {
               "sales",
               """
           SELECT i AS id, i % 200 AS item, (item / 100)::DECIMAL(9, 2) AS list_price,
-            if(item > 0, i * i % 1999 / 100 - 9, NULL)::DECIMAL(15, 2) AS price, price::DECIMAL(4, 2) AS short,
+            if(item > 0, i * i % 1999 / 100 - 9, NULL)::DECIMAL(15, 2) AS price,
+                price::DECIMAL(4, 2) AS short,
             (price * 1e12 / 7)::DECIMAL(38, 18) AS wide, 1700000000000000123 + i * i * 7919 AS nanos
           FROM range({f} * 1400, {f} * 1400 + 1400) r(i)\
           """,
@@ -49,7 +50,7 @@ class ExactAveragesTest {
         "SELECT mid FROM (SELECT avg(price) AS mid, sum(price) FROM sales GROUP BY item)",
         "SELECT brand, avg(price) FROM items JOIN sales USING (item) GROUP BY brand",
         "SELECT brand, {} FROM items LEFT JOIN sales USING (item) GROUP BY brand",
-        "SELECT brand, avg(price), sum(price), avg(nanos) FROM items LEFT JOIN sales USING (item) GROUP BY brand"
+        "SELECT brand, avg(price), sum(price), avg(nanos) FROM items LEFT JOIN sales USING (item) GROUP BY 1"
       })
   void groupsHaveDuckDbsAverages(String sql) throws SQLException, IOException {
     MADE.answerAsDuckDb(sql.replace("{}", calls("")), 3);

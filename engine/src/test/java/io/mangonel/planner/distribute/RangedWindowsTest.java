@@ -98,7 +98,8 @@ class RangedWindowsTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "SELECT id, ntile(5) OVER (ORDER BY seen, id), ntile(5) OVER (ORDER BY price DESC, id), count(*) OVER () FROM events",
+        "SELECT id, ntile(5) OVER (ORDER BY seen, id), ntile(5) OVER (ORDER BY price DESC, id),"
+            + " count(*) OVER () FROM events",
         "SELECT id, rank() OVER (ORDER BY seen), rank() OVER (PARTITION BY few ORDER BY seen) FROM events",
         "SELECT n, sum(id) FROM (SELECT id, ntile(9) OVER (ORDER BY id) AS n FROM events) GROUP BY n",
         "SELECT id // 2, rank() OVER (ORDER BY median(few)) FROM events GROUP BY 1",
