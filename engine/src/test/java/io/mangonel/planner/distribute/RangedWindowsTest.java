@@ -218,6 +218,15 @@ class RangedWindowsTest {
   }
 
   @Test
+  void partitionsOfNanAndOfBothZerosFindTheirEdges() throws SQLException, IOException {
+    String sql =
+        "SELECT id, "
+            + OF_ROWS
+            + " FROM events WINDOW w AS (PARTITION BY odd ORDER BY id) ORDER BY id";
+    assertThat(MADE.answer(divided(sql, JoinMode.HASH))).isEqualTo(MADE.plain(sql));
+  }
+
+  @Test
   void allBranchesOfAUnionCountForItsPartitions() throws SQLException {
     String sql =
         """
