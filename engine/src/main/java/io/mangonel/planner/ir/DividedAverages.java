@@ -23,6 +23,10 @@ public final class DividedAverages {
 
   public static Relation in(Relation plan) {
     Relation operator = Inputs.replaced(plan, DividedAverages::in);
+    // A step is no input.
+    if (operator instanceof Relation.Recursive(boolean all, var step, var inputs)) {
+      return new Relation.Recursive(all, in(step), inputs);
+    }
     return operator instanceof Aggregate aggregate
             && aggregate.aggregates().stream().anyMatch(call -> isDivided(call, aggregate))
         ? divided(aggregate)

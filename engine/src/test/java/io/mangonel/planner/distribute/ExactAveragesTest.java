@@ -74,6 +74,17 @@ class ExactAveragesTest {
     assertThat(MADE.answer(plan)).isEqualTo(MADE.plain(sql)).containsExactly(List.of("0"));
   }
 
+  @Test
+  void theStepOfARecursionHasThemToo() throws SQLException, IOException {
+    MADE.answerAsDuckDb(
+        """
+        WITH RECURSIVE r AS (SELECT 0::BIGINT AS n, 0::DOUBLE AS mid UNION ALL
+          SELECT max(n) + 1, avg(list_price) FROM r JOIN sales ON item = n HAVING max(n) < 40)
+        FROM r
+        """,
+        3);
+  }
+
   private static String calls(String over) {
     return """
         avg(price) %1$s, sum(price) %1$s, avg(short) %1$s, avg(wide) %1$s, avg(nanos) %1$s,
