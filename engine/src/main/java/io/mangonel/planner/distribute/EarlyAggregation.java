@@ -38,8 +38,6 @@ final class EarlyAggregation {
 
   private static final Set<String> COUNTS = Set.of("count", "count_star");
 
-  private static final DataType BIGINT = new DataType.Simple("BIGINT");
-
   private final Exchanges exchanges;
   private final Cardinality cardinality;
   private final CostModel cost;
@@ -351,8 +349,7 @@ final class EarlyAggregation {
   }
 
   private static Expression orZero(Expression count) {
-    var zero = new Expression.Constant("CAST('0' AS BIGINT)", BIGINT);
-    return new Expression.Operation(Expression.Operator.COALESCE, List.of(count, zero), BIGINT);
+    return Formulas.coalesce(count, Formulas.number(0));
   }
 
   private static List<DataType> types(List<Expression> groups, List<AggregateCall> calls) {

@@ -4,7 +4,6 @@ import com.google.common.primitives.Longs;
 import io.mangonel.planner.cost.Cardinality;
 import io.mangonel.planner.cost.Estimate;
 import io.mangonel.planner.ir.Columns;
-import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.Column;
 import io.mangonel.planner.ir.Expression.Comparison;
@@ -31,8 +30,6 @@ record FirstRanks(Relation.Window window, long last) {
 
   /** The rows that are kept are ranked twice, so they must be few. */
   private static final double KEPT_SHARE_MAX = 0.25;
-
-  private static final DataType BIGINT = new DataType.Simple("BIGINT");
 
   /** Returns nothing unless the filter is over such a window, with only projections between. */
   static Optional<FirstRanks> of(Relation.Filter filter) {
@@ -96,12 +93,11 @@ record FirstRanks(Relation.Window window, long last) {
     if (kept > rows.rows() * KEPT_SHARE_MAX) {
       return input;
     }
-    var isFirst =
-        new Comparison(
+    Expression isFirst =
+        Formulas.compare(
+            new Column(input.width(), Formulas.BIGINT),
             ComparisonOperator.LESS_OR_EQUAL,
-            new Column(input.width(), BIGINT),
-            new Constant("CAST('" + last + "' AS BIGINT)", BIGINT),
-            new DataType.Simple("BOOLEAN"));
+            Formulas.number(last));
     var first =
         new Relation.Filter(new Relation.Window(input.relation(), List.of(call)), List.of(isFirst));
     return new Located(

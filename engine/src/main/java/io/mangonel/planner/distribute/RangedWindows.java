@@ -58,14 +58,15 @@ final class RangedWindows {
     // A wrong number of partitions gives each task too many edges, which may be why memory ran out.
     if (partitions >= tasks
         || (request.hasRunOutOfMemory() && !window.partitionBy().isEmpty())
-        || !CostModel.isSmall(input.estimate().withRows(edges))
-        || !fillAllRanges(window.keys().stream().map(SortKey::expression).toList(), input)) {
+        || !CostModel.isSmall(input.estimate().withRows(edges))) {
       return Optional.empty();
     }
     ToDoubleBiFunction<SortCost, SortWay> time =
         (times, way) -> times.window(way, window.localCalls(), partitions, ordered);
     boolean mayBeAlone = request.joinMode() == JoinMode.AUTO && !request.hasRunOutOfMemory();
+    // The keys come last, because they take a query of the sample.
     return inOneRound.quickest(input, mayBeAlone, time) == SortWay.ALONE
+            || !fillAllRanges(window.keys().stream().map(SortKey::expression).toList(), input)
         ? Optional.empty()
         : Optional.of(new Division(window, ranges.quickest(input, false, time), edges));
   }

@@ -119,13 +119,14 @@ record SkewedJoin(Join join, boolean leftIsSkewed, List<HotKey> hot, int tasks) 
     Expression key = key(join, isLeft);
     Expression byKey = Unsigned.taskOf(List.of(key), tasks);
     if (isLeft == leftIsSkewed) {
-      Expression task = either(isHot(key), Unsigned.taskOf(spreading(side, key), tasks), byKey);
+      Expression task =
+          Formulas.choose(isHot(key), Unsigned.taskOf(spreading(side, key), tasks), byKey);
       return exchanges.partition(side, new PartitionFunction.NamedTask(), List.of(task));
     }
     // NULL has no partner, and may be as frequent on this side.
     var known = Operation.isNotNull(key);
     Expression receivers =
-        either(
+        Formulas.choose(
             new Expression.Conjunction(true, List.of(known, isHot(key)), BOOLEAN),
             new Constant("CAST(range(" + tasks + ") AS UBIGINT[])", TASKS),
             new Expression.Call("list_value", List.of(byKey), List.of(), true, TASKS));
@@ -151,11 +152,6 @@ record SkewedJoin(Join join, boolean leftIsSkewed, List<HotKey> hot, int tasks) 
     operands.add(Unsigned.hashModulo(List.of(key), HotKey.FINGERPRINTS));
     hot.forEach(each -> operands.add(Unsigned.of(each.fingerprint())));
     return new Operation(Operator.IN, operands, BOOLEAN);
-  }
-
-  private static Expression either(Expression condition, Expression then, Expression otherwise) {
-    return new Expression.Case(
-        List.of(new Expression.When(condition, then)), otherwise, then.type());
   }
 
   /**

@@ -33,7 +33,7 @@ record SortRanges(List<SortKey> keys, Expression lot, boolean splitsTies, int ta
   static final DataType TASK = new DataType.Simple("INTEGER");
 
   private static final DataType BLOB = new DataType.Simple("BLOB");
-  private static final DataType BOOLEAN = new DataType.Simple("BOOLEAN");
+
   private static final DataType VARCHAR = new DataType.Simple("VARCHAR");
   private static final DataType UBIGINT = new DataType.Simple("UBIGINT");
 
@@ -210,16 +210,12 @@ record SortRanges(List<SortKey> keys, Expression lot, boolean splitsTies, int ta
       return number(first);
     }
     int middle = (first + last + 1) / 2;
-    var isLater =
-        new Expression.Comparison(
-            Expression.ComparisonOperator.GREATER_OR_EQUAL,
+    Expression isLater =
+        Formulas.compare(
             new Column(place, BLOB),
-            new Column(place + middle, BLOB),
-            BOOLEAN);
-    return new Expression.Case(
-        List.of(new Expression.When(isLater, task(place, middle, last))),
-        task(place, first, middle - 1),
-        TASK);
+            Expression.ComparisonOperator.GREATER_OR_EQUAL,
+            new Column(place + middle, BLOB));
+    return Formulas.choose(isLater, task(place, middle, last), task(place, first, middle - 1));
   }
 
   private static Expression call(String name, List<Expression> arguments, DataType type) {
