@@ -1,6 +1,7 @@
 package io.mangonel.client;
 
 import io.mangonel.client.ClientException.Kind;
+import io.mangonel.planner.text.StatementHead;
 import io.mangonel.wire.HostPort;
 import java.math.BigDecimal;
 import java.util.LinkedHashMap;
@@ -363,11 +364,17 @@ public final class ClientSession implements AutoCloseable {
    */
   public void interrupt() {
     interrupted = true;
+    Sent sent = running;
     if (link == null) {
       abandon();
-    } else {
-      cancel();
+    } else if (sent != null && !cancelledAnywhere(sent) && isUnansweredRead(sent)) {
+      // No job of it is known yet, so the end of its call is all that can stop it.
+      abandon();
     }
+  }
+
+  private boolean isUnansweredRead(Sent sent) {
+    return sent.equals(running) && sent.info == null && !StatementHead.writes(sent.statement);
   }
 
   /** Stops waiting for whatever is waited for, whatever comes of the statement; from any thread. */
@@ -390,22 +397,26 @@ public final class ClientSession implements AutoCloseable {
    */
   public void cancel() {
     Sent sent = running;
-    if (sent == null) {
-      return;
+    if (sent != null) {
+      cancelledAnywhere(sent);
     }
+  }
+
+  private boolean cancelledAnywhere(Sent sent) {
     SchedulerLink open = link;
     if (open != null && cancelled(open, sent)) {
-      return;
+      return true;
     }
     for (HostPort other : setup.addresses) {
       if (open == null || !other.equals(open.address())) {
         try (SchedulerLink brief = newLink(other)) {
           if (cancelled(brief, sent)) {
-            return;
+            return true;
           }
         }
       }
     }
+    return false;
   }
 
   private static boolean cancelled(SchedulerLink at, Sent sent) {

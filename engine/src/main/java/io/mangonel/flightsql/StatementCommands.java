@@ -2,6 +2,7 @@ package io.mangonel.flightsql;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.grpc.Context;
 import io.mangonel.core.task.JobId;
 import io.mangonel.planner.stage.QueryPlan.ResultColumn;
 import io.mangonel.scheduler.cluster.ClientCall;
@@ -177,7 +178,7 @@ final class StatementCommands {
   }
 
   private StatementRequest request(Text text) {
-    return Caller.current().request(text, defaultDirectory);
+    return Caller.current().request(text, defaultDirectory).until(Context.current()::isCancelled);
   }
 
   /** Waits for the answer and sends it. */

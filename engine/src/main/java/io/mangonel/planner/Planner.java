@@ -17,6 +17,8 @@ import io.mangonel.planner.guard.StatementReads;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.names.Definition;
 import io.mangonel.planner.names.Definitions;
+import io.mangonel.planner.pivot.OpenPivot;
+import io.mangonel.planner.pivot.PivotFinder;
 import io.mangonel.planner.source.DataDirectories;
 import io.mangonel.planner.stage.EngineSettings;
 import io.mangonel.planner.stage.PlanText;
@@ -110,6 +112,11 @@ public final class Planner implements AutoCloseable {
           "DuckDB knows no time zone named '" + name + "'; a name is like Europe/Berlin or UTC");
     }
     return known.value();
+  }
+
+  /** Returns the PIVOT whose values must be written into a statement before it can be planned. */
+  public Optional<OpenPivot> openPivot(String sql) {
+    return PivotFinder.first(binder, sql);
   }
 
   /** Plans a statement. A wrong one gives {@link PlanResult.Rejected}, never an exception. */

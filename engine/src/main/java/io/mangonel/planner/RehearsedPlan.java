@@ -36,6 +36,7 @@ public final class RehearsedPlan {
   private static void plan(PlanRequest request, String[] arguments) {
     List<Path> directories = Arrays.stream(arguments).skip(1).map(Path::of).toList();
     try (Planner planner = Planner.open(directories, StoreSettings.ofArgument(arguments[0]))) {
+      var _ = planner.openPivot(request.sql());
       var _ = planner.plan(request);
     }
   }

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mangonel.core.task.JobId;
 import io.mangonel.objectstore.StoreSettings;
 import io.mangonel.planner.PlannerFiles;
+import io.mangonel.scheduler.query.Answer;
+import io.mangonel.scheduler.query.JobSummary;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -15,11 +18,13 @@ import org.junit.jupiter.api.io.TempDir;
 class DroppedViewTest {
   private static final String ANN = "ann+staff";
 
+  /** It runs out of memory four times, which takes seconds. */
+  private static final String LARGE =
+      "SELECT count(middle) FROM (" + SmallerTasksTest.MEDIANS.replace("FROM t", "FROM s.t") + ")";
+
   @TempDir Path directory;
   private GuardedCluster cluster;
-  private JobId job;
 
-  /** The job runs out of memory four times, which takes seconds. */
   @BeforeEach
   void start() throws Exception {
     cluster = new GuardedCluster(directory, StoreSettings.NONE);
@@ -35,12 +40,6 @@ class DroppedViewTest {
         "CREATE VIEW s.other AS SELECT 1",
         "CREATE VIEW s.t AS FROM 't.parquet'",
         "CREATE POLICY most ON s.t TO small USING (k > 0)");
-    job =
-        cluster.start(
-            ANN,
-            "SELECT count(middle) FROM ("
-                + SmallerTasksTest.MEDIANS.replace("FROM t", "FROM s.t")
-                + ")");
   }
 
   @AfterEach
@@ -50,6 +49,7 @@ class DroppedViewTest {
 
   @Test
   void theJobFailsIfItsViewIsDropped() {
+    JobId job = cluster.start(ANN, LARGE);
     cluster.admin("DROP VIEW s.t");
 
     assertThat(cluster.result(ANN, job)).startsWith("!").contains("Out of Memory");
@@ -57,8 +57,22 @@ class DroppedViewTest {
 
   @Test
   void itFinishesIfAnotherViewIs() {
+    JobId job = cluster.start(ANN, LARGE);
     cluster.admin("DROP VIEW s.other");
 
     assertThat(cluster.result(ANN, job)).isEqualTo("999");
+  }
+
+  @Test
+  void noJobFindsTheValuesOfAPivotInADroppedView() {
+    JobId job =
+        cluster.start(ANN, "FROM (" + LARGE + "), (PIVOT (SELECT k FROM s.t WHERE k < 2) ON k)");
+    cluster.admin("DROP VIEW s.t");
+
+    assertThat(cluster.result(ANN, job)).contains("Out of Memory");
+    assertThat(((Answer.Ok<List<JobSummary>>) cluster.as(ANN).jobs(10)).value())
+        .filteredOn(other -> other.sql().contains("values of a PIVOT"))
+        .map(other -> cluster.result(ANN, other.id()))
+        .containsExactly("1");
   }
 }

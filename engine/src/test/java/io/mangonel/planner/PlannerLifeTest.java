@@ -71,8 +71,8 @@ class PlannerLifeTest {
   void aStatementThatRunsWholePinsItsFilesToo() throws Exception {
     copy("SELECT 1 AS a", "x.parquet");
     try (var planner = Planner.open(List.of(directory))) {
-      QueryPlan plan = plan(planner, "PIVOT (FROM x UNION ALL FROM x) ON a USING count(*)", "UTC");
-      assertThat(plan.fallback()).contains("PIVOT");
+      QueryPlan plan = plan(planner, "FROM x LIMIT (FROM x)", "UTC");
+      assertThat(plan.fallback()).containsIgnoringCase("limit");
       var stage = plan.stages().getFirst();
       assertThat(stage.deterministic()).isFalse();
       Path file = directory.resolve("x.parquet");

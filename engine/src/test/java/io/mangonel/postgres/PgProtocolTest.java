@@ -218,6 +218,20 @@ class PgProtocolTest {
   }
 
   @Test
+  void aCancelRequestStopsTheSearchForAPivotsValues() throws Exception {
+    try (var client = new Raw(cluster.port()).logIn();
+        var other = new Raw(cluster.port())) {
+      client.send("Q", "PIVOT range(100000000000000) r(searched) ON searched % 2\0");
+      await().atMost(BOUND).until(() -> !cluster.jobs("searched").isEmpty());
+      assertThat(other.send("", "\4\322\26\56" + client.key).read()).isEqualTo(".");
+      assertThat(client.read()).isEqualTo("[57014]Z");
+      await()
+          .atMost(BOUND)
+          .until(() -> cluster.jobs("searched").stream().noneMatch(JobSummary::isOpen));
+    }
+  }
+
+  @Test
   void ctrlCInPsqlStopsAQueryAndACopy() throws Exception {
     Programs.require("psql", "psql --version");
     for (String sql :

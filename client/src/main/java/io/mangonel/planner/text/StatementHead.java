@@ -160,6 +160,8 @@ public sealed interface StatementHead {
           "VALUES",
           "TABLE",
           "PIVOT",
+          "PIVOT_WIDER",
+          "PIVOT_LONGER",
           "UNPIVOT",
           "SHOW",
           "DESCRIBE",

@@ -57,12 +57,20 @@ final class Admission {
     var place =
         new Place(
             job.order, job.id, job.request.principal(), job.request.limit(JobRequest.RUNNING_JOBS));
-    if (begun || hasRoom(place.user, place.runningMax)) {
+    if (begun || hasRoom(job.request)) {
       run(place, asker(job.request));
     } else {
       waiting.put(job.id, place);
       waitingOf.computeIfAbsent(asker(job.request), _ -> new TreeSet<>()).add(place);
     }
+  }
+
+  /**
+   * A job keeps its place while it is planned again, so a job for that plan could wait for ever.
+   */
+  private boolean hasRoom(JobRequest request) {
+    return request.settings().containsKey(JobRequest.FOR_NEW_PLAN)
+        || hasRoom(request.principal(), request.limit(JobRequest.RUNNING_JOBS));
   }
 
   private boolean hasRoom(String user, long runningMax) {
@@ -78,8 +86,7 @@ final class Admission {
 
   /** Returns whether the job would not have to wait in line if it were not small. */
   boolean letsRun(Job job) {
-    return running.containsKey(job.id)
-        || hasRoom(job.request.principal(), job.request.limit(JobRequest.RUNNING_JOBS));
+    return running.containsKey(job.id) || hasRoom(job.request);
   }
 
   boolean waits(JobId job) {
@@ -89,7 +96,7 @@ final class Admission {
   /** Returns why another job that is not small would find no place in line. */
   Optional<String> refusal(JobRequest request) {
     String user = request.principal();
-    if (hasRoom(user, request.limit(JobRequest.RUNNING_JOBS))) {
+    if (hasRoom(request)) {
       return Optional.empty();
     }
     long own = waiting.values().stream().filter(place -> place.user.equals(user)).count();

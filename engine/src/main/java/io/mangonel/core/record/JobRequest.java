@@ -39,6 +39,11 @@ public record JobRequest(
   public static final String RUNNING_JOBS = TERM + "running_jobs";
   public static final String QUEUED_JOBS = TERM + "queued_jobs";
 
+  /**
+   * Marks a job for which the new plan of another job waits (rule D19), with or without a login.
+   */
+  public static final String FOR_NEW_PLAN = TERM + "for_new_plan";
+
   public JobRequest {
     settings = Collections.unmodifiableSortedMap(new TreeMap<>(settings));
   }
@@ -76,6 +81,36 @@ public record JobRequest(
         fingerprint,
         submittedAtMs,
         key,
+        timeoutMs);
+  }
+
+  /** Returns the request of a further query with this one's user, settings and deadline. */
+  public JobRequest asking(String query) {
+    return new JobRequest(
+        query,
+        settings,
+        workingDirectory,
+        session,
+        principal,
+        fingerprint,
+        submittedAtMs,
+        "",
+        timeoutMs);
+  }
+
+  /** Returns the request with the term {@link #FOR_NEW_PLAN}. */
+  public JobRequest forNewPlan() {
+    var marked = new TreeMap<>(settings);
+    marked.put(FOR_NEW_PLAN, "");
+    return new JobRequest(
+        sql,
+        marked,
+        workingDirectory,
+        session,
+        principal,
+        fingerprint,
+        submittedAtMs,
+        idempotencyKey,
         timeoutMs);
   }
 

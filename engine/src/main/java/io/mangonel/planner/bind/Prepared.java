@@ -1,6 +1,5 @@
 package io.mangonel.planner.bind;
 
-import io.mangonel.input.LocalPins;
 import io.mangonel.planner.bind.Scopes.Scope;
 import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.database.PlanningConnection;
@@ -210,9 +209,6 @@ record Prepared(
 
   /** Returns the reason why its text or files make the statement run whole, or null. */
   @Nullable String whole() {
-    if (!parsed.serializable()) {
-      return "DuckDB finds the columns of this PIVOT in the data";
-    }
     if (parsed.shows()) {
       return "it describes or summarizes";
     }
@@ -317,11 +313,5 @@ record Prepared(
         used,
         absolute,
         null);
-  }
-
-  boolean hasGrownLog() {
-    return used.stream()
-        .flatMap(shadow -> shadow.source().pins().stream())
-        .anyMatch(LocalPins::hasGrown);
   }
 }

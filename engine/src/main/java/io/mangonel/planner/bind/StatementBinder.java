@@ -1,7 +1,6 @@
 package io.mangonel.planner.bind;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.mangonel.input.Copies;
 import io.mangonel.planner.bind.Binding.Bound;
 import io.mangonel.planner.bind.Binding.Invalid;
 import io.mangonel.planner.bind.Workspace.DescribeKey;
@@ -12,7 +11,6 @@ import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.database.PlanningDatabase;
 import io.mangonel.planner.database.RejectedException;
 import io.mangonel.planner.database.SessionSettings;
-import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.names.Definition;
 import io.mangonel.planner.names.DefinitionSet;
 import io.mangonel.planner.names.FileReference;
@@ -35,7 +33,6 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -46,6 +43,8 @@ import org.jspecify.annotations.Nullable;
 /** Binds statements with a planning DuckDB of its own. Thread-safe; every call is bounded. */
 public final class StatementBinder implements AutoCloseable {
   private static final Pattern FILE_FUNCTION = Pattern.compile("\"(read_\\w+|parquet_scan)\"");
+
+  private static final ScopedValue<KeptTables> KEPT = ScopedValue.newInstance();
 
   private final DataDirectories directories;
   private volatile Workspace workspace;
@@ -140,12 +139,7 @@ public final class StatementBinder implements AutoCloseable {
                 ? new Rows(List.of(), List.of(), invalid)
                 : new Rows(
                     ((Bound) files).columns(),
-                    namedByUsers(
-                        here.pivots.ask(
-                            prepared,
-                            context,
-                            connection,
-                            on -> on.rows(prepared.executable().edited()))),
+                    namedByUsers(connection.rows(prepared.executable().edited())),
                     null,
                     prepared.notices());
           });
@@ -340,6 +334,11 @@ public final class StatementBinder implements AutoCloseable {
     }
   }
 
+  /** Plans over the tables that are kept, and keeps all others that are bound meanwhile. */
+  public static <T> T sharingTables(KeptTables kept, Supplier<T> planning) {
+    return ScopedValue.where(KEPT, kept).call(planning::get);
+  }
+
   <T> T with(Step<T> step) throws RejectedException {
     Workspace here = workspace;
     try {
@@ -388,7 +387,21 @@ public final class StatementBinder implements AutoCloseable {
     if (parsed.parameters()) {
       throw new RejectedException("a parameter ($1 or ?) has no value here");
     }
+    if (!parsed.serializable()) {
+      throw new RejectedException(notAQuery(connection, sql));
+    }
     return prepare(here, connection, parsed, sql, context);
+  }
+
+  /**
+   * DuckDB makes several statements of a PIVOT without its values, and would run them to bind it.
+   */
+  private static String notAQuery(PlanningConnection connection, String sql)
+      throws RejectedException, SQLException {
+    String message = Json.errorMessage(Json.parse(connection.serializeSql(sql)));
+    return message.contains("Only SELECT statements")
+        ? "here a PIVOT needs its values: list them with ON column IN (...)"
+        : message;
   }
 
   Prepared prepare(
@@ -413,9 +426,14 @@ public final class StatementBinder implements AutoCloseable {
     var names = context.names(definitions, definitions.needed(parsed));
     var retired = new ArrayList<String>();
     var rewriting = new Rewriting(directories, here, connection, definitions, context, retired);
+    rewriting.reuse(KEPT.isBound() ? KEPT.get().all() : List.of());
     rewriting.reuse(context.tables());
     try {
-      return Prepared.of(sql, parsed, context.workingDirectory(), names, rewriting);
+      Prepared prepared = Prepared.of(sql, parsed, context.workingDirectory(), names, rewriting);
+      if (KEPT.isBound()) {
+        KEPT.get().add(here, prepared.used());
+      }
+      return prepared;
     } finally {
       here.retireTables(retired);
     }
@@ -426,9 +444,6 @@ public final class StatementBinder implements AutoCloseable {
       throws RejectedException, SQLException {
     Prepared prepared = prepare(here, connection, sql, context);
     prepared.apply(connection, context.settings());
-    if (!prepared.parsed().serializable()) {
-      return bindFiles(here, connection, prepared, context, String.valueOf(prepared.whole()));
-    }
     String scope;
     try {
       scope = enter(here, prepared.planningScope()) + "," + PlanningDatabase.FILES;
@@ -508,24 +523,19 @@ public final class StatementBinder implements AutoCloseable {
       throws RejectedException, SQLException {
     TextEdits executable = prepared.executable();
     String scope = enterExecutable(here, connection, prepared);
-    if (prepared.parsed().serializable()) {
-      String json = connection.serializePlan(executable.edited());
-      JsonNode error = Json.isError(json) ? Json.parse(json) : null;
-      if (error != null && !Json.isOnlyNotSerializable(error)) {
-        Range range = Json.location(error, executable.edited());
-        String message = UnknownTable.improve(Json.errorMessage(error), context.definitions());
-        return new Invalid(
-            prepared.viewed().isEmpty() ? message : HiddenColumns.advised(message),
-            range == null ? null : executable.originalOf(range));
-      }
+
+    String json = connection.serializePlan(executable.edited());
+    JsonNode error = Json.isError(json) ? Json.parse(json) : null;
+    if (error != null && !Json.isOnlyNotSerializable(error)) {
+      Range range = Json.location(error, executable.edited());
+      String message = UnknownTable.improve(Json.errorMessage(error), context.definitions());
+      return new Invalid(
+          prepared.viewed().isEmpty() ? message : HiddenColumns.advised(message),
+          range == null ? null : executable.originalOf(range));
     }
-    List<Column> columns =
-        prepared.parsed().serializable()
-            ? columns(connection, executable.edited())
-            : columnsFromRows(here, connection, prepared, context);
     return bound(
-        prepared.parsed().serializable() ? prepared.withoutLogs() : prepared,
-        columns,
+        prepared.withoutLogs(),
+        columns(connection, executable.edited()),
         null,
         "only its files can bind it: " + reason,
         scope);
@@ -541,49 +551,6 @@ public final class StatementBinder implements AutoCloseable {
             + (prepared.viewed().isEmpty() ? "" : "," + PlanningDatabase.FILES);
     connection.searchIn(scope);
     return scope;
-  }
-
-  /** A PIVOT finds its columns in the rows, which must be those that its task will read. */
-  private static List<Column> columnsFromRows(
-      Workspace here, PlanningConnection connection, Prepared prepared, StatementContext context)
-      throws RejectedException, SQLException {
-    if (prepared.viewed().isEmpty() && !prepared.hasGrownLog()) {
-      try {
-        List<Column> columns =
-            here.pivots.ask(
-                prepared, context, connection, on -> columns(on, prepared.executable().edited()));
-        if (!prepared.hasGrownLog()) {
-          return columns;
-        }
-      } catch (SQLException e) {
-        if (!prepared.hasGrownLog()) {
-          throw e;
-        }
-      }
-    }
-    Prepared.Form form =
-        Objects.requireNonNullElse(
-            prepared.overLogs(),
-            new Prepared.Form(prepared.executable(), prepared.executableScope()));
-    try (var copies = new Copies(here.copies);
-        PlanningConnection own = here.database.connect()) {
-      prepared.apply(own, context.settings());
-      // These views hide the shadow tables of the same names.
-      for (var shadow : prepared.used()) {
-        if (Rewriting.needsView(shadow, true) && shadow.reading().snapshot() == null) {
-          own.execute(
-              "CREATE TEMP VIEW "
-                  + Sql.identifier(shadow.source().name())
-                  + " AS "
-                  + here.tables.allRows(shadow, copies));
-        }
-      }
-      if (prepared.used().stream().anyMatch(shadow -> shadow.reading().snapshot() != null)) {
-        here.opener.get().createViews(prepared.used(), own, copies);
-      }
-      own.searchIn(enter(here, form.scope()) + "," + PlanningDatabase.FILES);
-      return columns(own, form.text().edited());
-    }
   }
 
   private static Bound bound(

@@ -1,7 +1,5 @@
 package io.mangonel.planner.bind;
 
-import io.mangonel.input.Copies;
-import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.delta.CheckpointReader;
 import io.mangonel.planner.delta.DeltaSnapshot;
 import io.mangonel.planner.iceberg.Attachment;
@@ -10,19 +8,14 @@ import io.mangonel.planner.iceberg.IcebergSnapshot;
 import io.mangonel.planner.iceberg.IcebergTable;
 import io.mangonel.planner.iceberg.LoadedTable;
 import io.mangonel.planner.iceberg.RestCatalogs;
-import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.source.DataDirectories;
 import io.mangonel.planner.source.FileCall;
-import io.mangonel.planner.source.ShadowTables;
 import io.mangonel.planner.source.SnapshotShadows;
 import io.mangonel.planner.table.TableException;
-import io.mangonel.planner.table.TableFiles;
 import io.mangonel.planner.table.TableSnapshot;
-import io.mangonel.planner.table.TableSql;
 import io.mangonel.planner.table.TableStorage;
 import io.mangonel.planner.table.TableValues;
 import java.io.IOException;
-import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -168,22 +161,5 @@ public final class TableOpener {
         directories::ofTable,
         outside,
         restricted);
-  }
-
-  /** Hides the shadow tables of snapshots behind views of all their rows. */
-  void createViews(List<ShadowTables.Shadow> used, PlanningConnection connection, Copies copies)
-      throws SQLException {
-    TableFiles files = shadows.files(connection, copies);
-    var sql = new TableSql(files);
-    for (var shadow : used) {
-      if (shadow.reading().snapshot() != null) {
-        connection.execute(
-            "CREATE TEMP VIEW "
-                + Sql.identifier(shadow.source().name())
-                + " AS "
-                + shadows.allRows(shadow, files, sql));
-      }
-    }
-    connection.setBits(sql.masks());
   }
 }

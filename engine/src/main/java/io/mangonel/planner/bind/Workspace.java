@@ -26,7 +26,7 @@ final class Workspace implements AutoCloseable {
   final ShadowTables tables;
   final CopyCache copies;
   final Scopes scopes;
-  final PivotDatabase pivots;
+
   final Supplier<TableOpener> opener;
   final StatementParser parser = new StatementParser();
   final LruCache<DescribeKey, List<Column>> columns =
@@ -41,7 +41,7 @@ final class Workspace implements AutoCloseable {
     this.database = database;
     this.tables = new ShadowTables(database, copies, directories);
     this.scopes = new Scopes(database);
-    this.pivots = new PivotDatabase(directories.all());
+
     this.opener = Suppliers.memoize(() -> new TableOpener(this, directories));
   }
 
@@ -53,7 +53,18 @@ final class Workspace implements AutoCloseable {
   }
 
   void retireTables(List<String> names) {
-    names.forEach(table -> retired.add("DROP TABLE IF EXISTS " + table));
+    names.forEach(table -> retired.add(dropOf(table)));
+  }
+
+  /** Keeps a table even if it is replaced, and returns what lets it go. */
+  Runnable holdTable(String name) {
+    String drop = dropOf(name);
+    retired.hold(drop);
+    return () -> retired.release(drop);
+  }
+
+  private static String dropOf(String table) {
+    return "DROP TABLE IF EXISTS " + table;
   }
 
   void retireScopes(List<String> names) {
@@ -75,7 +86,7 @@ final class Workspace implements AutoCloseable {
 
   @Override
   public void close() {
-    pivots.close();
+
     database.close();
     copies.discard();
   }

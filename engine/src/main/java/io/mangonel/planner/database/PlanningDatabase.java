@@ -169,11 +169,6 @@ public final class PlanningDatabase implements AutoCloseable {
     free.addFirst(connection);
   }
 
-  /** Lets it run queries as quickly as an executor does. Its plans can then not be cut. */
-  public void enableAllOptimizers() throws SQLException {
-    builder.execute("SET disabled_optimizers = ''");
-  }
-
   public String version() throws SQLException {
     return root.getMetaData().getDatabaseProductVersion();
   }

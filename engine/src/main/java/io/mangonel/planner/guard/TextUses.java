@@ -3,6 +3,7 @@ package io.mangonel.planner.guard;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Ascii;
 import io.mangonel.planner.names.CatalogNames;
+import io.mangonel.planner.names.StatementParser;
 import io.mangonel.planner.text.ErrorText;
 import io.mangonel.planner.text.Token;
 import io.mangonel.planner.text.Tokens;
@@ -24,8 +25,7 @@ final class TextUses {
       Set.of("SELECT_NODE", "SET_OPERATION_NODE", "RECURSIVE_CTE_NODE");
 
   /** The kinds of tables that read only what their child nodes name. */
-  private static final Set<String> DERIVED =
-      Set.of("EMPTY", "EXPRESSION_LIST", "JOIN", "PIVOT", "SUBQUERY");
+  private static final Set<String> DERIVED = Set.of("EMPTY", "EXPRESSION_LIST", "JOIN", "SUBQUERY");
 
   /**
    * A table that is no common table expression.
@@ -137,6 +137,7 @@ final class TextUses {
           table(node, Set.of(), true);
         }
       }
+      case "PIVOT" -> StatementParser.enumsOf(node).forEach(name -> types.add(List.of(name)));
       case "TABLE_FUNCTION" -> call(node.path("function"));
       default -> {
         if (node.has("alias") && node.has("sample") && !DERIVED.contains(type)) {

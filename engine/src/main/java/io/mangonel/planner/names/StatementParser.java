@@ -40,7 +40,18 @@ public final class StatementParser {
       "SELECT DISTINCT lower(function_name) FROM duckdb_functions() WHERE internal";
 
   private static final Set<String> BEFORE_A_NAME =
-      Set.of("FROM", "JOIN", "TABLE", "DESCRIBE", "DESC", "SUMMARIZE", "SHOW", "PIVOT", "UNPIVOT");
+      Set.of(
+          "FROM",
+          "JOIN",
+          "TABLE",
+          "DESCRIBE",
+          "DESC",
+          "SUMMARIZE",
+          "SHOW",
+          "PIVOT",
+          "PIVOT_WIDER",
+          "UNPIVOT",
+          "PIVOT_LONGER");
 
   /** DuckDB's "no location": 2^64 - 1, which Jackson reads as an int of -1. */
   private static final int NOWHERE = -1;
@@ -109,6 +120,13 @@ public final class StatementParser {
         || !parsed.serializable()
         || !parsed.computed().isEmpty()
         || parsed.files().stream().anyMatch(file -> !file.options().isEmpty());
+  }
+
+  /** Returns the types from which a PIVOT of a syntax tree takes its values. */
+  public static List<String> enumsOf(JsonNode pivot) {
+    return pivot.path("pivots").findValuesAsText("pivot_enum").stream()
+        .filter(name -> !name.isEmpty())
+        .toList();
   }
 
   /**
@@ -205,6 +223,7 @@ public final class StatementParser {
           tableFunction(node);
           readMentioned(node.path("function"), seen);
         }
+        case "PIVOT" -> enumsOf(node).forEach(name -> types.add(new Reference("", name)));
         case "SHOW_REF" -> {
           shows = true;
           isCommon(node, seen);

@@ -25,7 +25,6 @@ import io.mangonel.planner.table.TableSnapshot;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -254,25 +253,6 @@ public final class ShadowTables {
       }
     }
     return FileListing.withLogs(call, listed);
-  }
-
-  /**
-   * Returns a query over all rows of a table, for a statement whose columns depend on them.
-   *
-   * @param copies holds the files that the query reads
-   */
-  public String allRows(Shadow shadow, Copies copies) throws RejectedException {
-    Map<FilePin, String> paths = new HashMap<>();
-    try {
-      for (FilePin file : shadow.source.pins()) {
-        if (file.needsCopy() || file instanceof FilePin.Growing) {
-          paths.put(file, copies.of(file, Copies.Extent.WHOLE));
-        }
-      }
-    } catch (IOException e) {
-      throw new RejectedException("IO Error: " + e.getMessage());
-    }
-    return new FilePlaces(paths, cache.prefixPattern()).select(shadow.view());
   }
 
   /**

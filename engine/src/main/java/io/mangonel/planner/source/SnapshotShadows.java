@@ -376,23 +376,6 @@ public final class SnapshotShadows {
     return footers;
   }
 
-  /** Returns a query over all rows, for a statement whose columns depend on them. */
-  public String allRows(Shadow shadow, TableFiles files, TableSql sql) {
-    Listing listing = listing(shadow, null, false);
-    TableRead table = listing.read();
-    try {
-      probe(shadow, listing);
-      files.open(listing.files());
-      files.fetch(table, listing.files(), table.fields());
-      return sql.select(
-          table,
-          table.fields(),
-          listing.files().stream().map(file -> new TableSql.Piece(file, null, "")).toList());
-    } catch (IOException | SQLException failed) {
-      throw unreadable(listing, failed);
-    }
-  }
-
   /** As {@link ShadowTables#sample}. A statement of one scan opens no file that it has pruned. */
   public Shadow sample(Shadow old, Set<String> needed, Relation statement, List<String> retired)
       throws SQLException {

@@ -159,7 +159,12 @@ final class PgEngine {
             () -> {
               TextEdits edits = PgDialect.translate(tokens, surroundings(), false).edits();
               Preparation prepared =
-                  value(queries().prepare(request(edits.edited(), readingSession())), edits);
+                  value(
+                      queries()
+                          .prepare(
+                              request(edits.edited(), readingSession())
+                                  .until(interrupts::isCancelledOrGone)),
+                      edits);
               return new Shape(
                   prepared.parameters().stream()
                       .map(each -> PgType.of(Objects.requireNonNullElse(each.type(), "VARCHAR")))
@@ -195,7 +200,8 @@ final class PgEngine {
     if (named && !reads && request.idempotencyKey() == null && StatementHead.writes(sql)) {
       request = writes.keyed(request, output::notice);
     }
-    Submission submission = value(queries().submit(request), edits);
+    Submission submission =
+        value(queries().submit(request.until(interrupts::isCancelledOrGone)), edits);
     List<PgColumn> columns = PgColumnNames.of(tokens, columns(submission.columns()));
     return switch (submission) {
       case Submission.Immediate immediate -> texts(columns, immediate.rows());

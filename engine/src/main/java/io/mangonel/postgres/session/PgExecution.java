@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.names.Definition;
+import io.mangonel.planner.pivot.OpenPivot;
 import io.mangonel.planner.postgres.PgColumn;
 import io.mangonel.planner.postgres.PgException;
 import io.mangonel.planner.postgres.PgTokens;
@@ -329,7 +330,7 @@ final class PgExecution {
     if (simple) {
       describe(result.columns(), binary);
     } else if (portal.promised != null
-        && !fits(portal.promised, result.columns(), !portal.binding.edits().isEmpty())) {
+        && !fits(portal.promised, result.columns(), mayRename(portal))) {
       if (portal.promised.equals(List.of(new PgColumn("unknown", PgType.TEXT)))) {
         throw new PgException(
             SqlState.NOT_SUPPORTED,
@@ -349,18 +350,19 @@ final class PgExecution {
         });
   }
 
-  /**
-   * @param bound whether there are parameters, whose values may change the names of computed
-   *     columns
-   */
-  private static boolean fits(List<PgColumn> promised, List<PgColumn> actual, boolean bound) {
+  /** Values of parameters may change the names of computed columns. In a PIVOT, names are data. */
+  private static boolean mayRename(PgPortal portal) {
+    return !portal.binding.edits().isEmpty() && !OpenPivot.mayBeIn(portal.tokens.sql());
+  }
+
+  private static boolean fits(List<PgColumn> promised, List<PgColumn> actual, boolean mayRename) {
     return promised.size() == actual.size()
         && IntStream.range(0, actual.size())
             .allMatch(
                 i -> {
                   String name = promised.get(i).name();
                   if (!name.equals(actual.get(i).name())
-                      && (!bound
+                      && (!mayRename
                           || (!name.equals("?column?")
                               && actual.stream().anyMatch(other -> other.name().equals(name))))) {
                     return false;

@@ -44,6 +44,10 @@ public final class PgInterrupts {
     return cancelled;
   }
 
+  boolean isCancelledOrGone() {
+    return cancelled || gone;
+  }
+
   void check() {
     checkConnected();
     if (cancelled) {

@@ -4,6 +4,7 @@ import io.mangonel.core.graph.ExecutionGraph.Exhaustion;
 import io.mangonel.core.owner.Effect;
 import io.mangonel.core.owner.Event;
 import io.mangonel.core.record.JobRequest;
+import io.mangonel.core.task.JobId;
 import io.mangonel.planner.PlanResult;
 import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.stage.WriteTarget;
@@ -87,13 +88,23 @@ public final class JobPlanning {
 
   private Optional<QueryPlan> inStages(Effect.DivideJob effect, Origin origin) {
     try {
-      return query(origin.plan(statements.apply(effect.request()), planning::planDivided));
+      return query(origin.plan(present(effect.job(), effect.request()), planning::planDivided));
     } catch (RuntimeException failed) {
       // The message may quote the statement.
       LOG.warn("job {} cannot be planned in stages, so its one task goes on", effect.job());
       LOG.debug("the planning failed", failed);
       return Optional.empty();
     }
+  }
+
+  /** Returns a job's statement with its present definitions and rights. */
+  private Statement present(JobId id, JobRequest request) {
+    Statement found = statements.apply(request);
+    return new Statement(
+        request.forNewPlan(),
+        found.definitions(),
+        found.access(),
+        () -> jobs.inMemory(id).filter(job -> !job.end().isDone()).isEmpty());
   }
 
   private static Optional<QueryPlan> query(Outcome outcome) {
@@ -146,7 +157,7 @@ public final class JobPlanning {
 
   private Event planned(Effect.PlanJob effect, SmallerTasks smaller, ClusterSize size) {
     Optional<TrackedJob> job = jobs.inMemory(effect.job());
-    Statement present = statements.apply(effect.request());
+    Statement present = present(effect.job(), effect.request());
     // Only the scheduler that took the submit knows what the job's names meant then.
     Origin origin =
         job.flatMap(TrackedJob::origin)
@@ -174,7 +185,7 @@ public final class JobPlanning {
   }
 
   private Supplier<Outcome> asUsual(Effect.PlanJob effect) {
-    Statement statement = statements.apply(effect.request());
+    Statement statement = present(effect.job(), effect.request());
     Function<Statement, Outcome> planner = planner(effect, planning.knownSize());
     return () -> planner.apply(statement);
   }
@@ -197,7 +208,8 @@ public final class JobPlanning {
               effect.job(),
               "it is no longer a query, but " + other.getClass().getSimpleName(),
               false);
-      case Outcome.ParameterTypes _ -> throw new IllegalStateException("asked for a plan");
+      case Outcome.ParameterTypes _, Outcome.Incomplete _ ->
+          throw new IllegalStateException("asked for a plan");
       case Outcome.Overloaded(String message) -> failed(effect, message);
     };
   }

@@ -2,6 +2,7 @@ package io.mangonel.scheduler.job;
 
 import io.mangonel.planner.PlanResult;
 import io.mangonel.planner.names.Definition;
+import io.mangonel.planner.pivot.OpenPivot;
 import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.scheduler.job.Planning.Outcome;
 import io.mangonel.scheduler.job.Planning.Statement;
@@ -17,17 +18,24 @@ import java.util.function.UnaryOperator;
  * @param asWritten makes a plan's errors quote the statement without its parameters' values
  */
 public record Origin(List<Definition> definitions, UnaryOperator<QueryPlan> asWritten) {
+  private static final PlanResult CHANGED =
+      new PlanResult.Rejected("one of its definitions has changed");
+
   /** Plans the statement with these definitions, and with its present rights. */
   Outcome plan(Statement present, Function<Statement, Outcome> planner) {
+    // The job that finds a PIVOT's values would run ahead of the check below, and its user can read
+    // it.
+    if (OpenPivot.mayBeIn(present.request().sql()) && !rightsApply(present)) {
+      return new Outcome.Planned(CHANGED);
+    }
     Outcome outcome =
-        planner.apply(new Statement(present.request(), definitions, present.access()));
+        planner.apply(
+            new Statement(present.request(), definitions, present.access(), present.abandoned()));
     if (!(outcome instanceof Outcome.Planned(PlanResult.Query(var plan)))) {
       return outcome;
     }
     return new Outcome.Planned(
-        isGuarded(plan, present, planner)
-            ? new PlanResult.Query(asWritten.apply(plan))
-            : new PlanResult.Rejected("one of its definitions has changed"));
+        isGuarded(plan, present, planner) ? new PlanResult.Query(asWritten.apply(plan)) : CHANGED);
   }
 
   /**
@@ -36,9 +44,13 @@ public record Origin(List<Definition> definitions, UnaryOperator<QueryPlan> asWr
    */
   private boolean isGuarded(
       QueryPlan plan, Statement present, Function<Statement, Outcome> planner) {
-    return !present.request().hasLogin()
-        || Set.copyOf(present.definitions()).containsAll(definitions)
+    return rightsApply(present)
         || (planner.apply(present) instanceof Outcome.Planned(PlanResult.Query(var allowed))
             && allowed.stages().equals(plan.stages()));
+  }
+
+  private boolean rightsApply(Statement present) {
+    return !present.request().hasLogin()
+        || Set.copyOf(present.definitions()).containsAll(definitions);
   }
 }

@@ -5,11 +5,14 @@ import io.mangonel.core.record.JobRequest;
 import io.mangonel.planner.PlanRequest;
 import io.mangonel.planner.PlanResult;
 import io.mangonel.planner.Planner;
+import io.mangonel.planner.bind.KeptTables;
+import io.mangonel.planner.bind.StatementBinder;
 import io.mangonel.planner.database.SessionSettings;
 import io.mangonel.planner.guard.StatementGuard;
 import io.mangonel.planner.guard.StatementReads;
 import io.mangonel.planner.names.Definition;
 import io.mangonel.planner.names.Definitions;
+import io.mangonel.planner.pivot.OpenPivot;
 import io.mangonel.planner.stage.PlanCompression;
 import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.stage.StagePlanCodec;
@@ -22,6 +25,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +37,11 @@ import org.jspecify.annotations.Nullable;
 public final class Planning implements AutoCloseable {
   private static final double NANOS_PER_SECOND = 1e9;
 
+  /** The outcome for a statement that needs a job to be planned, in a cluster without executors. */
+  public static final Outcome.Overloaded NO_EXECUTOR =
+      new Outcome.Overloaded(
+          "no executor is registered with this scheduler: start one and try again");
+
   private final Planner planner;
   private final PlanRehearsal rehearsal;
   private final EventQueue events;
@@ -40,6 +49,7 @@ public final class Planning implements AutoCloseable {
   private final BooleanSupplier parted;
   private final BooleanSupplier mixed;
   private final ToLongFunction<List<ExecutorInfo.View>> slotBytes;
+  private final PivotPlanning.ValueQuery values;
   private final PlannerThreads threads = new PlannerThreads(ShellLimits.PLANNING_DEADLINE_MS);
   private final QueryHints hints = new QueryHints();
   private volatile @Nullable Seen seen;
@@ -53,6 +63,9 @@ public final class Planning implements AutoCloseable {
      */
     record ParameterTypes(List<@Nullable String> types) implements Outcome {}
 
+    /** The statement lacks the values of a PIVOT. Only {@link PivotPlanning} sees this. */
+    record Incomplete(OpenPivot pivot) implements Outcome {}
+
     /** Too many statements wait, or it took too long. */
     record Overloaded(String message) implements Outcome {}
   }
@@ -61,11 +74,25 @@ public final class Planning implements AutoCloseable {
    * A statement to plan.
    *
    * @param definitions what its names mean, in order of creation
+   * @param abandoned tells whether nobody waits for the plan any longer; null if that cannot be
+   *     told
    */
-  public record Statement(JobRequest request, List<Definition> definitions, Access access) {
+  public record Statement(
+      JobRequest request,
+      List<Definition> definitions,
+      Access access,
+      @Nullable BooleanSupplier abandoned) {
+    public Statement(JobRequest request, List<Definition> definitions, Access access) {
+      this(request, definitions, access, null);
+    }
+
     /** Makes a statement without definitions, for which no right is checked. */
     public Statement(JobRequest request) {
       this(request, List.of(), Access.OPEN);
+    }
+
+    public Statement with(JobRequest other) {
+      return new Statement(other, definitions, access, abandoned);
     }
   }
 
@@ -93,6 +120,7 @@ public final class Planning implements AutoCloseable {
    *     that replace others
    * @param mixed whether a living one has shown that it does not
    * @param slotBytes the least memory for a slot among some executors
+   * @param values runs the queries that find the values of a PIVOT
    */
   public Planning(
       Planner planner,
@@ -101,7 +129,9 @@ public final class Planning implements AutoCloseable {
       SchedulerMetrics metrics,
       BooleanSupplier parted,
       BooleanSupplier mixed,
-      ToLongFunction<List<ExecutorInfo.View>> slotBytes) {
+      ToLongFunction<List<ExecutorInfo.View>> slotBytes,
+      PivotPlanning.ValueQuery values) {
+    this.values = values;
     this.slotBytes = slotBytes;
     this.mixed = mixed;
     this.parted = parted;
@@ -129,9 +159,9 @@ public final class Planning implements AutoCloseable {
     return size;
   }
 
-  /** Returns the cluster's size, or the least if the loop does not answer. */
-  ClusterSize knownSize() {
-    return clusterSize().orElse(new ClusterSize(1, 1));
+  /** Returns the cluster's size, or the least if it is empty or the loop does not answer. */
+  public ClusterSize knownSize() {
+    return clusterSize().filter(size -> size.executors() > 0).orElse(new ClusterSize(1, 1));
   }
 
   private Optional<ClusterSize> askedSize() {
@@ -148,8 +178,29 @@ public final class Planning implements AutoCloseable {
 
   /** Plans a statement for a cluster of {@code size}; one of no executors counts as one. */
   public Outcome plan(Statement statement, ClusterSize size) {
+    return complete(statement, size, this::measured);
+  }
+
+  /** Plans a statement, and first runs the queries for the values that it lacks. */
+  private Outcome complete(
+      Statement statement, ClusterSize size, BiFunction<PlanRequest, KeptTables, Outcome> step) {
+    PivotPlanning.ValueQuery jobs =
+        size.executors() > 0
+            ? values
+            : (_, _) -> new PivotPlanning.Found.Failure(NO_EXECUTOR.message(), true);
+    try (var kept = new KeptTables()) {
+      return new PivotPlanning(
+              statement,
+              (asked, sql) -> step.apply(planRequest(asked, sql, size), kept),
+              this::encoded,
+              jobs)
+          .plan();
+    }
+  }
+
+  private Outcome measured(PlanRequest request, KeptTables kept) {
     long startNs = System.nanoTime();
-    Outcome outcome = measured(planRequest(statement, size));
+    Outcome outcome = inTurn(request, kept);
     boolean whole =
         outcome instanceof Outcome.Planned(PlanResult.Query(var plan)) && plan.fallback() != null;
     metrics.planned((System.nanoTime() - startNs) / NANOS_PER_SECOND, whole);
@@ -160,8 +211,12 @@ public final class Planning implements AutoCloseable {
    * Plans a statement that may have crashed schedulers. Another process tries it first (rule T14).
    */
   public Outcome planSuspect(Statement statement, ClusterSize size) {
-    return switch (rehearsal.of(planRequest(statement, size))) {
-      case PlanRehearsal.Verdict.Harmless() -> plan(statement, size);
+    return complete(statement, size, this::rehearsed);
+  }
+
+  private Outcome rehearsed(PlanRequest request, KeptTables kept) {
+    return switch (rehearsal.of(request)) {
+      case PlanRehearsal.Verdict.Harmless() -> measured(request, kept);
       case PlanRehearsal.Verdict.Deadly(String end) ->
           new Outcome.Planned(
               new PlanResult.Rejected(
@@ -188,11 +243,15 @@ public final class Planning implements AutoCloseable {
         plan, parted.getAsBoolean() ? PlanCompression.BYTES_MIN : Integer.MAX_VALUE);
   }
 
-  private Outcome measured(PlanRequest planRequest) {
-    return threads.run(
-        planRequest.access().asker(),
-        planRequest.sql(),
-        () -> new Outcome.Planned(forAllVersions(planRequest)));
+  private Outcome inTurn(PlanRequest request, KeptTables kept) {
+    return threads.run(request.access().asker(), request.sql(), () -> onThisThread(request, kept));
+  }
+
+  private Outcome onThisThread(PlanRequest request, KeptTables kept) {
+    Optional<OpenPivot> open = planner.openPivot(request.sql());
+    return open.isPresent()
+        ? new Outcome.Incomplete(open.get())
+        : new Outcome.Planned(StatementBinder.sharingTables(kept, () -> forAllVersions(request)));
   }
 
   /** While a server of an older version is alive, files are read as that version reads them. */
@@ -219,14 +278,15 @@ public final class Planning implements AutoCloseable {
    * @param statement with parameters {@code $1}, {@code $2}, ... in it
    */
   public Outcome parameterTypes(Statement statement) {
-    PlanRequest planRequest = planRequest(statement, new ClusterSize(1, 1));
+    PlanRequest planRequest =
+        planRequest(statement, statement.request().sql(), new ClusterSize(1, 1));
     return threads.run(
         planRequest.access().asker(),
         planRequest.sql(),
         () -> new Outcome.ParameterTypes(planner.parameterTypes(planRequest)));
   }
 
-  private PlanRequest planRequest(Statement statement, ClusterSize cluster) {
+  private PlanRequest planRequest(Statement statement, String sql, ClusterSize cluster) {
     JobRequest request = statement.request();
     ClusterSize size = hints.neededTasks(request).map(cluster::forTasks).orElse(cluster);
     int executors = Math.max(1, size.executors());
@@ -237,9 +297,9 @@ public final class Planning implements AutoCloseable {
       settings.put(SessionSettings.DIVIDED, "");
     }
     return new PlanRequest(
-        request.sql(),
+        sql,
         settings,
-        Definitions.of(statement.definitions()),
+        Definitions.of(statement.definitions()).and(OpenPivot.neededBy(sql)),
         request.workingDirectory(),
         executors,
         Math.max(executors, size.slots()),
@@ -250,7 +310,10 @@ public final class Planning implements AutoCloseable {
 
   /** Plans a statement in stages, whatever is estimated of it (rule D17). */
   Outcome planDivided(Statement statement) {
-    return measured(planRequest(statement, knownSize()).withSetting(SessionSettings.DIVIDED, ""));
+    return complete(
+        statement,
+        knownSize(),
+        (request, kept) -> inTurn(request.withSetting(SessionSettings.DIVIDED, ""), kept));
   }
 
   QueryHints hints() {

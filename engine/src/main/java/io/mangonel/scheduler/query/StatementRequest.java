@@ -5,6 +5,7 @@ import io.mangonel.scheduler.limits.ShellLimits;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  *     their first answer to it
  * @param firstSend whether its client made the idempotency key, and has sent nothing under it yet:
  *     then no other scheduler can have it, and it may be answered ahead of the store (rule D12)
+ * @param abandoned tells whether its client has cancelled or left; null if the protocol cannot tell
  */
 public record StatementRequest(
     String sql,
@@ -32,10 +34,35 @@ public record StatementRequest(
     SortedMap<String, String> settings,
     List<String> values,
     int brokenSends,
-    boolean firstSend) {
+    boolean firstSend,
+    @Nullable BooleanSupplier abandoned) {
   public StatementRequest {
     settings = new TreeMap<>(settings);
     values = List.copyOf(values);
+  }
+
+  /** A statement whose client is not watched. */
+  public StatementRequest(
+      String sql,
+      Identity identity,
+      @Nullable String sessionId,
+      @Nullable String idempotencyKey,
+      String workingDirectory,
+      SortedMap<String, String> settings,
+      List<String> values,
+      int brokenSends,
+      boolean firstSend) {
+    this(
+        sql,
+        identity,
+        sessionId,
+        idempotencyKey,
+        workingDirectory,
+        settings,
+        values,
+        brokenSends,
+        firstSend,
+        null);
   }
 
   /** A statement of an admin with this name. */
@@ -97,7 +124,8 @@ public record StatementRequest(
         settings,
         values,
         brokenSends,
-        firstSend);
+        firstSend,
+        abandoned);
   }
 
   /** Whether planning it may be what ended schedulers (rule T14). */
@@ -116,6 +144,22 @@ public record StatementRequest(
         settings,
         others,
         brokenSends,
-        firstSend);
+        firstSend,
+        abandoned);
+  }
+
+  /** Returns the same statement from a client of which it is known when it cancels or leaves. */
+  public StatementRequest until(BooleanSupplier gone) {
+    return new StatementRequest(
+        sql,
+        identity,
+        sessionId,
+        idempotencyKey,
+        workingDirectory,
+        settings,
+        values,
+        brokenSends,
+        firstSend,
+        gone);
   }
 }

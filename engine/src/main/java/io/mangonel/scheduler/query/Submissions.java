@@ -1,8 +1,6 @@
 package io.mangonel.scheduler.query;
 
 import io.mangonel.catalog.Meanings.Meaning;
-import io.mangonel.core.owner.Event;
-import io.mangonel.core.record.JobPlan;
 import io.mangonel.core.record.JobRequest;
 import io.mangonel.core.record.TerminalRecord;
 import io.mangonel.core.task.JobId;
@@ -18,7 +16,6 @@ import io.mangonel.rights.Access;
 import io.mangonel.scheduler.access.JobTerms;
 import io.mangonel.scheduler.cluster.ClientJobs;
 import io.mangonel.scheduler.job.JobDirectory;
-import io.mangonel.scheduler.job.JobIds;
 import io.mangonel.scheduler.job.Origin;
 import io.mangonel.scheduler.job.PlannedQuery;
 import io.mangonel.scheduler.job.Planning;
@@ -26,19 +23,15 @@ import io.mangonel.scheduler.job.Planning.ClusterSize;
 import io.mangonel.scheduler.job.TrackedJob;
 import io.mangonel.scheduler.limits.ShellLimits;
 import io.mangonel.scheduler.loop.Clock;
-import io.mangonel.scheduler.loop.EventQueue;
 import io.mangonel.scheduler.peer.ExecutorDirectory;
 import io.mangonel.scheduler.store.StoredState;
 import io.mangonel.scheduler.store.SubmitRecord;
-import io.mangonel.wire.Waits;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** Turns a statement into a job, or answers it at once if it needs none. */
@@ -76,7 +69,7 @@ public final class Submissions {
    */
   private static final String AFTER = "\0after ";
 
-  private final EventQueue events;
+  private final JobStarts starts;
   private final JobDirectory jobs;
   private final ExecutorDirectory executors;
   private final Planning planning;
@@ -86,13 +79,13 @@ public final class Submissions {
   private final String engineVersion;
   private final CatalogStatements catalog;
   private final long executorWaitMs;
-  private final JobIds ids = new JobIds();
+
   private final EarlyPlans earlyPlans;
   private final TransactionStatements transactions;
   private final AccessSubmissions rights;
 
   public Submissions(
-      EventQueue events,
+      JobStarts starts,
       JobDirectory jobs,
       ExecutorDirectory executors,
       Planning planning,
@@ -104,7 +97,7 @@ public final class Submissions {
       CatalogStatements catalog,
       JobReports reports,
       long executorWaitMs) {
-    this.events = events;
+    this.starts = starts;
     this.jobs = jobs;
     this.executors = executors;
     this.planning = planning;
@@ -131,12 +124,20 @@ public final class Submissions {
   }
 
   Answer<Submission.Header> describe(StatementRequest statement, Meaning meaning) {
-    ClusterSize size = planning.clusterSize().orElse(new ClusterSize(1, 1));
+
     return request(statement, meaning)
         .then(
             asked ->
-                planned(statement, planning.plan(asked, size))
+                planned(statement, forColumns(asked))
                     .then(result -> new Answer.Ok<>(header(asked.request(), columns(result)))));
+  }
+
+  private Planning.Outcome forColumns(Planning.Statement asked) {
+    Planning.Outcome outcome =
+        planning.plan(asked, planning.clusterSize().orElse(new ClusterSize(1, 1)));
+    return outcome.equals(Planning.NO_EXECUTOR) && awaitExecutor(clock.nowMs() + executorWaitMs)
+        ? planning.plan(asked, planning.knownSize())
+        : outcome;
   }
 
   private static List<ResultColumn> columns(PlanResult result) {
@@ -156,11 +157,6 @@ public final class Submissions {
 
   private static Submission.Header header(JobRequest request, List<ResultColumn> columns) {
     return new Submission.Header(columns, SessionSettings.timeZone(request.settings()));
-  }
-
-  private static Submission.Header header(JobRequest request, QueryPlan plan) {
-    return new Submission.Header(
-        plan.columns(), SessionSettings.timeZone(request.settings()), plan.notices());
   }
 
   Answer<Preparation> prepare(StatementRequest statement) {
@@ -186,7 +182,8 @@ public final class Submissions {
   private Answer<List<@Nullable String>> parameterTypes(Planning.Statement asked) {
     return switch (planning.parameterTypes(asked)) {
       case Planning.Outcome.ParameterTypes(List<@Nullable String> types) -> new Answer.Ok<>(types);
-      case Planning.Outcome.Planned _ -> throw new IllegalStateException("asked for types");
+      case Planning.Outcome.Planned _, Planning.Outcome.Incomplete _ ->
+          throw new IllegalStateException("asked for types");
       case Planning.Outcome.Overloaded(String message) -> new Answer.Retryable<>(message);
     };
   }
@@ -315,10 +312,7 @@ public final class Submissions {
       return attach(before, request);
     }
     String key = request.idempotencyKey().split(AFTER, 2)[0] + AFTER + before.job();
-    return submit(
-        statement,
-        new Planning.Statement(request.underKey(key), asked.definitions(), asked.access()),
-        null);
+    return submit(statement, asked.with(request.underKey(key)), null);
   }
 
   /** Returns the earlier submit under the request's idempotency key, if there is one. */
@@ -376,7 +370,8 @@ public final class Submissions {
             clock.nowMs(),
             Objects.requireNonNullElse(statement.storedKey(), ""),
             JobTerms.timeoutMs(access, timeoutMs.get()));
-    return new Answer.Ok<>(new Planning.Statement(request, meaning.definitions(), access));
+    return new Answer.Ok<>(
+        new Planning.Statement(request, meaning.definitions(), access, statement.abandoned()));
   }
 
   /** Returns the job that an earlier sending of the statement started. */
@@ -407,7 +402,8 @@ public final class Submissions {
         .<Answer<Submission>>map(
             known ->
                 new Answer.Ok<>(
-                    new Submission.Job(job.id(), header(job.request(), known.plan()), false)))
+                    new Submission.Job(
+                        job.id(), JobStarts.header(job.request(), known.plan()), false)))
         .orElseGet(() -> withoutPlan(job));
   }
 
@@ -435,12 +431,11 @@ public final class Submissions {
       if (size.isEmpty()) {
         return new Answer.Retryable<>("the scheduler is overloaded; try again later");
       }
-      Answer<PlanResult> result =
-          planned(
-              statement,
-              early != null && early.size().equals(size.get())
-                  ? early.outcome()
-                  : plan(statement, asked, size.get()));
+      Planning.Outcome outcome =
+          early != null && early.size().equals(size.get())
+              ? early.outcome()
+              : plan(statement, asked, size.get());
+      Answer<PlanResult> result = planned(statement, outcome);
       if (result instanceof Answer.UserFault<PlanResult>(String message)) {
         // The obstacle may be the files that an earlier sending under this key has written.
         Optional<SubmitRecord> before = before(request);
@@ -448,16 +443,17 @@ public final class Submissions {
           return attach(before.get(), request);
         }
         if (!Confidential.holds(request.sql())) {
-          recordRejected(request, message);
+          starts.recordRejected(request, message);
         }
       }
-      boolean query = result instanceof Answer.Ok<PlanResult>(PlanResult.Query _);
+      boolean query =
+          result instanceof Answer.Ok<PlanResult>(PlanResult.Query _)
+              || outcome.equals(Planning.NO_EXECUTOR);
       if (!query || size.get().executors() > 0) {
         return result.then(plan -> start(statement, asked, plan));
       }
       if (!awaitExecutor(deadlineMs)) {
-        return new Answer.Retryable<>(
-            "no executor is registered with this scheduler: start one and try again");
+        return new Answer.Retryable<>(Planning.NO_EXECUTOR.message());
       }
     }
   }
@@ -465,18 +461,6 @@ public final class Submissions {
   private Planning.Outcome plan(
       StatementRequest statement, Planning.Statement asked, ClusterSize size) {
     return statement.suspect() ? planning.planSuspect(asked, size) : planning.plan(asked, size);
-  }
-
-  /**
-   * Records a statement that cannot be planned as a failed job, because people look for it in the
-   * list.
-   */
-  private void recordRejected(JobRequest request, String message) {
-    JobId id = ids.next(request.submittedAtMs(), false);
-    jobs.track(id, request, null).rejected(message);
-    if (!events.offer(new Event.JobQueued(id, request))) {
-      jobs.forget(id);
-    }
   }
 
   /** Waits for an executor, because a plan depends on the size of the cluster. */
@@ -503,7 +487,8 @@ public final class Submissions {
       case Planning.Outcome.Planned(PlanResult.Query(var plan)) ->
           new Answer.Ok<>(new PlanResult.Query(asWritten(plan, statement)));
       case Planning.Outcome.Planned(PlanResult result) -> new Answer.Ok<>(result);
-      case Planning.Outcome.ParameterTypes _ -> throw new IllegalStateException("asked for a plan");
+      case Planning.Outcome.ParameterTypes _, Planning.Outcome.Incomplete _ ->
+          throw new IllegalStateException("asked for a plan");
       case Planning.Outcome.Overloaded(String message) -> new Answer.Retryable<>(message);
     };
   }
@@ -536,7 +521,13 @@ public final class Submissions {
   private Answer<Submission> perform(
       StatementRequest statement, Planning.Statement asked, PlanResult result) {
     return switch (result) {
-      case PlanResult.Query(QueryPlan plan) -> start(statement, asked, planning.encoded(plan));
+      case PlanResult.Query(QueryPlan plan) ->
+          starts.start(
+              asked.request(),
+              planning.encoded(plan),
+              new Origin(asked.definitions(), divided -> asWritten(divided, statement)),
+              statement.firstSend(),
+              this::attach);
       case PlanResult.Explain(String text) -> new Answer.Ok<>(CatalogStatements.explain(text));
       case PlanResult.Create create -> catalog.create(statement, create);
       case PlanResult.Drop drop -> catalog.drop(statement, drop);
@@ -562,54 +553,5 @@ public final class Submissions {
           PlanResult.Rejected _ ->
           false;
     };
-  }
-
-  private Answer<Submission> start(
-      StatementRequest statement, Planning.Statement asked, PlannedQuery plan) {
-    JobRequest request = asked.request();
-    Optional<String> refusal = plan.refusal();
-    if (refusal.isPresent()) {
-      return new Answer.UserFault<>(refusal.get());
-    }
-    JobPlan jobPlan = plan.jobPlan();
-    JobId id = ids.next(request.submittedAtMs(), jobPlan.light());
-    TrackedJob job = jobs.track(id, request, plan);
-    job.keepOrigin(new Origin(asked.definitions(), divided -> asWritten(divided, statement)));
-    var queued = new Event.JobQueued(id, request, jobPlan, statement.firstSend());
-    if (!events.offer(queued)) {
-      jobs.forget(id);
-      return new Answer.Retryable<>("the scheduler is overloaded; try again later");
-    }
-    TrackedJob.Acceptance acceptance;
-    try {
-      acceptance = Waits.get(job.acceptance(), ShellLimits.ACCEPT_DEADLINE_MS);
-    } catch (TimeoutException e) {
-      return late(id, request);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return new Answer.Retryable<>("the scheduler is shutting down");
-    } catch (ExecutionException e) {
-      throw new IllegalStateException("nobody fails an acceptance", e);
-    }
-    return switch (acceptance) {
-      case TrackedJob.Acceptance.Accepted() ->
-          new Answer.Ok<>(
-              new Submission.Job(id, header(request, plan.plan()), queued.answersAhead()));
-      case TrackedJob.Acceptance.Refused(String message, boolean retryable) ->
-          retryable ? new Answer.Retryable<>(message) : new Answer.UserFault<>(message);
-      case TrackedJob.Acceptance.Exists(JobId existing) -> attach(existing);
-      case TrackedJob.Acceptance.Left() -> new Answer.Retryable<>("the scheduler is shutting down");
-    };
-  }
-
-  /**
-   * Answers a submit whose commit is late. A job with an idempotency key goes on, because a
-   * repetition finds it. Nobody could find any other job, so it is cancelled.
-   */
-  private Answer<Submission> late(JobId id, JobRequest request) {
-    if (request.idempotencyKey().isEmpty()) {
-      events.put(new Event.CancelRequested(id, "the state store did not store the job in time"));
-    }
-    return new Answer.Retryable<>("the state store does not answer; try again later");
   }
 }

@@ -46,6 +46,8 @@ import io.mangonel.scheduler.query.CatalogStatements;
 import io.mangonel.scheduler.query.ClusterReports;
 import io.mangonel.scheduler.query.JobAccess;
 import io.mangonel.scheduler.query.JobReports;
+import io.mangonel.scheduler.query.JobStarts;
+import io.mangonel.scheduler.query.PivotJobs;
 import io.mangonel.scheduler.query.QueryService;
 import io.mangonel.scheduler.query.Results;
 import io.mangonel.scheduler.query.StatementAudit;
@@ -99,6 +101,9 @@ public final class SchedulerRun implements AutoCloseable {
   private final JobHistories histories;
   private final JobDirectory jobs;
   private final ClusterVersions versions;
+  private final JobReports reports;
+  private final Results results;
+  private final JobStarts starts;
   private final Planning planning;
   private final StatementAudit audit;
   private final ScheduledExecutorService timer =
@@ -184,17 +189,6 @@ public final class SchedulerRun implements AutoCloseable {
             setup.onFatal);
     this.members = new Members(setup.backend, stored, events, peers::listed, setup.onFatal);
     this.versions = new ClusterVersions(peers, executors, events);
-    this.planning =
-        new Planning(
-            setup.planner,
-            setup.rehearsal,
-            events,
-            metrics,
-            versions::allAreCurrent,
-            versions::anyIsOlder,
-            executors::slotBytes);
-    this.audit = new StatementAudit(jobs, histories, planning);
-    this.service = makeService();
     this.clientJobs =
         new ClientJobs(
             setup.self,
@@ -205,6 +199,30 @@ public final class SchedulerRun implements AutoCloseable {
             setup.clock,
             new PeerClient(setup.channels),
             peers::allReadParts);
+    this.reports = new JobReports(events, jobs, histories, stored, setup.shared);
+    this.results =
+        new Results(
+            events,
+            jobs,
+            executors,
+            client,
+            setup.exchange.objects(),
+            clientJobs,
+            setup.shared,
+            reports);
+    this.starts = new JobStarts(events, jobs, setup.clock);
+    this.planning =
+        new Planning(
+            setup.planner,
+            setup.rehearsal,
+            events,
+            metrics,
+            versions::allAreCurrent,
+            versions::anyIsOlder,
+            executors::slotBytes,
+            new PivotJobs(starts, jobs, results, events)::run);
+    this.audit = new StatementAudit(jobs, histories, planning);
+    this.service = makeService();
     this.loading = new JobLoading(stored, jobs, clientJobs, histories);
   }
 
@@ -452,11 +470,11 @@ public final class SchedulerRun implements AutoCloseable {
    * @param executorWaitMs how long a statement waits for the first executor
    */
   public QueryService.Serving serving(CatalogStatements catalog, long executorWaitMs) {
-    var reports = new JobReports(events, jobs, histories, stored, setup.shared);
+
     return new QueryService.Serving(
         audit,
         new Submissions(
-            events,
+            starts,
             jobs,
             executors,
             planning,
@@ -468,15 +486,7 @@ public final class SchedulerRun implements AutoCloseable {
             catalog,
             reports,
             executorWaitMs),
-        new Results(
-            events,
-            jobs,
-            executors,
-            client,
-            setup.exchange.objects(),
-            clientJobs,
-            setup.shared,
-            reports),
+        results,
         reports,
         new JobAccess(events, jobs, clientJobs, setup.clock, setup.shared, this::markCancelled),
         new ClusterReports(

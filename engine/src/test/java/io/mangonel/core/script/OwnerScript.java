@@ -364,7 +364,11 @@ final class OwnerScript {
     int size = Integer.parseInt(w.named("bytes", "8"));
     var terms = new TreeMap<String, String>();
     for (String term :
-        List.of(JobRequest.STANDING, JobRequest.RUNNING_JOBS, JobRequest.QUEUED_JOBS)) {
+        List.of(
+            JobRequest.STANDING,
+            JobRequest.RUNNING_JOBS,
+            JobRequest.QUEUED_JOBS,
+            JobRequest.FOR_NEW_PLAN)) {
       terms.put(term, w.named(term.substring(JobRequest.TERM.length()), ""));
     }
     terms.values().removeIf(String::isEmpty);

@@ -105,7 +105,7 @@ class GrowingFilesTest {
         "FROM v POSITIONAL JOIN query_table('{dir}/k=1/log.csv')",
         "SELECT log.filename FROM '{dir}/k=1/log.csv' JOIN v USING (id) ORDER BY ALL",
         "SUMMARIZE '{dir}/k=1/log.csv'",
-        "PIVOT '{dir}/k=1/log.csv' ON name USING max(id)"
+        "PIVOT '{dir}/k=1/log.csv' ON name IN ('a', 'c') USING max(id)"
       })
   void appendedLinesAreLeftOut(String statement) throws Exception {
     Path csv = write("k=1/log.csv", "id,name\n1,a\n2,b\n");
@@ -206,24 +206,6 @@ class GrowingFilesTest {
     }
     try (var copies = Files.walk(tasks.work.copies())) {
       assertThat(copies.filter(copy -> copy.endsWith("busy.csv"))).hasSize(1);
-    }
-  }
-
-  @Test
-  void aPivotHasTheColumnsOfThePinnedLines() throws Exception {
-    Path file = write("keys.csv", "k,v\nk,1\n");
-    try (var writer = Executors.newSingleThreadScheduledExecutor()) {
-      var _ =
-          writer.scheduleWithFixedDelay(
-              () ->
-                  assertThatCode(() -> append(file, "k" + Files.size(file) + ",1\n"))
-                      .doesNotThrowAnyException(),
-              0,
-              10,
-              TimeUnit.MILLISECONDS);
-      byte[] plan = plan("PIVOT 'keys.csv' ON k USING max(v)");
-
-      assertThat(rows(plan).getFirst()).hasSameSizeAs(StagePlanCodec.decodeQuery(plan).columns());
     }
   }
 }

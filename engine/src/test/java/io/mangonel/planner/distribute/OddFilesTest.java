@@ -489,10 +489,10 @@ class OddFilesTest {
   @Test
   void theColumnsOfAnAnswerFollowAReplacedFile() throws Exception {
     for (String name : List.of("old", "newer")) {
-      write("SELECT 1 AS %s, '%s' AS k".formatted(name, name), "t.parquet");
+      write("SELECT 1 AS " + name, "t.parquet");
       for (String sql :
           List.of(
-              "PIVOT (SELECT k FROM '{dir}/t.parquet') ON k",
+              "FROM '{dir}/t.parquet' LIMIT (SELECT 1)",
               "SELECT *, file_index FROM '{dir}/t.parquet'",
               "FROM read_parquet('{dir}/t' || '.parquet')",
               "SELECT *, (SELECT 1 FROM '{dir}/t.parquet') FROM '{dir}/t.parquet'")) {

@@ -111,7 +111,7 @@ class PlannerAnswersTest {
         "SELECT filename LIKE '%1.parquet' AS f, count(*) FROM '{dir}/orders/*.parquet'"
             + " GROUP BY ALL ORDER BY ALL",
         "PIVOT (SELECT id % 3 AS k, customer % 2 AS c FROM '{dir}/orders/1.parquet') ON c"
-            + " USING count(*) GROUP BY k ORDER BY k",
+            + " IN (0, 1) USING count(*) GROUP BY k ORDER BY k",
         "SUMMARIZE SELECT id, name FROM first",
         "DESCRIBE first",
         "SELECT current_setting('TimeZone'), TIMESTAMPTZ '2020-01-01 12:00:00+00'::VARCHAR",
@@ -133,8 +133,7 @@ class PlannerAnswersTest {
         "SELECT {now} FROM '{dir}/big.parquet' JOIN '{dir}/orders/*.parquet' USING (id) LIMIT 1",
         "WITH RECURSIVE r AS (SELECT 1 AS i UNION ALL SELECT i + 1 FROM r WHERE i < 2)"
             + " SELECT DISTINCT {now} FROM r",
-        "SELECT * EXCLUDE (pk, pv) FROM (PIVOT (SELECT {now}, 1 AS pk, 'pv' AS pc) ON pc USING"
-            + " count(*))",
+        "SELECT {now} LIMIT (SELECT 1)",
         "SELECT * FROM clock",
       })
   void nowIsTheTimeOfTheSubmit(String template) throws SQLException, IOException {

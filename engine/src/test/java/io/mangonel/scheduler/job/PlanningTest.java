@@ -28,7 +28,10 @@ class PlanningTest {
             new SchedulerMetrics(),
             () -> true,
             () -> false,
-            _ -> Long.MAX_VALUE)) {
+            _ -> Long.MAX_VALUE,
+            (query, _) -> {
+              throw new AssertionError("no job is needed for " + query);
+            })) {
       var statement = new Planning.Statement(REQUEST);
       return planning.planSuspect(statement, new Planning.ClusterSize(1, 1));
     }

@@ -1,0 +1,5 @@
+/** Finds where a PIVOT lacks its values, and writes them into its text. */
+@NullMarked
+package io.mangonel.planner.pivot;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,146 @@
+package io.mangonel.scheduler.query;
+
+import io.mangonel.core.owner.Event;
+import io.mangonel.core.task.JobId;
+import io.mangonel.planner.pivot.OpenPivot;
+import io.mangonel.scheduler.job.JobDirectory;
+import io.mangonel.scheduler.job.Origin;
+import io.mangonel.scheduler.job.PivotPlanning.Found;
+import io.mangonel.scheduler.job.PlannedQuery;
+import io.mangonel.scheduler.job.Planning;
+import io.mangonel.scheduler.job.TrackedJob;
+import io.mangonel.scheduler.limits.ShellLimits;
+import io.mangonel.scheduler.loop.EventQueue;
+import java.io.IOException;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
+import org.apache.arrow.memory.BufferAllocator;
+import org.apache.arrow.memory.OutOfMemoryException;
+import org.apache.arrow.memory.RootAllocator;
+import org.apache.arrow.vector.FieldVector;
+import org.apache.arrow.vector.ipc.ArrowStreamReader;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the jobs that find the values of a PIVOT, and reads their rows (rule D19). It is
+ * thread-safe.
+ */
+public final class PivotJobs {
+  /** The values become a part of the statement's text, and the names of its columns. */
+  private static final int CHARACTERS_MAX = 4 << 20;
+
+  private static final long BATCH_BYTES_MAX = 256L << 20;
+  private static final long LOOK_EVERY_MS = 200;
+  private static final String ADVICE = "list the wanted ones with ON column IN (...)";
+
+  private final JobStarts starts;
+  private final JobDirectory jobs;
+  private final Results results;
+  private final EventQueue events;
+
+  public PivotJobs(JobStarts starts, JobDirectory jobs, Results results, EventQueue events) {
+    this.starts = starts;
+    this.jobs = jobs;
+    this.results = results;
+    this.events = events;
+  }
+
+  /**
+   * Waits as long as the statement's client does, or for the time of a planning if that is not
+   * known.
+   */
+  public Found run(Planning.Statement query, PlannedQuery plan) {
+    Answer<List<String>> answer =
+        start(query, plan).then(job -> await(job, query.abandoned())).then(PivotJobs::read);
+    return switch (answer) {
+      case Answer.Ok<List<String>>(var values) -> new Found.Values(values);
+      case Answer.UserFault<?>(String message) -> new Found.Failure(message, false);
+      case Answer.Retryable<?>(String message) -> new Found.Failure(message, true);
+      case Answer.Leaving<?>(String message) -> new Found.Failure(message, true);
+      case Answer.NotFound<?>(String message) -> new Found.Failure(message, true);
+    };
+  }
+
+  private Answer<TrackedJob> start(Planning.Statement query, PlannedQuery plan) {
+    Optional<String> tooLarge = StatementSize.refusal(query.request().sql());
+    if (tooLarge.isPresent()) {
+      return new Answer.UserFault<>(tooLarge.get());
+    }
+    return starts
+        .start(
+            query.request(),
+            plan,
+            new Origin(query.definitions(), UnaryOperator.identity()),
+            false,
+            other -> {
+              throw new IllegalStateException("a request without a key is taken for job " + other);
+            })
+        .then(started -> tracked(((Submission.Job) started).id()));
+  }
+
+  private Answer<TrackedJob> tracked(JobId id) {
+    return jobs.find(id)
+        .<Answer<TrackedJob>>map(Answer.Ok::new)
+        .orElseGet(() -> new Answer.NotFound<>("job " + id + " is gone; run the statement again"));
+  }
+
+  private Answer<ResultStream> await(TrackedJob job, @Nullable BooleanSupplier abandoned) {
+    for (long waitedMs = 0;
+        abandoned != null || waitedMs < ShellLimits.PLANNING_DEADLINE_MS;
+        waitedMs += LOOK_EVERY_MS) {
+      Answer<Optional<ResultStream>> rows = results.open(job, LOOK_EVERY_MS);
+      if (!rows.equals(new Answer.Ok<>(Optional.empty()))) {
+        return rows.then(stream -> new Answer.Ok<>(stream.orElseThrow()));
+      }
+      if (abandoned != null && abandoned.getAsBoolean()) {
+        String reason = "nobody waits for its PIVOT";
+        events.put(new Event.CancelRequested(job.id(), reason));
+        return Results.cancelled(job, reason);
+      }
+    }
+    String reason =
+        "the values of a PIVOT were not found within %d s"
+            .formatted(ShellLimits.PLANNING_DEADLINE_MS / 1_000);
+    events.put(new Event.CancelRequested(job.id(), reason));
+    return new Answer.Retryable<>(
+        reason + ": use Flight SQL or the PostgreSQL port, which wait longer, or " + ADVICE);
+  }
+
+  private static Answer<List<String>> read(ResultStream rows) {
+    Set<String> values = new LinkedHashSet<>();
+    long characters = 0;
+    try (rows;
+        BufferAllocator allocator = new RootAllocator(BATCH_BYTES_MAX);
+        var reader = new ArrowStreamReader(rows.arrow(), allocator)) {
+      while (reader.loadNextBatch()) {
+        FieldVector column = reader.getVectorSchemaRoot().getVector(0);
+        for (int row = 0; row < column.getValueCount(); row++) {
+          String value = Objects.toString(column.getObject(row), null);
+          if (value != null && values.add(value)) {
+            characters += value.length();
+          }
+          if (values.size() >= OpenPivot.TOO_MANY_VALUES || characters > CHARACTERS_MAX) {
+            return tooMany();
+          }
+        }
+      }
+      return new Answer.Ok<>(List.copyOf(values));
+    } catch (OutOfMemoryException hugeValues) {
+      return tooMany();
+    } catch (IOException e) {
+      return new Answer.Retryable<>(
+          "the values of a PIVOT were lost; run the statement again: " + e.getMessage());
+    }
+  }
+
+  private static Answer<List<String>> tooMany() {
+    return new Answer.UserFault<>(
+        "a PIVOT takes fewer than %d values, with at most %d characters in all: %s"
+            .formatted(OpenPivot.TOO_MANY_VALUES, CHARACTERS_MAX, ADVICE));
+  }
+}
