@@ -56,13 +56,16 @@ export const isConfidential = (sql) => /\b(password|identified|(\w+_)?(secret|to
 
 const REQUEST_MAX_MS = 45000;
 
+/** The scheduler plans for up to 90 s. A statement that was sent again would start from the beginning. */
+const STATEMENT_MAX_MS = 100000;
+
 /**
  * @param {string} path
  * @param {RequestInit} options
  * @param {AbortSignal} [signal]
  */
 async function send(path, options, signal) {
-  const limit = AbortSignal.timeout(REQUEST_MAX_MS);
+  const limit = AbortSignal.timeout(path === 'api/statements' ? STATEMENT_MAX_MS : REQUEST_MAX_MS);
   let response;
   try {
     response = await fetch(path, {...options, signal: signal ? AbortSignal.any([signal, limit]) : limit});

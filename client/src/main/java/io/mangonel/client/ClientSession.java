@@ -50,6 +50,10 @@ public final class ClientSession implements AutoCloseable {
   private volatile @Nullable Thread sending;
 
   private volatile boolean interrupted;
+
+  /** The key of the last statement to be cancelled, which may not have had a job by then. */
+  private volatile String unwantedKey = "";
+
   private volatile boolean abandoned;
 
   /**
@@ -101,6 +105,9 @@ public final class ClientSession implements AutoCloseable {
     running = new Sent(statement, key, null);
     FlightInfo info = sendAnywhere(statement, key, Sends.NONE);
     running = new Sent(statement, key, info);
+    if (key.equals(unwantedKey)) {
+      cancel();
+    }
     return new QueryResult(this, statement, info);
   }
 
@@ -364,17 +371,11 @@ public final class ClientSession implements AutoCloseable {
    */
   public void interrupt() {
     interrupted = true;
-    Sent sent = running;
     if (link == null) {
       abandon();
-    } else if (sent != null && !cancelledAnywhere(sent) && isUnansweredRead(sent)) {
-      // No job of it is known yet, so the end of its call is all that can stop it.
-      abandon();
+    } else {
+      cancel();
     }
-  }
-
-  private boolean isUnansweredRead(Sent sent) {
-    return sent.equals(running) && sent.info == null && !StatementHead.writes(sent.statement);
   }
 
   /** Stops waiting for whatever is waited for, whatever comes of the statement; from any thread. */
@@ -397,9 +398,19 @@ public final class ClientSession implements AutoCloseable {
    */
   public void cancel() {
     Sent sent = running;
-    if (sent != null) {
-      cancelledAnywhere(sent);
+    if (sent == null) {
+      return;
     }
+    unwantedKey = sent.key;
+    if (!cancelledAnywhere(sent) && isUnansweredRead(sent)) {
+      // No job of it is known yet, so the end of its call is all that can stop it.
+      abandon();
+    }
+  }
+
+  /** A write is not given up like that, because its caller must learn whether it was done. */
+  private boolean isUnansweredRead(Sent sent) {
+    return sent.equals(running) && sent.info == null && !StatementHead.writes(sent.statement);
   }
 
   private boolean cancelledAnywhere(Sent sent) {

@@ -3,6 +3,7 @@ package io.mangonel.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.mangonel.client.ClientSession;
 import io.mangonel.core.task.JobId;
 import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.scheduler.SchedulerConfig;
@@ -13,6 +14,7 @@ import io.mangonel.scheduler.query.QueryService;
 import io.mangonel.scheduler.query.ResultStream;
 import io.mangonel.scheduler.query.StatementRequest;
 import io.mangonel.scheduler.query.Submission;
+import io.mangonel.wire.HostPort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +22,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -117,6 +121,36 @@ class EndingJobTest {
     await().atMost(WAIT).until(() -> summary(job).state() == JobState.CANCELLED);
     assertThat(summary(job).notice()).isNull();
     assertThat(cluster.runningTasks()).isZero();
+  }
+
+  @Test
+  void aClientCancelsTheSearchForAPivotsValues() {
+    var setup =
+        new ClientSession.Setup(
+            List.of(new HostPort("127.0.0.1", cluster.port())),
+            directory.toString(),
+            new TreeMap<>(),
+            ANSWER_MS);
+    try (var session = new ClientSession(setup, _ -> {})) {
+      var answer =
+          CompletableFuture.runAsync(
+              () -> session.execute("PIVOT range(100000000000000) ON range % 2"),
+              Thread::startVirtualThread);
+      Callable<List<JobState>> searches =
+          () ->
+              cluster.jobs().stream()
+                  .filter(job -> job.sql().contains("values of a PIVOT"))
+                  .map(JobSummary::state)
+                  .toList();
+      await().atMost(WAIT).until(searches, states -> !states.isEmpty());
+
+      session.cancel();
+
+      assertThat(answer).failsWithin(WAIT);
+      await()
+          .atMost(WAIT)
+          .until(searches, states -> states.stream().allMatch(JobState.CANCELLED::equals));
+    }
   }
 
   @Test

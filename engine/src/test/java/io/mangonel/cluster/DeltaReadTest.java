@@ -3,6 +3,12 @@ package io.mangonel.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.delta.kernel.internal.deletionvectors.Base85Codec;
+import io.mangonel.planner.PlanRequest;
+import io.mangonel.planner.PlanResult;
+import io.mangonel.planner.Planner;
+import io.mangonel.planner.bind.KeptTables;
+import io.mangonel.planner.bind.StatementBinder;
+import io.mangonel.planner.stage.QueryPlan;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -11,8 +17,10 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.zip.CRC32;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -272,5 +280,27 @@ class DeltaReadTest {
         .commit(0, protocol("'hologram'"), metadata("none", "", field(1, "a", "'long'")));
     lake.assertRefused("FROM delta_scan('future')", "hologram");
     lake.assertRefused("FROM delta_scan('nowhere')", "there is no Delta table");
+  }
+
+  @Test
+  void plansThatShareTheirTablesReadOneVersion() throws Exception {
+    var log = Log.of("shared");
+    log.commit(
+        0,
+        protocol(""),
+        metadata("none", "", field(1, "k", "'integer'")),
+        log.add("a.parquet", "SELECT 1 AS k", "", "", ""));
+    var request =
+        new PlanRequest(
+            "FROM delta_scan('shared')", new TreeMap<>(), List.of(), lake.data.toString(), 1, 1);
+    try (Planner planner = Planner.open(List.of(lake.data));
+        var kept = new KeptTables()) {
+      Supplier<QueryPlan> planning = () -> ((PlanResult.Query) planner.plan(request)).plan();
+      QueryPlan first = StatementBinder.sharingTables(kept, planning);
+      log.commit(1, log.add("b.parquet", "SELECT 2 AS k", "", "", ""));
+
+      assertThat(planning.get().readsTheDataOf(first)).isFalse();
+      assertThat(StatementBinder.sharingTables(kept, planning).readsTheDataOf(first)).isTrue();
+    }
   }
 }

@@ -337,6 +337,21 @@ class IcebergCatalogTest {
   }
 
   @Test
+  void aPivotHasOneSnapshotAndVendedCredentialsInAllItsPlans() throws Exception {
+    IcebergWriter table = remote("pivoted", false);
+    catalog.onLoad =
+        answer -> {
+          vend(answer);
+          table.table().newDelete().deleteFromRowFilter(Expressions.alwaysTrue()).commit();
+        };
+    answers(
+        "ann",
+        "FROM (PIVOT lake.remote.pivoted ON id % 2 USING sum(id)),"
+            + " (FROM lake.remote.pivoted WHERE id = 3)",
+        "20,16,3");
+  }
+
+  @Test
   void twoSpellingsAreOneSnapshotAndAGrantOpensNoNamesake() throws Exception {
     IcebergWriter table = remote("twice", false);
     answers("ann", "SELECT 1", "1"); // A scheduler that has missed a change of rights plans twice.

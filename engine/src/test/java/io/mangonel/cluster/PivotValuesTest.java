@@ -132,7 +132,7 @@ class PivotValuesTest {
   @ValueSource(
       strings = {
         "PIVOT u ON k USING sum(v);",
-        "pivot_wider t on s using sum(v) AS group, count(*) group by g order by g limit 1",
+        "/* it's */ pivot_wider t on s using sum(v) AS group, count(*) group by g order by g limit 1",
         "PIVOT t ON day USING max(v) GROUP BY g",
         "PIVOT t ON len(s), k IN (5, 7), (r).union GROUP BY g",
         "PIVOT u ON (k, g) USING sum(v)",
@@ -312,14 +312,28 @@ class PivotValuesTest {
   }
 
   @Test
-  void aReplacedFileIsSearchedAgainWithoutAPlaceInLine() throws Throwable {
+  void aFileThatIsReplacedDuringTheSearchIsSearchedAgain() throws Throwable {
     write("SELECT 'a' AS k, 1 AS v", "p1.parquet");
     write("SELECT 'b' AS k, 2 AS v", "p2.parquet");
     Rows rows =
         cluster.rows(
             during("p*.parquet", () -> write("SELECT 'other' AS k, 3 AS v", "p2.parquet")));
+    assertThat(valueJobs("p*.parquet")).hasSize(2);
     assertThat(rows.names()).containsExactly("a", "other");
     assertThat(rows.values()).containsExactly(List.of(1, 3));
+  }
+
+  @Test
+  void aNewPlanFindsItsValuesWithoutAPlaceInLine() throws Throwable {
+    write("SELECT 'a' AS k, 1 AS v", "q1.parquet");
+    write("SELECT 'b' AS k, 2 AS v", "q2.parquet");
+    var ahead = new ArrayList<JobId>();
+    JobId job = during("q*.parquet", () -> ahead.add(block()));
+
+    write("SELECT 'b' AS k, 3 AS v FROM range(9)", "q2.parquet");
+    var _ = cluster.queries().cancel(ahead.getFirst());
+
+    assertThat(cluster.rows(job).values()).containsExactly(List.of(1, 3));
   }
 
   @Test

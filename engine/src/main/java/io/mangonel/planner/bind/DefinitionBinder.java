@@ -73,7 +73,8 @@ public final class DefinitionBinder {
                     connection,
                     definitions,
                     context,
-                    new ArrayList<>());
+                    new ArrayList<>(),
+                    new SeenVersions());
             return new Absolute(
                 rewriting.withAbsolutePaths(sql, parsed, context.workingDirectory()).edited(),
                 null);

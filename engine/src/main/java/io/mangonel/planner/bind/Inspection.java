@@ -69,7 +69,8 @@ public final class Inspection {
         new DefinitionSet(here.parser, connection, Definitions.of(List.of()), Definition.MAIN);
     // This rewriting opens no table, so it needs no rights.
     var context = new StatementContext(new TreeMap<>(), catalogs, "/", 0, Access.OPEN);
-    return new Rewriting(directories(), here, connection, none, context, new ArrayList<>())
+    return new Rewriting(
+            directories(), here, connection, none, context, new ArrayList<>(), new SeenVersions())
         .withAbsolutePaths(sql, parse(sql), directory)
         .edited();
   }

@@ -1,22 +1,30 @@
 package io.mangonel.planner.bind;
 
+import io.mangonel.planner.database.RejectedException;
 import io.mangonel.planner.source.FileCall;
 import io.mangonel.planner.source.ShadowTables.Shadow;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The tables that the plans of one statement share, so that all read the same files, lengths of
- * logs and snapshots. They stay in the planning database until this is closed. It is thread-safe.
+ * logs and snapshots. The tables of files stay in the planning database until this is closed.
+ * Snapshots are opened for each plan, which has its own readers and credentials. It is thread-safe.
  */
 public final class KeptTables implements AutoCloseable {
+  final SeenVersions versions = new SeenVersions();
   private final Map<FileCall, Shadow> tables = new LinkedHashMap<>();
   private final List<Runnable> releases = new ArrayList<>();
+  private @Nullable Workspace home;
   private boolean closed;
 
-  synchronized List<Shadow> all() {
+  synchronized List<Shadow> in(Workspace here) throws RejectedException {
+    if (home != null && home != here) {
+      throw new RejectedException("the planning database was restarted: run the statement again");
+    }
     return List.copyOf(tables.values());
   }
 
@@ -25,9 +33,12 @@ public final class KeptTables implements AutoCloseable {
     if (closed) {
       return;
     }
+    home = here;
     for (Shadow table : used) {
-      tables.put(table.call(), table);
-      releases.add(here.holdTable(table.qualifiedName()));
+      if (table.reading().snapshot() == null) {
+        tables.put(table.call(), table);
+        releases.add(here.holdTable(table.qualifiedName()));
+      }
     }
   }
 

@@ -4,7 +4,6 @@ import io.mangonel.planner.database.Errors;
 import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.database.RejectedException;
 import io.mangonel.planner.database.SessionSettings;
-import io.mangonel.planner.iceberg.IcebergTable;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.names.Definition;
 import io.mangonel.planner.names.DefinitionSet;
@@ -59,7 +58,7 @@ final class Rewriting {
 
   private final Map<String, Shadow> used;
   private final Map<FileCall, String> reports;
-  private final Map<String, IcebergTable> seen;
+  private final SeenVersions seen;
   private final Map<List<String>, String> globs;
   private final boolean looks;
 
@@ -72,7 +71,8 @@ final class Rewriting {
       PlanningConnection connection,
       DefinitionSet definitions,
       StatementContext context,
-      List<String> retired) {
+      List<String> retired,
+      SeenVersions seen) {
     this.resolved = new HashMap<>();
     this.used = new LinkedHashMap<>();
     this.looks = SessionSettings.looksAtFiles(context.settings());
@@ -80,7 +80,7 @@ final class Rewriting {
     this.here = here;
     this.context = context;
     this.reports = new HashMap<>();
-    this.seen = new HashMap<>();
+    this.seen = seen;
     this.globs = new HashMap<>();
     this.computed = new ComputedPaths(here, connection, context);
     this.files = new ResolvedFiles(here, connection, retired);

@@ -425,8 +425,10 @@ public final class StatementBinder implements AutoCloseable {
     }
     var names = context.names(definitions, definitions.needed(parsed));
     var retired = new ArrayList<String>();
-    var rewriting = new Rewriting(directories, here, connection, definitions, context, retired);
-    rewriting.reuse(KEPT.isBound() ? KEPT.get().all() : List.of());
+    SeenVersions versions = KEPT.isBound() ? KEPT.get().versions : new SeenVersions();
+    var rewriting =
+        new Rewriting(directories, here, connection, definitions, context, retired, versions);
+    rewriting.reuse(KEPT.isBound() ? KEPT.get().in(here) : List.of());
     rewriting.reuse(context.tables());
     try {
       Prepared prepared = Prepared.of(sql, parsed, context.workingDirectory(), names, rewriting);

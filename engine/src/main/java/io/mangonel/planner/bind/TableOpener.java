@@ -17,7 +17,6 @@ import io.mangonel.planner.table.TableStorage;
 import io.mangonel.planner.table.TableValues;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 
 /** Finds the snapshot that a statement means by a path or a name. It is thread-safe. */
@@ -53,12 +52,13 @@ public final class TableOpener {
     return catalogs;
   }
 
-  TableSnapshot snapshot(FileCall call, StatementContext context, Map<String, IcebergTable> seen) {
+  TableSnapshot snapshot(FileCall call, StatementContext context, SeenVersions seen) {
     try {
       if (call.function().equals(ICEBERG)) {
         TableOptions options = icebergOptions(call, context);
         return chosen(
-            iceberg(call, options, context).asFirstSeen(seen, options.get("version").orElse("")),
+            iceberg(call, options, context)
+                .asFirstSeen(seen.iceberg(), options.get("version").orElse("")),
             options);
       }
       var options = TableOptions.of(call, List.of("version", "timestamp"), here.database, context);
@@ -66,22 +66,26 @@ public final class TableOpener {
       if (!options.get("version").orElse("0").matches("\\d{1,18}")) {
         throw new TableException("the version of a Delta table is a number from 0 on");
       }
-      return DeltaSnapshot.open(
-          storageByPath(call.patterns().getFirst(), call, context),
-          new CheckpointReader(here.database, here.copies),
-          options.get("version").map(Long::valueOf).orElse(null),
-          options.get("timestamp").map(TableValues::instant).orElse(null));
+      DeltaSnapshot opened =
+          DeltaSnapshot.open(
+              storageByPath(call.patterns().getFirst(), call, context),
+              new CheckpointReader(here.database, here.copies),
+              options.get("version").map(Long::valueOf).orElse(seen.delta().get(call)),
+              options.get("timestamp").map(TableValues::instant).orElse(null));
+      seen.delta().put(call, opened.version());
+      return opened;
     } catch (IOException | RuntimeException failed) {
       throw TableException.of(String.join(".", call.patterns()), failed);
     }
   }
 
   /** Returns the query for a call of {@code iceberg_snapshots} or {@code iceberg_metadata}. */
-  String report(FileCall call, StatementContext context, Map<String, IcebergTable> seen) {
+  String report(FileCall call, StatementContext context, SeenVersions seen) {
     try {
       TableOptions options = icebergOptions(call, context);
       IcebergTable table =
-          iceberg(call, options, context).asFirstSeen(seen, options.get("version").orElse(""));
+          iceberg(call, options, context)
+              .asFirstSeen(seen.iceberg(), options.get("version").orElse(""));
       return call.function().equals("iceberg_snapshots")
           ? table.snapshotsSql()
           : chosen(table, options).entriesSql();

@@ -22,6 +22,7 @@ import io.mangonel.planner.stage.TableRead;
 import io.mangonel.planner.table.RowFilter;
 import io.mangonel.planner.table.TableException;
 import io.mangonel.planner.table.TableSnapshot;
+import io.mangonel.planner.table.TableSnapshot.Listing;
 import io.mangonel.planner.table.TableStorage;
 import io.mangonel.planner.table.ValueRanges;
 import java.io.IOException;
@@ -97,7 +98,7 @@ public final class DeltaSnapshot implements TableSnapshot {
   }
 
   /** Opens a version, else the version that was current at a time, else the latest. */
-  public static TableSnapshot open(
+  public static DeltaSnapshot open(
       TableStorage storage,
       CheckpointReader checkpoints,
       @Nullable Long version,
@@ -120,6 +121,10 @@ public final class DeltaSnapshot implements TableSnapshot {
               + path
               + "': name the directory that has _delta_log in it");
     }
+  }
+
+  public long version() {
+    return snapshot.getVersion();
   }
 
   @Override

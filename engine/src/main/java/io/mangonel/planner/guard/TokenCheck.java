@@ -7,7 +7,6 @@ import io.mangonel.planner.text.Tokens;
 import io.mangonel.rights.DeniedException;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** Checks the parts of a statement that are cut out by tokens, and that no syntax tree covers. */
 final class TokenCheck {
@@ -88,11 +87,7 @@ final class TokenCheck {
       Token next = tokens.get(i + 1);
       boolean call = token.isName() && next.isSymbol('(') && TYPES.stream().noneMatch(token::is);
       boolean query =
-          token.isSymbol('(')
-              && Stream.concat(
-                      StatementHead.QUERY_KEYWORDS.stream(),
-                      Stream.of("PIVOT_WIDER", "PIVOT_LONGER"))
-                  .anyMatch(next::is);
+          token.isSymbol('(') && StatementHead.QUERY_KEYWORDS.stream().anyMatch(next::is);
       if (call || query) {
         throw DeniedException.because("only an admin may use a query or a function in " + place);
       }

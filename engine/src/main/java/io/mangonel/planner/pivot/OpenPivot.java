@@ -7,6 +7,8 @@ import io.mangonel.planner.text.TextEdits;
 import io.mangonel.planner.text.TextEdits.Range;
 import io.mangonel.planner.text.Token;
 import io.mangonel.planner.text.Tokens;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -14,8 +16,8 @@ import java.util.stream.Collectors;
 /**
  * A column after ON in a PIVOT statement whose values the text does not list.
  *
- * @param query makes of the statement the query of the values: one column of texts in their order,
- *     among which NULLs and repetitions do not count
+ * @param query makes of the statement the query of the values: one column of different texts in
+ *     their order, among which NULL does not count
  * @param expression what is pivoted on
  * @param end of the column, which may have a subquery after its expression
  */
@@ -34,6 +36,12 @@ public record OpenPivot(TextEdits query, Range expression, int end) {
 
   private static final Pattern KEYWORD = Pattern.compile("pivot", Pattern.CASE_INSENSITIVE);
 
+  /**
+   * DuckDB may replace Unicode spaces in a literal that follows a comment with a quote in it. The
+   * check of rights refuses some escapes.
+   */
+  private static final Pattern FRAGILE = Pattern.compile("[\\p{Z}\\p{Cf}\\p{Cc}&&[^ ]]");
+
   /** Returns false for most statements without one, and asks no parser. */
   public static boolean mayBeIn(String sql) {
     return KEYWORD.matcher(sql).find() && Tokens.of(sql).stream().anyMatch(OpenPivot::isKeyword);
@@ -48,7 +56,7 @@ public record OpenPivot(TextEdits query, Range expression, int end) {
     String list =
         values.isEmpty()
             ? NO_VALUES.name()
-            : values.stream().map(Sql::literal).collect(Collectors.joining(", ", "(", ")"));
+            : values.stream().map(OpenPivot::constant).collect(Collectors.joining(", ", "(", ")"));
     var edits = new TextEdits(query.original());
     edits.replace(expression.start(), expression.start(), "(");
     edits.replace(expression.end(), end, ") IN " + list + " ");
@@ -60,5 +68,12 @@ public record OpenPivot(TextEdits query, Range expression, int end) {
    */
   public static List<Definition> neededBy(String sql) {
     return sql.contains(NO_VALUES.name()) ? List.of(NO_VALUES) : List.of();
+  }
+
+  private static String constant(String value) {
+    return FRAGILE.matcher(value).find()
+        ? "decode(from_hex('%s'))"
+            .formatted(HexFormat.of().formatHex(value.getBytes(StandardCharsets.UTF_8)))
+        : Sql.literal(value);
   }
 }

@@ -30,6 +30,9 @@ public final class PivotFinder {
   /** It explains the query in lists of jobs. */
   private static final String TITLE = "/* the values of a PIVOT */ ";
 
+  /** One of the rows may be NULL. */
+  private static final String LIMIT = " LIMIT " + (OpenPivot.TOO_MANY_VALUES + 1);
+
   private static final String ANY_PIVOT = "PIVOT t ON ";
 
   private final Inspection inspection;
@@ -137,8 +140,14 @@ public final class PivotFinder {
     int bracket = partners[end - 1];
     Range subquery = range(bracket, end);
     var query = new TextEdits(sql);
-    query.replace(0, subquery.start(), TITLE + "SELECT CAST(COLUMNS(*) AS VARCHAR) FROM ");
-    query.replace(subquery.end(), sql.length(), "");
+    query.replace(
+        0,
+        subquery.start(),
+        TITLE
+            + "SELECT * EXCLUDE (mangonel_row) FROM (SELECT CAST(COLUMNS(*) AS VARCHAR),"
+            + " row_number() OVER () AS mangonel_row FROM ");
+    query.replace(
+        subquery.end(), sql.length(), ") GROUP BY ALL ORDER BY min(mangonel_row) ASC" + LIMIT);
     return new OpenPivot(query, range(start, bracket - 1), subquery.end());
   }
 
@@ -164,8 +173,8 @@ public final class PivotFinder {
         sql.length(),
         " AS VARCHAR) AS mangonel_value"
             + ")".repeat(clauses.size() + 1)
-            + " ORDER BY 1 ASC NULLS LAST LIMIT "
-            + OpenPivot.TOO_MANY_VALUES);
+            + " ORDER BY 1 ASC"
+            + LIMIT);
     return new OpenPivot(query, expression, expression.end());
   }
 

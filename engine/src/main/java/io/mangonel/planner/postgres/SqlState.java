@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("ImmutableEnumChecker") // A pattern is immutable.
 public enum SqlState {
-  QUERY_CANCELED("57014", "^job \\S+ was cancelled|did not end within its timeout"),
+  QUERY_CANCELED("57014", "^(job \\S+|the statement) was cancelled|did not end within its timeout"),
   INSUFFICIENT_PRIVILEGE("42501", "^permission (denied|error)|outside .*data director"),
   SYNTAX_ERROR("42601", "^Parser Error"),
   INVALID_DATETIME_FORMAT("22007", "(date|time|timestamp) field|according to format specifier"),

@@ -315,7 +315,7 @@ public final class SnapshotShadows {
   }
 
   /** Returns a reader of tables' files on a connection of the planning database. */
-  public TableFiles files(PlanningConnection connection, Copies copies) {
+  private TableFiles files(PlanningConnection connection, Copies copies) {
     return new TableFiles(connection::statement, fetcher(copies), copies, contents);
   }
 

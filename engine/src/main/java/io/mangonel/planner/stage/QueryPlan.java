@@ -5,6 +5,7 @@ import io.mangonel.input.FilePin;
 import io.mangonel.planner.text.TextEdits;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -123,6 +124,19 @@ public record QueryPlan(
   /** Returns whether both plans have the same input files, in the same versions. */
   public boolean readsTheFilesOf(QueryPlan other) {
     return pins().collect(Collectors.toSet()).equals(other.pins().collect(Collectors.toSet()));
+  }
+
+  /** Returns whether both plans also have the same snapshots of tables. */
+  public boolean readsTheDataOf(QueryPlan other) {
+    return readsTheFilesOf(other) && snapshots().equals(other.snapshots());
+  }
+
+  private Set<String> snapshots() {
+    return stages.stream()
+        .flatMap(stage -> stage.inputs().stream())
+        .flatMap(input -> input.tables().stream())
+        .map(TableRead::identity)
+        .collect(Collectors.toSet());
   }
 
   QueryPlan withoutStages() {

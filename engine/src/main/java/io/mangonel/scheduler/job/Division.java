@@ -1,9 +1,6 @@
 package io.mangonel.scheduler.job;
 
 import io.mangonel.planner.stage.QueryPlan;
-import io.mangonel.planner.stage.TableRead;
-import java.util.Set;
-import java.util.stream.Collectors;
 
 /** Decides whether a plan in stages may take the place of a job's one task (rule D17). */
 final class Division {
@@ -14,15 +11,6 @@ final class Division {
     return PlannedQuery.readsOnly(divided)
         && divided.width() > 1
         && divided.columns().equals(running.columns())
-        && divided.readsTheFilesOf(running)
-        && snapshots(divided).equals(snapshots(running));
-  }
-
-  private static Set<String> snapshots(QueryPlan plan) {
-    return plan.stages().stream()
-        .flatMap(stage -> stage.inputs().stream())
-        .flatMap(input -> input.tables().stream())
-        .map(TableRead::identity)
-        .collect(Collectors.toSet());
+        && divided.readsTheDataOf(running);
   }
 }

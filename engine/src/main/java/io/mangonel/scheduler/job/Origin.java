@@ -2,12 +2,12 @@ package io.mangonel.scheduler.job;
 
 import io.mangonel.planner.PlanResult;
 import io.mangonel.planner.names.Definition;
-import io.mangonel.planner.pivot.OpenPivot;
 import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.scheduler.job.Planning.Outcome;
 import io.mangonel.scheduler.job.Planning.Statement;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
@@ -18,24 +18,20 @@ import java.util.function.UnaryOperator;
  * @param asWritten makes a plan's errors quote the statement without its parameters' values
  */
 public record Origin(List<Definition> definitions, UnaryOperator<QueryPlan> asWritten) {
-  private static final PlanResult CHANGED =
-      new PlanResult.Rejected("one of its definitions has changed");
-
   /** Plans the statement with these definitions, and with its present rights. */
   Outcome plan(Statement present, Function<Statement, Outcome> planner) {
-    // The job that finds a PIVOT's values would run ahead of the check below, and its user can read
-    // it.
-    if (OpenPivot.mayBeIn(present.request().sql()) && !rightsApply(present)) {
-      return new Outcome.Planned(CHANGED);
-    }
+    // A job for a PIVOT's values would run ahead of the check below, and its user could read it.
+    // None is started for a statement that counts as abandoned.
+    BooleanSupplier abandoned = rightsApply(present) ? present.abandoned() : () -> true;
     Outcome outcome =
-        planner.apply(
-            new Statement(present.request(), definitions, present.access(), present.abandoned()));
+        planner.apply(new Statement(present.request(), definitions, present.access(), abandoned));
     if (!(outcome instanceof Outcome.Planned(PlanResult.Query(var plan)))) {
       return outcome;
     }
     return new Outcome.Planned(
-        isGuarded(plan, present, planner) ? new PlanResult.Query(asWritten.apply(plan)) : CHANGED);
+        isGuarded(plan, present, planner)
+            ? new PlanResult.Query(asWritten.apply(plan))
+            : new PlanResult.Rejected("one of its definitions has changed"));
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.mangonel.scheduler.job;
 
 import io.mangonel.planner.PlanResult;
+import io.mangonel.planner.bind.KeptTables;
 import io.mangonel.planner.pivot.OpenPivot;
 import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.text.ErrorText;
@@ -9,8 +10,9 @@ import io.mangonel.scheduler.job.Planning.Outcome;
 import io.mangonel.scheduler.job.Planning.Statement;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BiFunction;
+import java.util.Optional;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Plans one statement whose PIVOTs may lack their values (rule D19). A job finds each list of
@@ -26,20 +28,27 @@ public final class PivotPlanning {
   public sealed interface Found {
     record Values(List<String> all) implements Found {}
 
+    /** The job got a new plan (rules D13, D18), and has read other files than the kept ones. */
+    record OtherFiles() implements Found {}
+
     record Failure(String message, boolean retryable) implements Found {}
   }
 
+  /** Plans a text in place of a statement's own, over tables that other plans may share. */
+  interface TextPlanner {
+    Outcome plan(Statement statement, String sql, @Nullable KeptTables kept);
+  }
+
+  private static final int TRIES_MAX = 3;
+
   private final Statement statement;
-  private final BiFunction<Statement, String, Outcome> planner;
+  private final TextPlanner planner;
   private final Function<QueryPlan, PlannedQuery> encoder;
   private final ValueQuery values;
 
-  /**
-   * @param planner plans a text in place of a statement's own
-   */
   PivotPlanning(
       Statement statement,
-      BiFunction<Statement, String, Outcome> planner,
+      TextPlanner planner,
       Function<QueryPlan, PlannedQuery> encoder,
       ValueQuery values) {
     this.statement = statement;
@@ -52,13 +61,33 @@ public final class PivotPlanning {
    * The outcome is never {@link Outcome.Incomplete}, and its errors quote the statement's own text.
    */
   Outcome plan() {
+    Outcome first = planner.plan(statement, statement.request().sql(), null);
+    if (!(first instanceof Outcome.Incomplete)) {
+      return first;
+    }
+    for (int tries = 0; tries < TRIES_MAX; tries++) {
+      try (var kept = new KeptTables()) {
+        Optional<Outcome> outcome = complete(first, kept);
+        if (outcome.isPresent()) {
+          return outcome.get();
+        }
+      }
+    }
+    return new Outcome.Overloaded("its files are still being written; run it again later");
+  }
+
+  /** Returns nothing if the kept tables are out of date. */
+  private Optional<Outcome> complete(Outcome first, KeptTables kept) {
     List<TextEdits> steps = new ArrayList<>();
-    Outcome outcome = planner.apply(statement, statement.request().sql());
+    Outcome outcome = first;
     while (outcome instanceof Outcome.Incomplete(OpenPivot pivot)) {
-      switch (find(pivot)) {
+      switch (find(pivot, kept)) {
         case Found.Values(List<String> all) -> {
           steps.add(pivot.listing(all));
-          outcome = planner.apply(statement, steps.getLast().edited());
+          outcome = planner.plan(statement, steps.getLast().edited(), kept);
+        }
+        case Found.OtherFiles() -> {
+          return Optional.empty();
         }
         case Found.Failure(String message, boolean retryable) -> {
           steps.add(pivot.query());
@@ -72,13 +101,13 @@ public final class PivotPlanning {
     for (TextEdits step : steps.reversed()) {
       outcome = aboutOriginal(outcome, step);
     }
-    return outcome;
+    return Optional.of(outcome);
   }
 
-  private Found find(OpenPivot pivot) {
+  private Found find(OpenPivot pivot, KeptTables kept) {
     String sql = pivot.query().edited();
     Statement query = statement.with(statement.request().asking(sql));
-    return switch (planner.apply(query, sql)) {
+    return switch (planner.plan(query, sql, kept)) {
       case Outcome.Planned(PlanResult.Query(var plan)) ->
           plan.columns().size() == 1
               ? values.run(query, encoder.apply(plan))

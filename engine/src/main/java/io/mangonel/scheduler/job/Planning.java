@@ -91,6 +91,10 @@ public final class Planning implements AutoCloseable {
       this(request, List.of(), Access.OPEN);
     }
 
+    public boolean isAbandoned() {
+      return abandoned != null && abandoned.getAsBoolean();
+    }
+
     public Statement with(JobRequest other) {
       return new Statement(other, definitions, access, abandoned);
     }
@@ -183,22 +187,22 @@ public final class Planning implements AutoCloseable {
 
   /** Plans a statement, and first runs the queries for the values that it lacks. */
   private Outcome complete(
-      Statement statement, ClusterSize size, BiFunction<PlanRequest, KeptTables, Outcome> step) {
+      Statement statement,
+      ClusterSize size,
+      BiFunction<PlanRequest, @Nullable KeptTables, Outcome> step) {
     PivotPlanning.ValueQuery jobs =
         size.executors() > 0
             ? values
             : (_, _) -> new PivotPlanning.Found.Failure(NO_EXECUTOR.message(), true);
-    try (var kept = new KeptTables()) {
-      return new PivotPlanning(
-              statement,
-              (asked, sql) -> step.apply(planRequest(asked, sql, size), kept),
-              this::encoded,
-              jobs)
-          .plan();
-    }
+    return new PivotPlanning(
+            statement,
+            (asked, sql, kept) -> step.apply(planRequest(asked, sql, size), kept),
+            this::encoded,
+            jobs)
+        .plan();
   }
 
-  private Outcome measured(PlanRequest request, KeptTables kept) {
+  private Outcome measured(PlanRequest request, @Nullable KeptTables kept) {
     long startNs = System.nanoTime();
     Outcome outcome = inTurn(request, kept);
     boolean whole =
@@ -214,7 +218,7 @@ public final class Planning implements AutoCloseable {
     return complete(statement, size, this::rehearsed);
   }
 
-  private Outcome rehearsed(PlanRequest request, KeptTables kept) {
+  private Outcome rehearsed(PlanRequest request, @Nullable KeptTables kept) {
     return switch (rehearsal.of(request)) {
       case PlanRehearsal.Verdict.Harmless() -> measured(request, kept);
       case PlanRehearsal.Verdict.Deadly(String end) ->
@@ -243,15 +247,19 @@ public final class Planning implements AutoCloseable {
         plan, parted.getAsBoolean() ? PlanCompression.BYTES_MIN : Integer.MAX_VALUE);
   }
 
-  private Outcome inTurn(PlanRequest request, KeptTables kept) {
+  private Outcome inTurn(PlanRequest request, @Nullable KeptTables kept) {
     return threads.run(request.access().asker(), request.sql(), () -> onThisThread(request, kept));
   }
 
-  private Outcome onThisThread(PlanRequest request, KeptTables kept) {
+  private Outcome onThisThread(PlanRequest request, @Nullable KeptTables kept) {
     Optional<OpenPivot> open = planner.openPivot(request.sql());
-    return open.isPresent()
-        ? new Outcome.Incomplete(open.get())
-        : new Outcome.Planned(StatementBinder.sharingTables(kept, () -> forAllVersions(request)));
+    if (open.isPresent()) {
+      return new Outcome.Incomplete(open.get());
+    }
+    return new Outcome.Planned(
+        kept == null
+            ? forAllVersions(request)
+            : StatementBinder.sharingTables(kept, () -> forAllVersions(request)));
   }
 
   /** While a server of an older version is alive, files are read as that version reads them. */

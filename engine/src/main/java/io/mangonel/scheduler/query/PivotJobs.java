@@ -1,6 +1,7 @@
 package io.mangonel.scheduler.query;
 
 import io.mangonel.core.owner.Event;
+import io.mangonel.core.record.TerminalRecord;
 import io.mangonel.core.task.JobId;
 import io.mangonel.planner.pivot.OpenPivot;
 import io.mangonel.scheduler.job.JobDirectory;
@@ -10,21 +11,19 @@ import io.mangonel.scheduler.job.PlannedQuery;
 import io.mangonel.scheduler.job.Planning;
 import io.mangonel.scheduler.job.TrackedJob;
 import io.mangonel.scheduler.limits.ShellLimits;
+import io.mangonel.scheduler.loop.Clock;
 import io.mangonel.scheduler.loop.EventQueue;
 import java.io.IOException;
-import java.util.LinkedHashSet;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.OutOfMemoryException;
 import org.apache.arrow.memory.RootAllocator;
 import org.apache.arrow.vector.FieldVector;
 import org.apache.arrow.vector.ipc.ArrowStreamReader;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the jobs that find the values of a PIVOT, and reads their rows (rule D19). It is
@@ -42,8 +41,11 @@ public final class PivotJobs {
   private final JobDirectory jobs;
   private final Results results;
   private final EventQueue events;
+  private final Clock clock;
 
-  public PivotJobs(JobStarts starts, JobDirectory jobs, Results results, EventQueue events) {
+  public PivotJobs(
+      JobStarts starts, JobDirectory jobs, Results results, EventQueue events, Clock clock) {
+    this.clock = clock;
     this.starts = starts;
     this.jobs = jobs;
     this.results = results;
@@ -55,10 +57,15 @@ public final class PivotJobs {
    * known.
    */
   public Found run(Planning.Statement query, PlannedQuery plan) {
-    Answer<List<String>> answer =
-        start(query, plan).then(job -> await(job, query.abandoned())).then(PivotJobs::read);
+    Answer<Found> answer =
+        start(query, plan)
+            .then(
+                job ->
+                    await(job, query)
+                        .then(PivotJobs::read)
+                        .then(values -> found(job, plan, values)));
     return switch (answer) {
-      case Answer.Ok<List<String>>(var values) -> new Found.Values(values);
+      case Answer.Ok<Found>(Found found) -> found;
       case Answer.UserFault<?>(String message) -> new Found.Failure(message, false);
       case Answer.Retryable<?>(String message) -> new Found.Failure(message, true);
       case Answer.Leaving<?>(String message) -> new Found.Failure(message, true);
@@ -67,6 +74,9 @@ public final class PivotJobs {
   }
 
   private Answer<TrackedJob> start(Planning.Statement query, PlannedQuery plan) {
+    if (query.isAbandoned()) {
+      return new Answer.UserFault<>("the statement was cancelled");
+    }
     Optional<String> tooLarge = StatementSize.refusal(query.request().sql());
     if (tooLarge.isPresent()) {
       return new Answer.UserFault<>(tooLarge.get());
@@ -89,15 +99,25 @@ public final class PivotJobs {
         .orElseGet(() -> new Answer.NotFound<>("job " + id + " is gone; run the statement again"));
   }
 
-  private Answer<ResultStream> await(TrackedJob job, @Nullable BooleanSupplier abandoned) {
-    for (long waitedMs = 0;
-        abandoned != null || waitedMs < ShellLimits.PLANNING_DEADLINE_MS;
-        waitedMs += LOOK_EVERY_MS) {
+  private Answer<Found> found(TrackedJob job, PlannedQuery first, List<String> values) {
+    var end = (TerminalRecord.Finished) job.end().join();
+    int number = end.result().getFirst().attempt().plan();
+    boolean same =
+        number == 0
+            || jobs.plan(job, number)
+                .filter(last -> last.plan().readsTheDataOf(first.plan()))
+                .isPresent();
+    return new Answer.Ok<>(same ? new Found.Values(values) : new Found.OtherFiles());
+  }
+
+  private Answer<ResultStream> await(TrackedJob job, Planning.Statement query) {
+    long deadlineMs = query.request().submittedAtMs() + ShellLimits.PLANNING_DEADLINE_MS;
+    while (query.abandoned() != null || clock.nowMs() < deadlineMs) {
       Answer<Optional<ResultStream>> rows = results.open(job, LOOK_EVERY_MS);
       if (!rows.equals(new Answer.Ok<>(Optional.empty()))) {
         return rows.then(stream -> new Answer.Ok<>(stream.orElseThrow()));
       }
-      if (abandoned != null && abandoned.getAsBoolean()) {
+      if (query.isAbandoned()) {
         String reason = "nobody waits for its PIVOT";
         events.put(new Event.CancelRequested(job.id(), reason));
         return Results.cancelled(job, reason);
@@ -112,7 +132,7 @@ public final class PivotJobs {
   }
 
   private static Answer<List<String>> read(ResultStream rows) {
-    Set<String> values = new LinkedHashSet<>();
+    List<String> values = new ArrayList<>();
     long characters = 0;
     try (rows;
         BufferAllocator allocator = new RootAllocator(BATCH_BYTES_MAX);
@@ -121,7 +141,8 @@ public final class PivotJobs {
         FieldVector column = reader.getVectorSchemaRoot().getVector(0);
         for (int row = 0; row < column.getValueCount(); row++) {
           String value = Objects.toString(column.getObject(row), null);
-          if (value != null && values.add(value)) {
+          if (value != null) {
+            values.add(value);
             characters += value.length();
           }
           if (values.size() >= OpenPivot.TOO_MANY_VALUES || characters > CHARACTERS_MAX) {

@@ -220,7 +220,7 @@ public final class SchedulerRun implements AutoCloseable {
             versions::allAreCurrent,
             versions::anyIsOlder,
             executors::slotBytes,
-            new PivotJobs(starts, jobs, results, events)::run);
+            new PivotJobs(starts, jobs, results, events, setup.clock)::run);
     this.audit = new StatementAudit(jobs, histories, planning);
     this.service = makeService();
     this.loading = new JobLoading(stored, jobs, clientJobs, histories);
