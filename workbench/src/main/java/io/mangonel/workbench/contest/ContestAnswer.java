@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.zip.CRC32C;
 import org.apache.arrow.vector.FieldVector;
 import org.apache.arrow.vector.VectorSchemaRoot;
@@ -52,6 +53,16 @@ public record ContestAnswer(List<List<@Nullable Object>> rows) {
 
   /** Empty when equal as multisets of rows: exactly, but for binary floating point numbers. */
   public Optional<String> differenceTo(ContestAnswer expected) {
+    return difference(expected, ContestAnswer::isSame);
+  }
+
+  /** Works like {@link #differenceTo}, but the last bit of a float counts. */
+  public Optional<String> exactDifferenceTo(ContestAnswer expected) {
+    return difference(expected, List::equals);
+  }
+
+  private Optional<String> difference(
+      ContestAnswer expected, BiPredicate<List<@Nullable Object>, List<@Nullable Object>> same) {
     if (rows.size() != expected.rows.size()) {
       return Optional.of(rows.size() + " rows instead of " + expected.rows.size());
     }
@@ -60,7 +71,7 @@ public record ContestAnswer(List<List<@Nullable Object>> rows) {
     for (int row = 0; row < mine.size(); row++) {
       List<@Nullable Object> actual = mine.get(row);
       List<@Nullable Object> wanted = theirs.get(row);
-      if (!isSame(actual, wanted)) {
+      if (!same.test(actual, wanted)) {
         return Optional.of(actual + " instead of " + wanted);
       }
     }

@@ -65,9 +65,14 @@ final class Comparison {
     try {
       ContestAnswer actual = cluster.answer(sql);
       Optional<String> difference = difference(sql, actual, expected);
-      return difference
-          .<Verdict>map(Verdict.Wrong::new)
-          .orElseGet(() -> right(sql, actual.rows().size()));
+      if (difference.isPresent()) {
+        return new Verdict.Wrong(difference.get());
+      }
+      Verdict right = right(sql, actual.rows().size());
+      return actual
+          .exactDifferenceTo(expected)
+          .<Verdict>map(digits -> new Verdict.Rounded(right, digits))
+          .orElse(right);
     } catch (IOException | CommandFailure e) {
       return new Verdict.Refused(firstLine(String.valueOf(e.getMessage())));
     }

@@ -11,6 +11,7 @@ final class Tally {
   private int wrong;
   private int withRows;
   private int untried;
+  private int rounded;
 
   void add(Verdict verdict) {
     switch (verdict) {
@@ -25,6 +26,10 @@ final class Tally {
       case Verdict.Whole(String _, int rows) -> {
         withRows += rows > 0 ? 1 : 0;
         whole++;
+      }
+      case Verdict.Rounded(Verdict otherwise, String _) -> {
+        rounded++;
+        add(otherwise);
       }
       case Verdict.Refused _ -> errors++;
       case Verdict.Wrong _ -> wrong++;
@@ -63,7 +68,8 @@ final class Tally {
         + line("error", errors)
         + line("wrong", wrong)
         + (untried > 0 ? line("not compared", untried) : "")
-        + line("right, with rows", withRows);
+        + line("right, with rows", withRows)
+        + (rounded > 0 ? line("right, other last digits", rounded) : "");
   }
 
   private String line(String what, int count) {

@@ -48,4 +48,21 @@ class DialectSuiteTest {
     assertThat(up.differenceInOrder(down)).contains("row 0 is [1] instead of [2]");
     assertThat(up.differenceInOrder(up)).isEmpty();
   }
+
+  @Test
+  void lastDigitsAreReportedAndFailNothing() {
+    var sum = new ContestAnswer(List.of(List.of(0.1 + 0.2)));
+    var exact = new ContestAnswer(List.of(List.of(0.3)));
+    assertThat(sum.differenceTo(exact)).isEmpty();
+
+    Tally tally = new Tally();
+    assertThat(tally.isEmpty()).isTrue();
+    tally.add(
+        new Verdict.Rounded(new Verdict.Right(2, 1), sum.exactDifferenceTo(exact).orElseThrow()));
+
+    assertThat(tally.isBad()).isFalse();
+    assertThat(tally.table())
+        .containsPattern("several stages +1 ")
+        .containsPattern("last digits +1 ");
+  }
 }
