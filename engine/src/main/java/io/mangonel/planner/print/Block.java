@@ -122,6 +122,14 @@ final class Block {
     return outputs.stream().noneMatch(output -> output.kind() == Kind.VOLATILE);
   }
 
+  /**
+   * Whether its columns cost nothing behind a join, a window or an unnest. A computed one would be
+   * computed for each row that those give, and its sources would have to pass through them.
+   */
+  boolean computesNothing() {
+    return outputs.stream().allMatch(output -> output.kind().compareTo(Kind.CONSTANT) <= 0);
+  }
+
   /** Whether the block can be an operand of a set operation without parentheses. */
   boolean isSimpleSelect() {
     return !passesOn() && orderBy.isEmpty() && limit == null && sample == null;

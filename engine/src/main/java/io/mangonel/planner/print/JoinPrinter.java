@@ -16,6 +16,7 @@ import io.mangonel.planner.print.Block.Output;
 import io.mangonel.planner.print.Block.Phase;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.IntPredicate;
@@ -72,12 +73,15 @@ final class JoinPrinter {
 
   /** Prints an inner join. The filters of both sides may move to its WHERE. */
   private Block inner(Join join, Block left) {
-    Block start = left.phase == Phase.ROWS && !left.from.isEmpty() ? left : printer.nest(left);
+    Block start =
+        left.phase == Phase.ROWS && !left.from.isEmpty() && defers(join, left)
+            ? left
+            : printer.nest(left);
     Block right = printer.block(join.right());
     // A side that becomes a subquery takes its filters along.
     if (!right.soleSource
         || right.phase != Phase.ROWS
-        || !right.isStable()
+        || !defers(join, right)
         || !fits(join, start, right)) {
       right = printer.nest(right);
     }
@@ -88,7 +92,8 @@ final class JoinPrinter {
   }
 
   private Block joined(Join join, Block left, Block right) {
-    Block start = left.isStable() && fits(join, left, right) ? left : printer.nest(left);
+
+    Block start = defers(join, left) && fits(join, left, right) ? left : printer.nest(left);
     Block other = right.isStable() && fits(join, start, right) ? right : printer.nest(right);
     List<Output> both = new ArrayList<>(start.outputs);
     both.addAll(other.outputs);
@@ -122,9 +127,21 @@ final class JoinPrinter {
     return start;
   }
 
+  /**
+   * Returns whether a side's columns are computed behind the join. DuckDB does that where the join
+   * drops rows, and statements rely on it for casts that would fail on those.
+   */
+  private static boolean defers(Join join, Block side) {
+    boolean drops =
+        EnumSet.of(JoinType.INNER, JoinType.SEMI, JoinType.ANTI).contains(join.joinType())
+            && !expressions(join).isEmpty();
+    return drops ? side.isStable() : side.computesNothing();
+  }
+
+  /** A computed key would be computed again for the result, or for each pair of rows. */
   private static boolean fits(Join join, Block left, Block right) {
     Block both = new Block("", concat(left.outputs, right.outputs));
-    return Inline.fits(both, expressions(join), Kind.COMPUTED);
+    return Inline.fits(both, expressions(join), Kind.CONSTANT);
   }
 
   private static List<Output> concat(List<Output> left, List<Output> right) {
@@ -272,7 +289,7 @@ final class JoinPrinter {
   private Block subqueryHost(Join join, Block input) {
     List<Expression> read = new ArrayList<>();
     join.conditions().forEach(condition -> read.add(condition.left()));
-    boolean fits = input.phase == Phase.ROWS && Inline.fits(input, read, Kind.COMPUTED);
+    boolean fits = input.phase == Phase.ROWS && Inline.fits(input, read, Kind.CONSTANT);
     return fits ? input : printer.nest(input);
   }
 

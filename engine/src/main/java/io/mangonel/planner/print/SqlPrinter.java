@@ -205,7 +205,7 @@ public final class SqlPrinter {
     boolean rows = input.phase == Phase.ROWS;
     boolean fits =
         rows
-            ? Inline.fits(input, conditions, Kind.SUBQUERY)
+            ? Inline.fits(input, conditions, Kind.SUBQUERY) && !readsComputed(input, conditions)
             : input.phase == Phase.GROUPED && Inline.fits(input, conditions, Kind.COMPUTED);
     Block block = fits ? input : nest(input);
     ExpressionPrinter printer = over(block);
@@ -219,13 +219,27 @@ public final class SqlPrinter {
     return block;
   }
 
+  /** A column that is written into WHERE is computed again for the result. */
+  private static boolean readsComputed(Block block, List<Expression> conditions) {
+    return Columns.read(conditions).stream()
+        .anyMatch(column -> block.outputs.get(column).kind() == Kind.COMPUTED);
+  }
+
   /** An operand of AND, on a line of its own. */
   private static String conjunct(ExpressionPrinter printer, Expression condition) {
     return Layout.besideAnd(printer.operand(condition));
   }
 
   private Block project(Block input, List<Expression> expressions) {
-    boolean open = input.phase != Phase.DISTINCT && input.phase != Phase.CLOSED;
+    boolean open =
+        switch (input.phase) {
+          case ROWS, GROUPED, WINDOWED, ORDERED -> true;
+          // A select list is computed for all rows that are sorted or skipped.
+          case LIMITED ->
+              expressions.stream()
+                  .allMatch(each -> Columns.children(each).isEmpty() && each.isStable());
+          case DISTINCT, CLOSED -> false;
+        };
     Block block =
         open && Inline.fits(input, expressions, Kind.VOLATILE) && keepsOrder(input, expressions)
             ? input
@@ -327,7 +341,9 @@ public final class SqlPrinter {
   /** Adds columns to the rows of the input. */
   private Block extend(Block input, List<? extends Expression> calls, Phase phase) {
     boolean fits =
-        input.phase == Phase.ROWS && input.isStable() && Inline.fits(input, calls, Kind.COMPUTED);
+        input.phase == Phase.ROWS
+            && input.computesNothing()
+            && Inline.fits(input, calls, Kind.CONSTANT);
     Block block = fits ? input : nest(input);
     ExpressionPrinter printer = over(block);
     List<Output> outputs = new ArrayList<>(block.outputs);
