@@ -2,6 +2,7 @@ package io.mangonel.planner.read;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Turns column bindings into positions. DuckDB does that before it writes a plan, but not below a
@@ -17,17 +18,23 @@ final class Bindings {
       return;
     }
     JsonNode input = inputs.get(0);
-    JsonNode table =
-        switch (input.path("type").asText()) {
-          case "LOGICAL_PROJECTION", "LOGICAL_CTE_REF" -> input.get("table_index");
-          case "LOGICAL_AGGREGATE_AND_GROUP_BY" -> input.get("group_index");
-          default -> null;
-        };
+    JsonNode table = tableOf(input);
     if (table != null) {
       resolve(operator.path("expressions"), table);
       resolve(operator.path("groups"), table);
       resolve(input);
     }
+  }
+
+  /** Returns the table whose columns an operator gives in their order, or null. */
+  private static @Nullable JsonNode tableOf(JsonNode operator) {
+    return switch (operator.path("type").asText()) {
+      case "LOGICAL_PROJECTION", "LOGICAL_CTE_REF" -> operator.get("table_index");
+      case "LOGICAL_AGGREGATE_AND_GROUP_BY" -> operator.get("group_index");
+      case "LOGICAL_FILTER" ->
+          operator.path("projection_map").isEmpty() ? tableOf(operator.at("/children/0")) : null;
+      default -> null;
+    };
   }
 
   private static void resolve(JsonNode json, JsonNode table) {

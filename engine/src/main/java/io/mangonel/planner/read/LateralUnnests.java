@@ -40,18 +40,22 @@ final class LateralUnnests {
    * The side of a join that has the elements. Its expressions are over the keys, then the columns
    * that are added.
    *
+   * @param selection the conditions on the rows of the common relation from which the keys are
+   *     taken
    * @param keys columns of the common relation
    */
   private record Elements(
       Relation call,
       int common,
+      List<Expression> selection,
       List<Integer> keys,
       List<Expression> arguments,
       LateralRows added,
       List<Expression> outputs,
       List<Expression> conditions) {
     Elements with(List<Expression> otherOutputs, List<Expression> otherConditions) {
-      return new Elements(call, common, keys, arguments, added, otherOutputs, otherConditions);
+      return new Elements(
+          call, common, selection, keys, arguments, added, otherOutputs, otherConditions);
     }
   }
 
@@ -135,13 +139,32 @@ final class LateralUnnests {
   /** Returns the distinct keys of a common relation, which lie below an input's projections. */
   private static Relation.Aggregate distinctKeys(Relation input, String reader) {
     if (input.unprojected() instanceof Relation.Aggregate distinct
-        && distinct.input() instanceof Relation.CommonReference
-        && distinct.groups().stream().allMatch(Column.class::isInstance)
+        && distinct.input().unprojected().unfiltered() instanceof Relation.CommonReference
+        && groupsInCommon(distinct).stream().allMatch(Column.class::isInstance)
         && distinct.groupingSets().size() == 1
         && distinct.groupingSets().getFirst().size() == distinct.types().size()) {
       return distinct;
     }
     throw new UnsupportedPlan(reader);
+  }
+
+  /** If {@code t} is a query of a WITH clause, DuckDB reads that twice, through projections. */
+  private static List<Expression> groupsInCommon(Relation.Aggregate distinct) {
+    return over(distinct.groups(), overKeys(distinct.input()));
+  }
+
+  /**
+   * Returns the conditions that stand directly on the common relation below filters and
+   * projections.
+   */
+  private static List<Expression> filtersOfCommon(Relation rows) {
+    return switch (rows) {
+      case Relation.Filter(var input, var conditions)
+          when input.unfiltered() instanceof Relation.CommonReference ->
+          concat(conditions, filtersOfCommon(input));
+      case Relation.Filter _, Relation.Project _ -> filtersOfCommon(rows.inputs().getFirst());
+      default -> List.of();
+    };
   }
 
   private Relation standIn(
@@ -154,8 +177,9 @@ final class LateralUnnests {
         call,
         new Elements(
             call,
-            ((Relation.CommonReference) keys.input()).id(),
-            keys.groups().stream().map(key -> ((Column) key).index()).toList(),
+            ((Relation.CommonReference) keys.input().source()).id(),
+            filtersOfCommon(keys.input()),
+            groupsInCommon(keys).stream().map(key -> ((Column) key).index()).toList(),
             arguments,
             added,
             outputs,
@@ -232,6 +256,8 @@ final class LateralUnnests {
         tied.size() == elements.keys.size()
             || (definition != null && tied.stream().anyMatch(key -> isRowNumber(definition, key)));
     if (!findsItsOwn
+        || !filtersOfCommon(rows).containsAll(elements.selection)
+        || !elements.selection.stream().allMatch(Expression::isStable)
         || !Stream.concat(elements.arguments.stream(), elements.outputs.stream())
             .allMatch(Expression::isStable)
         || (padded ? filters : join.joinType() != JoinType.INNER)) {
@@ -310,9 +336,11 @@ final class LateralUnnests {
     return Columns.all(relation.types()).subList(first, relation.types().size());
   }
 
-  /** Puts the definition in the place of its reader, if only one is left. */
+  /** Puts the definition in the place of its reader, if only one is left and it reads once. */
   Relation inlined(Relation.Common common) {
-    return unshared.contains(common.id()) && readers(common.input(), common.id()) == 1
+    return unshared.contains(common.id())
+            && readers(common.input(), common.id()) == 1
+            && !common.input().has(Relation.Recursive.class::isInstance)
         ? inlined(common.input(), common)
         : common;
   }

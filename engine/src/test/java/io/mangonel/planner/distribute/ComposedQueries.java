@@ -81,6 +81,9 @@ public final class ComposedQueries {
             QUALIFY row_number() OVER ({part} ORDER BY a {|DESC}) {=|<=} {1|3};
           SELECT a, unnest({[b, c]|range(c % 3)}), c, t FROM $L;
           SELECT a, u, c, t FROM $L, unnest([b, a]) e(u);
+          WITH w AS {|MATERIALIZED} (SELECT t, c, [b, a] AS l, b, a FROM $L) SELECT a, u, c, t FROM w
+            {|LEFT} JOIN {unnest({l|[b, c]})|range(b % 3)} e(u) ON true {|WHERE {test}}
+            {|UNION ALL SELECT a, b, c, t FROM w};
           SELECT a, u, c, t FROM $L {|LEFT} JOIN {range|generate_series}(1, {value} % 3) e(u) ON true;
           SELECT a, e.value, e.key, t FROM $L, json_each(to_json([b, c][:a % 3])) e;
           SELECT a, u, v, t FROM $L, LATERAL (VALUES ({value}, 1), ({value}, {c|1})) e(u, v);
@@ -107,7 +110,8 @@ public final class ComposedQueries {
           "test",
               "{n} < {3|40}|a > 300|{n} = 7|{n} IN (1, 2, 30)|{n} IS {|NOT} NULL|t < 'w2'|a % 4 = c",
           "on",
-              "{l.{key} {=|=|IS NOT DISTINCT FROM} r.{key}|l.a = r.a|l.t = r.t|l.a = r.b + 1}"
+              "{l.{key} {=|=|IS NOT DISTINCT FROM} r.{key}|l.a = r.a|l.t = r.t|l.a = r.b + 1"
+                  + "|md5(l.t) = md5(r.t)}"
                   + " {||AND l.c {=|<|<>} r.c|AND {l|r}.c > 1}",
           "total",
               "count(*)|{count|sum|min|max}({|DISTINCT} {value}) {||FILTER ({test})}"
@@ -115,7 +119,7 @@ public final class ComposedQueries {
                   + "|{first|last}({n} ORDER BY {order})|{avg|var_pop}({n}) * pi()",
           "sort", "{a|b|c|t} {|DESC} {|NULLS FIRST}",
           "order", "{sort}, a, b, c, t|md5_number(row(a, b, c, t)::VARCHAR) {|DESC}",
-          "part", "|PARTITION BY {{value}|c, t}",
+          "part", "|PARTITION BY {{value}|{c, t|md5(t)}}",
           "window",
               "{rank()|dense_rank()|sum({n})} OVER ({part} ORDER BY {sort})"
                   + "|{count(*)|max({n})|count(DISTINCT {n})|median({n})} OVER ({part})"

@@ -97,6 +97,18 @@ class ComposedQueriesTest {
     assertThat(ScanDemands.of(large.relation(), "lines").once()).isTrue();
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "w, unnest([b, c])",
+        "w, unnest(string_split(t, '1')) u(x) WHERE c > 1 AND x > ''",
+        "(FROM w WHERE b > 9) LEFT JOIN range(c) ON true",
+        "w, LATERAL (VALUES (a), (b)) WHERE a < (SELECT avg(b) FROM w)"
+      })
+  void aQueryOfAWithClauseHasItsLateralJoinInPlace(String from) throws SQLException, IOException {
+    FILES.answerAsDuckDb("WITH w AS (SELECT t, c, b, a FROM lines) FROM " + from, 3);
+  }
+
   @Test
   void aLateralJoinPromisesNoOrder() throws SQLException {
     assertThat(
