@@ -37,6 +37,9 @@ public final class CallCost {
               20_000.0,
               "damerau_levenshtein"));
 
+  /** Adding a value to the digest of an {@code approx_quantile}. */
+  private static final double DIGEST_NS = 90;
+
   /** A function or cast that consults the calendar of a time zone. */
   private static final double ZONED_NS = 150;
 
@@ -45,6 +48,9 @@ public final class CallCost {
 
   /** A lambda is taken to be applied to this many elements. */
   private static final double ELEMENTS = 5;
+
+  /** Writing a narrow row for another stage and reading it takes about this long. */
+  private static final double REPEATED_NS_MAX = 100;
 
   private CallCost() {}
 
@@ -57,6 +63,11 @@ public final class CallCost {
   /** Returns the time for one row that passes all operators of a relation. */
   public static double ofAll(Relation relation) {
     return perRow(relation) + relation.inputs().stream().mapToDouble(CallCost::ofAll).sum();
+  }
+
+  /** Returns whether rows are computed again more quickly than they are exchanged. */
+  public static boolean isWorthRepeating(Relation rows) {
+    return ofAll(rows) <= REPEATED_NS_MAX;
   }
 
   /**
@@ -99,7 +110,7 @@ public final class CallCost {
     };
   }
 
-  private static double of(Expression expression) {
+  public static double of(Expression expression) {
     double below = 0;
     for (Expression child : Columns.children(expression)) {
       below += of(child);
@@ -108,6 +119,8 @@ public final class CallCost {
       case Expression.Call call -> below + own(call);
       case Expression.Cast cast when !(cast.operand() instanceof Expression.Constant) ->
           below + conversion(cast.operand().type(), cast.type());
+      case Expression.AggregateCall call when call.name().equals("approx_quantile") ->
+          below + DIGEST_NS;
       case Expression.Lambda _ -> below * ELEMENTS;
       default -> below;
     };

@@ -6,6 +6,8 @@ import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.Column;
+import io.mangonel.planner.ir.NestedFields;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
@@ -47,9 +49,18 @@ final class ComputedValues {
     for (int index : Columns.read(expression)) {
       combinations = Math.min(Math.max(1, input.rows()), combinations * input.distinct(index));
     }
+    if (NestedFields.isField(expression) && mayBeLong(expression.type())) {
+      double bytes = input.columns().get(Columns.read(expression).getFirst()).bytes();
+      return new ColumnStatistics(combinations, bytes, null, true);
+    }
     return keepsApart(expression, input)
         ? new ColumnStatistics(combinations, 8)
         : ColumnStatistics.upTo(Math.min(combinations, valuesMax(expression)));
+  }
+
+  /** A field of such a type may have most of its column's bytes. */
+  private static boolean mayBeLong(DataType type) {
+    return !type.isScalar() || List.of("VARCHAR", "BLOB", "JSON").contains(type.sql());
   }
 
   /**

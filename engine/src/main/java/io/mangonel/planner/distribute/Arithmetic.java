@@ -2,6 +2,7 @@ package io.mangonel.planner.distribute;
 
 import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
+import io.mangonel.planner.ir.NestedFields;
 import java.util.Set;
 
 /** What is certain of types and expressions whatever their values. Anything else gets a no. */
@@ -49,7 +50,8 @@ final class Arithmetic {
       case Expression.Cast cast ->
           holds(cast.type(), cast.operand().type()) && neverFails(cast.operand());
       case Expression.Call call ->
-          isTotal(call) && call.arguments().stream().allMatch(Arithmetic::neverFails);
+          NestedFields.isField(call)
+              || (isTotal(call) && call.arguments().stream().allMatch(Arithmetic::neverFails));
       default -> false;
     };
   }

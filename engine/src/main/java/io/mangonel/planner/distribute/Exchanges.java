@@ -1,6 +1,7 @@
 package io.mangonel.planner.distribute;
 
 import io.mangonel.core.graph.EdgeKind;
+import io.mangonel.planner.cost.CallCost;
 import io.mangonel.planner.cost.CostModel;
 import io.mangonel.planner.cost.Estimate;
 import io.mangonel.planner.cost.TableSource;
@@ -368,6 +369,7 @@ final class Exchanges {
   boolean areScannedCheaply(Located rows) {
     return rows.relation().source() instanceof Relation.Scan
         && readsOnlyLocalParquet(rows.relation())
+        && CallCost.isWorthRepeating(rows.relation())
         && Determinism.isDeterministic(rows.relation());
   }
 

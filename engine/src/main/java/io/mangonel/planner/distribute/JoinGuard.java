@@ -37,7 +37,7 @@ final class JoinGuard {
     }
     double best =
         join.conditions().stream()
-            .filter(JoinGuard::isColumnEquality)
+            .filter(key -> isCountedEquality(key, left, right))
             .mapToDouble(condition -> distinct(condition, left, right))
             .max()
             .orElse(0);
@@ -45,7 +45,8 @@ final class JoinGuard {
     List<Expression> residuals = new ArrayList<>();
     for (JoinCondition condition : join.conditions()) {
       boolean poor =
-          isColumnEquality(condition) && distinct(condition, left, right) < best * SHARE_MAX;
+          isCountedEquality(condition, left, right)
+              && distinct(condition, left, right) < best * SHARE_MAX;
       if (poor) {
         residuals.add(residual(condition, left.columns().size()));
       } else {
@@ -71,7 +72,7 @@ final class JoinGuard {
   /** Returns how many rows of the smaller side these keys find for a row of the larger one. */
   private static double partners(List<JoinCondition> keys, Estimate left, Estimate right) {
     return keys.stream()
-        .filter(JoinGuard::isColumnEquality)
+        .filter(key -> isCountedEquality(key, left, right))
         .mapToDouble(key -> Math.max(values(key.left(), left), values(key.right(), right)))
         .reduce(Math.min(left.rows(), right.rows()), (rows, values) -> rows / values);
   }
@@ -80,10 +81,15 @@ final class JoinGuard {
     return side.distinct(((Column) column).index());
   }
 
-  private static boolean isColumnEquality(JoinCondition condition) {
+  /** A computed column may have far fewer values than its estimate, and so be the poorest key. */
+  private static boolean isCountedEquality(JoinCondition condition, Estimate left, Estimate right) {
     return condition.operator() == ComparisonOperator.EQUAL
-        && condition.left() instanceof Column
-        && condition.right() instanceof Column;
+        && isCounted(condition.left(), left)
+        && isCounted(condition.right(), right);
+  }
+
+  private static boolean isCounted(Expression key, Estimate side) {
+    return key instanceof Column(int index, var _) && !side.columns().get(index).atMost();
   }
 
   private static double distinct(JoinCondition condition, Estimate left, Estimate right) {

@@ -322,10 +322,11 @@ public final class QueryDistributor {
    *
    * @throws Undistributable when it has to run whole
    */
-  static Distributed cut(DistributeRequest request, int tasks) {
+  static Distributed cut(DistributeRequest asked, int tasks) {
     if (tasks == 1) {
-      return cutWithRewrites(request, tasks);
+      return cutWithRewrites(asked, tasks);
     }
+    DistributeRequest request = asked.of(EarlyValues.in(asked.relation()));
     Optional<Distributed> unsorted =
         UnusedSorts.removedFrom(request.relation())
             .map(rows -> cutWithRewrites(request.of(rows), tasks));

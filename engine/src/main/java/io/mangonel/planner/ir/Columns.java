@@ -119,91 +119,107 @@ public final class Columns {
 
   /** The expression with each column replaced; the kind of expression at the top stays. */
   public static Expression replace(Expression expression, Function<Column, Expression> by) {
+    return rewrite(expression, part -> part instanceof Column column ? by.apply(column) : null);
+  }
+
+  public static List<SortKey> replaceKeys(List<SortKey> keys, Function<Column, Expression> by) {
+    return rewriteKeys(keys, part -> replace(part, by));
+  }
+
+  /** Replaces the outermost parts for which the function gives anything but null. */
+  public static Expression rewrite(
+      Expression expression, Function<Expression, @Nullable Expression> by) {
+    Expression whole = by.apply(expression);
+    if (whole != null) {
+      return whole;
+    }
     return switch (expression) {
-      case Column column -> by.apply(column);
+      case Column column -> column;
       case Constant constant -> constant;
       case Cast(var operand, var tryCast, var type, var origin) ->
-          new Cast(replace(operand, by), tryCast, type, origin);
+          new Cast(rewrite(operand, by), tryCast, type, origin);
       case Case(var whens, var otherwise, var type) -> {
         List<When> replaced = new ArrayList<>();
         for (When when : whens) {
-          replaced.add(new When(replace(when.condition(), by), replace(when.result(), by)));
+          replaced.add(new When(rewrite(when.condition(), by), rewrite(when.result(), by)));
         }
-        yield new Case(replaced, replace(otherwise, by), type);
+        yield new Case(replaced, rewrite(otherwise, by), type);
       }
       case Conjunction(var and, var operands, var type) ->
-          new Conjunction(and, replace(operands, by), type);
+          new Conjunction(and, rewrite(operands, by), type);
       case Comparison(var operator, var left, var right, var type) ->
-          new Comparison(operator, replace(left, by), replace(right, by), type);
+          new Comparison(operator, rewrite(left, by), rewrite(right, by), type);
       case Between b ->
           new Between(
-              replace(b.operand(), by),
-              replace(b.lower(), by),
+              rewrite(b.operand(), by),
+              rewrite(b.lower(), by),
               b.lowerInclusive(),
-              replace(b.upper(), by),
+              rewrite(b.upper(), by),
               b.upperInclusive(),
               b.type());
       case Operation(var operator, var operands, var type) ->
-          new Operation(operator, replace(operands, by), type);
+          new Operation(operator, rewrite(operands, by), type);
       case Call c ->
-          new Call(c.name(), replace(c.arguments(), by), c.argumentNames(), c.stable(), c.type());
+          new Call(c.name(), rewrite(c.arguments(), by), c.argumentNames(), c.stable(), c.type());
       case Expression.TableColumn c ->
           new Expression.TableColumn(
-              c.function(), replace(c.arguments(), by), c.positions(), c.padded(), c.type());
+              c.function(), rewrite(c.arguments(), by), c.positions(), c.padded(), c.type());
       case Lambda(int first, int parameters, var body) ->
-          new Lambda(first, parameters, replace(body, by));
+          new Lambda(first, parameters, rewrite(body, by));
       case Parameter parameter -> parameter;
-      case UnnestCall(var operand, var type) -> new UnnestCall(replace(operand, by), type);
+      case UnnestCall(var operand, var type) -> new UnnestCall(rewrite(operand, by), type);
       case AggregateCall call -> aggregate(call, by);
       case WindowCall call -> window(call, by);
     };
   }
 
-  private static List<Expression> replace(
-      List<Expression> expressions, Function<Column, Expression> by) {
-    return expressions.stream().map(expression -> replace(expression, by)).toList();
+  private static List<Expression> rewrite(
+      List<Expression> expressions, Function<Expression, @Nullable Expression> by) {
+    return expressions.stream().map(expression -> rewrite(expression, by)).toList();
   }
 
-  private static AggregateCall aggregate(AggregateCall call, Function<Column, Expression> by) {
+  private static AggregateCall aggregate(
+      AggregateCall call, Function<Expression, @Nullable Expression> by) {
     return new AggregateCall(
         call.name(),
-        replace(call.arguments(), by),
+        rewrite(call.arguments(), by),
         call.argumentTypes(),
         call.distinct(),
-        replaceOptional(call.filter(), by),
-        replaceKeys(call.order(), by),
+        rewriteOptional(call.filter(), by),
+        rewriteKeys(call.order(), by),
         call.exportState(),
         call.type());
   }
 
-  private static WindowCall window(WindowCall call, Function<Column, Expression> by) {
+  private static WindowCall window(WindowCall call, Function<Expression, @Nullable Expression> by) {
     WindowFrame frame = call.frame();
     return new WindowCall(
         call.name(),
-        replace(call.arguments(), by),
+        rewrite(call.arguments(), by),
         call.distinct(),
         call.ignoreNulls(),
-        replaceOptional(call.filter(), by),
-        replaceKeys(call.argumentOrder(), by),
-        replace(call.partitionBy(), by),
-        replaceKeys(call.orderBy(), by),
+        rewriteOptional(call.filter(), by),
+        rewriteKeys(call.argumentOrder(), by),
+        rewrite(call.partitionBy(), by),
+        rewriteKeys(call.orderBy(), by),
         new WindowFrame(
             frame.unit(), bound(frame.start(), by), bound(frame.end(), by), frame.exclude()),
         call.type());
   }
 
-  private static FrameBound bound(FrameBound bound, Function<Column, Expression> by) {
-    return new FrameBound(bound.keyword(), replaceOptional(bound.offset(), by));
+  private static FrameBound bound(FrameBound bound, Function<Expression, @Nullable Expression> by) {
+    return new FrameBound(bound.keyword(), rewriteOptional(bound.offset(), by));
   }
 
-  private static @Nullable Expression replaceOptional(
-      @Nullable Expression expression, Function<Column, Expression> by) {
-    return expression == null ? null : replace(expression, by);
+  private static @Nullable Expression rewriteOptional(
+      @Nullable Expression expression, Function<Expression, @Nullable Expression> by) {
+    return expression == null ? null : rewrite(expression, by);
   }
 
-  public static List<SortKey> replaceKeys(List<SortKey> keys, Function<Column, Expression> by) {
+  public static List<SortKey> rewriteKeys(
+      List<SortKey> keys, Function<Expression, @Nullable Expression> by) {
     return keys.stream()
-        .map(k -> new SortKey(replace(k.expression(), by), k.descending(), k.nullsFirst()))
+        .map(k -> new SortKey(rewrite(k.expression(), by), k.descending(), k.nullsFirst()))
         .toList();
   }
 
