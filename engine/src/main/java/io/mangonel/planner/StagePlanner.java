@@ -11,6 +11,7 @@ import io.mangonel.planner.cost.HotKey;
 import io.mangonel.planner.cost.KeySpan;
 import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.cost.Tables;
+import io.mangonel.planner.database.PlanningDatabase;
 import io.mangonel.planner.database.RejectedException;
 import io.mangonel.planner.database.SessionSettings;
 import io.mangonel.planner.distribute.DistributeOutcome;
@@ -161,6 +162,8 @@ final class StagePlanner {
       case DistributeOutcome.Stages stages
           when !PartitionPruning.tasksAgree(binder, stages.plan()) ->
           whole(request, bound, "its files differ in their columns", root);
+      case DistributeOutcome.Stages stages when namesShadowTable(stages.plan()) ->
+          whole(request, bound, "the text of a subquery is one of its values", root);
       case DistributeOutcome.Stages stages -> {
         cache.keep(
             request,
@@ -173,6 +176,14 @@ final class StagePlanner {
       case DistributeOutcome.Unsupported unsupported ->
           whole(request, bound, unsupported.reason(), root);
     };
+  }
+
+  /**
+   * SUMMARIZE and UNPIVOT make values of names, and a column without an alias is named by its text.
+   */
+  private static boolean namesShadowTable(QueryPlan plan) {
+    return plan.stages().stream()
+        .anyMatch(stage -> stage.sql().contains(PlanningDatabase.FILES + ".\""));
   }
 
   private static QueryPlan withSources(QueryPlan plan, Bound bound) {

@@ -82,7 +82,12 @@ public record AggregateSplit(
           call.type().equals(HUGEINT) ? Optional.of(sum(call, call.name())) : Optional.empty();
       case "sum", "sum_no_overflow" ->
           isSummable(summed(call)) ? Optional.of(sum(call, "sum")) : Optional.empty();
-      case "avg", "mean" -> average(call);
+      case "avg", "mean" ->
+          average(call)
+              .or(
+                  () ->
+                      AggregateStates.ofAverage(call.argumentTypes().getFirst())
+                          .map(state -> state(call, state)));
       case "first", "arbitrary", "last" -> atEnd(call);
       case "arg_max", "argmax", "max_by" -> atExtreme(call, "max", true);
       case "arg_min", "argmin", "min_by" -> atExtreme(call, "min", true);
@@ -318,7 +323,10 @@ public record AggregateSplit(
   }
 
   private static AggregateSplit state(AggregateCall call, DataType state) {
-    List<Expression> signature = new ArrayList<>(signature(call.name(), call.argumentTypes()));
+    // A sketch holds only hashes, so it need not be told a type that has no short name.
+    List<DataType> arguments =
+        call.argumentTypes().getFirst().isScalar() ? call.argumentTypes() : List.of(BIGINT);
+    List<Expression> signature = new ArrayList<>(signature(call.name(), arguments));
     if (call.name().equals(AggregateStates.DIGESTED)) {
       Expression quantiles = call.arguments().getLast();
       signature.add(

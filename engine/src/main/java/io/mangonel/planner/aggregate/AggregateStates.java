@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The STRUCT types of the states that DuckDB 2.0 exports for aggregates over DOUBLE, and for its
- * sketches of distinct values and quantiles. Only states that Parquet keeps exactly are listed. A
- * test compares the table with the pinned DuckDB.
+ * The STRUCT types of the states that DuckDB 2.0 exports for aggregates over DOUBLE, for averages
+ * of times, and for its sketches of distinct values and quantiles. Only states that an exchange
+ * keeps exactly are listed. A test compares the table with the pinned DuckDB.
  */
 final class AggregateStates {
   private static final DataType DOUBLE = new DataType.Simple("DOUBLE");
@@ -97,11 +97,23 @@ final class AggregateStates {
   static Optional<Struct> of(String aggregate, List<DataType> arguments) {
     if (aggregate.equals(SKETCHED) || aggregate.equals(DIGESTED)) {
       return Optional.of(aggregate.equals(SKETCHED) ? SKETCH : DIGEST)
-          .filter(_ -> arguments.getFirst().isScalar());
+          .filter(_ -> aggregate.equals(SKETCHED) || arguments.getFirst().isScalar());
     }
     return arguments.stream().allMatch(DOUBLE::equals)
         ? Optional.ofNullable(STATES.get(aggregate))
         : Optional.empty();
+  }
+
+  /** Returns the state of an average of times or intervals, whose sum no function gives. */
+  static Optional<Struct> ofAverage(DataType argument) {
+    return switch (argument.sql()) {
+      case "TIMESTAMP", "TIMESTAMP WITH TIME ZONE", "TIME", "TIME WITH TIME ZONE" ->
+          Optional.of(struct(count(), part("value", new DataType.Simple("HUGEINT"))));
+      case "INTERVAL" ->
+          Optional.of(
+              struct(part("count", new DataType.Simple("BIGINT")), part("value", argument)));
+      default -> Optional.empty();
+    };
   }
 
   private static Struct struct(Field... fields) {

@@ -1,6 +1,7 @@
 package io.mangonel.planner.bind;
 
 import io.mangonel.planner.bind.Scopes.Scope;
+import io.mangonel.planner.cost.CostModel;
 import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.database.RejectedException;
@@ -210,7 +211,10 @@ record Prepared(
   /** Returns the reason why its text or files make the statement run whole, or null. */
   @Nullable String whole() {
     if (parsed.shows()) {
-      return "it describes or summarizes";
+      return "it describes";
+    }
+    if (summarizesFewRows()) {
+      return "it summarizes few rows";
     }
     for (Shadow shadow : used) {
       if (shadow.whole() != null) {
@@ -218,6 +222,17 @@ record Prepared(
       }
     }
     return null;
+  }
+
+  /** Returns whether it runs whole for a reason that makes its plan of no use. */
+  boolean needsNoPlan() {
+    return parsed.shows() || summarizesFewRows();
+  }
+
+  private boolean summarizesFewRows() {
+    return parsed.summarizes()
+        && !CostModel.paysToDivideSummary(
+            used.stream().mapToDouble(table -> table.source().statistics().rows()).sum());
   }
 
   /**

@@ -105,6 +105,9 @@ public final class Sampling {
 
   /** An aggregate of one table into few groups has the same plan whatever its filters keep. */
   private static boolean hasFewGroups(Relation relation, Bound bound) {
+    if (relation.source() instanceof Relation.Unnest unnest) {
+      return hasFewGroups(unnest.input(), bound);
+    }
     if (!(relation.source() instanceof Relation.Aggregate aggregate)
         || !(aggregate.input().source() instanceof Relation.Scan scan)) {
       return false;

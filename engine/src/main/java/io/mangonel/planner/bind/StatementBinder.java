@@ -455,7 +455,7 @@ public final class StatementBinder implements AutoCloseable {
     }
     String planning = prepared.planning().edited();
     KnownPlans.Plan plan =
-        prepared.parsed().shows()
+        prepared.needsNoPlan()
             ? new KnownPlans.Plan("")
             : plan(here, connection, prepared, scope, context);
     String json = plan.json();

@@ -14,6 +14,10 @@ public record ColumnCarrier(List<FileColumn> columns, String read) {
   /** Of the second file column: what did not fit the first. */
   private static final String WIDE_SUFFIX = "_wide";
 
+  private static final DataType HUGEINT = new DataType.Simple("HUGEINT");
+  private static final int MANY_HUGEINTS = 64;
+  private static final double TEXT_ROWS_PER_HUGEINT = 10;
+
   public ColumnCarrier {
     columns = List.copyOf(columns);
   }
@@ -31,15 +35,29 @@ public record ColumnCarrier(List<FileColumn> columns, String read) {
    * @return empty for a type that no carrier is known for
    */
   public static Optional<ColumnCarrier> of(String name, DataType type) {
-    if (type instanceof DataType.Simple(var simple) && simple.equals("HUGEINT")) {
+    if (type.equals(HUGEINT)) {
       return Optional.of(hugeint(name));
     }
+    return inOneColumn(name, type);
+  }
+
+  /** Works like {@link #of}, but a HUGEINT travels as text. */
+  public static Optional<ColumnCarrier> inOneColumn(String name, DataType type) {
     return CarrierType.of(type)
         .map(
             carrier ->
                 new ColumnCarrier(
                     List.of(new FileColumn(name, carrier.sql(), carrier.write(name))),
                     carrier.read(name)));
+  }
+
+  /**
+   * Returns whether so many rows are quicker {@link #inOneColumn}. The time in which DuckDB plans
+   * the two columns of each HUGEINT grows with the square of their number, to 4 s for 2,000 sums.
+   */
+  public static boolean prefersOneColumn(List<DataType> types, double rows) {
+    long hugeints = types.stream().filter(HUGEINT::equals).count();
+    return hugeints >= MANY_HUGEINTS && rows <= hugeints * TEXT_ROWS_PER_HUGEINT;
   }
 
   /** Nearly every value fits a BIGINT, which costs a third of a DECIMAL(38,0) to read. */

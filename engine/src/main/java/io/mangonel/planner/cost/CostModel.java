@@ -136,6 +136,12 @@ public record CostModel(int tasks, double taskMemoryBytes) {
   /** Scans of this much CPU time are divided; cheaper ones only for their joins and groups. */
   public static final double ONE_STAGE_BELOW_MS = 150;
 
+  /**
+   * The sketches of a column take 25 ms to plan and exchange, and 300 ns for a row. Texts take less
+   * of both.
+   */
+  private static final double SUMMARY_ROWS_MIN = 300_000;
+
   /** Scans of this many times as much are divided whatever is estimated of their joins. */
   public static final double ALWAYS_DIVIDED_FACTOR = 4;
 
@@ -647,5 +653,10 @@ public record CostModel(int tasks, double taskMemoryBytes) {
 
   static double columns(Estimate estimate) {
     return Math.max(1, estimate.columns().size());
+  }
+
+  /** Returns whether tasks are to share a SUMMARIZE of tables with so many rows. */
+  public static boolean paysToDivideSummary(double rows) {
+    return rows >= SUMMARY_ROWS_MIN;
   }
 }

@@ -227,15 +227,18 @@ public record TableSource(
    * @param columns by column name; a column that is missing was not sampled
    * @param fewValues the number of values of the columns that have few, as the footers suggest
    * @param textWidths the mean bytes of a value in the columns of texts, as the footers suggest
+   * @param extremesInFooter whether DuckDB finds the least and greatest value of a column without a
+   *     scan, as it does only in a single file
    */
   public record TableStatistics(
       double rows,
       SortedMap<String, ColumnStatistics> columns,
       Map<String, Double> fewValues,
-      Map<String, Double> textWidths) {
+      Map<String, Double> textWidths,
+      boolean extremesInFooter) {
     /** Nothing is known from footers. */
     public TableStatistics(double rows, SortedMap<String, ColumnStatistics> columns) {
-      this(rows, columns, Map.of(), Map.of());
+      this(rows, columns, Map.of(), Map.of(), false);
     }
 
     public TableStatistics {
@@ -244,12 +247,12 @@ public record TableSource(
 
     /** Returns these statistics with what a sample has shown. */
     public TableStatistics sampled(double allRows, SortedMap<String, ColumnStatistics> measured) {
-      return new TableStatistics(allRows, measured, fewValues, textWidths);
+      return new TableStatistics(allRows, measured, fewValues, textWidths, extremesInFooter);
     }
 
     /** Returns the statistics of some of the table's files, which have this many rows. */
     public TableStatistics ofSomeFiles(double theirRows) {
-      return new TableStatistics(theirRows, columns, Map.of(), textWidths);
+      return new TableStatistics(theirRows, columns, Map.of(), textWidths, false);
     }
   }
 

@@ -139,7 +139,9 @@ final class EarlyAggregation {
     return FUNCTIONS.contains(call.name())
         && !call.distinct()
         && !call.exportState()
-        && AggregateSplit.of(call).isPresent()
+        && AggregateSplit.of(call)
+            .filter(split -> split.partials().stream().noneMatch(AggregateCall::exportState))
+            .isPresent()
         && call.arguments().stream()
             .allMatch(
                 argument ->

@@ -74,7 +74,7 @@ final class StageWriter {
    */
   StagePlan shuffle(StageDraft draft, int pieces) {
     List<Carrier> carrier = new ArrayList<>();
-    for (ColumnCarrier column : carriers(carried(draft))) {
+    for (ColumnCarrier column : carriers(draft)) {
       column.columns().forEach(file -> carrier.add(new Carrier(file.name(), file.write())));
     }
     int partitions = widths.of(draft.id()).partitions();
@@ -276,7 +276,7 @@ final class StageWriter {
   private StageInput exchange(StageDraft producer, Reading reading, int tasks) {
     List<Column> columns = new ArrayList<>();
     List<String> read = new ArrayList<>();
-    for (ColumnCarrier carrier : carriers(carried(producer))) {
+    for (ColumnCarrier carrier : carriers(producer)) {
       carrier.columns().forEach(file -> columns.add(new Column(file.name(), file.type())));
       read.add(carrier.read());
     }
@@ -313,12 +313,14 @@ final class StageWriter {
     return new ExpressionPrinter(index -> "c" + index, this::printed).print(expression);
   }
 
-  private static List<ColumnCarrier> carriers(List<DataType> types) {
+  private static List<ColumnCarrier> carriers(StageDraft draft) {
+    List<DataType> types = carried(draft);
+    boolean single = ColumnCarrier.prefersOneColumn(types, draft.rows().estimate().rows());
     List<ColumnCarrier> carriers = new ArrayList<>();
     for (int i = 0; i < types.size(); i++) {
       DataType type = types.get(i);
       carriers.add(
-          ColumnCarrier.of("c" + i, type)
+          (single ? ColumnCarrier.inOneColumn("c" + i, type) : ColumnCarrier.of("c" + i, type))
               .orElseThrow(() -> new Undistributable("no carrier for type " + type.sql())));
     }
     return carriers;

@@ -6,7 +6,10 @@ import io.mangonel.planner.ir.Expression.Cast;
 import io.mangonel.planner.ir.Expression.Column;
 import io.mangonel.planner.ir.Relation.Aggregate;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 
 /**
@@ -48,13 +51,15 @@ public final class DividedAverages {
     List<DataType> types = new ArrayList<>(aggregate.types().subList(0, aggregate.groups().size()));
     List<Expression> results = new ArrayList<>(Columns.all(types));
     List<AggregateCall> calls = new ArrayList<>();
+    Map<AggregateCall, Integer> places = new HashMap<>();
     Function<AggregateCall, Expression> added =
         call -> {
-          if (!call.isStable() || !calls.contains(call)) {
+          if (!call.isStable() || !places.containsKey(call)) {
+            places.put(call, types.size());
             calls.add(call);
             types.add(call.type());
           }
-          return new Column(aggregate.groups().size() + calls.lastIndexOf(call), call.type());
+          return new Column(Objects.requireNonNull(places.get(call)), call.type());
         };
     for (AggregateCall call : aggregate.aggregates()) {
       results.add(

@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  * @param asksCatalog whether it reads the catalogue, whatever users have defined: {@code
  *     information_schema.tables}, {@code SHOW TABLES}
  * @param asksSession whether it reads where names are looked up: {@code current_schema()}
- * @param shows whether it has a SHOW, DESCRIBE or SUMMARIZE in it
+ * @param shows whether it has a SHOW or DESCRIBE in it
+ * @param summarizes whether it has a SUMMARIZE in it
  * @param parameters whether it has parameters
  * @param repeatable whether its plan depends on nothing but its text, tables, views and settings
  */
@@ -51,6 +52,7 @@ public record ParsedStatement(
     boolean asksCatalog,
     boolean asksSession,
     boolean shows,
+    boolean summarizes,
     boolean parameters,
     boolean repeatable) {
   /**
@@ -86,6 +88,7 @@ public record ParsedStatement(
         asksCatalog,
         asksSession,
         shows,
+        summarizes,
         parameters,
         repeatable);
   }
@@ -139,6 +142,7 @@ public record ParsedStatement(
         catalog,
         session,
         shows,
+        summarizes,
         parameters,
         same);
   }

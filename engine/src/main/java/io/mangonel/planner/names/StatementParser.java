@@ -157,6 +157,7 @@ public final class StatementParser {
     private boolean asksSession;
     private final Set<Common> read = Collections.newSetFromMap(new IdentityHashMap<>());
     private boolean shows;
+    private boolean summarizes;
     private boolean parameters;
     private boolean repeatable = true;
 
@@ -204,6 +205,7 @@ public final class StatementParser {
           asksCatalog,
           asksSession,
           shows,
+          summarizes,
           parameters,
           serializable && repeatable);
     }
@@ -225,7 +227,9 @@ public final class StatementParser {
         }
         case "PIVOT" -> enumsOf(node).forEach(name -> types.add(new Reference("", name)));
         case "SHOW_REF" -> {
-          shows = true;
+          boolean summary = node.path("show_type").asText().equals("SUMMARY");
+          summarizes |= summary;
+          shows |= !summary;
           isCommon(node, seen);
           tables.add(reference(node.path("schema_name"), node.path("table_name")));
           asksCatalog |= CatalogNames.SHOWS.contains(node.path("show_type").asText());

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param bloom the offset of its Bloom filter, or 0
  * @param smallest a bound as it is stored, with one character for each byte
  * @param exact whether both bounds are values of the chunk
+ * @param markedExact whether the writer says so, as DuckDB demands to take them for an answer
  * @param nulls negative if it is not known
  * @param distinct an estimate of the number of different values; 0 if there is none
  */
@@ -27,6 +28,7 @@ public record ParquetChunk(
     @Nullable String smallest,
     @Nullable String largest,
     boolean exact,
+    boolean markedExact,
     long nulls,
     long distinct) {
   /** A page cannot begin inside the magic number. Some writers put 0 for "no dictionary". */
@@ -51,6 +53,7 @@ public record ParquetChunk(
         text(known.getMax_value()),
         (!known.isSetIs_min_value_exact() || known.isIs_min_value_exact())
             && (!known.isSetIs_max_value_exact() || known.isIs_max_value_exact()),
+        known.isIs_min_value_exact() && known.isIs_max_value_exact(),
         known.isSetNull_count() ? known.getNull_count() : -1,
         // A value takes a byte or more of a compressed dictionary.
         Math.max(0, known.getDistinct_count() > 0 ? known.getDistinct_count() : data - start));

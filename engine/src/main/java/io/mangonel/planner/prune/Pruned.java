@@ -6,6 +6,7 @@ import io.mangonel.planner.ir.Expression.Column;
 import io.mangonel.planner.ir.Relation;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -30,7 +31,7 @@ record Pruned(Relation relation, List<Integer> kept) {
 
   /** Returns the new position of an original column. */
   int position(int column) {
-    int position = kept.indexOf(column);
+    int position = Collections.binarySearch(kept, column);
     if (position < 0) {
       throw new IllegalArgumentException("column " + column + " was pruned");
     }

@@ -41,6 +41,7 @@ public final class ParquetFooters {
    * @param fewValues the columns that seem to have the same few values in every row group
    * @param textBytes the uncompressed size of each column that has lists, texts or other strings of
    *     bytes
+   * @param exactBounds whether its writer marks exact bounds as such
    * @param signature as in {@link ParquetLayout}
    */
   public record Footer(
@@ -50,6 +51,7 @@ public final class ParquetFooters {
       Set<String> heavy,
       Map<String, FewValues> fewValues,
       Map<String, Long> textBytes,
+      boolean exactBounds,
       String writer,
       String signature) {
     long rows() {
@@ -176,6 +178,7 @@ public final class ParquetFooters {
         Set.of(),
         Map.of(),
         Map.of(),
+        false,
         String.valueOf(row.get(1)),
         name);
   }
@@ -187,6 +190,7 @@ public final class ParquetFooters {
     Map<String, Long> textBytes = new HashMap<>();
     Set<String> heavy = new HashSet<>();
     var keys = new FooterKeys();
+    boolean exactBounds = false;
     for (ParquetLayout.Group group : layout.groups()) {
       for (ParquetChunk chunk : group.chunks()) {
         ParquetColumn column = chunk.column();
@@ -209,6 +213,7 @@ public final class ParquetFooters {
         }
         few.merge(column.name(), FewValues.of(chunk), FewValues::and);
         keys.add(chunk);
+        exactBounds |= chunk.markedExact();
       }
     }
     few.values().removeIf(FewValues::areMany);
@@ -219,6 +224,7 @@ public final class ParquetFooters {
         heavy,
         few,
         Map.copyOf(textBytes),
+        exactBounds,
         layout.writer(),
         layout.signature());
   }

@@ -426,7 +426,8 @@ public final class ShadowTables {
                   rows,
                   new TreeMap<>(),
                   read.size() == pins.size() ? ParquetFooters.fewValues(read) : Map.of(),
-                  ParquetFooters.textWidths(read)),
+                  ParquetFooters.textWidths(read),
+                  pins.size() == 1 && read.stream().anyMatch(Footer::exactBounds)),
               irregular,
               columns.stream().map(Column::name).toList().containsAll(partitions)
                   ? partitions

@@ -353,6 +353,7 @@ public final class SnapshotShadows {
               new HashSet<>(),
               Map.of(),
               new HashMap<>(),
+              false,
               stored.writer(),
               stored.signature());
       files

@@ -1,25 +1,39 @@
 package io.mangonel.planner.split;
 
 import io.mangonel.planner.cost.TableSource;
+import io.mangonel.planner.ir.Expression;
+import io.mangonel.planner.ir.Expression.AggregateCall;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.stage.TaskSql;
+import java.util.List;
+import java.util.function.BiPredicate;
+import java.util.regex.Pattern;
 
 /**
  * Estimates the rows that DuckDB reads of a statement's tables. It skips the row groups that a
- * filter excludes, stops when a LIMIT has its rows, and counts rows by the footers.
+ * filter excludes, stops when a LIMIT has its rows, and takes counts and some extremes from the
+ * footers.
  */
 public final class ScannedRows {
   /** A task that needs many first rows of objects ends up fetching all. */
   private static final double FETCHED_ROWS_MAX = 100_000;
 
+  /** Should a bound be missing, as for NaN or a long text, rule D17 divides the scan. */
+  private static final Pattern BOUNDED =
+      Pattern.compile(
+          "U?(TINYINT|SMALLINT|INTEGER|BIGINT)|FLOAT|DOUBLE|DECIMAL.*|DATE|TIMESTAMP.*|VARCHAR");
+
   private final RowGroupFilter filter;
   private final double firstRows;
   private final boolean onlyCounts;
+  private final boolean onlyCountsAndExtremes;
 
   public ScannedRows(Relation statement) {
     this.filter = new RowGroupFilter(statement);
     this.firstRows = firstRows(statement);
-    this.onlyCounts = onlyCounts(statement);
+    this.onlyCounts = onlyTotals(statement, (call, _) -> isCount(call));
+    this.onlyCountsAndExtremes =
+        onlyTotals(statement, (call, rows) -> isCount(call) || isExtreme(call, rows));
   }
 
   /** Returns the rows of the scan that reads most of this table. */
@@ -30,7 +44,8 @@ public final class ScannedRows {
     }
     boolean local = table.files().stream().noneMatch(file -> file.pin().needsCopy());
     boolean parquet = table.function().equals(TaskSql.READ_PARQUET);
-    if (onlyCounts && local && parquet) {
+    boolean inFooters = table.statistics().extremesInFooter() ? onlyCountsAndExtremes : onlyCounts;
+    if (inFooters && local && parquet) {
       return 0;
     }
     double rows = table.statistics().rows() * filter.share(table);
@@ -48,11 +63,29 @@ public final class ScannedRows {
         : Double.POSITIVE_INFINITY;
   }
 
-  private static boolean onlyCounts(Relation statement) {
+  private static boolean onlyTotals(
+      Relation statement, BiPredicate<AggregateCall, Relation> known) {
     return statement.unprojected() instanceof Relation.Aggregate aggregate
         && aggregate.groups().isEmpty()
         && aggregate.aggregates().stream()
-            .allMatch(call -> call.name().equals("count_star") && call.filter() == null)
+            .allMatch(call -> known.test(call, aggregate.input()) && call.filter() == null)
         && aggregate.input().isWholeTable();
+  }
+
+  private static boolean isCount(AggregateCall call) {
+    return call.name().equals("count_star");
+  }
+
+  private static boolean isExtreme(AggregateCall call, Relation rows) {
+    return List.of("min", "max").contains(call.name())
+        && call.type().isScalar()
+        && BOUNDED.matcher(call.type().sql()).matches()
+        && isStored(call.arguments().getFirst(), rows);
+  }
+
+  private static boolean isStored(Expression value, Relation rows) {
+    return value instanceof Expression.Column(int index, var _)
+        && (!(rows instanceof Relation.Project project)
+            || isStored(project.expressions().get(index), project.input()));
   }
 }

@@ -13,8 +13,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * An average of integers or decimals has DuckDB's very bits, because statements compare values with
- * it.
+ * An average of integers, decimals or times has DuckDB's very bits, because statements compare
+ * values with it.
  */
 class ExactAveragesTest {
   @RegisterExtension
@@ -27,7 +27,8 @@ class ExactAveragesTest {
           SELECT i AS id, i % 200 AS item, (item / 100)::DECIMAL(9, 2) AS list_price,
             if(item > 0, i * i % 1999 / 100 - 9, NULL)::DECIMAL(15, 2) AS price,
                 price::DECIMAL(4, 2) AS short,
-            (price * 1e12 / 7)::DECIMAL(38, 18) AS wide, 1700000000000000123 + i * i * 7919 AS nanos
+            (price * 1e12 / 7)::DECIMAL(38, 18) AS wide, 1700000000000000123 + i * i * 7919 AS nanos,
+            TIMESTAMP '1969-11-01' + to_microseconds(if(item > 0, i * i * 791903, NULL)) AS seen
           FROM range({f} * 1400, {f} * 1400 + 1400) r(i)\
           """,
               "items",
@@ -48,6 +49,7 @@ class ExactAveragesTest {
         "SELECT item, avg(price), sum(price) FILTER (id > 9), count(DISTINCT price) FROM sales GROUP BY item",
         "SELECT item, avg(price), mean(price) FROM sales GROUP BY item HAVING avg(price) > 0",
         "SELECT mid FROM (SELECT avg(price) AS mid, sum(price) FROM sales GROUP BY item)",
+        "SELECT brand, avg(seen) FROM items LEFT JOIN sales USING (item) GROUP BY brand",
         "SELECT brand, avg(price) FROM items JOIN sales USING (item) GROUP BY brand",
         "SELECT brand, {} FROM items LEFT JOIN sales USING (item) GROUP BY brand",
         "SELECT brand, avg(price), sum(price), avg(nanos) FROM items LEFT JOIN sales USING (item) GROUP BY 1"
@@ -60,6 +62,27 @@ class ExactAveragesTest {
   @ValueSource(strings = {"OVER ()", "OVER (PARTITION BY item)", "OVER (ORDER BY id)"})
   void windowsHaveThemToo(String over) throws SQLException, IOException {
     MADE.answerAsDuckDb("SELECT DISTINCT item, " + calls(over) + " FROM sales", 3);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "SELECT {} FROM sales",
+        "SELECT {} FROM sales WHERE id < 0",
+        "SELECT item, {} FROM sales GROUP BY ROLLUP (item)",
+        "SELECT item, count(DISTINCT id % 3), avg(DISTINCT seen::DATE), {} FROM sales GROUP BY item"
+      })
+  void tasksShareTheAveragesOfTimes(String template) throws SQLException, IOException {
+    String sql =
+        template.replace(
+            "{}",
+            """
+        avg(seen), avg(seen::DATE), mean(seen::TIMESTAMPTZ), avg(seen::TIME),
+        avg((seen::TIME || '+02')::TIMETZ)::VARCHAR,  avg(age(seen, TIMESTAMP '1970-01-01'))
+        """);
+    MADE.answerAsDuckDb(sql, 3);
+    assertThat(MADE.plan(sql).stages())
+        .anyMatch(stage -> stage.sql().contains("'avg', ['INTERVAL']"));
   }
 
   @Test
