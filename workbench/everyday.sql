@@ -83,3 +83,15 @@ FROM lineitem ORDER BY peak DESC, l_orderkey LIMIT 10;
 SELECT count(*) FROM (FROM lineitem QUALIFY l_comment = lag(l_comment) OVER (ORDER BY l_comment));
 SELECT l_shipmode, avg(place) FROM (SELECT *, percent_rank() OVER (PARTITION BY l_linestatus ORDER BY l_extendedprice) AS place
   FROM lineitem) GROUP BY l_shipmode;
+
+-- 47 to 54: summaries, pivots, computed columns and computed keys
+SELECT * EXCLUDE (std, q25, q50, q75) FROM (SUMMARIZE orders);
+PIVOT lineitem JOIN orders ON l_orderkey = o_orderkey
+ON date_trunc('month', o_orderdate) USING sum(l_extendedprice) GROUP BY l_shipmode;
+SELECT sum(n * range) FROM (SELECT levenshtein(s_name, s_address) AS n FROM supplier), range(300);
+SELECT sum(n * x) FROM (SELECT levenshtein(p_brand, p_type) AS n, p_size FROM part), unnest(range(p_size)) u(x);
+SELECT levenshtein(o_comment, o_clerk) FROM (FROM orders ORDER BY o_totalprice, o_orderkey LIMIT 100);
+SELECT sum(n) FROM (SELECT row_number() OVER (PARTITION BY sha256(o_comment) ORDER BY o_orderkey) AS n FROM orders);
+WITH notes AS (SELECT o_orderstatus AS status, o_comment AS note FROM orders)
+SELECT word, count(*) FROM notes, unnest(string_split(note, ' ')) u(word) WHERE status = 'F' GROUP BY word;
+SELECT l_shipmode, avg(l_shipdate), avg(l_receiptdate::TIMESTAMP - l_shipdate) FROM lineitem GROUP BY ALL;
