@@ -186,11 +186,12 @@ final class EarlyValues {
   private static Widened joined(Relation.Join join, List<Expression> wanted) {
     JoinType type = join.joinType();
     int width = join.left().types().size();
+    Expression residual = join.residual();
     // These are over the columns of both sides, as the residual condition is.
     List<Expression> values =
         concat(
             Columns.remap(wanted, column -> type.keepsLeft() ? column : column + width),
-            fields(Stream.ofNullable(join.residual()).toList()));
+            residual == null ? List.of() : fields(List.of(residual)));
     Map<Boolean, List<Expression>> byLeft =
         values.stream()
             .collect(Collectors.partitioningBy(value -> Columns.read(value).getFirst() < width));
@@ -212,7 +213,7 @@ final class EarlyValues {
     // A key need not be NULL for a padded row, so it does not stand for its expression above the
     // join.
     both.keySet().removeIf(value -> !isColumnOrField(value));
-    Expression residual = join.residual();
+
     List<DataType> types = new ArrayList<>(type.keepsLeft() ? left.relation.types() : List.of());
     types.addAll(
         type.keepsRight()
