@@ -395,7 +395,9 @@ final class Distributor {
         limit.needed().isPresent()
             ? firstRows(below, limit.needed().getAsLong())
             : distribute(below);
-    return limits.limit(limit, projected(limit.input(), noted(rows)));
+    return LimitDistribution.computesOnlyItsPage(limit)
+        ? projected(limit.input(), noted(limits.limit(limit, noted(rows))))
+        : limits.limit(limit, projected(limit.input(), noted(rows)));
   }
 
   /** Returns so many of an operator's first rows, or more. */

@@ -3,6 +3,7 @@ package io.mangonel.planner.distribute;
 import static io.mangonel.planner.ir.NestedFields.isColumnOrField;
 import static io.mangonel.planner.ir.NestedFields.isField;
 
+import io.mangonel.planner.aggregate.AggregateSplit;
 import io.mangonel.planner.cost.CallCost;
 import io.mangonel.planner.ir.Barrier;
 import io.mangonel.planner.ir.Columns;
@@ -11,6 +12,7 @@ import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.AggregateCall;
 import io.mangonel.planner.ir.Expression.Column;
 import io.mangonel.planner.ir.Expression.ComparisonOperator;
+import io.mangonel.planner.ir.Expression.SortKey;
 import io.mangonel.planner.ir.Expression.WindowCall;
 import io.mangonel.planner.ir.Inputs;
 import io.mangonel.planner.ir.Relation;
@@ -30,7 +32,8 @@ import java.util.stream.Stream;
 /**
  * Computes values ahead of the operators whose rows may cross an exchange, so that their sources
  * need not cross it. A field of a struct, map or list is taken where its column comes from. A
- * costly key is computed just below its join or window, and so only once.
+ * costly key is computed just below its join or window, and so only once. So is a costly argument
+ * in a grouping that needs all its rows.
  */
 final class EarlyValues {
   private EarlyValues() {}
@@ -63,7 +66,7 @@ final class EarlyValues {
   /** Returns the same rows and columns. */
   static Relation in(Relation statement) {
     boolean gains =
-        statement.has(operator -> !costlyKeys(operator).isEmpty())
+        statement.has(operator -> !costlyValues(operator).isEmpty())
             || statement.scans().stream()
                 .flatMap(scan -> scan.types().stream())
                 .anyMatch(type -> !type.isScalar());
@@ -133,7 +136,8 @@ final class EarlyValues {
             new Relation.Sort(below.relation, Columns.rewriteKeys(keys, below::over)));
       }
       case Relation.Window(var input, var calls) -> {
-        Widened below = widened(input, concat(fields(concat(wanted, calls)), costlyKeys(relation)));
+        Widened below =
+            widened(input, concat(fields(concat(wanted, calls)), costlyValues(relation)));
         yield withCalls(
             relation,
             below,
@@ -163,7 +167,11 @@ final class EarlyValues {
 
   private static Relation grouped(Relation.Aggregate aggregate) {
     Widened below =
-        widened(aggregate.input(), fields(concat(aggregate.groups(), aggregate.aggregates())));
+        widened(
+            aggregate.input(),
+            concat(
+                fields(concat(aggregate.groups(), aggregate.aggregates())),
+                costlyValues(aggregate)));
     return new Relation.Aggregate(
         below.relation,
         below.over(aggregate.groups(), Expression.class),
@@ -245,14 +253,30 @@ final class EarlyValues {
         fields(concat(wanted, join.conditions().stream().map(side).toList())), keys(join, side));
   }
 
-  private static List<Expression> costlyKeys(Relation operator) {
+  private static List<Expression> costlyValues(Relation operator) {
     return switch (operator) {
       case Relation.Join join ->
           concat(keys(join, JoinCondition::left), keys(join, JoinCondition::right));
-      case Relation.Window window ->
-          costly(window.calls().stream().flatMap(call -> call.partitionBy().stream()));
+      case Relation.Window window -> costly(window.calls().stream().flatMap(EarlyValues::keys));
+      case Relation.Aggregate aggregate when sendsAllRows(aggregate) ->
+          costly(
+              aggregate.aggregates().stream()
+                  .filter(call -> call.filter() == null)
+                  .flatMap(call -> call.arguments().stream()));
       case Relation _ -> List.of();
     };
+  }
+
+  /** Other rules need a grouping to stand directly on its join. */
+  private static boolean sendsAllRows(Relation.Aggregate aggregate) {
+    return aggregate.joins() == 0
+        && aggregate.aggregates().stream()
+            .anyMatch(call -> !call.distinct() && AggregateSplit.of(call).isEmpty());
+  }
+
+  private static Stream<Expression> keys(WindowCall call) {
+    return Stream.concat(
+        call.partitionBy().stream(), call.orderBy().stream().map(SortKey::expression));
   }
 
   private static List<Expression> keys(

@@ -1,6 +1,7 @@
 package io.mangonel.planner.distribute;
 
 import com.google.common.primitives.Longs;
+import io.mangonel.planner.cost.CallCost;
 import io.mangonel.planner.cost.Cardinality;
 import io.mangonel.planner.cost.CostModel;
 import io.mangonel.planner.cost.Estimate;
@@ -12,11 +13,15 @@ import io.mangonel.planner.ir.Expression.SortKey;
 import io.mangonel.planner.ir.Relation;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalLong;
 
 /** Operators that keep some of their rows: each task keeps its candidates, and one task chooses. */
 final class LimitDistribution {
   private static final DataType DOUBLE = new DataType.Simple("DOUBLE");
+
+  /** DuckDB moves the projections below a limit of fewer rows above it. */
+  private static final long PAGE_ROWS = 8_192;
 
   private final Exchanges exchanges;
   private final CostModel cost;
@@ -80,6 +85,18 @@ final class LimitDistribution {
         new Relation.Limit(all.relation(), limit.limit(), limit.offset()),
         all.distribution(),
         atMost(all, (double) limit.needed().orElse(Long.MAX_VALUE)));
+  }
+
+  /**
+   * Returns whether the costly projections below a limit are to leave out the rows that it skips.
+   */
+  static boolean computesOnlyItsPage(Relation.Limit limit) {
+    if (limit.needed().isEmpty()
+        || CallCost.ofAll(limit.input()) == CallCost.ofAll(limit.input().unprojected())) {
+      return false;
+    }
+    long kept = Long.parseLong(Objects.requireNonNull(limit.limit()));
+    return kept < PAGE_ROWS && kept < limit.needed().getAsLong();
   }
 
   private Located firstOfEachTask(long needed, Located input) {

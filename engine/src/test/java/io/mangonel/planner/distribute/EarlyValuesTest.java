@@ -119,6 +119,27 @@ class EarlyValuesTest {
         .noneMatch(input -> String.valueOf(input.partition()).contains("md5"));
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "SELECT mad(levenshtein(t, 'w1')) FROM words GROUP BY id % 7",
+        "SELECT rank() OVER (PARTITION BY id % 7 ORDER BY levenshtein(t, 'w1')) FROM words"
+      })
+  void noTextCrossesAnExchangeForACostlyNumber(String sql) throws SQLException, IOException {
+    MADE.answerAsDuckDb(sql, 3);
+    assertThat(exchanges(sql))
+        .flatMap(StageInput.Exchange::types)
+        .isNotEmpty()
+        .doesNotContain("VARCHAR");
+  }
+
+  @Test
+  void rowsAheadOfAPageAreNotComputed() throws SQLException, IOException {
+    String sql = "SELECT md5(t) FROM words WHERE id % 7 > 0 LIMIT 5 OFFSET 60";
+    MADE.answerAsDuckDb(sql, 3);
+    assertThat(MADE.plan(sql).stages().getFirst().sql()).doesNotContain("md5");
+  }
+
   @Test
   void aKeyOfAPaddedRowIsComputedAgain() throws SQLException, IOException {
     MADE.answerAsDuckDb(
