@@ -266,6 +266,16 @@ class PivotValuesTest {
   }
 
   @Test
+  void aStatementWhoseConnectionBrokeRunsWhenItIsSentAgain() throws IOException {
+    String sql = "PIVOT u ON k GROUP BY g";
+    assertThat(cluster.queries().submit(cluster.request(sql, DIVIDED, "key").until(() -> true)))
+        .asString()
+        .contains("was cancelled");
+
+    assertThat(cluster.rows(cluster.submit(sql, DIVIDED, "key")).values()).hasSize(2);
+  }
+
+  @Test
   void theSearchHasTheStatementsTimeout() {
     assertThat(
             cluster

@@ -442,7 +442,8 @@ public final class Submissions {
         if (before.isPresent()) {
           return attach(before.get(), request);
         }
-        if (!Confidential.holds(request.sql())) {
+        // A client whose connection broke sends its key again, and must not find a failure there.
+        if (!Confidential.holds(request.sql()) && !asked.isAbandoned()) {
           starts.recordRejected(request, message);
         }
       }
