@@ -102,13 +102,17 @@ public final class ClientSession implements AutoCloseable {
     abandoned = false;
     wakes.drainPermits();
     String key = UUID.randomUUID().toString();
+    return new QueryResult(this, statement, start(statement, key, Sends.NONE));
+  }
+
+  private FlightInfo start(String statement, String key, Sends earlier) {
     running = new Sent(statement, key, null);
-    FlightInfo info = sendAnywhere(statement, key, Sends.NONE);
+    FlightInfo info = sendAnywhere(statement, key, earlier);
     running = new Sent(statement, key, info);
     if (key.equals(unwantedKey)) {
       cancel();
     }
-    return new QueryResult(this, statement, info);
+    return info;
   }
 
   /** Sends the statement that runs once more, under its key: its job is nowhere. */
@@ -117,9 +121,7 @@ public final class ClientSession implements AutoCloseable {
     if (lost == null) {
       throw new IllegalStateException("no statement runs");
     }
-    FlightInfo info = sendAnywhere(lost.statement, lost.key, Sends.NONE.another(false));
-    running = new Sent(lost.statement, lost.key, info);
-    return info;
+    return start(lost.statement, lost.key, Sends.NONE.another(false));
   }
 
   /** What one scheduler cannot take now, another may: each is asked once. */
@@ -408,9 +410,13 @@ public final class ClientSession implements AutoCloseable {
     }
   }
 
-  /** A write is not given up like that, because its caller must learn whether it was done. */
+  /** A change is not given up like that, because its caller must learn whether it was done. */
   private boolean isUnansweredRead(Sent sent) {
-    return sent.equals(running) && sent.info == null && !StatementHead.writes(sent.statement);
+    StatementHead head = StatementHead.of(sent.statement);
+    return sent.equals(running)
+        && sent.info == null
+        && (head instanceof StatementHead.Query || head instanceof StatementHead.Explain)
+        && !StatementHead.writes(sent.statement);
   }
 
   private boolean cancelledAnywhere(Sent sent) {
