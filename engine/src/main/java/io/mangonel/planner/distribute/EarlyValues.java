@@ -58,6 +58,17 @@ final class EarlyValues {
       return expressions.stream().map(this::over).map(kind::cast).toList();
     }
 
+    /**
+     * Returns the places without those of costly keys, which serve only their own operator. A key
+     * need not be NULL for a padded row, and DuckDB would move a filter on it to rows for which it
+     * fails.
+     */
+    Map<Expression, Integer> passedOn() {
+      Map<Expression, Integer> kept = new HashMap<>(places);
+      kept.keySet().removeIf(value -> !isColumnOrField(value));
+      return kept;
+    }
+
     Widened under(Relation operator) {
       return new Widened(operator, places);
     }
@@ -185,7 +196,7 @@ final class EarlyValues {
   private static Widened withCalls(Relation old, Widened below, Relation operator) {
     int width = old.inputs().getFirst().types().size();
     int added = below.relation.types().size() - width;
-    Map<Expression, Integer> places = new HashMap<>(below.places);
+    Map<Expression, Integer> places = below.passedOn();
     IntStream.range(width, old.types().size())
         .forEach(column -> places.put(key(column), column + added));
     return new Widened(operator, places);
@@ -214,14 +225,12 @@ final class EarlyValues {
                 JoinCondition::right,
                 Columns.remap(byLeft.getOrDefault(false, List.of()), column -> column - width)));
     int newWidth = left.relation.types().size();
-    Map<Expression, Integer> both = new HashMap<>(left.places);
-    right.places.forEach(
-        (value, place) ->
-            both.put(Columns.remap(value, column -> column + width), newWidth + place));
-    // A key need not be NULL for a padded row, so it does not stand for its expression above the
-    // join.
-    both.keySet().removeIf(value -> !isColumnOrField(value));
-
+    Map<Expression, Integer> both = left.passedOn();
+    right
+        .passedOn()
+        .forEach(
+            (value, place) ->
+                both.put(Columns.remap(value, column -> column + width), newWidth + place));
     List<DataType> types = new ArrayList<>(type.keepsLeft() ? left.relation.types() : List.of());
     types.addAll(
         type.keepsRight()
@@ -244,7 +253,7 @@ final class EarlyValues {
     if (!type.keepsRight()) {
       return withCalls(join, left, operator);
     }
-    return new Widened(operator, type.keepsLeft() ? both : right.places);
+    return new Widened(operator, type.keepsLeft() ? both : right.passedOn());
   }
 
   private static List<Expression> ofSide(

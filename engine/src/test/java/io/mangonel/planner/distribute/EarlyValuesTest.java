@@ -189,6 +189,17 @@ class EarlyValuesTest {
   }
 
   @Test
+  void aFilterOnTheKeyOfAWindowStaysAboveIt() throws SQLException, IOException {
+    String sql =
+        """
+     FROM (SELECT s::INT AS v, count(*) OVER (PARTITION BY id, s::INT ORDER BY s)
+       FROM (SELECT id, id || repeat('x', id % 2) AS s FROM words)
+       ANTI JOIN (FROM events WHERE id % 2 = 1) USING (id))
+     WHERE v > 0""";
+    MADE.answerAsDuckDb(sql, 3);
+  }
+
+  @Test
   void aFieldDisplacesNoOtherKeyOfItsJoin() throws SQLException {
     String sql =
         "SELECT count(*) FROM events a JOIN events b ON a.r.geo.x = b.r.geo.x AND a.shop = b.shop";
