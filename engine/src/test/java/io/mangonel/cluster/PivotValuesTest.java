@@ -195,6 +195,26 @@ class PivotValuesTest {
         .containsExactly("g", "10", "5");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"sales.parquet", "sales.csv"})
+  void itFollowsItsFileAndComputesNoOtherColumnOfItsView(String file)
+      throws SQLException, IOException {
+    for (String value : List.of("old", "newer")) {
+      write("SELECT 1 AS i, '" + value + "' AS k, 'no number' AS t", file);
+      cluster.execute(
+          "CREATE OR REPLACE VIEW sales AS SELECT i, k, t::INT AS n FROM '" + file + "'");
+
+      assertThat(cluster.rows("PIVOT sales ON k GROUP BY i", Map.of()).names())
+          .containsExactly("i", value);
+    }
+  }
+
+  @Test
+  void theSearchHasTheStatementsTime() throws IOException {
+    assertThat(cluster.rows("PIVOT (SELECT now() AS k) ON k", Map.of()).values())
+        .containsExactly(List.of(1L));
+  }
+
   @Test
   void randomRowsStandUnderTheirOwnNames() throws IOException {
     for (int round = 0; round < 8; round++) {
