@@ -12,6 +12,7 @@ import picocli.CommandLine.Command;
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       TpchBenchCommand.class,
+      AgeCommand.class,
       LakeCommand.class,
       LatencyCommand.class,
       SpillCommand.class,

@@ -101,10 +101,16 @@ public final class ContestCluster implements AutoCloseable {
 
   /** Works like {@link #start(Setup, Resources)}, with further flags for every server. */
   public static ContestCluster start(Setup setup, Host host, List<String> flags, Resources owner) {
+    ContestCluster cluster = ready(setup, host, flags, owner);
+    cluster.awaitWarm();
+    return cluster;
+  }
+
+  /** Returns when all servers are ready, which is ahead of their warm-up. */
+  public static ContestCluster ready(Setup setup, Host host, List<String> flags, Resources owner) {
     ContestCluster cluster = owner.add(new ContestCluster(setup, host, flags));
     cluster.startSchedulers();
     cluster.startExecutors();
-    cluster.awaitWarm();
     return cluster;
   }
 
@@ -246,6 +252,10 @@ public final class ContestCluster implements AutoCloseable {
         .flatMap(process -> process.info().totalCpuDuration().stream())
         .mapToLong(Duration::toMillis)
         .sum();
+  }
+
+  public synchronized CpuByThread cpuByThread() throws IOException {
+    return CpuByThread.of(children.stream().map(ChildProcess::pid).toList(), (double) cpuMs());
   }
 
   /** Returns the most resident memory that any executor has had. Only Linux tells it. */
