@@ -111,6 +111,7 @@ CREATE MACRO whole(i) AS i / 2;
 SELECT *, whole(7), 7 / 2 FROM halves, wholes;
 WITH RECURSIVE r(n) AS (SELECT 7 UNION SELECT n / 2 FROM r) FROM r, halves, wholes ORDER BY n;
 SELECT 7 / 2, i / 2 FROM nums ORDER BY i LIMIT 4;
+SELECT count(fmod(i, m)) FROM nums;
 RESET integer_division;
 SELECT *, whole(7) FROM halves, wholes;
 DROP VIEW halves;

@@ -1,5 +1,6 @@
 package io.mangonel.catalog;
 
+import com.google.common.base.Ascii;
 import io.mangonel.core.Bytes;
 import io.mangonel.core.RecordReader;
 import io.mangonel.core.RecordWriter;
@@ -126,7 +127,15 @@ public final class Sessions {
    */
   public CatalogOutcome set(
       String id, String principal, String name, @Nullable String value, long nowMs) {
-    return edit(id, principal, nowMs, settings -> settings.compute(name, (_, _) -> value));
+    return edit(
+        id,
+        principal,
+        nowMs,
+        settings -> {
+          // DuckDB takes a variable's name in any case.
+          settings.keySet().removeIf(other -> Ascii.equalsIgnoreCase(other, name));
+          settings.compute(name, (_, _) -> value);
+        });
   }
 
   /** Changes settings in one step. The edit is repeated when another change came between. */

@@ -214,7 +214,7 @@ final class StagePlanner {
             scan -> isQuick(request, scan) ? selectivity(bound, tables, scan) : 1,
             (keys, shareMin) -> isQuick(request, keys) ? hotKeys(bound, keys, shareMin) : List.of(),
             keys -> isQuick(request, keys) ? keySpan(bound, keys) : KeySpan.ALL),
-        SessionSettings.statements(request.settings()),
+        SessionSettings.forPrintedSql(request.settings()),
         request.slots(),
         mode,
         request.isDivided() ? 0 : CostModel.oneStageBelowMs(request.slots(), request.executors()),

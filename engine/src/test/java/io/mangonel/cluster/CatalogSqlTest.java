@@ -19,20 +19,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Schemas, views, macros, settings and questions about them: {@code cluster/catalog.sql}, statement
- * by statement, on a cluster and on a plain DuckDB.
+ * Schemas, views, macros, settings and questions about them: the scripts in {@code cluster/},
+ * statement by statement, on a cluster and on a plain DuckDB.
  */
 class CatalogSqlTest {
   private static final String ERROR = "an error";
 
   @TempDir Path directory;
 
-  @Test
-  void answersAsDuckDb() throws Exception {
+  @ParameterizedTest
+  @CsvSource({"catalog.sql, 100", "variables.sql, 50"})
+  void answersAsDuckDb(String script, int statementsMin) throws Exception {
     Path data = Files.createDirectory(directory.resolve("data"));
     List<String> wrong = new ArrayList<>();
     int statements = 0;
@@ -41,16 +43,17 @@ class CatalogSqlTest {
       execute(plain, "ATTACH ':memory:' AS mangonel");
       execute(plain, "USE mangonel");
       execute(plain, "DETACH memory");
-      for (String sql : statements()) {
+      for (String line : statements(script)) {
+        String sql = line.replace("{dir}", data.toString());
         statements++;
         List<String> expected = answer(plain, sql);
-        List<String> answer = answer(cluster, sql);
+        List<String> answer = sql.startsWith("COPY") ? List.of() : answer(cluster, sql);
         if (!same(expected, answer)) {
           wrong.add(sql + "\n   gives " + answer + "\n   and not " + expected);
         }
       }
     }
-    assertThat(statements).isGreaterThan(100);
+    assertThat(statements).isGreaterThan(statementsMin);
     assertThat(wrong).isEmpty();
   }
 
@@ -115,9 +118,9 @@ class CatalogSqlTest {
     }
   }
 
-  private static List<String> statements() throws IOException {
+  private static List<String> statements(String script) throws IOException {
     try (InputStream stream =
-        Objects.requireNonNull(CatalogSqlTest.class.getResourceAsStream("/cluster/catalog.sql"))) {
+        Objects.requireNonNull(CatalogSqlTest.class.getResourceAsStream("/cluster/" + script))) {
       return new String(stream.readAllBytes(), StandardCharsets.UTF_8)
           .lines()
           .filter(line -> line.endsWith(";"))

@@ -6,7 +6,9 @@ import io.mangonel.planner.bind.Binding;
 import io.mangonel.planner.bind.StatementBinder;
 import io.mangonel.planner.bind.StatementContext;
 import io.mangonel.planner.database.SessionSettings;
+import io.mangonel.planner.names.Definitions;
 import io.mangonel.planner.stage.StagePlan;
+import io.mangonel.rights.Access;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -125,5 +127,27 @@ class RepeatedPlanningTest {
 
   private PlanRequest request(String sql) {
     return new PlanRequest(sql, new TreeMap<>(), List.of(), directory.toString(), 2, 2);
+  }
+
+  @Test
+  void namesThatComeFromTheTimeAreNotKept() {
+    String sql = "PIVOT range(60) r(s) ON s IN (second(now())) USING sum(s)";
+    try (var planner = Planner.open(List.of(directory))) {
+      for (long second = 1; second <= 2; second++) {
+        var request =
+            new PlanRequest(
+                sql,
+                new TreeMap<>(),
+                Definitions.of(List.of()),
+                "/",
+                1,
+                1,
+                second * 1_000,
+                true,
+                Access.OPEN);
+        assertThat(((PlanResult.Query) planner.plan(request)).plan().columns().getFirst().name())
+            .isEqualTo(Long.toString(second));
+      }
+    }
   }
 }

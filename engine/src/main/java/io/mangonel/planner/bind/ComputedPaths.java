@@ -71,7 +71,8 @@ final class ComputedPaths {
       connection.apply(context.settings());
       connection.execute(SubmitTime.statement(context.submittedAtMs()));
       connection.searchIn(
-          StatementBinder.enter(here, new Scopes.Scope(SubmitTime.steps(), Definition.MAIN)));
+          StatementBinder.enter(
+              here, new Scopes.Scope(SubmitTime.steps(), Definition.MAIN), context));
       JsonNode value = Json.parse(String.valueOf(connection.rows(query).getFirst().getFirst()));
       List<JsonNode> items = value.isArray() ? value.valueStream().toList() : List.of(value);
       return items.stream().allMatch(JsonNode::isTextual)

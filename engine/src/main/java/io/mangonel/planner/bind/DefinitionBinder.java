@@ -117,7 +117,7 @@ public final class DefinitionBinder {
             Prepared prepared =
                 binder.prepare(here, connection, nothing.naming(definition), NOTHING, context);
             connection.apply(context.settings());
-            StatementBinder.enter(here, prepared.planningScope());
+            StatementBinder.enter(here, prepared.planningScope(), context);
             return Optional.<Invalid>empty();
           });
     } catch (RejectedException e) {

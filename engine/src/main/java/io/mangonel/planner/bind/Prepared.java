@@ -12,6 +12,7 @@ import io.mangonel.planner.names.NeededDefinition;
 import io.mangonel.planner.names.NeededDefinition.Body;
 import io.mangonel.planner.names.ParsedStatement;
 import io.mangonel.planner.names.Reference;
+import io.mangonel.planner.source.NestedWrites;
 import io.mangonel.planner.source.ShadowTables.Shadow;
 import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.text.ErrorText;
@@ -21,6 +22,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -38,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  * @param executableScope the definitions over them
  * @param time what has to run first where {@code now()} or one of its kind is asked, else null
  * @param repeatable whether nothing but texts, tables and settings makes its plan
+ * @param fixedColumns whether that holds at least for its columns
  * @param used the tables that stand for its files
  * @param absolute the statement with absolute paths and nothing else replaced
  * @param overLogs the statement over views of its logs; null if it reads no log
@@ -50,6 +53,7 @@ record Prepared(
     Scope executableScope,
     @Nullable String time,
     boolean repeatable,
+    boolean fixedColumns,
     List<Shadow> used,
     String absolute,
     @Nullable Form overLogs) {
@@ -63,6 +67,9 @@ record Prepared(
 
   /** Definitions have absolute paths: there is nothing for them to be relative to. */
   private static final String NO_DIRECTORY = "/";
+
+  private static final Set<String> READING_OUTSIDE =
+      Set.of("getvariable", "query", "query_table", NestedWrites.EXECUTING);
 
   /** The definitions and session values with which a statement is prepared. */
   record Names(
@@ -104,7 +111,8 @@ record Prepared(
         names.asks(parsed, SubmitTime::isAsked)
             ? SubmitTime.statement(names.submittedAtMs())
             : null,
-        !names.asks(parsed, statement -> !statement.repeatable()),
+        !rewriting.leavesFiles() && !names.asks(parsed, statement -> !statement.repeatable()),
+        !rewriting.leavesFiles() && !names.asks(parsed, Prepared::bindsToOutside),
         used,
         rewriting.keepsCalls() && !Rewriting.executes(parsed)
             ? executable.text.edited()
@@ -118,6 +126,16 @@ record Prepared(
                 rewriting,
                 (own, text, tree, directory) -> own.forExecutors(text, tree, directory, true))
             : null);
+  }
+
+  /**
+   * A PIVOT or COLUMNS may make names of the time or of a variable, and a computed text may name a
+   * file.
+   */
+  private static boolean bindsToOutside(ParsedStatement statement) {
+    return SubmitTime.isAsked(statement)
+        || statement.functions().stream()
+            .anyMatch(function -> READING_OUTSIDE.contains(function.name()));
   }
 
   private static Form form(
@@ -148,7 +166,7 @@ record Prepared(
       throws RejectedException, SQLException {
     try {
       return rewrite
-          .apply(rewriting.within(needed.definition()), body.text(), body.parsed(), NO_DIRECTORY)
+          .apply(rewriting.within(needed), body.text(), body.parsed(), NO_DIRECTORY)
           .edited();
     } catch (RejectedException e) {
       String message = ErrorText.of(e.text(), body.text(), e.range());
@@ -325,6 +343,7 @@ record Prepared(
         executableScope,
         time,
         repeatable,
+        fixedColumns,
         used,
         absolute,
         null);

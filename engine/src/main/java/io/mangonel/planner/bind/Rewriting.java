@@ -1,5 +1,6 @@
 package io.mangonel.planner.bind;
 
+import io.mangonel.objectstore.ObjectUrl;
 import io.mangonel.planner.database.Errors;
 import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.database.RejectedException;
@@ -8,6 +9,7 @@ import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.names.Definition;
 import io.mangonel.planner.names.DefinitionSet;
 import io.mangonel.planner.names.FileReference;
+import io.mangonel.planner.names.NeededDefinition;
 import io.mangonel.planner.names.ParsedStatement;
 import io.mangonel.planner.names.ParsedStatement.NestedQuery;
 import io.mangonel.planner.names.ParsedStatement.Qualifier;
@@ -30,6 +32,7 @@ import io.mangonel.planner.text.Tokens;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -62,6 +65,12 @@ final class Rewriting {
   private final Map<List<String>, String> globs;
   private final boolean looks;
 
+  /** The calls whose files DuckDB may open as it binds, for lack of a shadow table. */
+  private final Set<FileReference> unshadowed;
+
+  /** Those of the macro whose body is rewritten. */
+  private final Set<String> parameters;
+
   /** Null within a macro, where a name may be a parameter. */
   private final @Nullable ComputedPaths computed;
 
@@ -74,6 +83,8 @@ final class Rewriting {
       List<String> retired,
       SeenVersions seen) {
     this.resolved = new HashMap<>();
+    this.unshadowed = new HashSet<>();
+    this.parameters = Set.of();
     this.used = new LinkedHashMap<>();
     this.looks = SessionSettings.looksAtFiles(context.settings());
     this.directories = directories;
@@ -88,7 +99,10 @@ final class Rewriting {
     this.retired = retired;
   }
 
-  private Rewriting(Rewriting shared, Definition definition) {
+  private Rewriting(Rewriting shared, NeededDefinition needed) {
+    Definition definition = needed.definition();
+    this.unshadowed = shared.unshadowed;
+    this.parameters = needed.parameters();
     this.directories = shared.directories;
     this.here = shared.here;
     this.context = shared.context;
@@ -105,7 +119,7 @@ final class Rewriting {
   }
 
   /** Returns a rewriting for the body of a definition, which shares this one's tables. */
-  Rewriting within(Definition definition) {
+  Rewriting within(NeededDefinition definition) {
     return new Rewriting(this, definition);
   }
 
@@ -114,6 +128,11 @@ final class Rewriting {
     return reports.isEmpty()
         && globs.isEmpty()
         && used.values().stream().allMatch(shadow -> shadow.reading().asWritten());
+  }
+
+  /** Returns whether the texts so far read files that no table stands for. */
+  boolean leavesFiles() {
+    return !unshadowed.isEmpty();
   }
 
   /** The tables that stand for the files of all statements rewritten so far. */
@@ -165,6 +184,7 @@ final class Rewriting {
     var edits = new TextEdits(sql);
     unqualify(edits, parsed);
     List<FileReference> references = new ArrayList<>(parsed.files());
+    unshadowed.addAll(parsed.computed());
     if (naming != null && computed != null) {
       references.addAll(computed.of(parsed));
     }
@@ -181,17 +201,11 @@ final class Rewriting {
         continue;
       }
       List<String> patterns = absolute(file, workingDirectory);
-      if (naming == null
-          || patterns.stream().anyMatch(FileListing::isDirectory)
-          || naming.apply(resolve(file, patterns, "")).isEmpty()) {
+      if (naming == null) {
         replacePaths(edits, file, patterns);
-        continue;
+      } else {
+        replaceReader(edits, file, patterns, naming);
       }
-      Shadow shadow = shadow(file, patterns, edits);
-      used.put(shadow.source().name(), shadow);
-      String table = naming.apply(shadow);
-      String alias = file.alias() ? "" : " AS " + Sql.identifier(file.defaultAlias());
-      edits.replace(file.start(), file.end(), file.argument() ? Sql.literal(table) : table + alias);
     }
     if (naming != null && !parsed.names().isEmpty()) {
       replaceAttached(edits, parsed, naming);
@@ -204,6 +218,37 @@ final class Rewriting {
       edits.replace(query.start(), query.end(), Sql.literal(text));
     }
     return edits;
+  }
+
+  private void replaceReader(
+      TextEdits edits,
+      FileReference written,
+      List<String> patterns,
+      Function<Shadow, String> naming)
+      throws RejectedException, SQLException {
+    Optional<String> options = ReaderOptions.alone(written.options(), parameters, context);
+    if (options.isEmpty()
+        && (context.settings().containsKey(SessionSettings.UNTRUSTED)
+            || patterns.stream().anyMatch(ObjectUrl::isUrl))) {
+      throw new RejectedException(
+          "here a reader's options cannot come from a macro: use constants or getvariable('name')",
+          new Range(written.start(), written.end()));
+    }
+    if (options.isEmpty() || patterns.stream().anyMatch(FileListing::isDirectory)) {
+      unshadowed.add(written);
+      replacePaths(edits, written, patterns);
+      return;
+    }
+    FileReference file = written.withOptions(options.get());
+    if (naming.apply(resolve(file, patterns, "")).isEmpty()) {
+      replacePaths(edits, file, patterns);
+      return;
+    }
+    Shadow shadow = shadow(file, patterns, edits);
+    used.put(shadow.source().name(), shadow);
+    String table = naming.apply(shadow);
+    String alias = file.alias() ? "" : " AS " + Sql.identifier(file.defaultAlias());
+    edits.replace(file.start(), file.end(), file.argument() ? Sql.literal(table) : table + alias);
   }
 
   private String glob(FileReference call) throws RejectedException {
@@ -447,6 +492,7 @@ final class Rewriting {
     try {
       for (FileReference file : all) {
         if (!isView(file)
+            && file.options().indexOf('(') < 0
             && FileFormats.canonicalFunction(file.function())
                 .equals(Optional.of(FileFormats.PARQUET))) {
           List<String> patterns = absolute(file, workingDirectory);

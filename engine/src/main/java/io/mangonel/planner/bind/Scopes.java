@@ -6,6 +6,7 @@ import io.mangonel.planner.database.PlannerLimits;
 import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.database.PlanningDatabase;
 import io.mangonel.planner.database.RejectedException;
+import io.mangonel.planner.database.SessionSettings;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.names.Definition;
 import io.mangonel.planner.text.ErrorText;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
@@ -81,7 +83,8 @@ final class Scopes {
    *
    * @param retired gets the names of databases that are no longer found
    */
-  String enter(Scope scope, List<String> retired) throws RejectedException, SQLException {
+  String enter(Scope scope, StatementContext context, List<String> retired)
+      throws RejectedException, SQLException {
     if (scope.steps.isEmpty()) {
       return PlanningDatabase.NO_DEFINITIONS;
     }
@@ -96,7 +99,7 @@ final class Scopes {
         return path(known.get(), scope.searchPath);
       }
       String name = UserNames.newDatabase(UserNames.SCOPE_PREFIX);
-      build(name, scope);
+      build(name, scope, context);
       retired.addAll(databases.put(scope.steps, name));
       return path(name, scope.searchPath);
     } finally {
@@ -127,9 +130,11 @@ final class Scopes {
     throw new RejectedException("the planner is busy with other views: try again");
   }
 
-  private void build(String name, Scope scope) throws RejectedException, SQLException {
+  private void build(String name, Scope scope, StatementContext context)
+      throws RejectedException, SQLException {
     PlanningConnection connection = database.viewBuilder();
     connection.searchIn(PlanningDatabase.NO_DEFINITIONS);
+    giveValues(connection, context);
     connection.execute("ATTACH ':memory:' AS " + name);
     try {
       for (Scope.Step step : scope.steps) {
@@ -143,6 +148,21 @@ final class Scopes {
       throw e;
     }
     connection.searchIn(PlanningDatabase.NO_DEFINITIONS);
+  }
+
+  /**
+   * DuckDB binds a view as it creates it, which may need a variable or the time. Each use binds it
+   * anew. Other settings stay out, because they could change how it is parsed for all sessions.
+   */
+  private static void giveValues(PlanningConnection connection, StatementContext context)
+      throws SQLException {
+    var values = new TreeMap<>(context.settings());
+    values
+        .keySet()
+        .removeIf(
+            name -> !SessionSettings.isVariable(name) && !name.equals(SessionSettings.TIME_ZONE));
+    connection.apply(values);
+    connection.execute(SubmitTime.statement(context.submittedAtMs()));
   }
 
   private static void create(PlanningConnection connection, Scope.Step step)

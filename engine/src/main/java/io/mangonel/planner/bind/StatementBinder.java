@@ -264,7 +264,9 @@ public final class StatementBinder implements AutoCloseable {
               String literal =
                   connection
                       .rows(
-                          "SELECT CASE WHEN v IS NULL THEN 'NULL' ELSE 'CAST(' || chr(39) ||"
+                          "SELECT CASE WHEN typeof(v) = typeof(NULL) THEN 'NULL'"
+                              + " WHEN v IS NULL THEN 'CAST(NULL AS ' || typeof(v) || ')'"
+                              + " ELSE 'CAST(' || chr(39) ||"
                               + " replace(v::VARCHAR, chr(39), chr(39) || chr(39)) || chr(39) ||"
                               + " ' AS ' || typeof(v) || ')' END FROM (SELECT "
                               + SerializedStatements.checked(listed)
@@ -310,7 +312,7 @@ public final class StatementBinder implements AutoCloseable {
             Prepared prepared = prepare(here, connection, parsed, sql, context);
             prepared.apply(connection, context.settings());
             connection.searchIn(
-                enter(here, prepared.planningScope()) + "," + PlanningDatabase.FILES);
+                enter(here, prepared.planningScope(), context) + "," + PlanningDatabase.FILES);
             return connection.parameterTypes(prepared.planning().edited());
           });
     } catch (RejectedException e) {
@@ -448,7 +450,7 @@ public final class StatementBinder implements AutoCloseable {
     prepared.apply(connection, context.settings());
     String scope;
     try {
-      scope = enter(here, prepared.planningScope()) + "," + PlanningDatabase.FILES;
+      scope = enter(here, prepared.planningScope(), context) + "," + PlanningDatabase.FILES;
       connection.searchIn(scope);
     } catch (RejectedException e) {
       return bindFiles(here, connection, prepared, context, e.text());
@@ -470,13 +472,13 @@ public final class StatementBinder implements AutoCloseable {
       whole = "its plan is too big to be read";
     }
     List<Column> columns =
-        whole == null && !opensFiles(json)
+        whole == null && prepared.fixedColumns() && !opensFiles(json)
             ? cachedColumns(here, connection, planning, scope, context)
             : columns(connection, planning);
     if (columns.stream().anyMatch(column -> namesTable(column, prepared))) {
       // A column without an alias is named by its text, which has a table in it that users do not
       // know.
-      enterExecutable(here, connection, prepared);
+      enterExecutable(here, connection, prepared, context);
       columns = columns(connection, prepared.executable().edited());
     }
     boolean readable =
@@ -502,8 +504,7 @@ public final class StatementBinder implements AutoCloseable {
     if (!prepared.repeatable() || planning.length() > PlannerLimits.CACHED_SQL_CHARACTERS_MAX) {
       return new KnownPlans.Plan(duckDb.plan(planning));
     }
-    return here.plans.of(
-        new DescribeKey(planning, scope, SessionSettings.ofDuckDb(context.settings())), duckDb);
+    return here.plans.of(new DescribeKey(planning, scope, context.settings()), duckDb);
   }
 
   private static boolean namesTable(Column column, Prepared prepared) {
@@ -524,7 +525,7 @@ public final class StatementBinder implements AutoCloseable {
       String reason)
       throws RejectedException, SQLException {
     TextEdits executable = prepared.executable();
-    String scope = enterExecutable(here, connection, prepared);
+    String scope = enterExecutable(here, connection, prepared, context);
 
     String json = connection.serializePlan(executable.edited());
     JsonNode error = Json.isError(json) ? Json.parse(json) : null;
@@ -544,12 +545,12 @@ public final class StatementBinder implements AutoCloseable {
   }
 
   private static String enterExecutable(
-      Workspace here, PlanningConnection connection, Prepared prepared)
+      Workspace here, PlanningConnection connection, Prepared prepared, StatementContext context)
       throws RejectedException, SQLException {
     // Shadow tables are searched only if need be, because DuckDB's errors would suggest their
     // names.
     String scope =
-        enter(here, prepared.executableScope())
+        enter(here, prepared.executableScope(), context)
             + (prepared.viewed().isEmpty() ? "" : "," + PlanningDatabase.FILES);
     connection.searchIn(scope);
     return scope;
@@ -586,9 +587,10 @@ public final class StatementBinder implements AutoCloseable {
   }
 
   /** The search path by which the scope is seen, which is made if need be. */
-  static String enter(Workspace here, Scopes.Scope scope) throws RejectedException, SQLException {
+  static String enter(Workspace here, Scopes.Scope scope, StatementContext context)
+      throws RejectedException, SQLException {
     var retired = new ArrayList<String>();
-    String path = here.scopes.enter(scope, retired);
+    String path = here.scopes.enter(scope, context, retired);
     here.retireScopes(retired);
     return path;
   }
@@ -620,9 +622,7 @@ public final class StatementBinder implements AutoCloseable {
       StatementContext context)
       throws SQLException {
     String shape = LookUp.of(sql).map(LookUp::shape).orElse(sql);
-    var key =
-        new DescribeKey(
-            SharedText.ofColumns(shape), scope, SessionSettings.ofDuckDb(context.settings()));
+    var key = new DescribeKey(SharedText.ofColumns(shape), scope, context.settings());
     var known = here.columns.get(key);
     if (known.isPresent()) {
       return known.get();

@@ -6,6 +6,7 @@ import io.mangonel.planner.database.LruCache;
 import io.mangonel.planner.database.PlannerLimits;
 import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.database.PlanningDatabase;
+import io.mangonel.planner.database.SessionSettings;
 import io.mangonel.planner.names.StatementParser;
 import io.mangonel.planner.source.DataDirectories;
 import io.mangonel.planner.source.ShadowTables;
@@ -20,7 +21,13 @@ import java.util.function.Supplier;
 /** A planning database with what was made in it; thrown away as one when DuckDB fails. */
 final class Workspace implements AutoCloseable {
   /** A statement's columns and plan depend on these; the tables it names never change. */
-  record DescribeKey(String sql, String scope, SortedMap<String, String> settings) {}
+  record DescribeKey(String sql, String scope, SortedMap<String, String> settings) {
+    /** Variables are left out, because they may be large, and no cached statement reads them. */
+    DescribeKey {
+      settings = SessionSettings.ofDuckDb(settings);
+      settings.keySet().removeIf(SessionSettings::isVariable);
+    }
+  }
 
   final PlanningDatabase database;
   final ShadowTables tables;

@@ -133,6 +133,13 @@ public final class SessionSettings {
         .toList();
   }
 
+  /** Returns the statements for SQL that is printed from a plan, whose divisions are decided. */
+  public static List<String> forPrintedSql(SortedMap<String, String> settings) {
+    var rest = new TreeMap<>(settings);
+    rest.remove(EngineSettings.INTEGER_DIVISION);
+    return statements(rest);
+  }
+
   public static SortedMap<String, String> ofDuckDb(SortedMap<String, String> settings) {
     var result = new TreeMap<String, String>();
     settings.forEach(
@@ -155,6 +162,10 @@ public final class SessionSettings {
     return name.startsWith(VARIABLE_PREFIX)
         ? "RESET VARIABLE " + variable(name)
         : "RESET SESSION " + Sql.identifier(name);
+  }
+
+  public static boolean isVariable(String name) {
+    return name.startsWith(VARIABLE_PREFIX);
   }
 
   private static String variable(String name) {

@@ -38,9 +38,12 @@ public final class Definitions extends AbstractList<Definition> implements Rando
 
   /** These and then {@code more}, without looking at these again. */
   public Definitions and(List<Definition> more) {
+    if (more.isEmpty()) {
+      return this;
+    }
     List<Definition> later = new ArrayList<>(own);
     later.addAll(more);
-    return more.isEmpty() ? this : new Definitions(shared, sharedByName, List.copyOf(later));
+    return new Definitions(shared, sharedByName, List.copyOf(later));
   }
 
   private static Map<String, List<Definition>> byName(List<Definition> all) {

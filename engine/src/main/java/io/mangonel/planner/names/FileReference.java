@@ -71,6 +71,22 @@ public record FileReference(
         hidden);
   }
 
+  public FileReference withOptions(String others) {
+    return new FileReference(
+        call,
+        function,
+        patterns,
+        others,
+        start,
+        end,
+        pathsStart,
+        pathsEnd,
+        quoted,
+        alias,
+        argument,
+        hidden);
+  }
+
   FileReference with(HiddenColumns columns) {
     return new FileReference(
         call,

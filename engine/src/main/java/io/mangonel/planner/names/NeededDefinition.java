@@ -1,8 +1,14 @@
 package io.mangonel.planner.names;
 
 import io.mangonel.planner.ir.Sql;
+import io.mangonel.planner.text.DefinitionKind;
+import io.mangonel.planner.text.Token;
+import io.mangonel.planner.text.Tokens;
 import io.mangonel.planner.text.UserNames;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
+import java.util.Set;
 
 /**
  * A definition that a statement needs, in pieces.
@@ -55,5 +61,20 @@ public record NeededDefinition(Definition definition, List<Body> bodies, String 
       sql.append(body.before).append(edited.get(i).substring(body.prefix.length()));
     }
     return sql.append(end).toString();
+  }
+
+  /** Returns the names of a macro's parameters in all its overloads, in lower case. */
+  public Set<String> parameters() {
+    Set<String> names = new HashSet<>();
+    for (Body body : definition.kind() == DefinitionKind.VIEW ? List.<Body>of() : bodies) {
+      List<Token> tokens = Tokens.of(body.before);
+      for (int i = 1; i < tokens.size(); i++) {
+        if (tokens.get(i).isName()
+            && (tokens.get(i - 1).isSymbol('(') || tokens.get(i - 1).isSymbol(','))) {
+          names.add(tokens.get(i).value().toLowerCase(Locale.ROOT));
+        }
+      }
+    }
+    return names;
   }
 }

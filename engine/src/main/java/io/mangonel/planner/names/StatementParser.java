@@ -511,7 +511,7 @@ public final class StatementParser {
         var file = FileFormats.functionOf(token.value());
         if (TableArguments.isQuery(called)) {
           queries.add(token);
-        } else if (file.isPresent()) {
+        } else if (file.isPresent() && !TableArguments.isPiece(text, arguments.path(0))) {
           files.add(fileName(token, file.get(), true).asArgument());
         } else {
           TableArguments.qualifier(token).ifPresent(qualifiers::add);

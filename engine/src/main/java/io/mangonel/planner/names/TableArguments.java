@@ -67,6 +67,14 @@ final class TableArguments {
     return texts;
   }
 
+  /** Returns whether a text is only an argument of a function, as in {@code name || '.csv'}. */
+  static boolean isPiece(JsonNode text, JsonNode expression) {
+    return expression.path("class").asText().equals("FUNCTION")
+            && !expression.path("function_name").asText().equals("list_value")
+        ? texts(expression).contains(text)
+        : expression.valueStream().anyMatch(child -> isPiece(text, child));
+  }
+
   private static Optional<Reference> reference(List<String> parts) {
     if (parts.isEmpty() || parts.size() > PARTS_MAX) {
       return Optional.empty();
