@@ -67,8 +67,12 @@ public record AggregateSplit(
 
   /** Returns nothing for an aggregate that needs all of its rows at once. */
   public static Optional<AggregateSplit> of(AggregateCall call) {
+    // Each partial call would draw random arguments and filters of its own.
+    return byName(call).filter(split -> split.partials.size() == 1 || call.isStable());
+  }
+
+  private static Optional<AggregateSplit> byName(AggregateCall call) {
     if (!call.order().isEmpty()
-        || !canRepeat(call)
         || (call.distinct() && !DUPLICATE_FREE.contains(call.name()))
         || (call.arguments().size() > 1 && SELF_COMBINING.contains(call.name()))) {
       return Optional.empty();
@@ -88,7 +92,7 @@ public record AggregateSplit(
                   () ->
                       AggregateStates.ofAverage(call.argumentTypes().getFirst())
                           .map(state -> state(call, state)));
-      case "first", "arbitrary", "last" -> atEnd(call);
+      case "first", "arbitrary", "last" -> Optional.of(atEnd(call));
       case "arg_max", "argmax", "max_by" -> atExtreme(call, "max", true);
       case "arg_min", "argmin", "min_by" -> atExtreme(call, "min", true);
       case "arg_max_null" -> atExtreme(call, "max", false);
@@ -107,11 +111,6 @@ public record AggregateSplit(
       case AggregateStates.DIGESTED -> AggregateStates.DIGEST_VALUES;
       default -> 0;
     };
-  }
-
-  /** The partial calls of an aggregate with two arguments evaluate them separately. */
-  private static boolean canRepeat(AggregateCall call) {
-    return call.arguments().size() < 2 || call.isStable();
   }
 
   private static boolean hasConstantQuantiles(AggregateCall call) {
@@ -241,33 +240,30 @@ public record AggregateSplit(
   }
 
   /** Splits the first or last value, which may be NULL. So each task also tells if it had rows. */
-  private static Optional<AggregateSplit> atEnd(AggregateCall call) {
-    if (!call.isStable()) {
-      return Optional.empty();
-    }
+  private static AggregateSplit atEnd(AggregateCall call) {
+
     var rows =
         new AggregateCall(
             "count_star", List.of(), List.of(), false, call.filter(), List.of(), false, BIGINT);
-    return Optional.of(
-        new AggregateSplit(
-            List.of(call, rows),
-            List.of(call.type(), BIGINT),
-            at ->
-                List.of(
-                    new AggregateCall(
-                        call.name(),
-                        List.of(new Column(at, call.type())),
-                        List.of(call.type()),
-                        false,
-                        new Expression.Comparison(
-                            Expression.ComparisonOperator.GREATER,
-                            new Column(at + 1, BIGINT),
-                            number(0),
-                            BOOLEAN),
-                        List.of(),
-                        false,
-                        call.type())),
-            at -> new Column(at, call.type())));
+    return new AggregateSplit(
+        List.of(call, rows),
+        List.of(call.type(), BIGINT),
+        at ->
+            List.of(
+                new AggregateCall(
+                    call.name(),
+                    List.of(new Column(at, call.type())),
+                    List.of(call.type()),
+                    false,
+                    new Expression.Comparison(
+                        Expression.ComparisonOperator.GREATER,
+                        new Column(at + 1, BIGINT),
+                        number(0),
+                        BOOLEAN),
+                    List.of(),
+                    false,
+                    call.type())),
+        at -> new Column(at, call.type()));
   }
 
   /**

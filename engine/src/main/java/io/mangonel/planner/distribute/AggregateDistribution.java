@@ -160,7 +160,7 @@ final class AggregateDistribution {
       Aggregate aggregate, Located input, Estimate estimate, List<Integer> advised) {
     boolean plain = isPlain(aggregate);
     if (!plain || aggregate.groups().isEmpty() || !Determinism.areStable(aggregate.groups())) {
-      Located rows = plain ? withoutDuplicates(aggregate, input) : input;
+      Located rows = withoutDuplicates(aggregate, input);
       return inPlace(aggregateOver(aggregate, rows), exchanges.gather(rows), estimate);
     }
     List<Integer> arguments = List.copyOf(Columns.read(aggregate.aggregates()));
@@ -239,7 +239,7 @@ final class AggregateDistribution {
   /** The aggregate over what {@link #withoutDuplicates} left. */
   private static Aggregate aggregateOver(Aggregate aggregate, Located rows) {
     Optional<List<Expression>> arguments = distinctArguments(aggregate);
-    if (arguments.isEmpty() || !aggregate.groups().isEmpty()) {
+    if (arguments.isEmpty()) {
       return aggregate;
     }
     List<AggregateCall> calls =

@@ -115,7 +115,9 @@ final class Determinism {
               && aggregate.aggregates().stream().allMatch(Determinism::isExact);
       case Relation.Join join -> isExact(join);
       case Relation.Sort sort -> sort.keys().stream().allMatch(key -> isStable(key.expression()));
-      case Relation.TopN top -> isTotal(top.keys(), top.input());
+      case Relation.TopN top ->
+          isTotal(top.keys(), top.input())
+              && top.keys().stream().allMatch(key -> isStable(key.expression()));
       case Relation.Limit _, Relation.Sample _ -> false;
       case Relation.Distinct distinct -> distinct.on().isEmpty();
       case Relation.Window window -> window.calls().stream().allMatch(Determinism::isExact);
@@ -141,7 +143,7 @@ final class Determinism {
   }
 
   private static boolean isExact(AggregateCall call) {
-    if (!areStable(call.arguments()) || !isStable(call.filter())) {
+    if (!call.isStable()) {
       return false;
     }
     if (ORDERED_AGGREGATES.contains(call.name())) {

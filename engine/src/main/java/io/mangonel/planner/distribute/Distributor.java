@@ -391,6 +391,14 @@ final class Distributor {
 
   private Located limit(Relation.Limit limit) {
     Relation below = limit.input().unprojected();
+    if (below instanceof Relation.Window window
+        && WindowTotals.areOfAllRows(window)
+        && window.input().source() instanceof Relation.Scan) {
+      return projected(
+          limit.input(),
+          windows.page(
+              window, distribute(window.input()), rows -> noted(limits.limit(limit, rows))));
+    }
     Located rows =
         limit.needed().isPresent()
             ? firstRows(below, limit.needed().getAsLong())

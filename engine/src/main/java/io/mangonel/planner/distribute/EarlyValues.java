@@ -271,9 +271,20 @@ final class EarlyValues {
           costly(
               aggregate.aggregates().stream()
                   .filter(call -> call.filter() == null)
-                  .flatMap(call -> call.arguments().stream()));
+                  .flatMap(call -> call.arguments().stream())
+                  .filter(value -> !isCastOfSortKey(value, aggregate)));
       case Relation _ -> List.of();
     };
+  }
+
+  /** A DISTINCT aggregate must keep the arguments by which it is sorted. */
+  private static boolean isCastOfSortKey(Expression value, Relation.Aggregate aggregate) {
+    return aggregate.aggregates().stream()
+        .anyMatch(
+            call ->
+                call.distinct()
+                    && call.arguments().contains(value)
+                    && !call.argumentsAsSorted().contains(value));
   }
 
   /** Other rules need a grouping to stand directly on its join. */

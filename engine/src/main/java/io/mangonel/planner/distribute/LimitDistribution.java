@@ -1,7 +1,6 @@
 package io.mangonel.planner.distribute;
 
 import com.google.common.primitives.Longs;
-import io.mangonel.planner.cost.CallCost;
 import io.mangonel.planner.cost.Cardinality;
 import io.mangonel.planner.cost.CostModel;
 import io.mangonel.planner.cost.Estimate;
@@ -88,15 +87,19 @@ final class LimitDistribution {
   }
 
   /**
-   * Returns whether the costly projections below a limit are to leave out the rows that it skips.
+   * Returns whether the projections below a limit are to see only the rows that it keeps, as in
+   * DuckDB. They would take time for the rows that it skips, and might fail on those or on the
+   * first rows of a later task.
    */
   static boolean computesOnlyItsPage(Relation.Limit limit) {
-    if (limit.needed().isEmpty()
-        || CallCost.ofAll(limit.input()) == CallCost.ofAll(limit.input().unprojected())) {
-      return false;
-    }
-    long kept = Long.parseLong(Objects.requireNonNull(limit.limit()));
-    return kept < PAGE_ROWS && kept < limit.needed().getAsLong();
+    return limit.needed().isPresent()
+        && Long.parseLong(Objects.requireNonNull(limit.limit())) < PAGE_ROWS
+        && mayFail(limit.input());
+  }
+
+  private static boolean mayFail(Relation rows) {
+    return rows instanceof Relation.Project(var input, var expressions)
+        && (!expressions.stream().allMatch(Arithmetic::neverFails) || mayFail(input));
   }
 
   private Located firstOfEachTask(long needed, Located input) {

@@ -162,7 +162,7 @@ final class StageWriter {
             stageTasks,
             prelude,
             SqlPrinter.print(
-                names.renamed(rows.relation()),
+                names.renamed(PartitionExtremes.fromRows(rows.relation(), this::source)),
                 this::printed,
                 ordered ? ListForm.COMPARED : ListForm.PLAIN),
             inputs,

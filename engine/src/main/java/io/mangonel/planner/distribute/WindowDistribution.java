@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
@@ -60,13 +61,23 @@ final class WindowDistribution {
    */
   Located window(Relation.Window window, Located input, boolean unordered) {
     return totals(window.calls(), input)
-        .map(totals -> withTotals(totals, input))
+        .map(totals -> withTotals(totals, input, UnaryOperator.identity()))
         .or(() -> unordered ? byRanges(window.calls(), input) : Optional.empty())
         .or(
             () ->
                 steps(window.calls(), input, unordered)
                     .map(steps -> inSteps(window, steps, input, unordered)))
         .orElseGet(() -> partitioned(window, input));
+  }
+
+  /**
+   * Returns some rows of a window of totals. They are picked ahead of the join, which would lose
+   * the order of the files.
+   */
+  Located page(Relation.Window window, Located input, UnaryOperator<Located> picked) {
+    return totals(window.calls(), input)
+        .map(totals -> withTotals(totals, input, picked))
+        .orElseGet(() -> picked.apply(operators.noted(partitioned(window, input))));
   }
 
   private Optional<Located> byRanges(List<WindowCall> calls, Located input) {
@@ -166,19 +177,19 @@ final class WindowDistribution {
                     CostModel.isSmall(totals) && CostModel.isReduced(input.estimate(), totals));
   }
 
-  private Located withTotals(WindowTotals window, Located input) {
+  private Located withTotals(WindowTotals window, Located input, UnaryOperator<Located> picked) {
     Located rows = exchanges.scanAgainOrShare(input);
     if (!rows.isPartitioned()) {
-      return partitioned(window.window(), rows);
+      return picked.apply(partitioned(window.window(), rows));
     }
-    Located joined = rows;
+    Located joined = picked.apply(rows);
     for (Relation.Aggregate grouping : window.totals()) {
       Located totals =
           exchanges.broadcast(operators.noted(operators.grouped(grouping, rows, List.of())));
       Located both =
           joins.inPlace(
               WindowTotals.join(joined.relation(), grouping.groups(), grouping), joined, totals);
-      joined = operators.noted(both.withRows(rows.estimate().rows()));
+      joined = operators.noted(both.withRows(joined.estimate().rows()));
     }
     return operators.project(new Relation.Project(joined.relation(), window.results()), joined);
   }

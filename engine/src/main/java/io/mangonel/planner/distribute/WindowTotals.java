@@ -44,6 +44,11 @@ record WindowTotals(Relation.Window window, List<Aggregate> totals) {
         : Optional.empty();
   }
 
+  static boolean areOfAllRows(Relation.Window window) {
+    return window.calls().stream().allMatch(call -> call.partitionBy().isEmpty())
+        && of(window).isPresent();
+  }
+
   /** Without ORDER BY all rows are peers, so the default frame has all of them. */
   static boolean isTotal(WindowCall call) {
     Expression.WindowFrame frame = call.frame();

@@ -15,9 +15,13 @@ import java.util.stream.IntStream;
 final class AggregatePrinter {
   private AggregatePrinter() {}
 
-  static Block print(SqlPrinter printer, Relation.Aggregate aggregate, Block input) {
+  static Block print(SqlPrinter printer, Relation.Aggregate aggregate) {
+    if (!aggregate.groups().stream().allMatch(Expression::isStable)) {
+      return print(printer, withGroupsAhead(aggregate));
+    }
     List<Expression> expressions = new ArrayList<>(aggregate.groups());
     expressions.addAll(aggregate.aggregates());
+    Block input = printer.block(aggregate.input(), expressions);
     boolean constants =
         aggregate.groups().stream()
             .flatMap(group -> Columns.read(group).stream())
@@ -46,7 +50,7 @@ final class AggregatePrinter {
           DividedAverages.isDivided(call, aggregate)
               ? "finalize(" + expression.print(call) + " EXPORT_STATE)"
               : expression.operand(call);
-      outputs.add(new Output(sql, Kind.COMPUTED, true));
+      outputs.add(new Output(sql, call.isStable() ? Kind.COMPUTED : Kind.VOLATILE, true));
     }
     for (List<Integer> function : aggregate.groupingFunctions()) {
       outputs.add(new Output("grouping(" + pick(groups, function) + ")", Kind.COMPUTED));
@@ -67,6 +71,21 @@ final class AggregatePrinter {
     block.groupBy = Layout.list(groups.stream().map(Layout::open).toList());
     block.phase = Phase.GROUPED;
     return block;
+  }
+
+  /** DuckDB would take any other expression with a random group's text for that group. */
+  private static Relation.Aggregate withGroupsAhead(Relation.Aggregate aggregate) {
+    List<Expression> columns = new ArrayList<>(Columns.all(aggregate.input().types()));
+    int width = columns.size();
+    columns.addAll(aggregate.groups());
+    var rows = new Relation.Project(aggregate.input(), columns);
+    return new Relation.Aggregate(
+        rows,
+        Columns.all(rows.types()).subList(width, columns.size()),
+        aggregate.groupingSets(),
+        aggregate.aggregates(),
+        aggregate.groupingFunctions(),
+        aggregate.types());
   }
 
   /**

@@ -302,7 +302,10 @@ public final class ExpressionPrinter {
 
   private String printAggregate(AggregateCall call) {
     List<Expression> arguments = call.distinct() ? call.argumentsAsSorted() : call.arguments();
-    String sql = aggregateCall(call.name(), call.distinct(), arguments, call.order(), "");
+    // A constant orders nothing, and DuckDB refuses a bare one.
+    List<SortKey> order =
+        call.order().stream().filter(key -> !(key.expression() instanceof Constant)).toList();
+    String sql = aggregateCall(call.name(), call.distinct(), arguments, order, "");
     return sql + filter(call.filter()) + (call.exportState() ? " EXPORT_STATE" : "");
   }
 

@@ -36,31 +36,41 @@ final class Inline {
 
   /**
    * Whether inlining would give a function a constant in place of a column. That changes the result
-   * type of some, such as {@code date_part} and {@code json_extract}.
+   * type of some, such as {@code date_part} and {@code json_extract}, and an aggregate refuses a
+   * bare constant as a sort key.
    */
   private static boolean bindsConstant(Expression expression, boolean argument, Block block) {
     if (expression instanceof Column column) {
       return argument && block.outputs.get(column.index()).kind() == Kind.CONSTANT;
     }
     boolean function =
-        argument || (expression instanceof Call call && !ExpressionPrinter.isOperator(call));
+        argument
+            || (expression instanceof Call call && !ExpressionPrinter.isOperator(call))
+            || (expression instanceof Expression.AggregateCall sorted && !sorted.order().isEmpty());
     return Columns.children(expression).stream()
         .anyMatch(child -> bindsConstant(child, function, block));
   }
 
-  /**
-   * A column in a lambda, or ahead of a short list, is read once for each element, which counts as
-   * twice.
-   */
   private static void count(Expression expression, int times, Map<Integer, Integer> uses) {
     if (expression instanceof Column column) {
       uses.merge(column.index(), times, Integer::sum);
     }
-    int inner =
-        expression instanceof Expression.Lambda || ListForm.COMPARED.compares(expression)
-            ? 2
-            : times;
+    int inner = takesOnlyValues(expression) ? 2 : times;
     Columns.children(expression).forEach(child -> count(child, inner, uses));
+  }
+
+  /**
+   * A lambda, a short list and an exclusive bound read a column several times. TRY would hide the
+   * column's own errors, and refuses aggregates, windows, subqueries and random values.
+   */
+  private static boolean takesOnlyValues(Expression expression) {
+    return switch (expression) {
+      case Expression.Lambda _ -> true;
+      case Expression.Between between -> !between.lowerInclusive() || !between.upperInclusive();
+      case Expression.Operation operation ->
+          operation.operator() == Expression.Operator.TRY || ListForm.COMPARED.compares(operation);
+      case Expression _ -> false;
+    };
   }
 
   /** A column made of a block's columns. */
@@ -80,10 +90,13 @@ final class Inline {
 
   /**
    * Prints a key of GROUP BY or DISTINCT ON. A bare number would mean a column's position, and
-   * DuckDB refuses other bare constants.
+   * DuckDB refuses other bare constants. It would take a bare {@code row(a, b)} for two keys.
    */
   static String key(Expression key, Block block, ExpressionPrinter printer) {
     Output output = output(key, block, printer);
+    if (output.sql().startsWith("\"row\"(")) {
+      return "COALESCE(" + output.sql() + ")";
+    }
     return output.kind() == Kind.CONSTANT
         ? "CAST(" + output.sql() + " AS " + key.type().sql() + ")"
         : output.sql();

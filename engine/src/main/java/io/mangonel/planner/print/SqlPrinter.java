@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.function.IntPredicate;
 import java.util.regex.Pattern;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
@@ -99,16 +100,15 @@ public final class SqlPrinter {
               Sql.identifier(input.name()), nextAlias(), Block.columnNames(input.types().size()));
       case Relation.Values values -> values(values);
       case Relation.Series series -> series(series);
-      case Relation.Filter(var input, var conditions) -> filter(block(input), conditions);
+      case Relation.Filter filter -> filter(filter, _ -> true);
       case Relation.Project(var input, var expressions) -> {
         Block below =
             input instanceof Relation.Join join
                 ? joins.print(join, Columns.read(expressions)::contains)
-                : block(input);
+                : block(input, expressions);
         yield project(below, expressions);
       }
-      case Relation.Aggregate aggregate ->
-          AggregatePrinter.print(this, aggregate, block(aggregate.input()));
+      case Relation.Aggregate aggregate -> AggregatePrinter.print(this, aggregate);
       case Relation.Join join -> joins.print(join, column -> true);
       case Relation.Sort(var input, var keys) -> sort(block(input), keys);
       case Relation.TopN(var input, var keys, var limit, var offset) ->
@@ -136,6 +136,13 @@ public final class SqlPrinter {
       case Relation.CommonReference(var id, var types) ->
           Block.table(commonName(id), nextAlias(), Block.columnNames(types.size()));
     };
+  }
+
+  /** Prints the input of an operator that reads only what these expressions do. */
+  Block block(Relation input, List<Expression> above) {
+    return input instanceof Relation.Filter filter
+        ? filter(filter, Columns.read(above)::contains)
+        : block(input);
   }
 
   private static String commonName(int id) {
@@ -199,6 +206,17 @@ public final class SqlPrinter {
     Block block = Block.table(over(List.of()).print(call), nextAlias(), Block.columnNames(1));
     block.from += "(c0)";
     return block;
+  }
+
+  /** A subquery that stood both in WHERE and in the result would run twice, and might differ. */
+  private Block filter(Relation.Filter filter, IntPredicate readAbove) {
+    Block input = block(filter.input());
+    boolean twice =
+        Columns.read(filter.conditions()).stream()
+            .anyMatch(
+                column ->
+                    input.outputs.get(column).kind() == Kind.SUBQUERY && readAbove.test(column));
+    return filter(twice ? nest(input) : input, filter.conditions());
   }
 
   private Block filter(Block input, List<Expression> conditions) {
@@ -280,7 +298,8 @@ public final class SqlPrinter {
           case DISTINCT -> onlyColumns;
           case ORDERED, LIMITED, CLOSED -> false;
         };
-    Block block = fits ? input : nest(input);
+    // A key is found by its text, which two random columns may share.
+    Block block = fits && input.isStable() ? input : nest(input);
     block.phase = Phase.ORDERED;
     addOrder(block, keys);
     return block;
@@ -347,7 +366,7 @@ public final class SqlPrinter {
     Block block = fits ? input : nest(input);
     ExpressionPrinter printer = over(block);
     List<Output> outputs = new ArrayList<>(block.outputs);
-    calls.forEach(call -> outputs.add(new Output(printer.operand(call), Kind.COMPUTED)));
+    calls.forEach(call -> outputs.add(Inline.output(call, printer)));
     block.outputs = List.copyOf(outputs);
     block.phase = phase;
     return block;

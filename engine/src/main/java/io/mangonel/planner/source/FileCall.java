@@ -1,11 +1,7 @@
 package io.mangonel.planner.source;
 
 import io.mangonel.planner.ir.Sql;
-import io.mangonel.planner.text.Token;
-import io.mangonel.planner.text.Tokens;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -94,17 +90,6 @@ public record FileCall(String function, List<String> patterns, String options, b
   }
 
   private List<String> optionNames() {
-    var names = new ArrayList<String>();
-    List<Token> tokens = Tokens.of(options);
-    int depth = 0;
-    for (int i = 0; i + 1 < tokens.size(); i++) {
-      Token token = tokens.get(i);
-      boolean opens = "([{".contains(token.value());
-      depth += opens ? 1 : ")]}".contains(token.value()) ? -1 : 0;
-      if (depth == 0 && token.isSymbol(',')) {
-        names.add(tokens.get(i + 1).value().toLowerCase(Locale.ROOT));
-      }
-    }
-    return names;
+    return CallOptions.of(options).all().stream().map(CallOptions.Written::name).toList();
   }
 }

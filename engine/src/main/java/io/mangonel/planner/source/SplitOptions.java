@@ -27,6 +27,8 @@ record SplitOptions(String options, @Nullable String whole) {
   private static final String NUL_IN_NAME =
       "a column's name has a NUL character, which SQL cannot spell";
 
+  private static final String SPELT_OTHERWISE = "its partitions are not spelt as its columns are";
+
   static SplitOptions of(
       PlanningConnection connection, FileCall call, List<Stamp> files, List<Column> columns) {
     if (hasNul(columns)) {
@@ -60,7 +62,7 @@ record SplitOptions(String options, @Nullable String whole) {
           call.options() + hive(call, examples, columns).orElseThrow(), NUL_IN_NAME);
     }
     if (!columns.stream().map(Column::name).toList().containsAll(hiveKeys(examples.getFirst()))) {
-      return new SplitOptions(call.options(), "its partitions are not spelt as its columns are");
+      return new SplitOptions(call.options(), SPELT_OTHERWISE);
     }
     return new SplitOptions(
         call.options() + hive(call, examples, columns).orElseThrow(),
@@ -107,6 +109,10 @@ record SplitOptions(String options, @Nullable String whole) {
         && columns.stream().anyMatch(column -> column.name().equalsIgnoreCase("file_row_number"))) {
       return new SplitOptions(
           call.options(), "its column file_row_number hides the numbers by which rows are divided");
+    }
+    if (!call.says("hive_partitioning", false)
+        && isSpeltOtherwise(hiveKeys(files.getFirst()), columns)) {
+      return new SplitOptions(call.options(), SPELT_OTHERWISE);
     }
     Optional<String> hive = hive(call, files, columns);
     return files.size() == 1 || (call.hasOnlySplittableOptions() && hive.isPresent())

@@ -17,6 +17,7 @@ import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -68,12 +69,13 @@ public final class Colocation {
     List<SortedSet<KeyColumn>> uses = KeyUses.of(statement);
     var colocation = new Colocation(JoinedKeys.of(statement, uses, tables));
     RowGroupFilter filter = new RowGroupFilter(statement);
+    Set<String> counted = CountedScans.tablesOf(statement);
     List<List<KeyedTable>> domains = new ArrayList<>();
     for (SortedSet<KeyColumn> keys : uses) {
       List<KeyedTable> domain = new ArrayList<>();
       for (KeyColumn key : keys) {
         TableSource source = tables.sources().get(key.table());
-        if (source != null) {
+        if (source != null && !counted.contains(key.table())) {
           KeyedTable.of(key, source, filter).ifPresent(domain::add);
         }
       }

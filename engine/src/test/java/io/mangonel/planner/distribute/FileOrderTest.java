@@ -31,7 +31,7 @@ class FileOrderTest {
   private Planner planner;
 
   @BeforeAll
-  void open() throws SQLException {
+  void open() throws SQLException, IOException {
     try (Database database = new Database()) {
       int first = 0;
       for (int file = 0; file < ROWS.length; file++) {
@@ -41,6 +41,12 @@ class FileOrderTest {
                     .formatted(first, end, directory.resolve(file + ".parquet"))
                 + " (ROW_GROUP_SIZE 2048)");
         first = end;
+      }
+      Path falling = Files.createDirectory(directory.resolve("falling"));
+      for (int file = 0; file < 12; file++) {
+        database.execute(
+            "COPY (SELECT range - %d AS k FROM range(3000)) TO '%s/%02d.parquet'"
+                .formatted(file * 3_000, falling, file));
       }
     }
     planner = Planner.open(List.of(directory));
@@ -60,6 +66,13 @@ class FileOrderTest {
         "SELECT line FROM '{dir}/*.parquet' OFFSET 49000",
         "SELECT text FROM '{dir}/*.parquet' WHERE line % 7 = 3 LIMIT 1000 OFFSET 5500",
         "SELECT unnest([line, -line]) AS u FROM '{dir}/*.parquet' LIMIT 9 OFFSET 79995",
+        "SELECT line, row_number() OVER () n FROM '{dir}/*.parquet' QUALIFY n BETWEEN 8 AND 13",
+        "SELECT k, count(*) FROM (FROM '{dir}/falling/*.parquet' LIMIT 3) GROUP BY k ORDER BY k",
+        "SELECT k, max(n) FROM (SELECT k, row_number() OVER () n FROM '{dir}/falling/*.parquet')"
+            + " GROUP BY k ORDER BY k LIMIT 3",
+        "SELECT line, count(*) OVER () FROM '{dir}/*.parquet' LIMIT 30 OFFSET 40000",
+        "SELECT line / sum(line) OVER () FROM '{dir}/*.parquet' WHERE line % 2 = 0 LIMIT 9",
+        "SELECT line::TINYINT FROM '{dir}/*.parquet' LIMIT 20",
         "SELECT list(line) AS l FROM '{dir}/*.parquet' WHERE line % 101 = 0",
         "SELECT string_agg(line, ' ') AS s FROM '{dir}/*.parquet' WHERE line % 101 = 0",
       })

@@ -519,4 +519,36 @@ class OddFilesTest {
         .isTrue();
     planned.answersAsDuckDb("SELECT id FROM '{dir}/*." + ending + "' LIMIT 600 OFFSET 3");
   }
+
+  @Test
+  void aDirectorysValueCountsAndNotTheStoredOne() throws Exception {
+    for (int i = 1; i <= 2; i++) {
+      write("SELECT 1999 AS Year, 1 AS id", "case/year=202" + i + "/t.parquet");
+      write("SELECT 7 AS month, 7::BIGINT AS p", "same/month=0%d/p=%d/t.parquet".formatted(i, i));
+    }
+    planned.answersAsDuckDb("FROM '{dir}/case/*/*.parquet'");
+    planned.answersAsDuckDb("FROM '{dir}/case/year=2021/t.parquet'");
+    for (String extremes : List.of("min(p), max(p), count(*)", "max(month)")) {
+      assertThat(planned.answersAsDuckDb("SELECT " + extremes + " FROM '{dir}/same/*/*/*.parquet'"))
+          .isTrue();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "nullstr = ''",
+        "nullstr = ['', 'NA']",
+        "quote = ''",
+        "nullstr = '('",
+        "delim = ']'"
+      })
+  void aTextInAnOptionHidesNoLaterOption(String option) throws Exception {
+    write("SELECT 1 AS a", "n=1/t.csv");
+    write("SELECT 2 AS a", "n=2/t.csv");
+    planned.answersAsDuckDb(
+        "FROM read_csv('{dir}/*/*.csv', "
+            + option
+            + ", hive_partitioning = true, filename = true)");
+  }
 }
