@@ -28,7 +28,14 @@ final class SimulatedPlanning {
 
   /** Takes its time, and may fail. */
   void plan(JobId id, int number) {
-    afterPlanning(() -> planned(id, number));
+    afterPlanning(
+        () -> {
+          if (number > 0 && world.happens(Fault.VALUES_SEARCHED)) {
+            SimulatedSearch.begin(scheduler, id, () -> planned(id, number));
+          } else {
+            planned(id, number);
+          }
+        });
   }
 
   /** Finds stages for a job whose one task runs on (rule D17). */
@@ -81,8 +88,12 @@ final class SimulatedPlanning {
   void submit(JobId id, JobRequest request, boolean first) {
     if (world.random.nextBoolean()) {
       scheduler.receive(new Event.JobQueued(id, request));
-      return;
+    } else {
+      submitPlanned(id, request, first);
     }
+  }
+
+  void submitPlanned(JobId id, JobRequest request, boolean first) {
     JobPlan plan = RandomPlan.submitted(world.random, body());
     if (scheduler.job(id).isPresent()) {
       scheduler.receive(
@@ -90,7 +101,7 @@ final class SimulatedPlanning {
       return;
     }
     oracle.planned(id, 1, plan.stages());
-    oracle.submittedWith(id, plan, scheduler.self(), first);
+    oracle.submittedWith(id, plan, scheduler.self(), first || request.idempotencyKey().isEmpty());
     scheduler.receive(new Event.JobQueued(id, request, plan, first));
   }
 }

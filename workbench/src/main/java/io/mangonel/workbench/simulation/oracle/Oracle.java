@@ -89,7 +89,7 @@ public final class Oracle {
   /**
    * A submit came to a scheduler with its plan.
    *
-   * @param first whether its client says that nobody has sent it before
+   * @param first whether it has no key, or its client says that nobody has sent it before
    */
   public void submittedWith(JobId job, JobPlan plan, Incarnation to, boolean first) {
     if (first) {
@@ -217,7 +217,9 @@ public final class Oracle {
       case Change.JobCreated(var job, _, var request) -> {
         check(!neverMade.contains(job), "D6: removed, and then made: " + job);
         createdAtMs.put(job, nowMs);
-        submitted(request.idempotencyKey(), job);
+        if (!request.idempotencyKey().isEmpty()) {
+          submitted(request.idempotencyKey(), job);
+        }
       }
       case Change.JobClaimed(var job, _) -> takenOver(job);
       case Change.PlanChunkWritten _,

@@ -60,6 +60,8 @@ public enum Fault {
   JOB_DIVIDED,
   /** A job whose task has run out of a resource gets another plan (rule D18). */
   TASKS_MADE_SMALLER,
+  /** A new plan waits for a job that finds the values of its PIVOT (rule D19). */
+  VALUES_SEARCHED,
   FETCH_FAILED,
   HOLDER_UNREACHABLE,
   LAUNCH_REJECTED,

@@ -209,6 +209,7 @@ public enum Scenario {
       case INPUT_CHANGED -> 80;
       case STATEMENT_TIMED_OUT -> 200; // That it has so little time.
       case ASKED_AGAIN -> 300;
+      case VALUES_SEARCHED -> 1_000;
       case ROWS_SENT_EARLY -> 700;
       case SUBMITTED_ELSEWHERE -> 250;
       case CLIENT_LEFT -> 300;
