@@ -55,3 +55,25 @@ FROM range(1) LEFT JOIN (FROM query_table('{dir}/x' || '.parquet') LIMIT 0) ON t
 COPY (SELECT 'x' AS b, 2 AS c) TO '{dir}/x.parquet';
 FROM range(1) LEFT JOIN (FROM read_parquet('{dir}/x' || '.parquet') LIMIT 0) ON true;
 FROM range(1) LEFT JOIN (FROM query_table('{dir}/x' || '.parquet') LIMIT 0) ON true;
+
+CREATE VIEW days AS SELECT DATE '2024-01-01' + i::INTEGER AS day, i % 2 AS odd FROM range(9) r(i);
+SET VARIABLE latest = (SELECT max(day) FROM days);
+SELECT typeof(getvariable('latest')), count(*) FROM days WHERE day = getvariable('latest');
+SET VARIABLE latest = (SELECT max(day) FROM days WHERE day < getvariable('latest')) /* again */;
+SELECT getvariable('latest')::VARCHAR;
+SET VARIABLE latest = (SELECT day FROM days);
+SET VARIABLE latest = (SELECT nothing FROM days);
+SELECT getvariable('latest')::VARCHAR;
+SET VARIABLE latest = (SELECT day FROM days WHERE false);
+SELECT typeof(getvariable('latest')), getvariable('latest');
+SET VARIABLE "a ""b" = semicolon() || '''';
+SELECT getvariable('a "b');
+CREATE TYPE mood AS ENUM ('sad', 'glad');
+SET VARIABLE m = 'glad'::mood;
+SELECT getvariable('m') > 'sad'::mood;
+SET VARIABLE n = (SELECT count(*) FROM information_schema.columns WHERE table_name = 'days');
+SELECT getvariable('n');
+SET VARIABLE n = (SELECT "1" FROM (PIVOT (SELECT odd FROM days) ON odd));
+SELECT getvariable('n');
+SET VARIABLE files = (SELECT list(file ORDER BY file) FROM glob('{dir}/p*.csv'));
+FROM read_csv(getvariable('files'));

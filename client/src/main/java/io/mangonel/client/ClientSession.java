@@ -410,12 +410,17 @@ public final class ClientSession implements AutoCloseable {
     }
   }
 
-  /** A change is not given up like that, because its caller must learn whether it was done. */
+  /**
+   * A change is not given up like that, because its caller must learn whether it was done. A
+   * variable is, because its query may have no end.
+   */
   private boolean isUnansweredRead(Sent sent) {
     StatementHead head = StatementHead.of(sent.statement);
     return sent.equals(running)
         && sent.info == null
-        && (head instanceof StatementHead.Query || head instanceof StatementHead.Explain)
+        && (head instanceof StatementHead.Query
+            || head instanceof StatementHead.Explain
+            || (head instanceof StatementHead.Setting set && set.variable()))
         && !StatementHead.writes(sent.statement);
   }
 

@@ -11,6 +11,7 @@ import io.mangonel.state.StateBackend;
 import io.mangonel.state.StateBackend.Entry;
 import io.mangonel.state.StateBackend.Guard;
 import io.mangonel.state.StateBackend.Operation;
+import io.mangonel.state.StateLimits;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -246,6 +247,13 @@ public final class Sessions {
             : new Guard.ModifyRevision(
                 Keyspace.SESSIONS, key(id, principal), before.get().modifyRevision());
     var put = new Operation.Put(Keyspace.SESSIONS, key(id, principal), encode(changed));
+    if (StateLimits.bytes(put) > StateLimits.COMMIT_BYTES_MAX) {
+      return Optional.of(
+          new CatalogOutcome.Wrong(
+              "a session's variables and temporary definitions take at most "
+                  + StateLimits.COMMIT_BYTES_MAX
+                  + " bytes: keep long lists of values in a file"));
+    }
     return CatalogOutcome.of(backend.commit(List.of(guard), List.of(put)));
   }
 

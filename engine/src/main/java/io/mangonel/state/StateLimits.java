@@ -62,7 +62,7 @@ public final class StateLimits {
     }
   }
 
-  private static long bytes(StateBackend.Operation operation) {
+  public static long bytes(StateBackend.Operation operation) {
     int value =
         switch (operation) {
           case StateBackend.Operation.Put put -> put.value().length();

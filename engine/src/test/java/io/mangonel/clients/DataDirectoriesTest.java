@@ -122,6 +122,12 @@ class DataDirectoriesTest {
                 rowsOf(
                     "SET VARIABLE v = 'FROM query(getvariable(''v''))';"
                         + " SET VARIABLE w = (FROM query(getvariable('v')))"))
+        .hasMessageContaining("less deeply");
+    assertThatThrownBy(
+            () ->
+                rowsOf(
+                    "SET VARIABLE v = 'FROM query(getvariable(''v''))';"
+                        + " SET VARIABLE w = (PIVOT query(getvariable('v')) ON a IN (1))"))
         .hasMessageContaining("nest more than");
   }
 }

@@ -30,6 +30,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** How jobs end that were cancelled, ran out of time or lost their executors, and what is left. */
 @SuppressWarnings("NullAway.Init") // Set before all tests.
@@ -123,8 +125,12 @@ class EndingJobTest {
     assertThat(cluster.runningTasks()).isZero();
   }
 
-  @Test
-  void aClientCancelsTheSearchForAPivotsValues() {
+  @ParameterizedTest
+  @CsvSource({
+    "PIVOT range(100000000000000) ON range % 2, values of a PIVOT",
+    "SET VARIABLE v = (SELECT max(hash(range)) FROM range(100000000000000)), value of a variable"
+  })
+  void aClientCancelsTheSearchForValues(String sql, String title) {
     var setup =
         new ClientSession.Setup(
             List.of(new HostPort("127.0.0.1", cluster.port())),
@@ -133,13 +139,11 @@ class EndingJobTest {
             ANSWER_MS);
     try (var session = new ClientSession(setup, _ -> {})) {
       var answer =
-          CompletableFuture.runAsync(
-              () -> session.execute("PIVOT range(100000000000000) ON range % 2"),
-              Thread::startVirtualThread);
+          CompletableFuture.runAsync(() -> session.execute(sql), Thread::startVirtualThread);
       Callable<List<JobState>> searches =
           () ->
               cluster.jobs().stream()
-                  .filter(job -> job.sql().contains("values of a PIVOT"))
+                  .filter(job -> job.sql().contains(title))
                   .map(JobSummary::state)
                   .toList();
       await().atMost(WAIT).until(searches, states -> !states.isEmpty());

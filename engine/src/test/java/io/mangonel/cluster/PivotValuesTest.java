@@ -377,4 +377,14 @@ class PivotValuesTest {
           .contains("no executor");
     }
   }
+
+  @Test
+  void aVariableThatNoSessionCanHoldIsRefused() {
+    for (String value :
+        List.of("repeat('x', 2000000)", "(SELECT repeat('x', 2000000) FROM u LIMIT 1)")) {
+      assertThat(cluster.queries().submit(cluster.request("SET VARIABLE big = " + value, Map.of())))
+          .asString()
+          .contains("keep long lists of values in a file");
+    }
+  }
 }

@@ -264,13 +264,9 @@ public final class StatementBinder implements AutoCloseable {
               String literal =
                   connection
                       .rows(
-                          "SELECT CASE WHEN typeof(v) = typeof(NULL) THEN 'NULL'"
-                              + " WHEN v IS NULL THEN 'CAST(NULL AS ' || typeof(v) || ')'"
-                              + " ELSE 'CAST(' || chr(39) ||"
-                              + " replace(v::VARCHAR, chr(39), chr(39) || chr(39)) || chr(39) ||"
-                              + " ' AS ' || typeof(v) || ')' END FROM (SELECT "
+                          SessionSettings.LITERAL_OF
                               + SerializedStatements.checked(listed)
-                              + "\n) AS t(v)")
+                              + SessionSettings.LITERAL_END)
                       .getFirst()
                       .getFirst();
               return new SettingValue(literal, null);

@@ -1,4 +1,4 @@
-/** Finds where a PIVOT lacks its values, and writes them into its text. */
+/** Finds where a PIVOT or a variable lacks its values, and writes them into its text. */
 @NullMarked
 package io.mangonel.planner.pivot;
 

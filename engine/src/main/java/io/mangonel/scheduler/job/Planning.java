@@ -13,6 +13,7 @@ import io.mangonel.planner.guard.StatementReads;
 import io.mangonel.planner.names.Definition;
 import io.mangonel.planner.names.Definitions;
 import io.mangonel.planner.pivot.OpenPivot;
+import io.mangonel.planner.pivot.OpenVariable;
 import io.mangonel.planner.stage.PlanCompression;
 import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.stage.StagePlanCodec;
@@ -49,7 +50,7 @@ public final class Planning implements AutoCloseable {
   private final BooleanSupplier parted;
   private final BooleanSupplier mixed;
   private final ToLongFunction<List<ExecutorInfo.View>> slotBytes;
-  private final PivotPlanning.ValueQuery values;
+  private final ValuePlanning.ValueQuery values;
   private final PlannerThreads threads = new PlannerThreads(ShellLimits.PLANNING_DEADLINE_MS);
   private final QueryHints hints = new QueryHints();
   private volatile @Nullable Seen seen;
@@ -63,7 +64,7 @@ public final class Planning implements AutoCloseable {
      */
     record ParameterTypes(List<@Nullable String> types) implements Outcome {}
 
-    /** The statement lacks the values of a PIVOT. Only {@link PivotPlanning} sees this. */
+    /** The statement lacks the values of a PIVOT. Only {@link ValuePlanning} sees this. */
     record Incomplete(OpenPivot pivot) implements Outcome {}
 
     /** Too many statements wait, or it took too long. */
@@ -124,7 +125,7 @@ public final class Planning implements AutoCloseable {
    *     that replace others
    * @param mixed whether a living one has shown that it does not
    * @param slotBytes the least memory for a slot among some executors
-   * @param values runs the queries that find the values of a PIVOT
+   * @param values runs the queries that find the values of a PIVOT or a variable
    */
   public Planning(
       Planner planner,
@@ -134,7 +135,7 @@ public final class Planning implements AutoCloseable {
       BooleanSupplier parted,
       BooleanSupplier mixed,
       ToLongFunction<List<ExecutorInfo.View>> slotBytes,
-      PivotPlanning.ValueQuery values) {
+      ValuePlanning.ValueQuery values) {
     this.values = values;
     this.slotBytes = slotBytes;
     this.mixed = mixed;
@@ -190,16 +191,21 @@ public final class Planning implements AutoCloseable {
       Statement statement,
       ClusterSize size,
       BiFunction<PlanRequest, @Nullable KeptTables, Outcome> step) {
-    PivotPlanning.ValueQuery jobs =
+    ValuePlanning.ValueQuery jobs =
         size.executors() > 0
             ? values
-            : (_, _) -> new PivotPlanning.Found.Failure(NO_EXECUTOR.message(), true);
-    return new PivotPlanning(
+            : (_, _) -> new ValuePlanning.Found.Failure(NO_EXECUTOR.message(), true);
+    var planning =
+        new ValuePlanning(
             statement,
             (asked, sql, kept) -> step.apply(planRequest(asked, sql, size), kept),
             this::encoded,
-            jobs)
-        .plan();
+            jobs);
+    // Without an executor the planner's own DuckDB reads the files of a variable.
+    return OpenVariable.of(statement.request().sql(), statement.definitions())
+        .filter(variable -> variable.namesDefinition() || size.executors() > 0)
+        .map(planning::plan)
+        .orElseGet(planning::plan);
   }
 
   private Outcome measured(PlanRequest request, @Nullable KeptTables kept) {

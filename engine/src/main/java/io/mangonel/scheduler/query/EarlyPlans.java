@@ -2,6 +2,7 @@ package io.mangonel.scheduler.query;
 
 import io.mangonel.catalog.Meanings.Meaning;
 import io.mangonel.planner.pivot.OpenPivot;
+import io.mangonel.planner.pivot.OpenVariable;
 import io.mangonel.scheduler.job.Planning;
 import io.mangonel.scheduler.job.Planning.ClusterSize;
 import io.mangonel.state.StateException;
@@ -42,8 +43,12 @@ final class EarlyPlans {
       StatementRequest statement, Function<Meaning, Answer<Planning.Statement>> asked) {
     // A repeated statement mostly has a job already, and needs no plan.
     boolean again = statement.idempotencyKey() != null && !statement.firstSend();
-    // Planning a PIVOT may start a job, which must not run by rights that are out of date.
-    if (!shared || statement.suspect() || again || OpenPivot.mayBeIn(statement.sql())) {
+    // Planning these may start a job, which must not run by rights that are out of date.
+    if (!shared
+        || statement.suspect()
+        || again
+        || OpenPivot.mayBeIn(statement.sql())
+        || OpenVariable.mayBe(statement.sql())) {
       return Optional.empty();
     }
     Optional<Meaning> before = catalog.meaningBefore(statement);

@@ -7,6 +7,7 @@ import io.mangonel.core.task.JobId;
 import io.mangonel.identity.Identity;
 import io.mangonel.planner.PlanResult;
 import io.mangonel.planner.database.SessionSettings;
+import io.mangonel.planner.pivot.OpenVariable;
 import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.stage.QueryPlan.ResultColumn;
 import io.mangonel.planner.text.Confidential;
@@ -133,6 +134,10 @@ public final class Submissions {
   }
 
   private Planning.Outcome forColumns(Planning.Statement asked) {
+    if (OpenVariable.of(asked.request().sql(), asked.definitions()).isPresent()) {
+      // It has no columns, whatever its job would find.
+      return new Planning.Outcome.Planned(new PlanResult.Done());
+    }
     Planning.Outcome outcome =
         planning.plan(asked, planning.clusterSize().orElse(new ClusterSize(1, 1)));
     return outcome.equals(Planning.NO_EXECUTOR) && awaitExecutor(clock.nowMs() + executorWaitMs)

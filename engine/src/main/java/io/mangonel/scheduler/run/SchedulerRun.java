@@ -47,11 +47,11 @@ import io.mangonel.scheduler.query.ClusterReports;
 import io.mangonel.scheduler.query.JobAccess;
 import io.mangonel.scheduler.query.JobReports;
 import io.mangonel.scheduler.query.JobStarts;
-import io.mangonel.scheduler.query.PivotJobs;
 import io.mangonel.scheduler.query.QueryService;
 import io.mangonel.scheduler.query.Results;
 import io.mangonel.scheduler.query.StatementAudit;
 import io.mangonel.scheduler.query.Submissions;
+import io.mangonel.scheduler.query.ValueJobs;
 import io.mangonel.scheduler.store.FencedStore;
 import io.mangonel.scheduler.store.StoreSweep;
 import io.mangonel.scheduler.store.StoredState;
@@ -220,7 +220,7 @@ public final class SchedulerRun implements AutoCloseable {
             versions::allAreCurrent,
             versions::anyIsOlder,
             executors::slotBytes,
-            new PivotJobs(starts, jobs, results, events, setup.clock)::run);
+            new ValueJobs(starts, jobs, results, events, setup.clock)::run);
     this.audit = new StatementAudit(jobs, histories, planning);
     this.service = makeService();
     this.loading = new JobLoading(stored, jobs, clientJobs, histories);

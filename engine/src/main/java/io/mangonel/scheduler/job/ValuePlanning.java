@@ -3,6 +3,7 @@ package io.mangonel.scheduler.job;
 import io.mangonel.planner.PlanResult;
 import io.mangonel.planner.bind.KeptTables;
 import io.mangonel.planner.pivot.OpenPivot;
+import io.mangonel.planner.pivot.OpenVariable;
 import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.text.ErrorText;
 import io.mangonel.planner.text.TextEdits;
@@ -15,10 +16,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Plans one statement whose PIVOTs may lack their values (rule D19). A job finds each list of
- * values, which is then written into the text. No planner's thread waits for those jobs.
+ * Plans one statement that may lack the values of its PIVOTs, or of its variable (rule D19). A job
+ * finds each list of values, which is then written into the text. No planner's thread waits for
+ * those jobs.
  */
-public final class PivotPlanning {
+public final class ValuePlanning {
   /** Runs the query of a list of values to its end. */
   public interface ValueQuery {
     Found run(Statement query, PlannedQuery plan);
@@ -26,12 +28,18 @@ public final class PivotPlanning {
 
   /** What became of a {@link ValueQuery}. */
   public sealed interface Found {
-    record Values(List<String> all) implements Found {}
+    /**
+     * @param ofKeptFiles false if the job got a new plan (rules D13, D18), and has read other files
+     */
+    record Values(List<String> all, boolean ofKeptFiles) implements Found {}
 
-    /** The job got a new plan (rules D13, D18), and has read other files than the kept ones. */
-    record OtherFiles() implements Found {}
-
-    record Failure(String message, boolean retryable) implements Found {}
+    record Failure(String message, boolean retryable) implements Found {
+      Outcome outcome() {
+        return retryable
+            ? new Outcome.Overloaded(message)
+            : new Outcome.Planned(new PlanResult.Rejected(message));
+      }
+    }
   }
 
   /** Plans a text in place of a statement's own, over tables that other plans may share. */
@@ -46,7 +54,7 @@ public final class PivotPlanning {
   private final Function<QueryPlan, PlannedQuery> encoder;
   private final ValueQuery values;
 
-  PivotPlanning(
+  ValuePlanning(
       Statement statement,
       TextPlanner planner,
       Function<QueryPlan, PlannedQuery> encoder,
@@ -76,25 +84,40 @@ public final class PivotPlanning {
     return new Outcome.Overloaded("its files are still being written; run it again later");
   }
 
+  /** Plans a {@code SET VARIABLE} with the value that a job finds. */
+  Outcome plan(OpenVariable variable) {
+    Statement query = statement.with(statement.request().asking(variable.query().edited()));
+    Outcome planned = new ValuePlanning(query, planner, encoder, values).plan();
+    if (!(planned instanceof Outcome.Planned(PlanResult.Query(var plan)))) {
+      return aboutOriginal(planned, variable.query());
+    }
+    return switch (values.run(query, encoder.apply(plan))) {
+      case Found.Values(List<String> literals, boolean _) ->
+          planner.plan(
+              statement,
+              variable.withValue(literals.isEmpty() ? "NULL" : literals.getFirst()),
+              null);
+      case Found.Failure failure -> aboutOriginal(failure.outcome(), variable.query());
+    };
+  }
+
   /** Returns nothing if the kept tables are out of date. */
   private Optional<Outcome> complete(Outcome first, KeptTables kept) {
     List<TextEdits> steps = new ArrayList<>();
     Outcome outcome = first;
     while (outcome instanceof Outcome.Incomplete(OpenPivot pivot)) {
       switch (find(pivot, kept)) {
-        case Found.Values(List<String> all) -> {
+        case Found.Values(List<String> all, boolean ofKeptFiles) -> {
+          if (!ofKeptFiles) {
+            return Optional.empty();
+          }
           steps.add(pivot.listing(all));
           outcome = planner.plan(statement, steps.getLast().edited(), kept);
         }
-        case Found.OtherFiles() -> {
-          return Optional.empty();
-        }
-        case Found.Failure(String message, boolean retryable) -> {
+
+        case Found.Failure failure -> {
           steps.add(pivot.query());
-          outcome =
-              retryable
-                  ? new Outcome.Overloaded(message)
-                  : new Outcome.Planned(new PlanResult.Rejected(message));
+          outcome = failure.outcome();
         }
       }
     }

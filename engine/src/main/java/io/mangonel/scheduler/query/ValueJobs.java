@@ -6,10 +6,10 @@ import io.mangonel.core.task.JobId;
 import io.mangonel.planner.pivot.OpenPivot;
 import io.mangonel.scheduler.job.JobDirectory;
 import io.mangonel.scheduler.job.Origin;
-import io.mangonel.scheduler.job.PivotPlanning.Found;
 import io.mangonel.scheduler.job.PlannedQuery;
 import io.mangonel.scheduler.job.Planning;
 import io.mangonel.scheduler.job.TrackedJob;
+import io.mangonel.scheduler.job.ValuePlanning.Found;
 import io.mangonel.scheduler.limits.ShellLimits;
 import io.mangonel.scheduler.loop.Clock;
 import io.mangonel.scheduler.loop.EventQueue;
@@ -26,16 +26,16 @@ import org.apache.arrow.vector.FieldVector;
 import org.apache.arrow.vector.ipc.ArrowStreamReader;
 
 /**
- * Runs the jobs that find the values of a PIVOT, and reads their rows (rule D19). It is
- * thread-safe.
+ * Runs the jobs that find the values of a PIVOT or a variable, and reads their rows (rule D19). It
+ * is thread-safe.
  */
-public final class PivotJobs {
+public final class ValueJobs {
   /** The values become a part of the statement's text, and the names of its columns. */
   private static final int CHARACTERS_MAX = 4 << 20;
 
   private static final long BATCH_BYTES_MAX = 256L << 20;
   private static final long LOOK_EVERY_MS = 200;
-  private static final String ADVICE = "list the wanted ones with ON column IN (...)";
+  private static final String ADVICE = "list those of a PIVOT with ON column IN (...)";
 
   private final JobStarts starts;
   private final JobDirectory jobs;
@@ -43,7 +43,7 @@ public final class PivotJobs {
   private final EventQueue events;
   private final Clock clock;
 
-  public PivotJobs(
+  public ValueJobs(
       JobStarts starts, JobDirectory jobs, Results results, EventQueue events, Clock clock) {
     this.clock = clock;
     this.starts = starts;
@@ -62,7 +62,7 @@ public final class PivotJobs {
             .then(
                 job ->
                     await(job, query)
-                        .then(PivotJobs::read)
+                        .then(ValueJobs::read)
                         .then(values -> found(job, plan, values)));
     return switch (answer) {
       case Answer.Ok<Found>(Found found) -> found;
@@ -107,7 +107,7 @@ public final class PivotJobs {
             || jobs.plan(job, number)
                 .filter(last -> last.plan().readsTheDataOf(first.plan()))
                 .isPresent();
-    return new Answer.Ok<>(same ? new Found.Values(values) : new Found.OtherFiles());
+    return new Answer.Ok<>(new Found.Values(values, same));
   }
 
   private Answer<ResultStream> await(TrackedJob job, Planning.Statement query) {
@@ -118,13 +118,13 @@ public final class PivotJobs {
         return rows.then(stream -> new Answer.Ok<>(stream.orElseThrow()));
       }
       if (query.isAbandoned()) {
-        String reason = "nobody waits for its PIVOT";
+        String reason = "nobody waits for its values";
         events.put(new Event.CancelRequested(job.id(), reason));
         return Results.cancelled(job, reason);
       }
     }
     String reason =
-        "the values of a PIVOT were not found within %d s"
+        "the values of a PIVOT or variable were not found within %d s"
             .formatted(ShellLimits.PLANNING_DEADLINE_MS / 1_000);
     events.put(new Event.CancelRequested(job.id(), reason));
     return new Answer.Retryable<>(
@@ -155,13 +155,14 @@ public final class PivotJobs {
       return tooMany();
     } catch (IOException e) {
       return new Answer.Retryable<>(
-          "the values of a PIVOT were lost; run the statement again: " + e.getMessage());
+          "the values of a PIVOT or variable were lost; run the statement again: "
+              + e.getMessage());
     }
   }
 
   private static Answer<List<String>> tooMany() {
     return new Answer.UserFault<>(
-        "a PIVOT takes fewer than %d values, with at most %d characters in all: %s"
+        "a PIVOT takes fewer than %d values, and it or a variable at most %d characters: %s"
             .formatted(OpenPivot.TOO_MANY_VALUES, CHARACTERS_MAX, ADVICE));
   }
 }
