@@ -5,6 +5,7 @@ import io.mangonel.planner.bind.Binding.Invalid;
 import io.mangonel.planner.bind.DefinitionBinder;
 import io.mangonel.planner.bind.StatementBinder;
 import io.mangonel.planner.database.SessionSettings;
+import io.mangonel.planner.database.Variables;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.names.Definition;
 import io.mangonel.planner.names.DefinitionSet;
@@ -146,7 +147,8 @@ final class DefinitionStatements {
     var text = new StringBuilder("CREATE MACRO ").append(Sql.identifier(head.name()));
     int at = head.parametersStart();
     for (Range body : head.bodies()) {
-      text.append(sql, at, body.start());
+      // DuckDB computes the defaults of parameters once.
+      text.append(Variables.inlined(sql.substring(at, body.start()), request.settings()));
       // What is selected, or a query: for the files in it that makes no difference.
       String prefix = head.table() ? "" : "SELECT ";
       String query = prefix + sql.substring(body.start(), body.end());

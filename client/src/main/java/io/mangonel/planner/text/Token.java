@@ -38,6 +38,10 @@ public record Token(Kind kind, int start, int end, String value) {
     return isSymbol(')') || isSymbol(']') || isSymbol('}');
   }
 
+  public boolean isIdentifier() {
+    return kind == Kind.WORD || kind == Kind.QUOTED_IDENTIFIER;
+  }
+
   /** Whether it may name a table: an identifier, or a string that names a file. */
   public boolean isName() {
     return kind != Kind.NUMBER && kind != Kind.SYMBOL;

@@ -16,10 +16,12 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Computes the paths of calls such as {@code read_csv('s3://logs/' || today() || '/*')}, once for
- * each statement. DuckDB would do that itself, but it opens neither objects nor tables.
+ * each statement. DuckDB would do that itself, but it opens neither objects nor tables, and tasks
+ * could not share the files.
  */
 final class ComputedPaths {
   private final Workspace here;
@@ -34,8 +36,8 @@ final class ComputedPaths {
   }
 
   /**
-   * Returns the calls of a text that turn out to read objects or tables. There are none for a user
-   * with grants, whose rights were checked for the written paths only.
+   * Returns the calls of a text that turn out to read objects, tables or Parquet. There are none
+   * for a user with grants, whose rights were checked for the written paths only.
    */
   List<FileReference> of(ParsedStatement parsed) throws RejectedException, SQLException {
     if (context.settings().containsKey(SessionSettings.UNTRUSTED)) {
@@ -51,6 +53,7 @@ final class ComputedPaths {
       }
       boolean ours =
           FileFormats.isOfTable(call.function())
+              || isLocalParquet(call, paths)
               || (FileFormats.canonicalFunction(call.function()).isPresent()
                   ? paths.stream().anyMatch(ObjectUrl::isUrl)
                   : paths.stream().allMatch(ObjectUrl::isUrl));
@@ -59,6 +62,12 @@ final class ComputedPaths {
       }
     }
     return found;
+  }
+
+  /** Text files are left to DuckDB, because a look at them could change their columns. */
+  private static boolean isLocalParquet(FileReference call, List<String> paths) {
+    return FileFormats.canonicalFunction(call.function()).equals(Optional.of(FileFormats.PARQUET))
+        && paths.stream().allMatch(path -> path.startsWith("/"));
   }
 
   /** Returns no paths if the value is not certain. DuckDB then has the last word on the call. */

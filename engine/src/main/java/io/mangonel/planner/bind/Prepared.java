@@ -41,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  * @param time what has to run first where {@code now()} or one of its kind is asked, else null
  * @param repeatable whether nothing but texts, tables and settings makes its plan
  * @param fixedColumns whether that holds at least for its columns
+ * @param namesRowId whether a name could mean the row ids of a shadow table, which files lack
  * @param used the tables that stand for its files
  * @param absolute the statement with absolute paths and nothing else replaced
  * @param overLogs the statement over views of its logs; null if it reads no log
@@ -54,6 +55,7 @@ record Prepared(
     @Nullable String time,
     boolean repeatable,
     boolean fixedColumns,
+    boolean namesRowId,
     List<Shadow> used,
     String absolute,
     @Nullable Form overLogs) {
@@ -113,6 +115,8 @@ record Prepared(
             : null,
         !rewriting.leavesFiles() && !names.asks(parsed, statement -> !statement.repeatable()),
         !rewriting.leavesFiles() && !names.asks(parsed, Prepared::bindsToOutside),
+        names.asks(parsed, ParsedStatement::namesRowId)
+            && used.stream().anyMatch(Prepared::hasRowIds),
         used,
         rewriting.keepsCalls() && !Rewriting.executes(parsed)
             ? executable.text.edited()
@@ -138,6 +142,11 @@ record Prepared(
             .anyMatch(function -> READING_OUTSIDE.contains(function.name()));
   }
 
+  private static boolean hasRowIds(Shadow table) {
+    return table.source().columns().stream()
+        .noneMatch(column -> column.name().equalsIgnoreCase(ParsedStatement.ROW_ID.name()));
+  }
+
   private static Form form(
       String sql,
       ParsedStatement parsed,
@@ -155,7 +164,10 @@ record Prepared(
       }
       steps.add(
           new Scope.Step(
-              searchPath(names, needed.schema()), needed.createSql(bodies), needed.title()));
+              searchPath(
+                  names, needed.definition().temporary() ? names.currentSchema() : needed.schema()),
+              needed.createSql(bodies),
+              needed.title()));
     }
     return new Form(
         text, new Scope(steps, steps.isEmpty() ? "" : searchPath(names, names.currentSchema())));
@@ -344,6 +356,7 @@ record Prepared(
         time,
         repeatable,
         fixedColumns,
+        namesRowId,
         used,
         absolute,
         null);

@@ -1,9 +1,7 @@
 package io.mangonel.planner.bind;
 
-import com.google.common.base.Ascii;
-import io.mangonel.planner.database.SessionSettings;
+import io.mangonel.planner.database.Variables;
 import io.mangonel.planner.text.DefinitionKind;
-import io.mangonel.planner.text.TextEdits;
 import io.mangonel.planner.text.Token;
 import io.mangonel.planner.text.Tokens;
 import java.util.List;
@@ -30,30 +28,18 @@ final class ReaderOptions {
     if (parameters.isEmpty() && options.indexOf('(') < 0) {
       return Optional.of(options);
     }
-    List<Token> tokens = Tokens.of(options + ",");
-    var edits = new TextEdits(options);
-    for (int i = 0; i < tokens.size() - 1; i++) {
-      if (!tokens.get(i).isName()) {
-        continue;
-      }
+    String known = Variables.inlined(options, context.settings());
+    List<Token> tokens = Tokens.of(known + ",,");
+    for (int i = 0; i < tokens.size(); i++) {
       String name = tokens.get(i).value().toLowerCase(Locale.ROOT);
-      boolean called = tokens.get(i + 1).isSymbol('(');
-      if (called ? isMacro(name, context) : parameters.contains(name) && !isLabel(tokens, i)) {
+      if (tokens.get(i).isIdentifier()
+          && (tokens.get(i + 1).isSymbol('(')
+              ? name.equals(GET_VARIABLE) || isMacro(name, context)
+              : parameters.contains(name) && !isLabel(tokens, i))) {
         return Optional.empty();
       }
-      if (called && name.equals(GET_VARIABLE)) {
-        if (tokens.get(i - 1).isSymbol('.')
-            || tokens.get(i + 2).kind() != Token.Kind.STRING
-            || !tokens.get(i + 3).isSymbol(')')) {
-          return Optional.empty();
-        }
-        edits.replace(
-            tokens.get(i).start(),
-            tokens.get(i + 3).end(),
-            value(tokens.get(i + 2).value(), context));
-      }
     }
-    return Optional.of(edits.edited());
+    return Optional.of(known);
   }
 
   private static boolean isMacro(String name, StatementContext context) {
@@ -61,20 +47,14 @@ final class ReaderOptions {
         .anyMatch(each -> each.kind() == DefinitionKind.MACRO);
   }
 
-  /** Returns whether a name is that of a struct's field. */
+  /**
+   * Returns whether a name is that of an option or a field. DuckDB replaces one ahead of a plain
+   * "=".
+   */
   private static boolean isLabel(List<Token> tokens, int at) {
-    return (tokens.get(at - 1).isSymbol('{') || tokens.get(at - 1).isSymbol(','))
-        && tokens.get(at + 1).isSymbol(':')
-        && !tokens.get(at + 2).isSymbol(':');
-  }
-
-  private static String value(String variable, StatementContext context) {
-    return context.settings().entrySet().stream()
-        .filter(
-            each ->
-                Ascii.equalsIgnoreCase(each.getKey(), SessionSettings.VARIABLE_PREFIX + variable))
-        .map(each -> "(" + each.getValue() + "\n)")
-        .reduce((_, later) -> later)
-        .orElse("NULL");
+    Token second = tokens.get(at + 2);
+    return tokens.get(at + 1).isSymbol(':')
+        ? !second.isSymbol(':') && !tokens.get(at - 1).isSymbol('[')
+        : tokens.get(at + 1).isSymbol('=') && second.isSymbol('>');
   }
 }

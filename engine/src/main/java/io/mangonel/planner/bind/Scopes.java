@@ -10,12 +10,14 @@ import io.mangonel.planner.database.SessionSettings;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.names.Definition;
 import io.mangonel.planner.text.ErrorText;
+import io.mangonel.planner.text.StatementHead;
 import io.mangonel.planner.text.UserNames;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -134,15 +136,17 @@ final class Scopes {
       throws RejectedException, SQLException {
     PlanningConnection connection = database.viewBuilder();
     connection.searchIn(PlanningDatabase.NO_DEFINITIONS);
-    giveValues(connection, context);
+    connection.execute(SubmitTime.statement(context.submittedAtMs()));
     connection.execute("ATTACH ':memory:' AS " + name);
     try {
       for (Scope.Step step : scope.steps) {
+        connection.searchIn(PlanningDatabase.NO_DEFINITIONS);
+        connection.apply(settingsFor(step, context));
         String path = step.searchPath.isEmpty() ? Definition.MAIN : step.searchPath;
         connection.searchIn(path(name, path) + "," + PlanningDatabase.FILES);
         create(connection, step);
       }
-    } catch (RejectedException e) {
+    } catch (RejectedException | SQLException e) {
       connection.searchIn(PlanningDatabase.NO_DEFINITIONS);
       connection.execute("DETACH " + name);
       throw e;
@@ -152,17 +156,19 @@ final class Scopes {
 
   /**
    * DuckDB binds a view as it creates it, which may need a variable or the time. Each use binds it
-   * anew. Other settings stay out, because they could change how it is parsed for all sessions.
+   * anew. All sessions share a scope, so it gets no setting that changes how a text is parsed, and
+   * no variable that a macro's default would keep.
    */
-  private static void giveValues(PlanningConnection connection, StatementContext context)
-      throws SQLException {
-    var values = new TreeMap<>(context.settings());
-    values
-        .keySet()
-        .removeIf(
-            name -> !SessionSettings.isVariable(name) && !name.equals(SessionSettings.TIME_ZONE));
-    connection.apply(values);
-    connection.execute(SubmitTime.statement(context.submittedAtMs()));
+  private static SortedMap<String, String> settingsFor(Scope.Step step, StatementContext context) {
+    var values = new TreeMap<String, String>();
+    if (StatementHead.of(step.sql) instanceof StatementHead.CreateView) {
+      values.putAll(context.settings());
+      values
+          .keySet()
+          .removeIf(
+              name -> !SessionSettings.isVariable(name) && !name.equals(SessionSettings.TIME_ZONE));
+    }
+    return values;
   }
 
   private static void create(PlanningConnection connection, Scope.Step step)

@@ -11,6 +11,7 @@ import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.database.PlanningDatabase;
 import io.mangonel.planner.database.RejectedException;
 import io.mangonel.planner.database.SessionSettings;
+import io.mangonel.planner.database.Variables;
 import io.mangonel.planner.names.Definition;
 import io.mangonel.planner.names.DefinitionSet;
 import io.mangonel.planner.names.FileReference;
@@ -264,11 +265,16 @@ public final class StatementBinder implements AutoCloseable {
               String literal =
                   connection
                       .rows(
-                          SessionSettings.LITERAL_OF
+                          Variables.LITERAL_OF
                               + SerializedStatements.checked(listed)
-                              + SessionSettings.LITERAL_END)
+                              + Variables.LITERAL_END)
                       .getFirst()
                       .getFirst();
+              // A value that cannot be read back would fail every later statement of its session.
+              if (String.valueOf(literal).contains("\0")) {
+                throw new RejectedException("a variable cannot hold a NUL character: use a BLOB");
+              }
+              connection.rows("SELECT " + literal + " IS NULL");
               return new SettingValue(literal, null);
             }
           });
@@ -444,6 +450,9 @@ public final class StatementBinder implements AutoCloseable {
       throws RejectedException, SQLException {
     Prepared prepared = prepare(here, connection, sql, context);
     prepared.apply(connection, context.settings());
+    if (prepared.namesRowId()) {
+      return bindFiles(here, connection, prepared, context, "it has a name rowid");
+    }
     String scope;
     try {
       scope = enter(here, prepared.planningScope(), context) + "," + PlanningDatabase.FILES;

@@ -49,16 +49,6 @@ public final class SessionSettings {
   /** Before the name of a session variable, whose value is a literal as SQL. */
   public static final String VARIABLE_PREFIX = "variable ";
 
-  /** With an expression and {@link #LITERAL_END}, the query of a variable's value as a literal. */
-  public static final String LITERAL_OF =
-      "SELECT CASE WHEN typeof(v) = typeof(NULL) THEN 'NULL'"
-          + " WHEN v IS NULL THEN 'CAST(NULL AS ' || typeof(v) || ')'"
-          + " ELSE 'CAST(' || chr(39) ||"
-          + " replace(v::VARCHAR, chr(39), chr(39) || chr(39)) || chr(39) ||"
-          + " ' AS ' || typeof(v) || ')' END FROM (SELECT ";
-
-  public static final String LITERAL_END = "\n) AS t(v) LIMIT 1";
-
   /** With the values each takes; none are listed of one that takes a number. */
   private static final Map<String, List<String>> OURS =
       Map.of(

@@ -169,7 +169,7 @@ public final class DefinitionSet {
       }
     }
     for (Reference function : statement.functions()) {
-      for (Definition definition : find(function, schema, FUNCTIONS)) {
+      for (Definition definition : macros(function, schema)) {
         collect(definition, found, path);
       }
     }
@@ -190,8 +190,14 @@ public final class DefinitionSet {
         }
       }
       for (Reference name : call.names()) {
-        for (Definition definition : find(name, schema, TABLES)) {
-          collect(definition, found, path);
+        for (Definition definition :
+            find(
+                name, schema,
+                TABLES)) { // A macro's argument may be a mere text, as in a view europe of
+          // sales('europe').
+          if (TableArguments.isTableNamed(call.function()) || !path.contains(definition)) {
+            collect(definition, found, path);
+          }
         }
       }
     }
@@ -214,7 +220,11 @@ public final class DefinitionSet {
     NeededDefinition needed = parse(definition);
     for (Body body : needed.bodies()) {
       if (!readsFileOfItsName(body, definition)) {
-        collect(body.parsed(), definition.schema(), found, path);
+        collect(
+            body.parsed(),
+            definition.temporary() ? currentSchema : definition.schema(),
+            found,
+            path);
       }
       if (FUNCTIONS.contains(definition.kind())) {
         // A macro's names are looked up where it is called.
@@ -228,6 +238,18 @@ public final class DefinitionSet {
   private static boolean readsFileOfItsName(Body body, Definition definition) {
     return body.parsed().files().stream()
         .anyMatch(file -> file.patterns().getFirst().equalsIgnoreCase(definition.name()));
+  }
+
+  /** The first part of {@code x.f()} is a schema, or else a column. */
+  private List<Definition> macros(Reference name, String schema) {
+    List<Definition> found = find(name, schema, FUNCTIONS);
+    boolean qualified =
+        mayBeTemporary(name.schema())
+            || name.schema().equals("system")
+            || CatalogNames.isSchema(name.schema());
+    return found.isEmpty() && !qualified
+        ? find(new Reference("", name.name()), schema, FUNCTIONS)
+        : found;
   }
 
   /** What a name means: the first that has it of the session, the schema and {@code main}. */

@@ -69,7 +69,7 @@ public record NeededDefinition(Definition definition, List<Body> bodies, String 
     for (Body body : definition.kind() == DefinitionKind.VIEW ? List.<Body>of() : bodies) {
       List<Token> tokens = Tokens.of(body.before);
       for (int i = 1; i < tokens.size(); i++) {
-        if (tokens.get(i).isName()
+        if (tokens.get(i).isIdentifier()
             && (tokens.get(i - 1).isSymbol('(') || tokens.get(i - 1).isSymbol(','))) {
           names.add(tokens.get(i).value().toLowerCase(Locale.ROOT));
         }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param names the places that may name tables of an attached catalogue
  * @param qualifiers positions of the database's name before other names: it is not the name of the
  *     database in which the statement is bound
- * @param tables tables named anywhere, CTEs among them
+ * @param tables tables named anywhere, except CTEs
  * @param functions functions named anywhere
  * @param types types named anywhere, DuckDB's own among them
  * @param calls its table functions, with what their arguments may name
@@ -56,11 +56,20 @@ public record ParsedStatement(
     boolean parameters,
     boolean repeatable) {
   /**
+   * It stands among the functions, as other names do that mean something where no column has them.
+   */
+  public static final Reference ROW_ID = new Reference("", "rowid");
+
+  /**
    * What a qualifier of a name is replaced with.
    *
    * @param ifTemporary a name that has to be that of something temporary, or null
    */
   public record Qualifier(Range range, String replacement, @Nullable String ifTemporary) {}
+
+  public boolean namesRowId() {
+    return functions.contains(ROW_ID);
+  }
 
   /** The same statement as if it read {@code definition}. */
   public ParsedStatement naming(Definition definition) {

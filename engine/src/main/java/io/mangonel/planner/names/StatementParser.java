@@ -1,6 +1,7 @@
 package io.mangonel.planner.names;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.mangonel.planner.database.Json;
 import io.mangonel.planner.database.LruCache;
 import io.mangonel.planner.database.PlannerLimits;
@@ -251,6 +252,9 @@ public final class StatementParser {
             repeatable = false;
             functions.add(new Reference("", column));
           }
+          if (path.size() == 1 && column.equalsIgnoreCase(ParsedStatement.ROW_ID.name())) {
+            functions.add(ParsedStatement.ROW_ID);
+          }
           asksSession |= CatalogNames.isOfSession(column);
           if (path.size() > 2 && isDatabase(path.path(0))) {
             unqualify(tokenAt(node), "");
@@ -260,7 +264,7 @@ public final class StatementParser {
       }
       for (var field : node.properties()) {
         if (!field.getKey().equals("cte_map")) {
-          visit(field.getValue(), seen);
+          visit(field.getValue(), field.getKey().equals("right") ? withOwnName(node, seen) : seen);
         }
       }
       for (JsonNode element : node.isArray() ? node : List.<JsonNode>of()) {
@@ -271,12 +275,22 @@ public final class StatementParser {
       }
     }
 
+    /** The step of a recursive query sees that query. */
+    private static @Nullable Common withOwnName(JsonNode node, @Nullable Common seen) {
+      return node.path("type").asText().equals("RECURSIVE_CTE_NODE")
+          ? new Common(
+              seen,
+              node.path("cte_name").asText().toLowerCase(Locale.ROOT),
+              MissingNode.getInstance())
+          : seen;
+    }
+
     private void hiddenColumns(JsonNode select, JsonNode from, boolean joined) {
       if (from.path("type").asText().equals("JOIN")) {
         hiddenColumns(select, from.path("left"), true);
         hiddenColumns(select, from.path("right"), true);
       }
-      int at = tokenAt(from);
+      int at = nameAt(from);
       if (at < 0 || !List.of("BASE_TABLE", "TABLE_FUNCTION").contains(from.path("type").asText())) {
         return;
       }
@@ -375,21 +389,18 @@ public final class StatementParser {
       String database = node.path("catalog_name").asText().toLowerCase(Locale.ROOT);
       // A table of an attached catalogue is not the view that has its namespace and name.
       boolean own = List.of("", Definition.DATABASE, "temp", "system", "memory").contains(database);
-      if (own && (!common || !CatalogNames.isTable(table))) {
+      if (own && !common) {
         tables.add(table);
       }
       asksCatalog |= CatalogNames.isSchema(schema);
-      int first = tokenAt(node);
+      int first = nameAt(node);
       boolean alias = !node.path("alias").asText().isEmpty();
       if (!schema.isEmpty()) {
         for (int start : first >= 0 ? List.of(first) : startsOf(node.at("/qualified_name/path"))) {
           unqualifyTable(node, start);
-          if (node.at("/qualified_name/path").size() > 2) {
-            // An alias may stand in front, with a colon.
-            int at = tokens.get(start + 1).isSymbol(':') ? start + 2 : start;
-            if (first >= 0 || !qualified.containsKey(at)) {
-              qualifiedName(at, alias || first < 0);
-            }
+          if (node.at("/qualified_name/path").size() > 2
+              && (first >= 0 || !qualified.containsKey(start))) {
+            qualifiedName(start, alias || first < 0);
           }
         }
       }
@@ -480,7 +491,7 @@ public final class StatementParser {
     private void tableFunction(JsonNode node) {
       JsonNode function = node.path("function");
       String name = function.path("function_name").asText();
-      int first = tokenAt(node);
+      int first = nameAt(node);
       asksCatalog |= CatalogNames.isTableFunction(name);
       if (isDatabase(function.path("catalog"))) {
         unqualify(first, "");
@@ -565,6 +576,12 @@ public final class StatementParser {
 
     private static String upper(Token token) {
       return token.kind() == Kind.WORD ? token.value().toUpperCase(Locale.ROOT) : "";
+    }
+
+    /** Returns the token of a table's name. Its alias may stand in front, with a colon. */
+    private int nameAt(JsonNode table) {
+      int at = tokenAt(table);
+      return at >= 0 && at + 2 < tokens.size() && tokens.get(at + 1).isSymbol(':') ? at + 2 : at;
     }
 
     private int tokenAt(JsonNode node) {

@@ -1,6 +1,6 @@
 package io.mangonel.planner.pivot;
 
-import io.mangonel.planner.database.SessionSettings;
+import io.mangonel.planner.database.Variables;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.names.Definition;
 import io.mangonel.planner.names.Definitions;
@@ -42,14 +42,14 @@ public record OpenVariable(String name, TextEdits query, boolean namesDefinition
     boolean names =
         tokens.size() > 1
             && tokens.stream()
-                .anyMatch(token -> token.isName() && !known.named(token.value()).isEmpty());
+                .anyMatch(token -> token.isIdentifier() && !known.named(token.value()).isEmpty());
     if (!names && tokens.stream().noneMatch(token -> token.is("FROM"))) {
       return Optional.empty();
     }
     int start = sql.lastIndexOf(value);
     var query = new TextEdits(sql);
-    query.replace(0, start, TITLE + SessionSettings.LITERAL_OF);
-    query.replace(start + value.length(), sql.length(), SessionSettings.LITERAL_END);
+    query.replace(0, start, TITLE + Variables.LITERAL_OF);
+    query.replace(start + value.length(), sql.length(), Variables.LITERAL_END);
     return Optional.of(new OpenVariable(set.name(), query, names));
   }
 

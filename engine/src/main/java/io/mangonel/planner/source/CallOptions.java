@@ -29,21 +29,30 @@ record CallOptions(List<Written> all) {
       depth += token.opens() ? 1 : token.closes() ? -1 : 0;
       if (depth == 0 && token.isSymbol(',')) {
         Token last = tokens.get(i - 1);
-        boolean text =
-            last.kind() == Token.Kind.STRING
-                && tokens.subList(start, i).stream()
-                        .filter(each -> each.kind() != Token.Kind.SYMBOL)
-                        .count()
-                    == 2;
         all.add(
             new Written(
                 tokens.get(start + 1).value().toLowerCase(Locale.ROOT),
-                text ? last.value() : null,
+                text(tokens.subList(start + 1, i)),
                 options.substring(tokens.get(start).start(), last.end())));
         start = i;
       }
     }
     return new CallOptions(all);
+  }
+
+  /** The value of a parameter or a variable is a string with a cast. */
+  private static @Nullable String text(List<Token> option) {
+    List<Token> value =
+        option.stream()
+            .skip(1)
+            .filter(token -> token.kind() != Token.Kind.SYMBOL || !":=>()".contains(token.value()))
+            .toList();
+    boolean cast =
+        value.size() == 4 && value.getFirst().is("CAST") && value.getLast().is("VARCHAR");
+    List<Token> plain = cast ? value.subList(1, 2) : value;
+    return plain.size() == 1 && plain.getFirst().kind() == Token.Kind.STRING
+        ? plain.getFirst().value()
+        : null;
   }
 
   CallOptions only(Set<String> names) {
