@@ -135,3 +135,7 @@ SELECT k, TRY(b::INT) FROM (SELECT k, k IN (SELECT id * 2 FROM dims) b FROM fact
 SELECT string_agg(name ORDER BY s, id), list(id ORDER BY lower('A'), id) FROM (SELECT true s, * FROM dims);
 SELECT max(bit_count(CASE WHEN g = 0 THEN (-2147483648)::INT ELSE 1 END)) FROM facts;
 WITH s AS NOT MATERIALIZED (SELECT g, string_agg(v, ',' ORDER BY random(), v) AS t FROM facts GROUP BY g) SELECT count(*) FROM s a JOIN s b ON a.t = b.t;
+SELECT g + 0, g, count(*) FROM facts GROUP BY ROLLUP (1, 2) ORDER BY ALL;
+SELECT year(d), extract(year FROM d), count(DISTINCT h) FROM facts GROUP BY CUBE (1, 2) ORDER BY ALL;
+SELECT date_part(p, d) FROM (SELECT CASE WHEN c = 1 THEN 'year' ELSE v END p, * FROM (SELECT 1 c, * FROM facts)) WHERE k = 1;
+SELECT max(c) FROM (SELECT count(DISTINCT z) c FROM (SELECT k, floor(random() * 20) IN (SELECT id FROM dims) z FROM facts) JOIN dims ON k % 2 = id % 2 GROUP BY k);

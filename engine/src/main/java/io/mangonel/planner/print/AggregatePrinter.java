@@ -16,7 +16,8 @@ final class AggregatePrinter {
   private AggregatePrinter() {}
 
   static Block print(SqlPrinter printer, Relation.Aggregate aggregate) {
-    if (!aggregate.groups().stream().allMatch(Expression::isStable)) {
+    if (!aggregate.groups().stream().allMatch(Expression::isStable)
+        || hasSetsOfEqualGroups(aggregate)) {
       return print(printer, withGroupsAhead(aggregate));
     }
     List<Expression> expressions = new ArrayList<>(aggregate.groups());
@@ -73,7 +74,15 @@ final class AggregatePrinter {
     return block;
   }
 
-  /** DuckDB would take any other expression with a random group's text for that group. */
+  /** Different keys may have been simplified to the same, such as {@code g} and {@code g + 0}. */
+  private static boolean hasSetsOfEqualGroups(Relation.Aggregate aggregate) {
+    var printer = new ExpressionPrinter(index -> "c" + index, (_, _) -> {});
+    return aggregate.groupingSets().size() > 1
+        && aggregate.groups().stream().map(printer::print).distinct().count()
+            < aggregate.groups().size();
+  }
+
+  /** DuckDB would take any other expression with a group's text for that group. */
   private static Relation.Aggregate withGroupsAhead(Relation.Aggregate aggregate) {
     List<Expression> columns = new ArrayList<>(Columns.all(aggregate.input().types()));
     int width = columns.size();

@@ -51,6 +51,15 @@ final class Inline {
         .anyMatch(child -> bindsConstant(child, function, block));
   }
 
+  /**
+   * Whether a constant would go into a computed column, which DuckDB might fold inside a later
+   * call.
+   */
+  static boolean computesOfConstant(Block block, List<Expression> expressions) {
+    return expressions.stream()
+        .anyMatch(each -> !(each instanceof Column) && bindsConstant(each, true, block));
+  }
+
   private static void count(Expression expression, int times, Map<Integer, Integer> uses) {
     if (expression instanceof Column column) {
       uses.merge(column.index(), times, Integer::sum);

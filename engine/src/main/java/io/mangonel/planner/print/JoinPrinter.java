@@ -230,9 +230,15 @@ final class JoinPrinter {
       mark = "(" + String.join(", ", row) + ") IN " + query;
     }
     List<Output> outputs = new ArrayList<>(left.outputs);
-    outputs.add(new Output("(" + mark + ")", Kind.SUBQUERY));
+    outputs.add(new Output("(" + mark + ")", kindOfSubquery(join)));
     left.outputs = List.copyOf(outputs);
     return left;
+  }
+
+  private static Kind kindOfSubquery(Join join) {
+    return expressions(join).stream().allMatch(Expression::isStable)
+        ? Kind.SUBQUERY
+        : Kind.VOLATILE;
   }
 
   /** Prints a SINGLE join as a scalar subquery. Both fail when a row has several matches. */
@@ -247,7 +253,8 @@ final class JoinPrinter {
       return unread(join, left);
     }
     if (wanted.size() == 1) {
-      Output subquery = new Output(subquery(join, join.conditions(), left, wanted), Kind.SUBQUERY);
+      Output subquery =
+          new Output(subquery(join, join.conditions(), left, wanted), kindOfSubquery(join));
       for (Expression column : columns) {
         outputs.add(wanted.contains(column) ? subquery : NULL);
       }

@@ -259,7 +259,10 @@ public final class SqlPrinter {
           case DISTINCT, CLOSED -> false;
         };
     Block block =
-        open && Inline.fits(input, expressions, Kind.VOLATILE) && keepsOrder(input, expressions)
+        open
+                && !Inline.computesOfConstant(input, expressions)
+                && Inline.fits(input, expressions, Kind.VOLATILE)
+                && keepsOrder(input, expressions)
             ? input
             : nest(input);
     ExpressionPrinter printer = over(block);

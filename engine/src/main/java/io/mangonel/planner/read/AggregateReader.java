@@ -76,6 +76,7 @@ final class AggregateReader {
         };
     JsonNode filter = fields.optional("filter");
     List<Expression> arguments = expressions.readAll(fields.elements("children"));
+    requireOwnBounds(name, arguments.size());
     AggregateCall call =
         new AggregateCall(
             name,
@@ -93,6 +94,13 @@ final class AggregateReader {
       throw new UnsupportedPlan("distinct aggregate that is sorted by another value");
     }
     return call;
+  }
+
+  /** Without bounds it takes those of the statistics, which differ from task to task. */
+  static void requireOwnBounds(String name, int arguments) {
+    if (name.equals("bitstring_agg") && arguments == 1) {
+      throw new UnsupportedPlan("bitstring_agg without bounds");
+    }
   }
 
   private static List<SortKey> order(JsonObject fields, ExpressionReader expressions) {

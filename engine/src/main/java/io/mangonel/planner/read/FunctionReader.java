@@ -124,6 +124,10 @@ final class FunctionReader {
     if (READS_NAMES.contains(name)) {
       throw new UnsupportedPlan("function " + name + ", which reads the names of its arguments");
     }
+    if (name.equals("decimal_division")) {
+      throw new UnsupportedPlan(
+          "decimal_division, whose scale depends on types that the plan has widened");
+    }
     if (BINDS_FROM_ARGUMENTS.contains(name)) {
       fields.ignore("function_data");
     } else {

@@ -291,6 +291,9 @@ final class OperatorReader {
     if (!List.of("System", "Bernoulli", "Reservoir").contains(method)) {
       throw new UnsupportedPlan("sample " + method);
     }
+    if (method.equals("System") && !percentage) {
+      throw new UnsupportedPlan("system sample of a number of rows, which depends on an estimate");
+    }
     OptionalLong seed =
         options.has("seed") && options.bool("repeatable")
             ? OptionalLong.of(options.number("seed"))

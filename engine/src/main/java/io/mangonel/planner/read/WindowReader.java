@@ -64,6 +64,7 @@ final class WindowReader {
         .ignore("sql_range_start_boundary", "sql_range_end_boundary")
         .ignore("sql_range_order_type", "arguments", "has_serialize", "partitions_stats")
         .end();
+    AggregateReader.requireOwnBounds(call.name(), call.arguments().size());
     return call;
   }
 

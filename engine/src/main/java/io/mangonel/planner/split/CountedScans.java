@@ -9,28 +9,39 @@ import java.util.Set;
  * in the order of the files, which need not be that of a key.
  */
 final class CountedScans {
+  private final Set<String> tables = new HashSet<>();
+  private final Set<Integer> commons = new HashSet<>();
+
   private CountedScans() {}
 
   static Set<String> tablesOf(Relation statement) {
-    Set<String> tables = new HashSet<>();
-    collect(statement, false, tables);
-    return tables;
+    var scans = new CountedScans();
+    scans.collect(statement, false);
+    return scans.tables;
   }
 
-  private static void collect(Relation relation, boolean counted, Set<String> tables) {
-    if (counted && relation instanceof Relation.Scan scan) {
-      tables.add(scan.table());
+  private void collect(Relation relation, boolean counted) {
+    switch (relation) {
+      case Relation.Scan scan when counted -> tables.add(scan.table());
+      case Relation.CommonReference reference when counted -> commons.add(reference.id());
+      case Relation.Common(var id, var definition, var input) -> {
+        collect(input, counted);
+        collect(definition, commons.contains(id));
+      }
+      case Relation _ ->
+          relation.inputs().forEach(input -> collect(input, countsInputs(relation, counted)));
     }
-    boolean below =
-        switch (relation) {
-          case Relation.Filter _, Relation.Project _, Relation.Unnest _ -> counted;
-          case Relation.Limit _ -> true;
-          case Relation.Join join -> join.joinType() == Relation.JoinType.POSITIONAL;
-          case Relation.Window window ->
-              window.calls().stream()
-                  .anyMatch(call -> call.partitionBy().isEmpty() && call.orderBy().isEmpty());
-          case Relation _ -> false;
-        };
-    relation.inputs().forEach(input -> collect(input, below, tables));
+  }
+
+  private static boolean countsInputs(Relation relation, boolean counted) {
+    return switch (relation) {
+      case Relation.Filter _, Relation.Project _, Relation.Unnest _ -> counted;
+      case Relation.Limit _ -> true;
+      case Relation.Join join -> join.joinType() == Relation.JoinType.POSITIONAL;
+      case Relation.Window window ->
+          window.calls().stream()
+              .anyMatch(call -> call.partitionBy().isEmpty() && call.orderBy().isEmpty());
+      case Relation _ -> false;
+    };
   }
 }

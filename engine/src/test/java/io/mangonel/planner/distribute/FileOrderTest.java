@@ -73,6 +73,7 @@ class FileOrderTest {
         "SELECT line, count(*) OVER () FROM '{dir}/*.parquet' LIMIT 30 OFFSET 40000",
         "SELECT line / sum(line) OVER () FROM '{dir}/*.parquet' WHERE line % 2 = 0 LIMIT 9",
         "SELECT line::TINYINT FROM '{dir}/*.parquet' LIMIT 20",
+        "WITH c AS (FROM '{dir}/falling/*.parquet') FROM (FROM c LIMIT 3) JOIN c USING (k) ORDER BY k",
         "SELECT list(line) AS l FROM '{dir}/*.parquet' WHERE line % 101 = 0",
         "SELECT string_agg(line, ' ') AS s FROM '{dir}/*.parquet' WHERE line % 101 = 0",
       })

@@ -551,4 +551,27 @@ class OddFilesTest {
             + option
             + ", hive_partitioning = true, filename = true)");
   }
+
+  @Test
+  void computedPathsAreDivided() throws Exception {
+    write("SELECT 1 AS k", "1.parquet");
+    write("SELECT 9 AS k", "2.parquet");
+    assertThat(planned.answersAsDuckDb("SELECT sum(k) FROM read_parquet('{dir}/*' || '.parquet')"))
+        .isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "SELECT bitstring_agg(k)::VARCHAR",
+        "SELECT (bitstring_agg(k) OVER ())::VARCHAR",
+        "SELECT count(*) USING SAMPLE 10 ROWS (system, 1)",
+        "SELECT decimal_division(k::DECIMAL(9, 3), 1.50)::VARCHAR"
+      })
+  void whatTasksWouldBindOtherwiseRunsWhole(String select) throws Exception {
+    write("FROM range(50) r(k)", "1.parquet");
+    String sql = "FROM '{dir}/1.parquet' " + select;
+    assertThat(planned.plan(sql).fallback()).isNotNull();
+    planned.answersAsDuckDb(sql);
+  }
 }
