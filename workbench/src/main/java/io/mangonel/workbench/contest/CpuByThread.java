@@ -15,9 +15,7 @@ import java.util.stream.Stream;
  * of it counts as {@link Kind#OTHER}.
  */
 public record CpuByThread(double allMs, Map<Path, Used> threads) {
-  /**
-   * What a thread does, by the start of its name. DuckDB's threads have the name of their maker.
-   */
+  /** What a thread does, by the start of its name. */
   public enum Kind {
     TASKS("task"),
     C1("C1 Compiler"),

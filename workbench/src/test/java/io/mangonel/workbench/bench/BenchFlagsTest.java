@@ -24,6 +24,7 @@ class BenchFlagsTest {
     "latency, --queries --warm-up --executors --memory-gb --time-limit",
     "files, --glob-files --series-files --large-rows --runs --executors --memory-gb --time-limit",
     "tables, --files --columns --runs --executors --memory-gb --time-limit",
+    "age, --young --old --runs --rounds",
     "spill, --memory-mb --times --runs --time-limit"
   })
   void zeroIsRefusedAtOnce(String benchmark, String flags) {

@@ -160,7 +160,9 @@ public enum Scenario {
       }
       case SEVERAL_BLIND -> world.rate(Fault.SCHEDULER_BLINDED, 2);
       case WILD, SEVERAL_WILD -> {
-        for (Fault fault : Fault.values()) {
+        // New plans are rare already, so no run is spared their searches.
+        world.rate(Fault.VALUES_SEARCHED, most(Fault.VALUES_SEARCHED));
+        for (Fault fault : EnumSet.complementOf(EnumSet.of(Fault.VALUES_SEARCHED))) {
           boolean spared = world.random.nextInt(3) == 0;
           int rate = spared ? 0 : world.random.nextInt(most(fault) + 1);
           world.rate(fault, several() || !OF_SEVERAL.contains(fault) ? rate : 0);
@@ -209,7 +211,7 @@ public enum Scenario {
       case INPUT_CHANGED -> 80;
       case STATEMENT_TIMED_OUT -> 200; // That it has so little time.
       case ASKED_AGAIN -> 300;
-      case VALUES_SEARCHED -> 1_000;
+      case VALUES_SEARCHED -> 400;
       case ROWS_SENT_EARLY -> 700;
       case SUBMITTED_ELSEWHERE -> 250;
       case CLIENT_LEFT -> 300;
