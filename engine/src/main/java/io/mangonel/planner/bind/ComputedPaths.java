@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * Computes the paths of calls such as {@code read_csv('s3://logs/' || today() || '/*')}, once for
@@ -24,6 +25,8 @@ import java.util.Optional;
  * could not share the files.
  */
 final class ComputedPaths {
+  private static final Pattern PLAIN_PATH = Pattern.compile("(?!.*/\\.{0,2}/)/.*");
+
   private final Workspace here;
   private final PlanningConnection connection;
   private final StatementContext context;
@@ -64,10 +67,15 @@ final class ComputedPaths {
     return found;
   }
 
-  /** Text files are left to DuckDB, because a look at them could change their columns. */
+  /**
+   * Text files are left to DuckDB, because a look at them could change their columns. So are
+   * options that may name created types, and paths that {@code filename} would show in another
+   * spelling.
+   */
   private static boolean isLocalParquet(FileReference call, List<String> paths) {
     return FileFormats.canonicalFunction(call.function()).equals(Optional.of(FileFormats.PARQUET))
-        && paths.stream().allMatch(path -> path.startsWith("/"));
+        && call.options().chars().noneMatch(each -> each == '{' || each == '(')
+        && paths.stream().allMatch(PLAIN_PATH.asMatchPredicate());
   }
 
   /** Returns no paths if the value is not certain. DuckDB then has the last word on the call. */

@@ -164,8 +164,7 @@ record Prepared(
       }
       steps.add(
           new Scope.Step(
-              searchPath(
-                  names, needed.definition().temporary() ? names.currentSchema() : needed.schema()),
+              searchPath(names, needed.followsUse() ? names.currentSchema() : needed.schema()),
               needed.createSql(bodies),
               needed.title()));
     }

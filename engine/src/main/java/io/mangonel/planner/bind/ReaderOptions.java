@@ -47,14 +47,18 @@ final class ReaderOptions {
         .anyMatch(each -> each.kind() == DefinitionKind.MACRO);
   }
 
-  /**
-   * Returns whether a name is that of an option or a field. DuckDB replaces one ahead of a plain
-   * "=".
-   */
+  /** Returns whether a name is that of an option or a field. */
   private static boolean isLabel(List<Token> tokens, int at) {
     Token second = tokens.get(at + 2);
     return tokens.get(at + 1).isSymbol(':')
         ? !second.isSymbol(':') && !tokens.get(at - 1).isSymbol('[')
-        : tokens.get(at + 1).isSymbol('=') && second.isSymbol('>');
+        : tokens.get(at + 1).isSymbol('=') && (second.isSymbol('>') || beginsOption(tokens, at));
+  }
+
+  private static boolean beginsOption(List<Token> tokens, int at) {
+    List<Token> ahead = tokens.subList(0, at);
+    return ahead.getLast().isSymbol(',')
+        && ahead.stream().filter(Token::opens).count()
+            == ahead.stream().filter(Token::closes).count();
   }
 }

@@ -11,13 +11,12 @@ import java.util.SortedMap;
 public final class Variables {
   /** With an expression and {@link #LITERAL_END}, the query of a variable's value as a literal. */
   public static final String LITERAL_OF =
-      "SELECT CASE WHEN typeof(v) = typeof(NULL) THEN 'NULL'"
-          + " WHEN v IS NULL THEN 'CAST(NULL AS ' || typeof(v) || ')'"
-          + " ELSE 'CAST(' || chr(39) ||"
-          + " replace(v::VARCHAR, chr(39), chr(39) || chr(39)) || chr(39) ||"
-          + " ' AS ' || typeof(v) || ')' END FROM (SELECT ";
+      "SELECT CASE WHEN t = system.main.typeof(NULL) THEN 'NULL'"
+          + " WHEN v IS NULL THEN 'CAST(NULL AS ' || t || ')'"
+          + " ELSE 'CAST(''' || system.main.replace(v::VARCHAR, '''', '''''') || ''' AS ' || t || ')' END"
+          + " FROM (SELECT v, system.main.typeof(v) AS t FROM (SELECT ";
 
-  public static final String LITERAL_END = "\n) AS t(v) LIMIT 1";
+  public static final String LITERAL_END = "\n) AS computed(v) LIMIT 1)";
 
   private Variables() {}
 
@@ -26,7 +25,8 @@ public final class Variables {
     List<Token> tokens = Tokens.of(sql);
     var edits = new TextEdits(sql);
     for (int i = 0; i + 3 < tokens.size(); i++) {
-      if (tokens.get(i).is("GETVARIABLE")
+      if (tokens.get(i).isIdentifier()
+          && tokens.get(i).value().equalsIgnoreCase("getvariable")
           && (i == 0 || !tokens.get(i - 1).isSymbol('.'))
           && tokens.get(i + 1).isSymbol('(')
           && tokens.get(i + 2).kind() == Token.Kind.STRING

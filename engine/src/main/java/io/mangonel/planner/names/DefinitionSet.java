@@ -190,11 +190,8 @@ public final class DefinitionSet {
         }
       }
       for (Reference name : call.names()) {
-        for (Definition definition :
-            find(
-                name, schema,
-                TABLES)) { // A macro's argument may be a mere text, as in a view europe of
-          // sales('europe').
+        for (Definition definition : find(name, schema, TABLES)) {
+          // A macro's argument may be a mere text, as in a view europe of sales('europe').
           if (TableArguments.isTableNamed(call.function()) || !path.contains(definition)) {
             collect(definition, found, path);
           }
@@ -221,10 +218,7 @@ public final class DefinitionSet {
     for (Body body : needed.bodies()) {
       if (!readsFileOfItsName(body, definition)) {
         collect(
-            body.parsed(),
-            definition.temporary() ? currentSchema : definition.schema(),
-            found,
-            path);
+            body.parsed(), needed.followsUse() ? currentSchema : definition.schema(), found, path);
       }
       if (FUNCTIONS.contains(definition.kind())) {
         // A macro's names are looked up where it is called.

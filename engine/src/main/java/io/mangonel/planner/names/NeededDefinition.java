@@ -37,6 +37,13 @@ public record NeededDefinition(Definition definition, List<Body> bodies, String 
     return definition.kind().title() + " \"" + definition.name() + "\"";
   }
 
+  /**
+   * Returns whether its names are looked up in the current schema. A type is fixed as it is made.
+   */
+  public boolean followsUse() {
+    return definition.temporary() && definition.kind() != DefinitionKind.TYPE;
+  }
+
   public String schema() {
     return definition.temporary() ? TEMPORARY_SCHEMA : definition.schema();
   }

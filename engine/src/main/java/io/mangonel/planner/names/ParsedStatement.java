@@ -58,7 +58,7 @@ public record ParsedStatement(
   /**
    * It stands among the functions, as other names do that mean something where no column has them.
    */
-  public static final Reference ROW_ID = new Reference("", "rowid");
+  public static final Reference ROW_ID = new Reference("system", "rowid");
 
   /**
    * What a qualifier of a name is replaced with.

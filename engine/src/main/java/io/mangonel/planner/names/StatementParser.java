@@ -2,6 +2,7 @@ package io.mangonel.planner.names;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import com.google.common.base.Ascii;
 import io.mangonel.planner.database.Json;
 import io.mangonel.planner.database.LruCache;
 import io.mangonel.planner.database.PlannerLimits;
@@ -217,7 +218,7 @@ public final class StatementParser {
     private void visit(JsonNode node, @Nullable Common commons) {
       Common seen = commons;
       for (JsonNode entry : node.path("cte_map").path("map")) {
-        String name = entry.path("key").asText().toLowerCase(Locale.ROOT);
+        String name = Ascii.toLowerCase(entry.path("key").asText());
         seen = new Common(seen, name, entry.path("value"));
       }
       switch (node.path("type").asText()) {
@@ -279,9 +280,7 @@ public final class StatementParser {
     private static @Nullable Common withOwnName(JsonNode node, @Nullable Common seen) {
       return node.path("type").asText().equals("RECURSIVE_CTE_NODE")
           ? new Common(
-              seen,
-              node.path("cte_name").asText().toLowerCase(Locale.ROOT),
-              MissingNode.getInstance())
+              seen, Ascii.toLowerCase(node.path("cte_name").asText()), MissingNode.getInstance())
           : seen;
     }
 
@@ -317,7 +316,7 @@ public final class StatementParser {
 
     /** Whether a table is a common table expression, which is then read. */
     private boolean isCommon(JsonNode table, @Nullable Common commons) {
-      String name = table.path("table_name").asText().toLowerCase(Locale.ROOT);
+      String name = Ascii.toLowerCase(table.path("table_name").asText());
       Common common = table.path("schema_name").asText().isEmpty() ? commons : null;
       while (common != null && !common.name().equals(name)) {
         common = common.before();
@@ -336,7 +335,7 @@ public final class StatementParser {
       }
       List<String> texts = new ArrayList<>(function.findValuesAsText("text"));
       function.findValues("column_names").forEach(names -> texts.add(names.toString()));
-      String mentioned = String.join(" ", texts).toLowerCase(Locale.ROOT);
+      String mentioned = Ascii.toLowerCase(String.join(" ", texts));
       for (Common common = commons; common != null; common = common.before()) {
         if (mentioned.contains(common.name())) {
           read(common);

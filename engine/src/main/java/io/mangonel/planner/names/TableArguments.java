@@ -69,8 +69,10 @@ final class TableArguments {
 
   /** Returns whether a text is only an argument of a function, as in {@code name || '.csv'}. */
   static boolean isPiece(JsonNode text, JsonNode expression) {
-    return expression.path("class").asText().equals("FUNCTION")
-            && !expression.path("function_name").asText().equals("list_value")
+    boolean call =
+        expression.path("class").asText().equals("FUNCTION")
+            && !expression.path("function_name").asText().equals("list_value");
+    return call
         ? texts(expression).contains(text)
         : expression.valueStream().anyMatch(child -> isPiece(text, child));
   }

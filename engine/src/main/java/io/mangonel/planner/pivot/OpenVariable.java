@@ -4,6 +4,7 @@ import io.mangonel.planner.database.Variables;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.names.Definition;
 import io.mangonel.planner.names.Definitions;
+import io.mangonel.planner.text.DefinitionKind;
 import io.mangonel.planner.text.StatementHead;
 import io.mangonel.planner.text.TextEdits;
 import io.mangonel.planner.text.Token;
@@ -22,7 +23,8 @@ public record OpenVariable(String name, TextEdits query, boolean namesDefinition
   /** It explains the query in lists of jobs. */
   private static final String TITLE = "/* the value of a variable */ ";
 
-  private static final Pattern KEYWORD = Pattern.compile("variable", Pattern.CASE_INSENSITIVE);
+  private static final Pattern KEYWORD =
+      Pattern.compile("\\bvariable\\b", Pattern.CASE_INSENSITIVE);
 
   /** Returns false for most other statements, and reads no tokens. */
   public static boolean mayBe(String sql) {
@@ -42,7 +44,11 @@ public record OpenVariable(String name, TextEdits query, boolean namesDefinition
     boolean names =
         tokens.size() > 1
             && tokens.stream()
-                .anyMatch(token -> token.isIdentifier() && !known.named(token.value()).isEmpty());
+                .anyMatch(
+                    token ->
+                        token.isIdentifier()
+                            && known.named(token.value()).stream()
+                                .anyMatch(OpenVariable::hasContent));
     if (!names && tokens.stream().noneMatch(token -> token.is("FROM"))) {
       return Optional.empty();
     }
@@ -51,6 +57,10 @@ public record OpenVariable(String name, TextEdits query, boolean namesDefinition
     query.replace(0, start, TITLE + Variables.LITERAL_OF);
     query.replace(start + value.length(), sql.length(), Variables.LITERAL_END);
     return Optional.of(new OpenVariable(set.name(), query, names));
+  }
+
+  private static boolean hasContent(Definition named) {
+    return named.kind() != DefinitionKind.SCHEMA || named.isAttached();
   }
 
   /** Returns the statement with the value that was found. */

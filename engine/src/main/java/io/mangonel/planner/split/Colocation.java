@@ -75,7 +75,7 @@ public final class Colocation {
       List<KeyedTable> domain = new ArrayList<>();
       for (KeyColumn key : keys) {
         TableSource source = tables.sources().get(key.table());
-        if (source != null && !counted.contains(key.table())) {
+        if (source != null) {
           KeyedTable.of(key, source, filter).ifPresent(domain::add);
         }
       }
@@ -86,7 +86,7 @@ public final class Colocation {
     // Where most rows are co-located first: a table is divided in one way only.
     domains.sort(
         Comparator.comparingDouble(domain -> -domain.stream().mapToDouble(KeyedTable::rows).sum()));
-    domains.forEach(domain -> colocation.divide(domain, tasks));
+    domains.forEach(domain -> colocation.divide(domain, tasks, counted));
     return colocation;
   }
 
@@ -100,7 +100,7 @@ public final class Colocation {
     return joined;
   }
 
-  private void divide(List<KeyedTable> domain, int tasks) {
+  private void divide(List<KeyedTable> domain, int tasks, Set<String> counted) {
     List<KeyedTable> free =
         domain.stream().filter(table -> !splits.containsKey(table.key().table())).toList();
     Optional<KeyedTable> biggest = free.stream().max(Comparator.comparingDouble(KeyedTable::rows));
@@ -119,7 +119,8 @@ public final class Colocation {
       double rereadMax =
           Math.max(table.rows() * (REREAD_MAX - 1), biggest.get().rows() * REREAD_SHARE_MAX);
       boolean fits = reading.total() - table.rows() <= rereadMax;
-      if (!fits || divided.containsKey(table.key().table())) {
+      boolean reorders = counted.contains(table.key().table()) && !table.keepsOrder(reading);
+      if (!fits || reorders || divided.containsKey(table.key().table())) {
         continue;
       }
       rows += table.rows();

@@ -36,7 +36,8 @@ final class CountedScans {
   private static boolean countsInputs(Relation relation, boolean counted) {
     return switch (relation) {
       case Relation.Filter _, Relation.Project _, Relation.Unnest _ -> counted;
-      case Relation.Limit _ -> true;
+      // The limit of an EXISTS has no columns.
+      case Relation.Limit limit -> !limit.types().isEmpty();
       case Relation.Join join -> join.joinType() == Relation.JoinType.POSITIONAL;
       case Relation.Window window ->
           window.calls().stream()

@@ -149,6 +149,15 @@ final class KeyedTable {
     return new Reading(slices, rows);
   }
 
+  /** Returns whether the tasks, one after the other, read each file once and in its place. */
+  boolean keepsOrder(Reading reading) {
+    return reading.slices().stream()
+        .flatMap(List::stream)
+        .map(FileSlice::path)
+        .toList()
+        .equals(source.files().stream().map(SourceFile::path).toList());
+  }
+
   private double read(SourceFile file, Range range, List<FileSlice> slices) {
     double rows = 0;
     boolean any = false;

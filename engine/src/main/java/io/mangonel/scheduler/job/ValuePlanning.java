@@ -89,7 +89,14 @@ public final class ValuePlanning {
     Statement query = statement.with(statement.request().asking(variable.query().edited()));
     Outcome planned = new ValuePlanning(query, planner, encoder, values).plan();
     if (!(planned instanceof Outcome.Planned(PlanResult.Query(var plan)))) {
-      return aboutOriginal(planned, variable.query());
+      // The planner's own DuckDB takes a few things that no query may have, such as $name.
+      boolean tries =
+          planned instanceof Outcome.Planned
+              && !variable.namesDefinition()
+              && !statement.isAbandoned();
+      return (tries && plan() instanceof Outcome.Planned(PlanResult.Set set))
+          ? new Outcome.Planned(set)
+          : aboutOriginal(planned, variable.query());
     }
     return switch (values.run(query, encoder.apply(plan))) {
       case Found.Values(List<String> literals, boolean _) ->

@@ -25,6 +25,7 @@ class ReaderOptionsTest {
         "types = {'p': 'DATE'}",
         "types = {date: 'DATE'}",
         "date => 1",
+        "date = 1",
         "types = struct_pack(date := 'DATE')"
       })
   void textsAndLabelsAreNoParameters(String option) {
@@ -35,6 +36,7 @@ class ReaderOptionsTest {
   @ValueSource(
       strings = {
         "delim = date",
+        "header = coalesce(NULL, date = 1)",
         "delim = \"Date\"::VARCHAR",
         "names = ['a', date]",
         "delim = ';,'[date:2]"
