@@ -612,5 +612,14 @@ class IcebergReadTest {
 
     assertThat(lake.rows("SELECT day FROM " + writer.scan(", snapshot_from_id = " + old)))
         .containsExactly("[a]");
+
+    var json = (ObjectNode) Json.parse(TableMetadataParser.toJson(writer.current()));
+    json.withObject("/snapshots/0").put("schema-id", 77);
+    Files.writeString(
+        writer.local(writer.current().metadataFileLocation()).resolveSibling("v99.metadata.json"),
+        json.toString());
+    lake.assertRefused(
+        "FROM iceberg_scan('namesake/metadata/v99.metadata.json', snapshot_from_id = " + old + ")",
+        "has lost the schema 77");
   }
 }

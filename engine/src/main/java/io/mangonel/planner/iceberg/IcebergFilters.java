@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
@@ -104,9 +105,10 @@ record IcebergFilters(TableMetadata metadata) {
   private Expression despiteWrapping(RowFilter.Check check) {
     Expression plain = check(check);
     int id = check.path().getLast().id();
+    OptionalLong widest = widths(id).max();
     if (plain.op() == Expression.Operation.TRUE
         || !(check.value() instanceof Long value)
-        || widths(id).findAny().isEmpty()) {
+        || widest.isEmpty()) {
       return plain;
     }
     long least =
@@ -115,7 +117,7 @@ record IcebergFilters(TableMetadata metadata) {
             : Long.MIN_VALUE;
     return switch (check.kind()) {
       case GREATER, AT_LEAST ->
-          value < least + widths(id).max().orElseThrow() ? Expressions.alwaysTrue() : plain;
+          value < least + widest.getAsLong() ? Expressions.alwaysTrue() : plain;
       case LESS, AT_MOST ->
           Expressions.or(plain, Expressions.equal(metadata.schema().findColumnName(id), least));
       case EQUAL, NOT_EQUAL, PREFIX, NULL, NOT_NULL -> plain;

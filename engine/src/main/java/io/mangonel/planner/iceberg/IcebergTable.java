@@ -115,6 +115,11 @@ public final class IcebergTable {
               + ": it has expired, or never existed; iceberg_snapshots lists them");
     }
     Integer schema = snapshot.schemaId();
+    if (schema != null && !metadata.schemasById().containsKey(schema)) {
+      throw new TableException(
+          "%s has lost the schema %s of its snapshot %s; read another snapshot"
+              .formatted(name, schema, id));
+    }
     return new IcebergSnapshot(
         schema == null || schema == metadata.currentSchemaId() ? this : withSchema(schema),
         snapshot);
