@@ -60,10 +60,9 @@ public final class ArrowLiterals {
    * DuckDB.
    */
   public static String untyped(FieldVector vector, int row) {
-    String typed = of(vector, row);
     return !vector.isNull(row) && ArrowTypes.sql(vector.getField()).equals("VARCHAR")
         ? "(" + text(String.valueOf(vector.getObject(row))) + ")"
-        : typed;
+        : of(vector, row);
   }
 
   private static String value(FieldVector vector, int row, String type) {

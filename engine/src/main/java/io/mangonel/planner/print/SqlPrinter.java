@@ -355,8 +355,8 @@ public final class SqlPrinter {
   }
 
   private static boolean pads(Relation rows) {
-    return (rows instanceof Relation.Join join && PADDING.contains(join.joinType()))
-        || rows.inputs().stream().anyMatch(SqlPrinter::pads);
+    return rows.has(
+        each -> each instanceof Relation.Join join && PADDING.contains(join.joinType()));
   }
 
   private Block sort(Block input, List<SortKey> keys) {
