@@ -28,6 +28,15 @@ public record Conversion(String charset, @Nullable String sheet, @Nullable Table
     this(charset, null, null);
   }
 
+  /**
+   * Returns the conversion from an encoding that a user named. As in DuckDB, UTF-16 without a
+   * byte-order mark is little-endian.
+   */
+  public static Conversion named(Charset charset) {
+    return new Conversion(
+        charset.equals(StandardCharsets.UTF_16) ? "x-UTF-16LE-BOM" : charset.name());
+  }
+
   public Conversion with(TableRewrite rewrite) {
     return new Conversion(charset, sheet, rewrite);
   }

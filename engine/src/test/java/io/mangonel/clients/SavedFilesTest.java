@@ -35,6 +35,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Files as people save them give the answer that plain DuckDB gives for their clean twins, or a
@@ -271,6 +273,29 @@ final class SavedFilesTest {
                       + write(charset + ".json", "\ufeff[{\"a\":\"ü\"},{\"a\":\"x\"}]~", charset)))
           .containsExactly("ü", "x");
     }
+  }
+
+  @Test
+  void aFormatForDatesKeepsTheConversionOfJson() throws IOException {
+    String file = write("dated.json", "\ufeff[{\"d\":\"01/02/2024\"}]", "UTF-16LE");
+    assertThat(rows("SELECT month(d) FROM read_json(" + file + ", dateformat = '%d/%m/%Y')"))
+        .containsExactly("2");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      value = {
+        "UTF-16LE|'utf-16'",
+        "UTF-16BE|'utf-16'",
+        "UTF-16LE|'utf16', header = true",
+        "UTF-16|'utf16', header = true"
+      })
+  void namedUtf16HasTheRightByteOrder(String charset, String options) throws IOException {
+    String file = write(charset + "-order.csv", "имя,город~Иван,Москва~Ольга,Тверь~", charset);
+    assertThat(rows("SELECT город FROM read_csv(" + file + ", encoding = " + options + ")"))
+        .containsExactly("Москва", "Тверь");
   }
 
   @Test

@@ -60,6 +60,14 @@ final class Encodings {
         : Optional.empty();
   }
 
+  /** Tells the byte order of UTF-16 by its line ends. Without any it is DuckDB's, not Java's. */
+  static Charset byteOrder(byte[] head) {
+    return new String(head, StandardCharsets.UTF_16BE).lines().count()
+            > new String(head, StandardCharsets.UTF_16LE).lines().count()
+        ? StandardCharsets.UTF_16BE
+        : StandardCharsets.UTF_16LE;
+  }
+
   /**
    * Returns the encoding of whole lines, or empty if they do not show it. Any bytes are valid in
    * some code page, so the decoded text must also look like the languages that use the page.

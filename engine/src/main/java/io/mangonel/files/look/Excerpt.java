@@ -99,7 +99,8 @@ record Excerpt(
     Charset charset =
         given != null && !given.equals(StandardCharsets.UTF_16)
             ? given
-            : Encodings.wide(parts.getFirst()).orElse(given);
+            : Encodings.wide(parts.getFirst())
+                .orElse(given == null ? null : Encodings.byteOrder(parts.getFirst()));
     if (charset == null && parts.stream().allMatch(Utf8::isWellFormed)) {
       charset = StandardCharsets.UTF_8;
     } else if (charset == null) {

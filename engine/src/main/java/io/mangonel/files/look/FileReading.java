@@ -56,7 +56,7 @@ public record FileReading(
       List<FileBytes> files, @Nullable Charset given, Set<String> empty) {
     var conversions = new HashMap<String, Conversion>();
     if (given != null && !given.equals(StandardCharsets.UTF_8)) {
-      files.forEach(file -> conversions.put(file.path(), new Conversion(given.name())));
+      files.forEach(file -> conversions.put(file.path(), Conversion.named(given)));
     }
     String text =
         "this glob has files that are not plain, and DuckDB reads them without corrections,"

@@ -2,6 +2,7 @@ package io.mangonel.planner.bind;
 
 import io.mangonel.objectstore.ObjectUrl;
 import io.mangonel.planner.database.Errors;
+import io.mangonel.planner.database.PlannerLimits;
 import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.database.RejectedException;
 import io.mangonel.planner.database.SessionSettings;
@@ -184,7 +185,9 @@ final class Rewriting {
     var edits = new TextEdits(sql);
     unqualify(edits, parsed);
     List<FileReference> references = new ArrayList<>(parsed.files());
-    unshadowed.addAll(parsed.computed());
+    for (FileReference call : parsed.computed()) {
+      leaveToDuckDb(call);
+    }
     if (naming != null && computed != null) {
       references.addAll(computed.of(parsed));
     }
@@ -235,7 +238,7 @@ final class Rewriting {
           new Range(written.start(), written.end()));
     }
     if (options.isEmpty() || patterns.stream().anyMatch(FileListing::isDirectory)) {
-      unshadowed.add(written);
+      leaveToDuckDb(written);
       replacePaths(edits, written, patterns);
       return;
     }
@@ -249,6 +252,13 @@ final class Rewriting {
     String table = naming.apply(shadow);
     String alias = file.alias() ? "" : " AS " + Sql.identifier(file.defaultAlias());
     edits.replace(file.start(), file.end(), file.argument() ? Sql.literal(table) : table + alias);
+  }
+
+  private void leaveToDuckDb(FileReference file) throws SQLException {
+    unshadowed.add(file);
+    here.tables.allowBuffers(
+        new FileCall(file.function().toLowerCase(Locale.ROOT), file.patterns(), file.options()),
+        PlannerLimits.TABLE_FILES_MAX);
   }
 
   private String glob(FileReference call) throws RejectedException {

@@ -78,6 +78,15 @@ public record FileCall(String function, List<String> patterns, String options, b
     return PARQUET_OPTIONS.containsAll(optionNames());
   }
 
+  /** Returns whether the files may be compressed although their endings do not say so. */
+  boolean namesCompression() {
+    return hasOption("compression")
+        && !CallOptions.of(options)
+            .text("compression")
+            .orElse("")
+            .matches("(?i)auto|auto_detect|none|uncompressed");
+  }
+
   public boolean hasOption(String name) {
     return optionNames().contains(name);
   }

@@ -49,9 +49,11 @@ public final class FileListing {
    * The files of all patterns in order; a file that two patterns mean is there twice, as in DuckDB.
    *
    * @param patterns absolute
+   * @param allowEmpty whether it is enough that one of the patterns means a file
    * @throws RejectedException when a pattern means no file, naming it
    */
-  List<FilePin> list(PlanningConnection connection, ObjectStores stores, List<String> patterns)
+  List<FilePin> list(
+      PlanningConnection connection, ObjectStores stores, List<String> patterns, boolean allowEmpty)
       throws RejectedException, SQLException {
     var stamps = new ArrayList<FilePin>();
     for (String pattern : patterns) {
@@ -61,15 +63,22 @@ public final class FileListing {
       } else {
         stamps.addAll(files(connection, pattern));
       }
-      if (stamps.size() == before) {
-        throw new RejectedException(
-            "IO Error: No files found that match the pattern \""
-                + RemoteNames.withoutQuery(pattern)
-                + "\"");
+      if (stamps.size() == before && !allowEmpty) {
+        throw noFiles(pattern);
       }
       requireFew(pattern, stamps.size());
     }
+    if (stamps.isEmpty()) {
+      throw noFiles(patterns.getFirst());
+    }
     return stamps;
+  }
+
+  private static RejectedException noFiles(String pattern) {
+    return new RejectedException(
+        "IO Error: No files found that match the pattern \""
+            + RemoteNames.withoutQuery(pattern)
+            + "\"");
   }
 
   static void requireFew(String pattern, int files) throws RejectedException {
@@ -83,7 +92,7 @@ public final class FileListing {
    * Returns pins that let text files grow. Of very many files only the newest are opened for that.
    */
   static List<FilePin> withLogs(FileCall call, List<FilePin> files) {
-    if (call.function().equals(FileFormats.PARQUET) || call.hasOption("compression")) {
+    if (call.function().equals(FileFormats.PARQUET) || call.namesCompression()) {
       return files;
     }
     Map<FilePin, FilePin> logs = new HashMap<>();

@@ -82,7 +82,7 @@ public final class Readings {
       return tables(call, files, others, null, options.text(SHEET).orElse(""));
     }
     if (!call.function().equals(FileFormats.CSV)) {
-      return options.without(NEUTRAL).isEmpty()
+      return options.without(NEUTRAL).without(OF_DATES).isEmpty()
           ? decision(call, files, options, FileReading.ofJson(bytes(files)))
           : unchanged;
     }
@@ -100,7 +100,7 @@ public final class Readings {
       return tables(call, files, others, charset, null);
     }
     var conversions = new HashMap<String, Conversion>();
-    files.forEach(file -> conversions.put(file.path(), new Conversion(charset.name())));
+    files.forEach(file -> conversions.put(file.path(), Conversion.named(charset)));
     return DUCKDB_ENCODINGS.contains(encoding.get())
         ? unchanged
         : decision(call, files, others, new FileReading("", conversions, Set.of(), List.of()));

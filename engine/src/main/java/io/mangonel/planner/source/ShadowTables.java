@@ -151,7 +151,8 @@ public final class ShadowTables {
    */
   public Shadow resolve(PlanningConnection connection, FileCall call, List<String> retired)
       throws RejectedException, SQLException {
-    List<FilePin> listed = listing.list(connection, cache.stores(), call.patterns());
+    List<FilePin> listed =
+        listing.list(connection, cache.stores(), call.patterns(), call.says("allow_empty", true));
     Optional<Shadow> known = shadows.get(call).filter(shadow -> shadow.listed.equals(listed));
     if (known.isPresent()) {
       return known.get();
@@ -218,7 +219,7 @@ public final class ShadowTables {
       throw new RejectedException(
           pattern + " is a directory; name its files with a glob, such as '" + pattern + "/*.csv'");
     }
-    List<FilePin> listed = listing.list(connection, cache.stores(), List.of(pattern));
+    List<FilePin> listed = listing.list(connection, cache.stores(), List.of(pattern), false);
     var call =
         new FileCall(
             FileFormats.functionOf(listed.getFirst().path()).orElse(FileFormats.CSV),
@@ -239,12 +240,7 @@ public final class ShadowTables {
    */
   private List<FilePin> pins(FileCall call, List<FilePin> listed)
       throws RejectedException, SQLException {
-    if (call.function().contains("json")) {
-      database.allowJsonFiles(
-          ReadableFiles.sniffsAllFiles(call)
-              ? listed.size()
-              : Math.min(listed.size(), ReadableFiles.SNIFFED_FILES));
-    }
+    allowBuffers(call, listed.size());
     if (FileFormats.isText(call.function())) {
       for (FilePin file : listed) {
         if (file instanceof FilePin.Fixed) {
@@ -253,6 +249,16 @@ public final class ShadowTables {
       }
     }
     return FileListing.withLogs(call, listed);
+  }
+
+  /** Lets the planning database sample the files of a call, of which there are at most so many. */
+  public void allowBuffers(FileCall call, int files) throws SQLException {
+    if (call.function().contains("json")) {
+      database.allowJsonFiles(
+          ReadableFiles.sniffsAllFiles(call)
+              ? files
+              : Math.min(files, ReadableFiles.SNIFFED_FILES));
+    }
   }
 
   /**

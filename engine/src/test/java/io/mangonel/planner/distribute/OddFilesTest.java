@@ -616,4 +616,21 @@ class OddFilesTest {
                 "$numbers", "(SELECT s FROM $t WHERE i NOT IN (SELECT i FROM $t WHERE s = 'x'))")
             .replace("$t", "'{dir}/t.parquet'"));
   }
+
+  @Test
+  void aComputedPathMayMeanManyJsonFiles() throws Exception {
+    for (int i = 0; i < 40; i++) {
+      write("SELECT " + i + " AS a", i + ".json");
+    }
+    planned.answersAsDuckDb("SELECT sum(a) FROM read_json('{dir}/' || '*.json')");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"parquet", "csv", "json"})
+  void somePatternsMayBeAllowedToMeanNoFile(String format) throws Exception {
+    write("SELECT 1 AS a", "a1." + format);
+    write("SELECT 2 AS a", "a2." + format);
+    planned.answersAsDuckDb(
+        "SELECT sum(a) FROM read_" + format + "(['{dir}/b*', '{dir}/a*'], allow_empty = true)");
+  }
 }
