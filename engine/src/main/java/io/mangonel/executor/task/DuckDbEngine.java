@@ -49,6 +49,14 @@ public final class DuckDbEngine implements AutoCloseable {
           // It skips row groups that a sort needs after an unnest, or for an OFFSET among NULLs.
           "row_group_pruner");
 
+  private static final String LATE_ROWS = "late_materialization_max_rows";
+
+  /**
+   * For SQL that the planner has not written. DuckDB 2.0.0.1 fails fatally in the second scan of a
+   * top-N if the rows are filtered by a hidden column or a struct's field.
+   */
+  static final String SCAN_ONCE = "SET " + LATE_ROWS + " = 0";
+
   /** Without tasks, DuckDB's allocator counts far less than this. */
   private static final long LOST_BYTES_MIN = 8L << 20;
 
@@ -161,6 +169,7 @@ public final class DuckDbEngine implements AutoCloseable {
       allowed.addAll(EngineSettings.OF_MEASURING);
       allowed.addAll(PartitionedWrite.SETTINGS);
       allowed.add("memory_limit");
+      allowed.add(LATE_ROWS);
       statement.execute("SET allowed_configs = " + names(allowed));
       // Kind and place of an error then come apart from its text, which may quote the user's data.
       statement.execute("SET GLOBAL errors_as_json = true");

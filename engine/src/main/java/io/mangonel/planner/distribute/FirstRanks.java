@@ -93,7 +93,7 @@ record FirstRanks(Relation.Window window, long last) {
     if (kept > rows.rows() * KEPT_SHARE_MAX) {
       return input;
     }
-    if (keys.isEmpty() && call.name().equals(ROW_NUMBER)) {
+    if (keys.stream().allMatch(Constant.class::isInstance) && call.name().equals(ROW_NUMBER)) {
       // Unlike a window, a limit keeps the order of the files and ends the scan.
       return new Located(
           new Relation.Limit(input.relation(), Long.toString(last), null),

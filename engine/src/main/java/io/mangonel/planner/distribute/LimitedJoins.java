@@ -7,6 +7,7 @@ import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.Column;
 import io.mangonel.planner.ir.Expression.SortKey;
 import io.mangonel.planner.ir.Inputs;
+import io.mangonel.planner.ir.NanKeys;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.ir.Relation.Join;
 import io.mangonel.planner.ir.Relation.JoinType;
@@ -116,6 +117,6 @@ final class LimitedJoins {
             () ->
                 order.isEmpty()
                     ? new Relation.Limit(kept, Long.toString(needed), null)
-                    : new Relation.TopN(kept, order, needed, 0));
+                    : new Relation.TopN(kept, NanKeys.safe(order), needed, 0));
   }
 }

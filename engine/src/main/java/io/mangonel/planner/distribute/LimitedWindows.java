@@ -6,6 +6,7 @@ import io.mangonel.planner.ir.Expression.Column;
 import io.mangonel.planner.ir.Expression.SortKey;
 import io.mangonel.planner.ir.Expression.WindowCall;
 import io.mangonel.planner.ir.Inputs;
+import io.mangonel.planner.ir.NanKeys;
 import io.mangonel.planner.ir.Relation;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,7 +56,8 @@ final class LimitedWindows {
               .map(
                   keys ->
                       new Relation.Window(
-                          new Relation.TopN(window.input(), keys, needed, 0), window.calls()));
+                          new Relation.TopN(window.input(), NanKeys.safe(keys), needed, 0),
+                          window.calls()));
       case Relation _ -> Optional.empty();
     };
   }

@@ -162,7 +162,9 @@ final class StageWriter {
             stageTasks,
             prelude,
             SqlPrinter.print(
-                names.renamed(PartitionExtremes.fromRows(rows.relation(), this::source)),
+                names.renamed(
+                    FieldFilters.inOneScan(
+                        PartitionExtremes.fromRows(rows.relation(), this::source))),
                 this::printed,
                 ordered ? ListForm.COMPARED : ListForm.PLAIN),
             inputs,

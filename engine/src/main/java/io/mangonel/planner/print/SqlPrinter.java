@@ -5,6 +5,7 @@ import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.SortKey;
+import io.mangonel.planner.ir.NanKeys;
 import io.mangonel.planner.ir.Recursions;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.ir.Sql;
@@ -121,7 +122,10 @@ public final class SqlPrinter {
       case Relation.Join join -> joins.print(join, column -> true);
       case Relation.Sort(var input, var keys) -> sort(input, keys);
       case Relation.TopN(var input, var keys, var limit, var offset) ->
-          limit(sort(input, keys), String.valueOf(limit), String.valueOf(offset));
+          limit(
+              sort(input, input.joins() > 0 ? NanKeys.safe(keys) : keys),
+              String.valueOf(limit),
+              String.valueOf(offset));
       case Relation.Limit(var input, var limit, var offset) -> limit(block(input), limit, offset);
       case Relation.Distinct distinct -> distinct(distinct);
       case Relation.Window(var input, var calls) -> extend(block(input), calls, Phase.WINDOWED);
