@@ -5,6 +5,7 @@ import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.Locale;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
@@ -13,22 +14,31 @@ import org.jspecify.annotations.Nullable;
 /**
  * DuckDB tells a file's compression by its name, so a copy keeps the compression of its original.
  */
-final class Compressed {
+public final class Compressed {
   private static final int BUFFER_BYTES = 64 << 10;
 
   private Compressed() {}
 
-  static boolean is(String path) {
-    return path.endsWith(".gz") || isOpaque(path);
+  public static boolean is(String path) {
+    return isGzip(path) || isOpaque(path);
+  }
+
+  public static boolean isGzip(String path) {
+    return hasEnding(path, ".gz");
   }
 
   /** Returns whether only DuckDB can decompress the file. */
-  static boolean isOpaque(String path) {
-    return path.endsWith(".zst");
+  public static boolean isOpaque(String path) {
+    return hasEnding(path, ".zst");
+  }
+
+  private static boolean hasEnding(String path, String ending) {
+    String name = RemoteNames.withoutQuery(path).toLowerCase(Locale.ROOT);
+    return name.endsWith(ending) || name.endsWith(ending + ".tmp");
   }
 
   static InputStream reading(String path, InputStream in) throws IOException {
-    if (!path.endsWith(".gz")) {
+    if (!isGzip(path)) {
       return in;
     }
     var source = new Source(in);
@@ -70,7 +80,7 @@ final class Compressed {
   }
 
   static OutputStream writing(String path, OutputStream out) throws IOException {
-    return path.endsWith(".gz") ? new Stored(out) : new BufferedOutputStream(out, BUFFER_BYTES);
+    return isGzip(path) ? new Stored(out) : new BufferedOutputStream(out, BUFFER_BYTES);
   }
 
   /** A gzip stream that spends no time on compressing. */

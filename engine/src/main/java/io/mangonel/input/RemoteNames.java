@@ -48,7 +48,8 @@ public final class RemoteNames {
             return found.size() <= max;
           });
     }
-    if (found.isEmpty()) {
+    // In a bucket, an object whose key ends in a slash only marks a folder.
+    if (found.isEmpty() && (isWeb(url) || !url.endsWith("/"))) {
       stores.head(url).map(FilePin.Remote::of).ifPresent(found::add);
     }
     return found;

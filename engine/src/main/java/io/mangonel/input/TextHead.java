@@ -27,6 +27,7 @@ final class TextHead extends OutputStream {
   private final boolean json;
   private final int recordsMax;
   private final long bytesMax;
+  private final CsvRows rows = new CsvRows();
   private long written;
   private int records;
   private boolean quoted;
@@ -59,9 +60,10 @@ final class TextHead extends OutputStream {
     }
     for (int i = 0; i < length; i++) {
       byte next = bytes[offset + i];
-      if (++written > bytesMax && (next == '\n' || next == '\r')) {
+      if ((++written > bytesMax && (next == '\n' || next == '\r'))
+          || (!json && rows.reaches(next, recordsMax))) {
         records = recordsMax;
-      } else if (json ? endsValue(next) : endsRow(next)) {
+      } else if (json && endsValue(next)) {
         records++;
       }
       if (records == recordsMax) {
@@ -73,13 +75,6 @@ final class TextHead extends OutputStream {
       }
     }
     out.write(bytes, offset, length);
-  }
-
-  private boolean endsRow(byte next) {
-    quoted ^= next == '"';
-    boolean ends = next == '\n' && !quoted && !blank;
-    blank = next == '\n' || (blank && next == '\r');
-    return ends;
   }
 
   private boolean endsValue(byte next) {

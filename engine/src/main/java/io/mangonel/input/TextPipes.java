@@ -48,7 +48,7 @@ public final class TextPipes {
 
   /** Returns whether an input is worth a pipe, and can be sent through one. */
   public static boolean suit(FilePin pin) {
-    return pin.bytes() >= BYTES_MIN && !Compressed.isOpaque(RemoteNames.withoutQuery(pin.path()));
+    return pin.bytes() >= BYTES_MIN && !Compressed.isOpaque(pin.path());
   }
 
   /** Returns the path from which the input can be read, or empty if it is better copied. */
@@ -119,7 +119,7 @@ public final class TextPipes {
   /** DuckDB does not decompress what comes from a pipe, whatever its name. */
   private void send(FilePin pin, OutputStream out) throws IOException {
     try (InputStream in = new BufferedInputStream(copies.open(pin, 0, pin.bytes()), BUFFER_BYTES);
-        InputStream text = Compressed.reading(RemoteNames.withoutQuery(pin.path()), in)) {
+        InputStream text = Compressed.reading(pin.path(), in)) {
       var buffered = new BufferedOutputStream(out, BUFFER_BYTES);
       if (pin instanceof FilePin.Converted converted) {
         converted.conversion().copy(text, buffered);

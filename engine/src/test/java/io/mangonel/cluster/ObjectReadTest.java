@@ -149,6 +149,47 @@ class ObjectReadTest {
         .isEqualTo(!header.equals(otherHeader) || otherRow.contains("\""));
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"\"5\\\" disk\"", "'it''s, 5'", "'it\\'s, 5'"})
+  void aHeadHasDuckDbsSampleInAnyQuoting(String first, @TempDir Path saved) throws Exception {
+    String rows = "1,?a,\nb\nc?\n".replace('?', first.charAt(0)).repeat(19_000);
+    Files.writeString(saved.resolve("t.csv"), "i,s\n0," + first + "\n" + rows + "1.5,x\n" + rows);
+    String name = "quoted" + copies++;
+    bucket.put(name, saved);
+    assertAnswer(
+        "SELECT i FROM '{d}/t.csv' WHERE s = 'x'", saved.toString(), bucket.url(name), "auto");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"long.csv.gz, T.CSV.GZ", "long.csv.gz, t.csv.gz.tmp", "csv/k=0/data_0.csv, why?.csv"})
+  void aNameMeansWhatItDoesOnADisk(String original, String file, @TempDir Path saved)
+      throws Exception {
+    Files.copy(data.resolve(original), saved.resolve(file));
+    String name = "named" + copies++;
+    bucket.put(name, saved);
+    assertAnswer(
+        "SELECT filename, max(id) FROM read_csv('{d}/*') GROUP BY ALL",
+        saved.toString(),
+        bucket.url(name),
+        "auto");
+  }
+
+  /** Plain DuckDB fails on these. A positional join makes a statement run whole. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "n.x = 3 QUALIFY row_number() OVER (ORDER BY id) = 1)",
+        "n.x = 3 ORDER BY id LIMIT 1) POSITIONAL JOIN range(1)",
+        "file_row_number > 0 ORDER BY id LIMIT 1) POSITIONAL JOIN range(1)"
+      })
+  void firstRowsMayBeFilteredByAFieldOrAHiddenColumn(String rest) throws Exception {
+    for (String place : List.of(data.toString(), bucket.url("d"))) {
+      String sql =
+          "SELECT s, f FROM (SELECT s, f FROM '" + place + "/hive/k=0/*.parquet' WHERE " + rest;
+      assertThat(cluster.rows(sql, Map.of()).values()).containsExactly(List.of("0000003", 1.5));
+    }
+  }
+
   @Test
   void objectsAreReadAsPeopleSavedThem(@TempDir Path saved) throws Exception {
     Files.writeString(
@@ -170,6 +211,10 @@ class ObjectReadTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
+        "SELECT k, max(id), min(filename) FROM read_parquet('{d}/hive') GROUP BY k ORDER BY k",
+        "SELECT k, max(id) FROM read_csv('{d}/csv/') GROUP BY k ORDER BY k",
+        "SELECT count(*) FROM parquet_metadata('{d}/hive')",
+        "SELECT count(*) FROM read_text(['{d}/none/*', '{d}/csv/*/*'])",
         "SELECT k, max(n.y[1]), min(text) FROM '{d}/hive/*/*.parquet' GROUP BY k ORDER BY k",
         "SELECT *, filename FROM '{d}/hive/**/*.parquet' WHERE id < 4 ORDER BY id",
         "SELECT f2, count(*) FROM read_parquet('{d}/hive/k=[01]/*', filename = 'f2') GROUP BY 1 ORDER BY 1",

@@ -3,6 +3,7 @@ package io.mangonel.files.look;
 import com.google.common.base.Utf8;
 import com.google.common.primitives.Bytes;
 import io.mangonel.files.table.SheetText;
+import io.mangonel.input.Compressed;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -43,12 +44,12 @@ record Excerpt(
    * @param given the encoding that the user named, or null
    */
   static Excerpt of(FileBytes file, @Nullable Charset given, int headBytes) throws IOException {
-    if (file.hasEnding(".zst")) {
+    if (Compressed.isOpaque(file.path())) {
       return NOTHING;
     }
     var parts = new ArrayList<byte[]>();
     long size = file.size();
-    if (file.hasEnding(".gz") && size > 0) {
+    if (Compressed.isGzip(file.path()) && size > 0) {
       try (InputStream raw = file.open();
           var in = new GZIPInputStream(raw, 64 << 10)) {
         parts.add(in.readNBytes(headBytes));

@@ -1,7 +1,6 @@
 package io.mangonel.files.look;
 
 import com.google.common.io.ByteStreams;
-import io.mangonel.input.RemoteNames;
 import java.io.IOException;
 import java.io.InputStream;
 
@@ -10,10 +9,6 @@ public record FileBytes(String path, long size, Ranges ranges) {
   @FunctionalInterface
   public interface Ranges {
     InputStream open(long offset, long length) throws IOException;
-  }
-
-  boolean hasEnding(String ending) {
-    return RemoteNames.withoutQuery(path).endsWith(ending);
   }
 
   InputStream open() throws IOException {

@@ -237,7 +237,11 @@ final class Rewriting {
           "here a reader's options cannot come from a macro: use constants or getvariable('name')",
           new Range(written.start(), written.end()));
     }
-    if (options.isEmpty() || patterns.stream().anyMatch(FileListing::isDirectory)) {
+    // A look at the text files of a local directory could change the columns that DuckDB gives
+    // them.
+    if (options.isEmpty()
+        || (FileFormats.isText(written.function())
+            && patterns.stream().anyMatch(FileListing::isDirectory))) {
       leaveToDuckDb(written);
       replacePaths(edits, written, patterns);
       return;
@@ -506,7 +510,7 @@ final class Rewriting {
             && FileFormats.canonicalFunction(file.function())
                 .equals(Optional.of(FileFormats.PARQUET))) {
           List<String> patterns = absolute(file, workingDirectory);
-          if (!patterns.isEmpty() && patterns.stream().noneMatch(FileListing::isDirectory)) {
+          if (!patterns.isEmpty()) {
             calls.add(new FileCall(FileFormats.PARQUET, patterns, file.options(), false));
           }
         }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Which names mean files, and which table functions read them. */
 public final class FileFormats {
@@ -72,6 +73,14 @@ public final class FileFormats {
         .or(() -> functionOf(name))
         .filter(function -> !function.equals(PARQUET) && !isOfTable(function))
         .isPresent();
+  }
+
+  /** Returns the glob for the files that a function reads when it is given a directory. */
+  static Optional<String> inDirectory(String function) {
+    return Stream.of("parquet", "csv", "json")
+        .filter(function::contains)
+        .findFirst()
+        .map(ending -> "**/*." + ending);
   }
 
   public static boolean isGlob(String pattern) {

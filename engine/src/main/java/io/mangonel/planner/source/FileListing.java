@@ -10,6 +10,7 @@ import io.mangonel.planner.database.PlannerLimits;
 import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.database.RejectedException;
 import io.mangonel.planner.ir.Sql;
+import io.mangonel.planner.stage.InspectingFunction;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -48,20 +49,26 @@ public final class FileListing {
   /**
    * The files of all patterns in order; a file that two patterns mean is there twice, as in DuckDB.
    *
-   * @param patterns absolute
-   * @param allowEmpty whether it is enough that one of the patterns means a file
    * @throws RejectedException when a pattern means no file, naming it
    */
-  List<FilePin> list(
-      PlanningConnection connection, ObjectStores stores, List<String> patterns, boolean allowEmpty)
+  List<FilePin> list(PlanningConnection connection, ObjectStores stores, FileCall call)
       throws RejectedException, SQLException {
     var stamps = new ArrayList<FilePin>();
-    for (String pattern : patterns) {
+    Optional<String> below = FileFormats.inDirectory(call.function());
+    boolean allowEmpty =
+        call.says("allow_empty", true)
+            || InspectingFunction.of(call.function())
+                .filter(each -> !each.readsFooter())
+                .isPresent();
+    for (String pattern : call.patterns()) {
       int before = stamps.size();
-      if (ObjectUrl.isUrl(pattern)) {
-        stamps.addAll(objects(stores, pattern));
-      } else {
-        stamps.addAll(files(connection, pattern));
+      if (!isDirectory(pattern)) {
+        stamps.addAll(matches(connection, stores, pattern));
+      }
+      if (stamps.size() == before && below.isPresent() && mayBeDirectory(pattern)) {
+        stamps.addAll(
+            matches(
+                connection, stores, pattern + (pattern.endsWith("/") ? "" : "/") + below.get()));
       }
       if (stamps.size() == before && !allowEmpty) {
         throw noFiles(pattern);
@@ -69,9 +76,20 @@ public final class FileListing {
       requireFew(pattern, stamps.size());
     }
     if (stamps.isEmpty()) {
-      throw noFiles(patterns.getFirst());
+      throw noFiles(call.patterns().getFirst());
     }
     return stamps;
+  }
+
+  private List<FilePin> matches(PlanningConnection connection, ObjectStores stores, String pattern)
+      throws RejectedException, SQLException {
+    return ObjectUrl.isUrl(pattern) ? objects(stores, pattern) : files(connection, pattern);
+  }
+
+  private static boolean mayBeDirectory(String pattern) {
+    return ObjectUrl.isUrl(pattern)
+        ? !ObjectUrl.parse(pattern).isWeb() && !FileFormats.isGlob(pattern)
+        : isDirectory(pattern);
   }
 
   private static RejectedException noFiles(String pattern) {

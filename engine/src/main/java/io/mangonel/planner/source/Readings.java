@@ -7,6 +7,7 @@ import io.mangonel.files.look.FileReading;
 import io.mangonel.files.look.GivenOptions;
 import io.mangonel.files.look.Remark;
 import io.mangonel.files.look.Sniffed;
+import io.mangonel.input.Compressed;
 import io.mangonel.input.Copies;
 import io.mangonel.input.FilePin;
 import io.mangonel.input.LocalPins;
@@ -91,7 +92,7 @@ public final class Readings {
       return leaveTheLook(options) ? tables(call, files, options, null, null) : unchanged;
     }
     if (call.hasOption("compression")
-        || files.stream().anyMatch(file -> file.path().endsWith(".zst"))) {
+        || files.stream().anyMatch(file -> Compressed.isOpaque(file.path()))) {
       return unchanged;
     }
     Charset charset = charset(encoding.get());

@@ -151,8 +151,7 @@ public final class ShadowTables {
    */
   public Shadow resolve(PlanningConnection connection, FileCall call, List<String> retired)
       throws RejectedException, SQLException {
-    List<FilePin> listed =
-        listing.list(connection, cache.stores(), call.patterns(), call.says("allow_empty", true));
+    List<FilePin> listed = listing.list(connection, cache.stores(), call);
     Optional<Shadow> known = shadows.get(call).filter(shadow -> shadow.listed.equals(listed));
     if (known.isPresent()) {
       return known.get();
@@ -219,7 +218,9 @@ public final class ShadowTables {
       throw new RejectedException(
           pattern + " is a directory; name its files with a glob, such as '" + pattern + "/*.csv'");
     }
-    List<FilePin> listed = listing.list(connection, cache.stores(), List.of(pattern), false);
+    List<FilePin> listed =
+        listing.list(
+            connection, cache.stores(), new FileCall(FileFormats.GLOB, List.of(pattern), ""));
     var call =
         new FileCall(
             FileFormats.functionOf(listed.getFirst().path()).orElse(FileFormats.CSV),

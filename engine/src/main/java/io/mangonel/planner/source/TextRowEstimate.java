@@ -1,5 +1,6 @@
 package io.mangonel.planner.source;
 
+import io.mangonel.input.Compressed;
 import io.mangonel.planner.source.FileListing.Stamp;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,9 +27,8 @@ final class TextRowEstimate {
   static double of(List<Stamp> files, int columns) {
     String path = Collections.max(files, Comparator.comparingLong(Stamp::bytes)).path();
     double bytes =
-        files.stream().mapToDouble(Stamp::bytes).sum()
-            * (path.endsWith(".gz") || path.endsWith(".zst") ? COMPRESSION : 1);
-    byte[] head = path.endsWith(".zst") ? new byte[0] : head(path);
+        files.stream().mapToDouble(Stamp::bytes).sum() * (Compressed.is(path) ? COMPRESSION : 1);
+    byte[] head = Compressed.isOpaque(path) ? new byte[0] : head(path);
     long lines = IntStream.range(0, head.length).filter(i -> head[i] == '\n').count();
     return Math.ceil(bytes / (lines > 1 ? (double) head.length / lines : columns * VALUE_BYTES));
   }
@@ -38,7 +38,7 @@ final class TextRowEstimate {
       return new byte[0];
     }
     try (InputStream file = Files.newInputStream(Path.of(path));
-        InputStream text = path.endsWith(".gz") ? new GZIPInputStream(file) : file) {
+        InputStream text = Compressed.isGzip(path) ? new GZIPInputStream(file) : file) {
       return text.readNBytes(HEAD_BYTES);
     } catch (IOException unreadable) {
       return new byte[0]; // The task that reads the file reports it.

@@ -116,13 +116,16 @@ public record FilePlaces(
     return null;
   }
 
-  /** Returns the expression for a column of file names that gives the names that users know. */
+  /**
+   * Returns the expression for a column of file names that gives the names that users know. DuckDB
+   * drops a slash behind the scheme from a name with wildcards.
+   */
   String originalName(String column) {
     return "system.main.regexp_replace("
         + Sql.identifier(column)
         + ", "
-        + Sql.literal("^" + prefixPattern)
-        + ", '')";
+        + Sql.literal("^" + prefixPattern + "(?:([a-z0-9]+:)(/)/?)?")
+        + ", '\\1\\2\\2')";
   }
 
   /** Returns the statements that create the views of a whole statement on its connection. */

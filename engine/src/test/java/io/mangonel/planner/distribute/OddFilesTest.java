@@ -633,4 +633,17 @@ class OddFilesTest {
     planned.answersAsDuckDb(
         "SELECT sum(a) FROM read_" + format + "(['{dir}/b*', '{dir}/a*'], allow_empty = true)");
   }
+
+  @Test
+  void tasksShareTheParquetFilesOfADirectory() throws Exception {
+    for (String file : List.of("k=1/a.parquet", "k=2/b.parquet", "k=2/notes.csv")) {
+      write("SELECT 1 AS a", "t.parquet/" + file);
+    }
+    for (String table : List.of("'{dir}/t.parquet'", "read_parquet('{dir}/t.parquet/')")) {
+      assertThat(
+              planned.answersAsDuckDb(
+                  "SELECT k, sum(a), min(filename) FROM " + table + " GROUP BY k"))
+          .isTrue();
+    }
+  }
 }
