@@ -8,6 +8,7 @@ import io.mangonel.planner.database.EngineBuild;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.stage.EngineSettings;
 import io.mangonel.planner.stage.PartitionedWrite;
+import io.mangonel.planner.stage.SecondScans;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,7 +40,7 @@ import org.slf4j.LoggerFactory;
 public final class DuckDbEngine implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DuckDbEngine.class);
 
-  /** The last two give wrong rows in DuckDB 2.0.0.1, over decoded tables only. */
+  /** All but the first give wrong rows in DuckDB 2.0.0.1, or fail. */
   private static final List<String> DISABLED_OPTIMIZERS =
       List.of(
           // It groups a large table ahead of its join, whose filter then misses the scan.
@@ -47,15 +48,13 @@ public final class DuckDbEngine implements AutoCloseable {
           // It ignores the order in row_number(ORDER BY x) OVER ().
           "window_rewriter",
           // It skips row groups that a sort needs after an unnest, or for an OFFSET among NULLs.
-          "row_group_pruner");
-
-  private static final String LATE_ROWS = "late_materialization_max_rows";
-
-  /**
-   * For SQL that the planner has not written. DuckDB 2.0.0.1 fails fatally in the second scan of a
-   * top-N if the rows are filtered by a hidden column or a struct's field.
-   */
-  static final String SCAN_ONCE = "SET " + LATE_ROWS + " = 0";
+          "row_group_pruner",
+          // Its copy of a scan reads the files that a filter on partitions has left out.
+          "window_self_join",
+          // Under DISTINCT it drops a left join whose repeated rows a window or a limit counts.
+          "join_elimination",
+          // It turns a left join into an anti join although a later join needs its columns.
+          "outer_join_simplification");
 
   /** Without tasks, DuckDB's allocator counts far less than this. */
   private static final long LOST_BYTES_MIN = 8L << 20;
@@ -169,7 +168,7 @@ public final class DuckDbEngine implements AutoCloseable {
       allowed.addAll(EngineSettings.OF_MEASURING);
       allowed.addAll(PartitionedWrite.SETTINGS);
       allowed.add("memory_limit");
-      allowed.add(LATE_ROWS);
+      allowed.add(SecondScans.SETTING);
       statement.execute("SET allowed_configs = " + names(allowed));
       // Kind and place of an error then come apart from its text, which may quote the user's data.
       statement.execute("SET GLOBAL errors_as_json = true");

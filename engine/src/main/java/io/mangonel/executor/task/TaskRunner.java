@@ -20,7 +20,7 @@ import io.mangonel.planner.database.DuckDbError;
 import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.source.DataDirectories;
 import io.mangonel.planner.stage.FilePlaces;
-import io.mangonel.planner.stage.StageInput;
+import io.mangonel.planner.stage.SecondScans;
 import io.mangonel.planner.stage.StageOutput;
 import io.mangonel.planner.stage.StagePlan;
 import io.mangonel.planner.stage.TaskSql;
@@ -48,7 +48,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.OutOfMemoryException;
 import org.jspecify.annotations.Nullable;
@@ -420,18 +419,11 @@ public final class TaskRunner {
     }
   }
 
-  /** Returns the statements that change the connection for a stage. */
+  /** Returns the statements of the prelude that change the connection. */
   private List<String> settings(StagePlan plan) {
-    boolean whole =
-        plan.inputs().stream()
-            .anyMatch(
-                input ->
-                    input instanceof StageInput.Files read
-                        && !(read.files().isEmpty() && read.views().isEmpty()));
-    return Stream.concat(
-            engine.withoutGiven(plan.prelude()).stream()
-                .filter(prelude -> !TaskTerms.areIn(prelude)),
-            Stream.ofNullable(whole ? DuckDbEngine.SCAN_ONCE : null))
+    return engine.withoutGiven(plan.prelude()).stream()
+        .filter(prelude -> !TaskTerms.areIn(prelude))
+        .map(SecondScans::statementFor)
         .toList();
   }
 

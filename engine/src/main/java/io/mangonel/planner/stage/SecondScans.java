@@ -1,0 +1,33 @@
+package io.mangonel.planner.stage;
+
+import java.util.regex.Pattern;
+
+/**
+ * DuckDB reads most columns of a limit's rows in a second scan. Version 2.0.0.1 fails fatally in it
+ * if the rows are filtered by a hidden column or a struct's field, so a statement that runs whole
+ * may ask to go without.
+ */
+public final class SecondScans {
+  public static final String SETTING = "late_materialization_max_rows";
+
+  /** The entry of a prelude that asks for it. Older executors would refuse the setting itself. */
+  public static final String NONE = "SELECT 'no second scans'";
+
+  private static final Pattern HIDDEN = Pattern.compile("(?i)filename|file_row_number|file_index");
+  private static final Pattern KEEPING_FEW = Pattern.compile("(?i)limit|fetch|sample");
+
+  private SecondScans() {}
+
+  /**
+   * @param sql the statement with its views and macros
+   * @param fields whether its files may have columns with fields
+   */
+  public static boolean mayFail(String sql, boolean fields) {
+    return KEEPING_FEW.matcher(sql).find() && (fields || HIDDEN.matcher(sql).find());
+  }
+
+  /** Returns what an executor runs for an entry of a prelude. */
+  public static String statementFor(String entry) {
+    return entry.equals(NONE) ? "SET " + SETTING + " = 0" : entry;
+  }
+}
