@@ -32,11 +32,14 @@ import io.mangonel.planner.read.ReadOutcome;
 import io.mangonel.planner.source.LargeTextFiles;
 import io.mangonel.planner.split.ScanDemands;
 import io.mangonel.planner.stage.QueryPlan;
+import io.mangonel.planner.stage.SecondScans;
 import io.mangonel.planner.stage.SourceMap;
 import io.mangonel.planner.stage.StageInput.Column;
 import io.mangonel.planner.stage.StageOutput;
+import io.mangonel.planner.stage.StagePlan;
 import io.mangonel.planner.table.TableException;
 import io.mangonel.rights.DeniedException;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -162,6 +165,11 @@ final class StagePlanner {
       case DistributeOutcome.Stages stages
           when !PartitionPruning.tasksAgree(binder, stages.plan()) ->
           whole(request, bound, "its files differ in their columns", root);
+      // This setting gives the plans for a cluster with older servers.
+      case DistributeOutcome.Stages stages
+          when !SessionSettings.looksAtFiles(request.settings())
+              && stages.plan().stages().stream().anyMatch(StagePlan::unitesFiles) ->
+          whole(request, bound, "its files differ in their columns", root);
       case DistributeOutcome.Stages stages when namesShadowTable(stages.plan()) ->
           whole(request, bound, "the text of a subquery is one of its values", root);
       case DistributeOutcome.Stages stages -> {
@@ -225,7 +233,10 @@ final class StagePlanner {
 
   private QueryPlan whole(PlanRequest request, Bound bound, String reason, StageOutput root) {
     var catalog = bound.catalog();
-    List<String> prelude = SessionSettings.statements(request.settings());
+    List<String> prelude = new ArrayList<>(SessionSettings.statements(request.settings()));
+    if (SecondScans.mayFail(bound.executable().edited() + catalog, bound.mayHaveFields())) {
+      prelude.add(SecondScans.NONE);
+    }
     List<String> names = bound.columns().stream().map(Column::name).toList();
     List<DataType> types =
         bound.columns().stream().map(column -> TypeText.parse(column.type())).toList();

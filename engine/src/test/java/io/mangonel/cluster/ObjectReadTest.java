@@ -174,19 +174,39 @@ class ObjectReadTest {
         "auto");
   }
 
-  /** Plain DuckDB fails on these. A positional join makes a statement run whole. */
+  /** Plain DuckDB fails on these. A limit by a subquery makes a statement run whole. */
   @ParameterizedTest
   @ValueSource(
       strings = {
         "n.x = 3 QUALIFY row_number() OVER (ORDER BY id) = 1)",
-        "n.x = 3 ORDER BY id LIMIT 1) POSITIONAL JOIN range(1)",
-        "file_row_number > 0 ORDER BY id LIMIT 1) POSITIONAL JOIN range(1)"
+        "n.x = 3 ORDER BY id LIMIT 1) LIMIT (SELECT 1)",
+        "file_row_number > 0 ORDER BY id LIMIT 1) LIMIT (SELECT 1)"
       })
   void firstRowsMayBeFilteredByAFieldOrAHiddenColumn(String rest) throws Exception {
     for (String place : List.of(data.toString(), bucket.url("d"))) {
       String sql =
           "SELECT s, f FROM (SELECT s, f FROM '" + place + "/hive/k=0/*.parquet' WHERE " + rest;
       assertThat(cluster.rows(sql, Map.of()).values()).containsExactly(List.of("0000003", 1.5));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"true", "id < 9", "added > 9990", "added IS NULL", "n = 2.5", "n > 9000"})
+  void objectsAreUnitedByName(String filter, @TempDir Path saved) throws Exception {
+    String copy = "COPY (SELECT id, %s FROM range(10000) r(id)) TO '%s' (ROW_GROUP_SIZE 2048);";
+    Rows.ofPlainDuckDb(
+        copy.formatted("id::INT AS n", saved.resolve("1.parquet"))
+            + copy.formatted("id AS added, id / 2 AS n", saved.resolve("2.parquet")),
+        "SELECT 1");
+    String name = "united" + copies++;
+    bucket.put(name, saved);
+    for (String mode : List.of("hash", "auto")) {
+      assertAnswer(
+          "SELECT count(*), max(added) FROM read_parquet('{d}/*', union_by_name = true) WHERE "
+              + filter,
+          saved.toString(),
+          bucket.url(name),
+          mode);
     }
   }
 

@@ -56,6 +56,16 @@ public sealed interface Binding {
       catalog = List.copyOf(catalog);
     }
 
+    /** Returns whether it reads columns with fields, or files that no table stands for. */
+    public boolean mayHaveFields() {
+      return planJson == null
+          || StatementBinder.opensFiles(planJson)
+          || tables.values().stream()
+              .flatMap(table -> table.columns().stream())
+              .anyMatch(
+                  column -> column.type().startsWith("STRUCT") || column.type().equals("VARIANT"));
+    }
+
     /** Returns how many rows one of its tables holds. */
     public long sampledRows(String table) {
       return shadows.stream()

@@ -75,6 +75,7 @@ public record PartitionPruning(
         for (StageInput input : stage.inputs()) {
           if (input instanceof StageInput.Scan scan
               && ManyFiles.are(scan.function(), scan.files())
+              && !scan.unitesFiles()
               && !binder.with((_, connection) -> ManyFiles.beginAlike(connection, scan))) {
             return false;
           }

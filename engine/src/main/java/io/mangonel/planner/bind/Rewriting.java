@@ -224,24 +224,20 @@ final class Rewriting {
   }
 
   private void replaceReader(
-      TextEdits edits,
-      FileReference written,
-      List<String> patterns,
-      Function<Shadow, String> naming)
+      TextEdits edits, FileReference written, List<String> paths, Function<Shadow, String> naming)
       throws RejectedException, SQLException {
     Optional<String> options = ReaderOptions.alone(written.options(), parameters, context);
     if (options.isEmpty()
         && (context.settings().containsKey(SessionSettings.UNTRUSTED)
-            || patterns.stream().anyMatch(ObjectUrl::isUrl))) {
+            || paths.stream().anyMatch(ObjectUrl::isUrl))) {
       throw new RejectedException(
           "here a reader's options cannot come from a macro: use constants or getvariable('name')",
           new Range(written.start(), written.end()));
     }
-    // A look at the text files of a local directory could change the columns that DuckDB gives
-    // them.
+    List<String> patterns = FileListing.belowDirectories(written.function(), paths);
     if (options.isEmpty()
-        || (FileFormats.isText(written.function())
-            && patterns.stream().anyMatch(FileListing::isDirectory))) {
+        || (!patterns.equals(paths)
+            && !new FileCall(written.function(), paths, options.get()).suitsDirectory())) {
       leaveToDuckDb(written);
       replacePaths(edits, written, patterns);
       return;
@@ -509,7 +505,8 @@ final class Rewriting {
             && file.options().indexOf('(') < 0
             && FileFormats.canonicalFunction(file.function())
                 .equals(Optional.of(FileFormats.PARQUET))) {
-          List<String> patterns = absolute(file, workingDirectory);
+          List<String> patterns =
+              FileListing.belowDirectories(FileFormats.PARQUET, absolute(file, workingDirectory));
           if (!patterns.isEmpty()) {
             calls.add(new FileCall(FileFormats.PARQUET, patterns, file.options(), false));
           }

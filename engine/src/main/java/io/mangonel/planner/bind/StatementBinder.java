@@ -603,7 +603,7 @@ public final class StatementBinder implements AutoCloseable {
   /**
    * Returns whether a plan reads files that have no shadow table, because their path is computed.
    */
-  private static boolean opensFiles(String json) {
+  static boolean opensFiles(String json) {
     return (json.contains("\"read_") || json.contains("\"parquet_"))
         && FILE_FUNCTION.matcher(json).find();
   }

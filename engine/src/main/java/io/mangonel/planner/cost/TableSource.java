@@ -1,5 +1,6 @@
 package io.mangonel.planner.cost;
 
+import com.google.common.collect.Maps;
 import io.mangonel.input.FilePin;
 import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.stage.LeadingFiles;
@@ -31,8 +32,7 @@ import org.jspecify.annotations.Nullable;
  *     makes the table indivisible
  * @param columns every column, in order, with its type
  * @param files in a stable order; none for an empty table
- * @param irregular the columns that some files lack, or have with another type. DuckDB reads them
- *     by the first file, so only a task that has all files reads them right
+ * @param irregular the columns in which its files differ
  * @param partitions the columns by which files are left out before they are opened. If there are
  *     any, only the first file is known from inside
  * @param table the snapshot of an Iceberg or Delta table that the files belong to, or null
@@ -45,7 +45,7 @@ public record TableSource(
     List<Column> columns,
     List<SourceFile> files,
     TableStatistics statistics,
-    Set<String> irregular,
+    UnlikeColumns irregular,
     Set<String> partitions,
     @Nullable TableRead table,
     List<FilePin> sniffed) {
@@ -57,11 +57,21 @@ public record TableSource(
       List<Column> columns,
       List<SourceFile> files,
       TableStatistics statistics) {
-    this(name, function, options, columns, files, statistics, Set.of(), Set.of(), null, List.of());
+    this(
+        name,
+        function,
+        options,
+        columns,
+        files,
+        statistics,
+        UnlikeColumns.NONE,
+        Set.of(),
+        null,
+        List.of());
   }
 
   public TableSource {
-    irregular = Set.copyOf(irregular);
+
     columns = List.copyOf(columns);
     files = List.copyOf(files);
   }
@@ -182,6 +192,13 @@ public record TableSource(
     /** A file of whose keys nothing is known. */
     public SourceFile(FilePin pin, List<Long> rowGroups) {
       this(pin, rowGroups, new TreeMap<>());
+    }
+
+    public SourceFile withoutKeys(Set<String> columns) {
+      return columns.isEmpty()
+          ? this
+          : new SourceFile(
+              pin, rowGroups, Maps.filterKeys(keys, key -> !columns.contains(key)), division);
     }
 
     public SourceFile divided(@Nullable TextDivision how) {

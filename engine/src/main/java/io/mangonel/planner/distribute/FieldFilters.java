@@ -6,6 +6,8 @@ import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Inputs;
 import io.mangonel.planner.ir.Relation;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
  * Keeps a task's DuckDB from reading the other columns of its first rows in a second scan, if the
@@ -22,7 +24,34 @@ final class FieldFilters {
 
   /** Returns the same rows in the same order. */
   static Relation inOneScan(Relation relation) {
-    return relation.has(FieldFilters::filtersByField) ? rewritten(relation) : relation;
+    return relation.has(FieldFilters::filtersByField) && !givesWholeStructs(relation)
+        ? rewritten(relation)
+        : relation;
+  }
+
+  /** A struct that is read whole, as by {@code SELECT *}, does no harm. */
+  private static boolean givesWholeStructs(Relation relation) {
+    Set<Integer> given = Columns.read(Columns.all(relation.types()));
+    Relation rows = relation;
+    while (rows instanceof Relation.Project
+        || rows instanceof Relation.Filter
+        || mayScanTwice(rows)) {
+      if (rows instanceof Relation.Project(var _, var outputs)) {
+        given =
+            Columns.read(
+                given.stream()
+                    .filter(i -> i < outputs.size())
+                    .map(outputs::get)
+                    .filter(Expression.Column.class::isInstance)
+                    .toList());
+      }
+      rows = rows.inputs().getFirst();
+    }
+    List<DataType> types = rows.types();
+    return rows instanceof Relation.Scan
+        && IntStream.range(0, types.size())
+            .filter(i -> types.get(i) instanceof DataType.Struct)
+            .allMatch(given::contains);
   }
 
   private static Relation rewritten(Relation relation) {

@@ -240,9 +240,11 @@ final class StageWriter {
                   .findFirst()
                   .orElse(source.columns().getFirst()));
     }
-    for (Column column : read) {
-      if (source.irregular().contains(column.name())) {
-        throw new Undistributable("its files differ in the column " + column.name());
+    List<String> unlike =
+        read.stream().map(Column::name).filter(source.irregular()::contains).toList();
+    for (String column : unlike) {
+      if (!source.irregular().united().contains(column)) {
+        throw new Undistributable("its files differ in the column " + column);
       }
     }
     Optional<RangeSplit> ranges = colocation.of(table);
@@ -259,7 +261,7 @@ final class StageWriter {
     return new StageInput.Scan(
             names.name(table),
             source.function(),
-            source.options(),
+            source.options() + (unlike.isEmpty() ? "" : StageInput.Scan.UNITED),
             read,
             splits,
             source.pinsWithSniffed(),

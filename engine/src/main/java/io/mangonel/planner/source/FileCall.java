@@ -1,10 +1,12 @@
 package io.mangonel.planner.source;
 
 import io.mangonel.planner.ir.Sql;
+import io.mangonel.planner.stage.InspectingFunction;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Files as a statement asks for them.
@@ -29,6 +31,8 @@ public record FileCall(String function, List<String> patterns, String options, b
           "hive_types_autocast",
           "parquet_version",
           "schema");
+
+  static final String BY_NAME = "union_by_name";
 
   static final Set<String> OF_PATHS =
       Set.of("filename", "hive_partitioning", "hive_types", "hive_types_autocast");
@@ -73,6 +77,17 @@ public record FileCall(String function, List<String> patterns, String options, b
         : Optional.of(CallOptions.of(options).without(OF_PATHS).sql());
   }
 
+  /** Returns the call without the options that only say which files and columns a table has. */
+  FileCall withoutSettledOptions() {
+    Set<String> settled =
+        Stream.of(BY_NAME, "allow_empty")
+            .filter(name -> says(name, true) || says(name, false))
+            .collect(Collectors.toSet());
+    return settled.isEmpty()
+        ? this
+        : new FileCall(function, patterns, CallOptions.of(options).without(settled).sql(), looked);
+  }
+
   /** Whether tasks may read parts of the files with these options. */
   boolean hasOnlySplittableOptions() {
     return PARQUET_OPTIONS.containsAll(optionNames());
@@ -85,6 +100,24 @@ public record FileCall(String function, List<String> patterns, String options, b
             .text("compression")
             .orElse("")
             .matches("(?i)auto|auto_detect|none|uncompressed");
+  }
+
+  /** Returns whether a pattern may mean no file. */
+  boolean allowsEmpty() {
+    return says("allow_empty", true)
+        || InspectingFunction.of(function).filter(each -> !each.readsFooter()).isPresent();
+  }
+
+  /**
+   * Returns whether a table reads a local directory as DuckDB does. A look at text files could
+   * change their columns, and under other options a table needs every file to be readable, and at
+   * least one.
+   */
+  public boolean suitsDirectory() {
+    return !FileFormats.isText(function)
+        && (says(BY_NAME, true) || hasOnlySplittableOptions())
+        && !hasOption("hive_types")
+        && !hasOption("allow_empty");
   }
 
   public boolean hasOption(String name) {

@@ -76,11 +76,11 @@ public final class FileFormats {
   }
 
   /** Returns the glob for the files that a function reads when it is given a directory. */
-  static Optional<String> inDirectory(String function) {
+  static Optional<String> inDirectory(String function, String directory) {
     return Stream.of("parquet", "csv", "json")
-        .filter(function::contains)
+        .filter(function.toLowerCase(Locale.ROOT)::contains)
         .findFirst()
-        .map(ending -> "**/*." + ending);
+        .map(ending -> directory + (directory.endsWith("/") ? "" : "/") + "**/*." + ending);
   }
 
   public static boolean isGlob(String pattern) {

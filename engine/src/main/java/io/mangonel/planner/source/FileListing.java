@@ -10,7 +10,6 @@ import io.mangonel.planner.database.PlannerLimits;
 import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.database.RejectedException;
 import io.mangonel.planner.ir.Sql;
-import io.mangonel.planner.stage.InspectingFunction;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -54,22 +53,13 @@ public final class FileListing {
   List<FilePin> list(PlanningConnection connection, ObjectStores stores, FileCall call)
       throws RejectedException, SQLException {
     var stamps = new ArrayList<FilePin>();
-    Optional<String> below = FileFormats.inDirectory(call.function());
-    boolean allowEmpty =
-        call.says("allow_empty", true)
-            || InspectingFunction.of(call.function())
-                .filter(each -> !each.readsFooter())
-                .isPresent();
+    boolean allowEmpty = call.allowsEmpty();
     for (String pattern : call.patterns()) {
       int before = stamps.size();
-      if (!isDirectory(pattern)) {
-        stamps.addAll(matches(connection, stores, pattern));
-      }
-      if (stamps.size() == before && below.isPresent() && mayBeDirectory(pattern)) {
-        stamps.addAll(
-            matches(
-                connection, stores, pattern + (pattern.endsWith("/") ? "" : "/") + below.get()));
-      }
+      stamps.addAll(
+          ObjectUrl.isUrl(pattern)
+              ? objectsOrFolder(stores, call.function(), pattern)
+              : files(connection, pattern));
       if (stamps.size() == before && !allowEmpty) {
         throw noFiles(pattern);
       }
@@ -81,15 +71,24 @@ public final class FileListing {
     return stamps;
   }
 
-  private List<FilePin> matches(PlanningConnection connection, ObjectStores stores, String pattern)
-      throws RejectedException, SQLException {
-    return ObjectUrl.isUrl(pattern) ? objects(stores, pattern) : files(connection, pattern);
+  private static List<FilePin> objectsOrFolder(ObjectStores stores, String function, String url)
+      throws RejectedException {
+    List<FilePin> found = objects(stores, url);
+    Optional<String> below = FileFormats.inDirectory(function, url);
+    return found.isEmpty()
+            && below.isPresent()
+            && !ObjectUrl.parse(url).isWeb()
+            && !FileFormats.isGlob(url)
+        ? objects(stores, below.get())
+        : found;
   }
 
-  private static boolean mayBeDirectory(String pattern) {
-    return ObjectUrl.isUrl(pattern)
-        ? !ObjectUrl.parse(pattern).isWeb() && !FileFormats.isGlob(pattern)
-        : isDirectory(pattern);
+  /** Returns the paths of a reader, with a glob for each local directory. */
+  public static List<String> belowDirectories(String function, List<String> paths) {
+    return paths.stream()
+        .map(
+            path -> isDirectory(path) ? FileFormats.inDirectory(function, path).orElse(path) : path)
+        .toList();
   }
 
   private static RejectedException noFiles(String pattern) {

@@ -1,5 +1,6 @@
 package io.mangonel.planner.source;
 
+import io.mangonel.planner.cost.UnlikeColumns;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.source.FileListing.Stamp;
 import io.mangonel.planner.stage.FilePlaces;
@@ -22,12 +23,14 @@ final class OldWriters {
 
   /**
    * Returns the option that hides the statistics of the text columns, if a file has such a writer.
+   * It can name only those that all files have.
    */
   static String option(
       FileCall call,
       List<Stamp> files,
       List<ParquetFooters.Footer> footers,
-      List<StageInput.Column> columns) {
+      List<StageInput.Column> columns,
+      UnlikeColumns irregular) {
     Set<String> partitions = HivePartitions.values(files.getFirst().path()).keySet();
     String nameColumn = FilePlaces.nameColumn(call.options(), columns);
     String unknown =
@@ -35,13 +38,16 @@ final class OldWriters {
             .filter(column -> column.type().equals("VARCHAR") || column.type().equals("BLOB"))
             .map(StageInput.Column::name)
             .filter(name -> !partitions.contains(name) && !name.equals(nameColumn))
+            .filter(name -> !irregular.contains(name))
             .map(name -> Sql.literal(name) + ": MAP {}")
             .collect(Collectors.joining(", "));
     if (unknown.isEmpty() || call.hasOption("column_statistics")) {
       return "";
     }
-    return footers.stream().noneMatch(footer -> OLD.matcher(footer.writer()).find())
-        ? ""
-        : ", column_statistics = MAP {" + unknown + "}";
+    return wroteAny(footers) ? ", column_statistics = MAP {" + unknown + "}" : "";
+  }
+
+  static boolean wroteAny(List<ParquetFooters.Footer> footers) {
+    return footers.stream().anyMatch(footer -> OLD.matcher(footer.writer()).find());
   }
 }

@@ -8,6 +8,8 @@ import io.mangonel.input.ParquetCopies;
 import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.cost.TableSource.SourceFile;
 import io.mangonel.planner.cost.TableSource.TableStatistics;
+import io.mangonel.planner.cost.UnlikeColumns;
+import io.mangonel.planner.database.Errors;
 import io.mangonel.planner.database.LruCache;
 import io.mangonel.planner.database.PlannerLimits;
 import io.mangonel.planner.database.PlanningConnection;
@@ -388,7 +390,7 @@ public final class ShadowTables {
     FileCall call = readable.call();
     List<Stamp> stamps = readable.stamps();
     boolean parquet = call.function().equals(FileFormats.PARQUET);
-    Set<String> keys = HivePartitions.keys(reading.call, pins);
+    Set<String> keys = keysAheadOfFooters(builder, reading.call, pins, stamps);
     boolean many = ManyFiles.are(call.function(), pins);
     List<Stamp> opened = keys.isEmpty() && !many ? stamps : stamps.subList(0, 1);
     List<Footer> read = footers(builder, call, opened);
@@ -415,27 +417,32 @@ public final class ShadowTables {
       // Text files have no footers, by which a task's share could follow a filter.
       Set<String> partitions =
           parquet || split.whole() != null ? keys : HivePartitions.ofAnyFiles(reading.call, pins);
-      Set<String> irregular =
-          split.whole() == null && read.stream().map(Footer::signature).distinct().count() > 1
-              ? schemas.irregular(builder, opened, columns)
-              : Set.of();
+      boolean byName = parquet && call.says(FileCall.BY_NAME, true);
+      boolean mayDiffer =
+          (byName && many) || read.stream().map(Footer::signature).distinct().count() > 1;
+      UnlikeColumns irregular =
+          split.whole() == null && mayDiffer
+              ? schemas.irregular(builder, byName ? stamps : opened, columns, byName)
+              : UnlikeColumns.NONE;
       var source =
           new TableSource(
               name,
               call.function(),
               split.options()
                   + (parquet && split.whole() == null
-                      ? OldWriters.option(call, opened, read, columns)
+                      ? OldWriters.option(call, opened, read, columns, irregular)
                       : ""),
               columns,
-              sourceFiles(pins, many ? List.of() : read, call.options()),
+              sourceFiles(pins, many ? List.of() : read, call.options()).stream()
+                  .map(file -> file.withoutKeys(irregular.all()))
+                  .toList(),
               new TableStatistics(
                   rows,
                   new TreeMap<>(),
                   read.size() == pins.size() ? ParquetFooters.fewValues(read) : Map.of(),
                   ParquetFooters.textWidths(read),
                   pins.size() == 1 && read.stream().anyMatch(Footer::exactBounds)),
-              irregular,
+              OldWriters.wroteAny(read) ? new UnlikeColumns(irregular.all(), Set.of()) : irregular,
               columns.stream().map(Column::name).toList().containsAll(partitions)
                   ? partitions
                   : Set.of(),
@@ -454,6 +461,28 @@ public final class ShadowTables {
     } catch (SQLException e) {
       builder.execute("DROP TABLE " + qualified(name));
       throw e;
+    }
+  }
+
+  /**
+   * Returns the keys of the partitions that are left out before their files are opened. As in
+   * DuckDB, a file that is still being written does not fail a statement about other partitions.
+   */
+  private Set<String> keysAheadOfFooters(
+      PlanningConnection builder, FileCall call, List<FilePin> pins, List<Stamp> stamps)
+      throws SQLException {
+    Set<String> keys = HivePartitions.keys(call, pins);
+    Set<String> any = keys.isEmpty() ? HivePartitions.ofAnyFiles(call, pins) : Set.of();
+    try {
+      if (!any.isEmpty()) {
+        footers(builder, call, stamps);
+      }
+      return keys;
+    } catch (SQLException unreadable) {
+      if (Errors.isFatal(unreadable) || Thread.currentThread().isInterrupted()) {
+        throw unreadable;
+      }
+      return any;
     }
   }
 
@@ -494,7 +523,7 @@ public final class ShadowTables {
               ? table.files().stream().filter(file -> wanted.contains(file.pin())).toList()
               : sourceFiles(kept, List.of(), table.options()),
           table.statistics().ofSomeFiles(rows),
-          Set.of(),
+          UnlikeColumns.NONE,
           Set.of(),
           null,
           table.sniffed());
@@ -525,7 +554,7 @@ public final class ShadowTables {
           table.columns(),
           sourceFiles(kept, read, table.options()),
           statistics,
-          schemas.irregular(connection, stamps, table.columns()),
+          schemas.irregular(connection, stamps, table.columns(), false),
           Set.of(),
           null,
           List.of());

@@ -8,6 +8,7 @@ import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.cost.TableSource.ColumnStatistics;
 import io.mangonel.planner.cost.TableSource.SourceFile;
 import io.mangonel.planner.cost.TableSource.TableStatistics;
+import io.mangonel.planner.cost.UnlikeColumns;
 import io.mangonel.planner.database.LruCache;
 import io.mangonel.planner.database.PlannerLimits;
 import io.mangonel.planner.database.PlanningConnection;
@@ -292,7 +293,7 @@ public final class SnapshotShadows {
         source.columns(),
         files,
         new TableStatistics(listing.rows(), columns),
-        Set.of(),
+        UnlikeColumns.NONE,
         Set.of(),
         sliced == null ? listing.read() : listing.read().bySlices(sliced.slices()),
         List.of());

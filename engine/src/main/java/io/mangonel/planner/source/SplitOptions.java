@@ -40,7 +40,7 @@ record SplitOptions(String options, @Nullable String whole) {
       return new SplitOptions(call.options(), "the name of one of its files has * ? or [ in it");
     }
     if (call.function().equals(FileFormats.PARQUET)) {
-      return parquet(call, files, columns);
+      return parquet(call.withoutSettledOptions(), files, columns);
     }
     if (files.size() == 1) {
       return new SplitOptions(call.options(), null);

@@ -96,6 +96,9 @@ public sealed interface StageInput {
     private static final Pattern BARE_CALL =
         Pattern.compile("(?i)current_(date|time|timestamp)|localtime(stamp)?");
 
+    /** The last option of a scan that {@link #unitesFiles}. */
+    public static final String UNITED = ", union_by_name = true";
+
     public Scan {
       columns = List.copyOf(columns);
       splits = splits.stream().map(List::copyOf).toList();
@@ -117,6 +120,13 @@ public sealed interface StageInput {
     /** Returns whether the options, which are the user's own text, may call a function. */
     public boolean callsInOptions() {
       return callsIn(options);
+    }
+
+    /**
+     * Returns whether some of its Parquet files lack one of its columns, or have a narrower type.
+     */
+    public boolean unitesFiles() {
+      return function.equals(TaskSql.READ_PARQUET) && files.size() > 1 && options.endsWith(UNITED);
     }
 
     public static boolean callsIn(String options) {

@@ -117,4 +117,9 @@ public record StagePlan(
                     estimatedRows,
                     source));
   }
+
+  public boolean unitesFiles() {
+    return inputs.stream()
+        .anyMatch(input -> input instanceof StageInput.Scan scan && scan.unitesFiles());
+  }
 }

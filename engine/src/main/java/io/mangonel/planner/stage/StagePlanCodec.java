@@ -39,8 +39,8 @@ public final class StagePlanCodec {
   /**
    * The newest version; this code reads it and all before it. 2 has files as inputs, 3 cuts scans
    * by keys, 4 has the catalogue of a stage, 5 says whether a plan is small, 6 writes files, 7
-   * gives an answer of several parts. 8 reads tables or copies of files, or writes to an object
-   * store. A plan has the oldest version from 6 on that can run it.
+   * gives an answer of several parts. 8 reads tables, copies of files or united files, or writes to
+   * an object store. A plan has the oldest version from 6 on that can run it.
    */
   public static final int FORMAT = 8;
 
@@ -99,7 +99,8 @@ public final class StagePlanCodec {
   }
 
   private static boolean needsNewestFormat(List<StagePlan> stages) {
-    return stages.stream().anyMatch(stage -> readsCopies(stage) || uploads(stage));
+    return stages.stream()
+        .anyMatch(stage -> readsCopies(stage) || uploads(stage) || stage.unitesFiles());
   }
 
   /**

@@ -319,6 +319,13 @@ public final class TaskSql {
 
   private static InputRows read(
       StagePlan stage, Scan scan, ParquetCall.Source source, String where, FilePlaces places) {
+    if (scan.unitesFiles()) {
+      // The empty rows bring the columns that none of these files has.
+      String stored = PositionFilters.inFiles(stage, scan, "SELECT * FROM " + source.sql(), where);
+      return new InputRows(
+          "SELECT %s FROM (%s UNION ALL BY NAME %s)"
+              .formatted(values(scan, false, places), stored, empty(scan.columns())));
+    }
     boolean typed = hasFileTypes(scan) || source.typed().containsAll(scan.columns());
     String all = "SELECT " + values(scan, typed, places) + " FROM " + source.sql();
     String select =
@@ -394,10 +401,11 @@ public final class TaskSql {
 
   /**
    * An option that calls a function may have another value in the next statement, and encrypted
-   * rows must not be kept in the clear.
+   * rows must not be kept in the clear. The files of a united scan may lack its columns.
    */
   static boolean mayBeDecoded(Scan scan) {
     return scan.function().equals(READ_PARQUET)
+        && !scan.unitesFiles()
         && !scan.callsInOptions()
         && !scan.options().toLowerCase(Locale.ROOT).contains("encryption");
   }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.primitives.Bytes;
+import io.mangonel.planner.stage.QueryPlan;
+import io.mangonel.planner.stage.SecondScans;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
@@ -15,6 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Stages avoid what DuckDB gets wrong when it keeps the first rows of Parquet files. */
@@ -74,6 +77,33 @@ class FirstRowsTest {
         .satisfies(
             SameRows.as(
                 planned.plain().rows("WITH m AS MATERIALIZED (FROM t) " + sql.replace("$t", "m"))));
+  }
+
+  @Test
+  void aStructThatIsReadWholeKeepsItsSecondScan() throws Exception {
+    writeStructs();
+    String sql = "FROM '{dir}/t.parquet' WHERE st.a > 4 ORDER BY i LIMIT 4";
+    assertThat(planned.answersAsDuckDb(sql)).isTrue();
+    assertThat(planned.plan(sql).stages().getFirst().sql()).doesNotContain("unnest");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      value = {
+        "i AS st, t.parquet', false",
+        "{a: i} AS st, t.parquet', true",
+        "i AS st, t' || '.parquet', true"
+      },
+      quoteCharacter = '"')
+  void aWholeStatementGoesWithoutSecondScansOnlyIfItMust(
+      String column, String file, boolean without) throws Exception {
+    write(column, 3);
+    String sql = "FROM query_table('{dir}/" + file + ") LIMIT (SELECT 1)";
+    QueryPlan plan = planned.plan(sql);
+    assertThat(plan.fallback()).isNotNull();
+    assertThat(plan.stages().getFirst().prelude().contains(SecondScans.NONE))
+        .as("%s", plan)
+        .isEqualTo(without);
   }
 
   /** This notices a DuckDB that needs no {@link FieldFilters} any more. */

@@ -1,6 +1,7 @@
 package io.mangonel.planner.distribute;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mangonel.planner.PlanRequest;
 import io.mangonel.planner.ir.Sql;
@@ -645,5 +646,23 @@ class OddFilesTest {
                   "SELECT k, sum(a), min(filename) FROM " + table + " GROUP BY k"))
           .isTrue();
     }
+  }
+
+  @Test
+  void anUnfinishedFileDoesNotFailOtherPartitions() throws Exception {
+    write("SELECT 1 AS a", "k=1/t.parquet");
+    write("SELECT 2 AS a", "k=1/u.parquet");
+    write("SELECT 2 AS a", "k=2/t.parquet");
+    Files.createFile(directory.resolve("k=2/new.parquet"));
+    Files.createDirectory(directory.resolve("none"));
+
+    assertThat(
+            planned.answersAsDuckDb(
+                "SELECT a, count(*) FROM read_parquet('{dir}') WHERE k = 1 GROUP BY a"))
+        .isTrue();
+    assertThatThrownBy(() -> planned.answersAsDuckDb("FROM read_parquet('{dir}') WHERE k = 2"))
+        .hasMessageContaining("new.parquet");
+    planned.answersAsDuckDb("FROM read_parquet('{dir}', hive_types = {k: int}) WHERE k = 1");
+    planned.answersAsDuckDb("SELECT count(*) FROM read_parquet('{dir}/none', allow_empty = true)");
   }
 }

@@ -6,6 +6,7 @@ import io.mangonel.input.FilePin;
 import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.cost.TableSource.SourceFile;
 import io.mangonel.planner.cost.TableSource.TableStatistics;
+import io.mangonel.planner.cost.UnlikeColumns;
 import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression.AggregateCall;
 import io.mangonel.planner.ir.Relation;
@@ -70,7 +71,7 @@ class ScannedRowsTest {
         List.of(new StageInput.Column("k", "BIGINT")),
         List.of(new SourceFile(file, List.of(ROWS))),
         new TableStatistics(ROWS, new TreeMap<>()),
-        Set.of(),
+        UnlikeColumns.NONE,
         Set.of(),
         read,
         List.of());
