@@ -95,3 +95,17 @@ SELECT sum(n) FROM (SELECT row_number() OVER (PARTITION BY sha256(o_comment) ORD
 WITH notes AS (SELECT o_orderstatus AS status, o_comment AS note FROM orders)
 SELECT word, count(*) FROM notes, unnest(string_split(note, ' ')) u(word) WHERE status = 'F' GROUP BY word;
 SELECT l_shipmode, avg(l_shipdate), avg(l_receiptdate::TIMESTAMP - l_shipdate) FROM lineitem GROUP BY ALL;
+
+-- 55 to 62: totals and first rows of partitions
+SELECT sum(x) FROM (SELECT l_extendedprice / sum(l_extendedprice) OVER (PARTITION BY l_shipmode) x FROM lineitem);
+SELECT count(*) FROM (FROM lineitem
+  QUALIFY l_extendedprice = max(l_extendedprice) OVER (PARTITION BY l_partkey));
+SELECT count(*) FROM (FROM lineitem QUALIFY count(*) OVER (PARTITION BY l_orderkey) > 6);
+FROM orders QUALIFY o_totalprice = max(o_totalprice) OVER (PARTITION BY o_orderpriority);
+FROM lineitem
+  QUALIFY row_number() OVER (PARTITION BY l_shipmode ORDER BY l_orderkey * 8 + l_linenumber DESC) <= 3;
+SELECT sum(o_totalprice), max(o_comment), max(o_clerk) FROM (FROM orders
+  QUALIFY row_number() OVER (PARTITION BY o_custkey ORDER BY o_orderkey DESC) = 1);
+SELECT sum(l_quantity) FROM (FROM lineitem
+  QUALIFY row_number() OVER (PARTITION BY l_orderkey ORDER BY l_linenumber) = 1);
+FROM orders QUALIFY row_number() OVER (PARTITION BY o_clerk ORDER BY o_orderkey) <= 3;

@@ -179,6 +179,7 @@ class ObjectReadTest {
   @ValueSource(
       strings = {
         "n.x = 3 QUALIFY row_number() OVER (ORDER BY id) = 1)",
+        "n.x = 3 QUALIFY row_number() OVER (ORDER BY id) = 1) LIMIT (SELECT 1)",
         "n.x = 3 ORDER BY id LIMIT 1) LIMIT (SELECT 1)",
         "file_row_number > 0 ORDER BY id LIMIT 1) LIMIT (SELECT 1)"
       })

@@ -49,8 +49,11 @@ public final class DuckDbEngine implements AutoCloseable {
           "window_rewriter",
           // It skips row groups that a sort needs after an unnest, or for an OFFSET among NULLs.
           "row_group_pruner",
-          // Its copy of a scan reads the files that a filter on partitions has left out.
+          // Their copies of a scan read the files that a filter on partitions has left out.
           "window_self_join",
+          "partitioned_execution",
+          // It casts the rows that a row_number keeps anew, without the time zone or JSON.
+          "top_n_window_elimination",
           // Under DISTINCT it drops a left join whose repeated rows a window or a limit counts.
           "join_elimination",
           // It turns a left join into an anti join although a later join needs its columns.

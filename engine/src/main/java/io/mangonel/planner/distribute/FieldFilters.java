@@ -40,7 +40,6 @@ final class FieldFilters {
         given =
             Columns.read(
                 given.stream()
-                    .filter(i -> i < outputs.size())
                     .map(outputs::get)
                     .filter(Expression.Column.class::isInstance)
                     .toList());
@@ -69,8 +68,6 @@ final class FieldFilters {
       case Relation.Limit limit -> limit.offset() != null && !isSorted(limit.input());
       // DuckDB makes a top-N of it under a limit.
       case Relation.Sort _ -> true;
-      case Relation.Window window ->
-          window.calls().stream().anyMatch(call -> call.name().equals("row_number"));
       case Relation _ -> false;
     };
   }

@@ -25,7 +25,7 @@ import java.util.Set;
  * @param last no rank above this one passes the filter
  */
 record FirstRanks(Relation.Window window, long last) {
-  private static final String ROW_NUMBER = "row_number";
+  static final String ROW_NUMBER = "row_number";
   private static final Set<String> RANKS = Set.of(ROW_NUMBER, "rank", "dense_rank", "rank_dense");
 
   /** The rows that are kept are ranked twice, so they must be few. */

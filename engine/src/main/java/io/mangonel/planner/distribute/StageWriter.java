@@ -162,9 +162,7 @@ final class StageWriter {
             stageTasks,
             prelude,
             SqlPrinter.print(
-                names.renamed(
-                    FieldFilters.inOneScan(
-                        PartitionExtremes.fromRows(rows.relation(), this::source))),
+                names.renamed(aroundFaults(rows.relation())),
                 this::printed,
                 ordered ? ListForm.COMPARED : ListForm.PLAIN),
             inputs,
@@ -174,6 +172,12 @@ final class StageWriter {
     SourceMap source = SourceMap.ofCasts(casts);
     casts.clear();
     return plan.withSource(source);
+  }
+
+  /** Returns the same rows, in a form that avoids the known faults of DuckDB's optimizers. */
+  private Relation aroundFaults(Relation rows) {
+    return FieldFilters.inOneScan(
+        ScannedWindows.in(PartitionExtremes.fromRows(rows, this::source), this::source));
   }
 
   private List<List<FileSlice>> divided(

@@ -65,7 +65,6 @@ class FirstRowsTest {
         "$t WHERE st.a > 4 ORDER BY i DESC LIMIT 4",
         "$t WHERE st['b'].c IN (1, 5) ORDER BY i LIMIT 4 OFFSET 2",
         "$t WHERE st.a > 4 LIMIT 2 OFFSET 3",
-        "$t WHERE st.a > 4 QUALIFY row_number() OVER (PARTITION BY g ORDER BY i) = 2",
         "(SELECT i, s, n, unnest(st) FROM $t) WHERE a > 4 ORDER BY i LIMIT 4",
         "(FROM $t WHERE st.a = 4 AND i < 30) USING SAMPLE 3"
       })

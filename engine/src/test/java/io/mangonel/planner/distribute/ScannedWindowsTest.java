@@ -1,0 +1,87 @@
+package io.mangonel.planner.distribute;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mangonel.planner.PlanRequest;
+import io.mangonel.planner.PlanResult;
+import io.mangonel.planner.stage.QueryPlan;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A task groups a second scan of a large table instead of sorting it for a window. */
+class ScannedWindowsTest {
+  @TempDir static Path directory;
+  @TempDir static Path work;
+  private static PlannedFiles planned;
+
+  /**
+   * Of the groups 7 to 9, one has only NULLs as keys, one has two keys, and one has a single row.
+   */
+  @BeforeAll
+  static void open() throws SQLException {
+    planned = new PlannedFiles(directory, work);
+    planned
+        .plain()
+        .execute("SET disabled_optimizers = 'window_self_join,top_n_window_elimination'");
+    planned
+        .plain()
+        .execute(
+            planned.here(
+                """
+                COPY (SELECT i, ['eu', 'us'][i % 2 + 1] AS r, if(i = 0, 9, nullif(i % 9, 3)) AS g,
+                    if(i % 9 < 7 OR i < 18 AND i % 9 = 8, nullif(hash(i) % 9000, 1), NULL)::INT AS n,
+                    'a long prefix ' || n AS s, if(i % 50000 = 1, 'NaN', n / 3) AS d
+                  FROM range(210000) t(i)) TO '{dir}/t' (FORMAT parquet, PARTITION_BY r)
+                """));
+  }
+
+  @AfterAll
+  static void close() throws SQLException {
+    planned.close();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          JOIN  | WHERE r = 'eu' QUALIFY n = max(n) OVER (PARTITION BY g)
+          JOIN  | QUALIFY count(*) OVER (PARTITION BY g, n) + count(d) OVER (PARTITION BY g, n) > 18
+          JOIN  | WHERE r = 'eu' QUALIFY row_number() OVER (PARTITION BY g ORDER BY i) = 1
+          JOIN  | QUALIFY row_number() OVER (PARTITION BY g ORDER BY n, i) = 1
+          JOIN  | QUALIFY row_number() OVER (PARTITION BY g ORDER BY n DESC, i) <= 3
+          JOIN  | QUALIFY row_number() OVER (PARTITION BY g, r ORDER BY s, i) BETWEEN 4 AND 9
+          JOIN  | QUALIFY row_number() OVER (PARTITION BY g % 2 ORDER BY d DESC, i) < 9
+          LIMIT | QUALIFY row_number() OVER (ORDER BY d DESC, i) BETWEEN 3 AND 9
+          ""    | QUALIFY row_number() OVER (PARTITION BY g ORDER BY n NULLS FIRST, i) = 1
+          ""    | QUALIFY dense_rank() OVER (PARTITION BY r ORDER BY n) = 3
+          ""    | WHERE random() < 2 QUALIFY n = max(n) OVER (PARTITION BY g)
+          """)
+  void theRowsStayTheSame(String operator, String rest) throws Exception {
+    String sql = planned.here("FROM read_parquet('{dir}/t') " + rest);
+    QueryPlan plan =
+        ((PlanResult.Query)
+                planned.planner().plan(new PlanRequest(sql, new TreeMap<>(), List.of(), "/", 1, 1)))
+            .plan();
+
+    assertThat(
+            Stream.of("JOIN", "LIMIT")
+                .filter(plan.stages().getFirst().sql()::contains)
+                .collect(Collectors.joining()))
+        .isEqualTo(operator);
+    assertThat(new StageRunner(planned.plain(), work, false).run(plan))
+        .isNotEmpty()
+        .satisfies(SameRows.as(planned.plain().rows(sql)));
+    planned.answersAsDuckDb(sql);
+  }
+}
