@@ -93,6 +93,7 @@ public final class QueryDistributor {
         || scans.areWorthEstimates(request)
         || TaskRounds.mayOverflowAlone(request, scans)
         || OneStageGroups.arePossible(request, scans)
+        || ScannedWindows.dependOnSamples(request)
         || tasksToFetch(request) > 1
         || AnswerCut.isPossible(request);
   }

@@ -53,6 +53,17 @@ final class ScannedWindows {
         : stage;
   }
 
+  /** Returns whether the number of partitions decides how a statement finds their first rows. */
+  static boolean dependOnSamples(DistributeRequest request) {
+    return request
+        .relation()
+        .has(
+            each ->
+                each instanceof Relation.Filter filter
+                    && FirstRanks.of(filter).isPresent()
+                    && request.largestRows(filter) >= ROWS_MIN);
+  }
+
   private Relation rewritten(Relation original) {
     Relation relation = Inputs.replaced(original, this::rewritten);
     return switch (relation) {

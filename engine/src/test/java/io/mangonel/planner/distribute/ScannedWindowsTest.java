@@ -64,6 +64,7 @@ class ScannedWindowsTest {
           JOIN  | QUALIFY row_number() OVER (PARTITION BY g % 2 ORDER BY d DESC, i) < 9
           LIMIT | QUALIFY row_number() OVER (ORDER BY d DESC, i) BETWEEN 3 AND 9
           ""    | QUALIFY row_number() OVER (PARTITION BY g ORDER BY n NULLS FIRST, i) = 1
+          ""    | WHERE n < 9 QUALIFY row_number() OVER (PARTITION BY i ORDER BY n) = 1
           ""    | QUALIFY dense_rank() OVER (PARTITION BY r ORDER BY n) = 3
           ""    | WHERE random() < 2 QUALIFY n = max(n) OVER (PARTITION BY g)
           """)
