@@ -146,7 +146,7 @@ final class ScannedWindows {
     return columns.stream()
         .map(scan.columns()::get)
         .filter(Objects::nonNull)
-        .map(known.columns()::get)
+        .map(name -> known.columns().get(name))
         .filter(Objects::nonNull)
         .mapToDouble(values -> values.distinct() / known.rows())
         .max()

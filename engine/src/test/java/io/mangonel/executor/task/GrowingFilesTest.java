@@ -101,6 +101,7 @@ class GrowingFilesTest {
         "SELECT name AS filename FROM '{dir}/k=1/log.csv' WHERE filename LIKE '%.csv'",
         "FROM read_csv('{dir}/k=1/log.csv', filename = 'origin')",
         "FROM read_csv('{dir}/*/*.csv', union_by_name = true, filename = true) ORDER BY ALL",
+        "FROM read_json('{dir}/k=1/log.jsonl', compression = 'auto_detect')",
         "SELECT log.id, filename FROM '{dir}/k=1/log.jsonl'",
         "FROM v POSITIONAL JOIN query_table('{dir}/k=1/log.csv')",
         "SELECT log.filename FROM '{dir}/k=1/log.csv' JOIN v USING (id) ORDER BY ALL",
