@@ -16,6 +16,7 @@ import io.mangonel.planner.stage.TaskSql;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
@@ -60,7 +61,7 @@ final class ScannedWindows {
         .has(
             each ->
                 each instanceof Relation.Filter filter
-                    && FirstRanks.of(filter).isPresent()
+                    && fromFirst(filter).isPresent()
                     && request.largestRows(filter) >= ROWS_MIN);
   }
 
@@ -70,12 +71,21 @@ final class ScannedWindows {
       case Relation.Window window when mayBeJoined(window) ->
           WindowTotals.of(window).map(ScannedWindows::joined).orElse(relation);
       case Relation.Filter filter ->
-          FirstRanks.of(filter)
+          fromFirst(filter)
               .map(ranks -> new Relation.Window(candidates(ranks), ranks.window().calls()))
               .map(window -> Inputs.replaced(filter, rows -> Inputs.underProjections(rows, window)))
               .orElse(relation);
       case Relation _ -> relation;
     };
+  }
+
+  /** Later pages number all rows, so that they agree on the order of ties. */
+  private static Optional<FirstRanks> fromFirst(Relation.Filter filter) {
+    boolean upTo =
+        filter.conditions().size() == 1
+            && filter.conditions().getFirst() instanceof Expression.Comparison only
+            && only.operator() != ComparisonOperator.EQUAL;
+    return FirstRanks.of(filter).filter(ranks -> upTo || ranks.last() == 1);
   }
 
   private boolean isLarge(Relation rows) {

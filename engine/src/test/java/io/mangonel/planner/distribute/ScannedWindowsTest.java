@@ -60,12 +60,14 @@ class ScannedWindowsTest {
           JOIN  | WHERE r = 'eu' QUALIFY row_number() OVER (PARTITION BY g ORDER BY i) = 1
           JOIN  | QUALIFY row_number() OVER (PARTITION BY g ORDER BY n, i) = 1
           JOIN  | QUALIFY row_number() OVER (PARTITION BY g ORDER BY n DESC, i) <= 3
-          JOIN  | QUALIFY row_number() OVER (PARTITION BY g, r ORDER BY s, i) BETWEEN 4 AND 9
+          JOIN  | QUALIFY row_number() OVER (PARTITION BY g, r ORDER BY s, i) <= 9
           JOIN  | QUALIFY row_number() OVER (PARTITION BY g % 2 ORDER BY d DESC, i) < 9
-          LIMIT | QUALIFY row_number() OVER (ORDER BY d DESC, i) BETWEEN 3 AND 9
+          LIMIT | QUALIFY row_number() OVER (ORDER BY d DESC, i) <= 9
+          ""    | QUALIFY row_number() OVER (ORDER BY i) BETWEEN 3 AND 9
+          ""    | QUALIFY row_number() OVER (ORDER BY i) = 2
           ""    | QUALIFY row_number() OVER (PARTITION BY g ORDER BY n NULLS FIRST, i) = 1
           ""    | WHERE n < 9 QUALIFY row_number() OVER (PARTITION BY i ORDER BY n) = 1
-          ""    | QUALIFY dense_rank() OVER (PARTITION BY r ORDER BY n) = 3
+          ""    | QUALIFY dense_rank() OVER (PARTITION BY r ORDER BY n) <= 3
           ""    | WHERE random() < 2 QUALIFY n = max(n) OVER (PARTITION BY g)
           """)
   void theRowsStayTheSame(String operator, String rest) throws Exception {
