@@ -57,6 +57,7 @@ class ObjectReadTest {
         printf('%07d', i) AS s, DATE '2020-01-01' + (i // 1000)::INT AS d, {x: i % 5, y: [i % 7]} AS n
         FROM range(1000000) r(i);
       COPY t TO '{d}/big.parquet';
+      COPY (SELECT id, s, f, {x: n.x, y: id} AS n FROM t WHERE k = 0 LIMIT 9000) TO '{d}/fields.parquet';
       COPY (FROM t LIMIT 30000) TO '{d}/hive' (FORMAT parquet, PARTITION_BY k);
       COPY (SELECT id, k, d FROM t LIMIT 90) TO '{d}/csv' (FORMAT csv, PARTITION_BY k);
       COPY (SELECT id, k, d, n FROM t LIMIT 90) TO '{d}/json'
@@ -184,10 +185,12 @@ class ObjectReadTest {
         "file_row_number > 0 ORDER BY id LIMIT 1) LIMIT (SELECT 1)"
       })
   void firstRowsMayBeFilteredByAFieldOrAHiddenColumn(String rest) throws Exception {
+    String sql = "SELECT s, f, id FROM (SELECT s, f, id FROM '{d}/fields.parquet' WHERE " + rest;
+    assertThatThrownBy(() -> Rows.ofPlainDuckDb(sql.replace("{d}", data.toString())))
+        .hasMessageContaining("INTERNAL");
     for (String place : List.of(data.toString(), bucket.url("d"))) {
-      String sql =
-          "SELECT s, f FROM (SELECT s, f FROM '" + place + "/hive/k=0/*.parquet' WHERE " + rest;
-      assertThat(cluster.rows(sql, Map.of()).values()).containsExactly(List.of("0000003", 1.5));
+      assertThat(cluster.rows(sql.replace("{d}", place), Map.of()).values())
+          .containsExactly(List.of("0000003", 1.5, 3L));
     }
   }
 
