@@ -36,6 +36,20 @@ final class Formulas {
     return new Expression.Call(operator, List.of(left, right), List.of(), true, left.type());
   }
 
+  static Expression.AggregateCall aggregate(
+      String name, List<Expression> arguments, DataType type) {
+    List<DataType> types = arguments.stream().map(Expression::type).toList();
+    return new Expression.AggregateCall(
+        name, arguments, types, false, null, List.of(), false, type);
+  }
+
+  /** Returns an element of a list, counted from 1. It is NULL behind the list's end. */
+  static Expression element(Expression list, long position) {
+    DataType type = ((DataType.ListOf) list.type()).element();
+    return new Expression.Call(
+        "list_extract", List.of(list, number(position)), List.of(), true, type);
+  }
+
   static Expression compare(Expression left, ComparisonOperator operator, Expression right) {
     return new Expression.Comparison(operator, left, right, BOOLEAN);
   }

@@ -64,7 +64,6 @@ final class PartitionExtremes {
     var list =
         new Expression.Call(
             "list_value", List.of(value), List.of(), true, new DataType.ListOf(value.type()));
-    return new Expression.Call(
-        "list_extract", List.of(list, Formulas.number(1)), List.of(), true, value.type());
+    return Formulas.element(list, 1);
   }
 }

@@ -169,25 +169,14 @@ final class ScannedWindows {
     Expression value = key.expression();
     List<Expression> arguments = last == 1 ? List.of(value) : List.of(value, Formulas.number(last));
     var first =
-        new Expression.AggregateCall(
+        Formulas.aggregate(
             key.descending() ? "max" : "min",
             arguments,
-            arguments.stream().map(Expression::type).toList(),
-            false,
-            null,
-            List.of(),
-            false,
             last == 1 ? value.type() : new DataType.ListOf(value.type()));
     Relation groups = Relation.Aggregate.plain(rows, partition, List.of(first));
     List<Expression> bounds = new ArrayList<>(Columns.all(groups.types()));
     if (last > 1) {
-      bounds.add(
-          new Expression.Call(
-              "list_extract",
-              List.of(bounds.removeLast(), Formulas.number(last)),
-              List.of(),
-              true,
-              value.type()));
+      bounds.add(Formulas.element(bounds.removeLast(), last));
     }
     Relation both =
         WindowTotals.join(

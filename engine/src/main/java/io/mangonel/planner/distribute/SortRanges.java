@@ -5,7 +5,6 @@ import io.mangonel.planner.ir.Barrier;
 import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
-import io.mangonel.planner.ir.Expression.AggregateCall;
 import io.mangonel.planner.ir.Expression.Call;
 import io.mangonel.planner.ir.Expression.Column;
 import io.mangonel.planner.ir.Expression.Constant;
@@ -156,16 +155,7 @@ record SortRanges(List<SortKey> keys, Expression lot, boolean splitsTies, int ta
             place(values.subList(1, values.size()), values.getFirst()),
             new Constant(shares, new DataType.ListOf(new DataType.Simple("DOUBLE"))));
     var all = new Column(0, new DataType.ListOf(BLOB));
-    var quantiles =
-        new AggregateCall(
-            "quantile_disc",
-            arguments,
-            arguments.stream().map(Expression::type).toList(),
-            false,
-            null,
-            List.of(),
-            false,
-            all.type());
+    var quantiles = Formulas.aggregate("quantile_disc", arguments, all.type());
     return new Relation.Project(
         new Relation.Aggregate(
             sample,
