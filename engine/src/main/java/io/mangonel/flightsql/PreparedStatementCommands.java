@@ -2,6 +2,7 @@ package io.mangonel.flightsql;
 
 import com.google.protobuf.Any;
 import com.google.protobuf.ByteString;
+import io.mangonel.flightsql.parameter.AnyNumbers;
 import io.mangonel.flightsql.parameter.ArrowLiterals;
 import io.mangonel.flightsql.parameter.UnsupportedParameterException;
 import io.mangonel.scheduler.query.Preparation;
@@ -9,6 +10,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.arrow.flight.CallStatus;
 import org.apache.arrow.flight.FlightDescriptor;
@@ -52,14 +54,16 @@ final class PreparedStatementCommands {
       created.setDatasetSchema(ByteString.copyFrom(SchemaBytes.encode(answer)));
     }
     if (!preparation.parameters().isEmpty()) {
-      Schema parameters =
-          new Schema(
-              preparation.parameters().stream()
-                  .map(parameter -> schemas.parameter(parameter.name(), parameter.clientType()))
-                  .toList());
+      Schema parameters = new Schema(preparation.parameters().stream().map(this::field).toList());
       created.setParameterSchema(ByteString.copyFrom(SchemaBytes.encode(parameters)));
     }
     return new Result(Any.pack(created.build()).toByteArray());
+  }
+
+  private Field field(Preparation.Parameter parameter) {
+    return parameter.basis() == Preparation.Basis.ANY_NUMBER
+        ? AnyNumbers.field(parameter.name())
+        : schemas.parameter(parameter.name(), parameter.clientType());
   }
 
   FlightInfo start(ByteString handle, FlightDescriptor descriptor) {
@@ -161,6 +165,11 @@ final class PreparedStatementCommands {
    * of the sent types.
    */
   private List<String> literals(FieldVector vector, @Nullable String type) {
+    if (type != null && AnyNumbers.areIn(vector)) {
+      return IntStream.range(0, vector.getValueCount())
+          .mapToObj(row -> AnyNumbers.literal(vector, row, type))
+          .toList();
+    }
     boolean asTold = type != null && isFormOf(vector.getField(), type);
     List<String> literals = new ArrayList<>();
     for (int row = 0; row < vector.getValueCount(); row++) {

@@ -38,6 +38,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -106,7 +107,8 @@ public final class Planner implements AutoCloseable {
    * @throws IllegalArgumentException when it knows none of this name; the message is for a person
    */
   public String timeZone(String name) {
-    SettingValue known = binder.evaluateSetting(SessionSettings.TIME_ZONE, Sql.literal(name));
+    SettingValue known =
+        binder.evaluateSetting(SessionSettings.TIME_ZONE, Sql.literal(name), new TreeMap<>());
     if (known.value() == null) {
       throw new IllegalArgumentException(
           "DuckDB knows no time zone named '" + name + "'; a name is like Europe/Berlin or UTC");
@@ -165,10 +167,19 @@ public final class Planner implements AutoCloseable {
   }
 
   private List<@Nullable String> typesOf(PlanRequest request) {
-    return StatementHead.of(request.sql()) instanceof StatementHead.Query query
-        ? binder.parameterTypes(
-            statement(request.sql(), query.start()), context(request, request.definitions()))
-        : List.of();
+    return queryIn(request.sql())
+        .map(query -> binder.parameterTypes(query, context(request, request.definitions())))
+        .orElse(List.of());
+  }
+
+  private static Optional<String> queryIn(String sql) {
+    return switch (StatementHead.of(sql)) {
+      case StatementHead.Query query -> Optional.of(statement(sql, query.start()));
+      case StatementHead.Copy copy -> Optional.of(copy.select(sql));
+      case StatementHead.Setting setting ->
+          Optional.ofNullable(setting.value()).map(value -> "SELECT " + value);
+      case StatementHead _ -> Optional.empty();
+    };
   }
 
   private PlanResult planned(PlanRequest request) {

@@ -62,7 +62,7 @@ final class SettingStatements {
     }
     List<String> values = SessionSettings.valuesOf(name.get());
     return values.isEmpty()
-        ? result(name.get(), binder.evaluateSetting(name.get(), expression))
+        ? result(name.get(), binder.evaluateSetting(name.get(), expression, settings))
         : oneOf(name.get(), expression, values);
   }
 

@@ -28,6 +28,7 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Properties;
 import java.util.concurrent.Callable;
@@ -243,6 +244,70 @@ class JdbcDriverTest {
     try (ResultSet row = statement.executeQuery()) {
       assertThat(row.next()).isTrue();
       return row.getLong(1);
+    }
+  }
+
+  @Test
+  void anOpenParameterKeepsItsFraction() throws SQLException {
+    assertThat(valueOf("money * ?", new BigDecimal("1.19"))).isEqualTo(new BigDecimal("2.9750"));
+    assertThat(valueOf("money * (1 - ?)", 0.5)).isEqualTo(new BigDecimal("1.250"));
+    assertThat(valueOf("price * ?", 1.0 / 3)).isEqualTo(2.5 * (1.0 / 3));
+    assertThat(valueOf("price * ?", Double.POSITIVE_INFINITY)).isEqualTo(Double.POSITIVE_INFINITY);
+    assertThat(valueOf("round(price * ?, ?)", 0.37, 1)).isEqualTo(0.9);
+    assertThat(valueOf("? > i * ? AND price < ? AND money < ?", 2.6, 0.25, 2.6, 2.6))
+        .isEqualTo(true);
+    assertThat(valueOf("0" + " + price * ?".repeat(40), Collections.nCopies(40, 0.5).toArray()))
+        .isEqualTo(50.0);
+  }
+
+  @Test
+  void anOpenParameterKeepsItsInteger() throws SQLException {
+    long large = 1_700_000_000_000_000_001L;
+    assertThat(valueOf("i * ? // 4", 3)).isEqualTo(7L);
+    assertThat(valueOf("i * ? IS NULL", new Object[1])).isEqualTo(true);
+    assertThat(valueOf("? - i", large)).isEqualTo(large - 10);
+    assertThat(valueOf("? IS NULL OR i < ?", large, large)).isEqualTo(true);
+    assertThat(valueOf("price * ? > 0 AND i BETWEEN ? AND ?", 1, 1, large)).isEqualTo(true);
+    assertThatThrownBy(() -> valueOf("? + 1", large)).hasMessageContaining("write ?::BIGINT");
+  }
+
+  @Test
+  void parametersBehindAnOpenOneHaveTheirOwnTypes() throws SQLException {
+    Date day = Date.valueOf("2024-01-11");
+    assertThat(valueOf("name LIKE '%' || ? AND day >= ? AND i > ?", "n10", day, 9)).isEqualTo(true);
+    assertThat(valueOf("price * ? > 1 AND day = ?", 0.5, day)).isEqualTo(true);
+  }
+
+  @Test
+  void writesAndSettingsTakeParameters() throws SQLException {
+    try (Connection own = connect();
+        PreparedStatement zone = own.prepareStatement("SET TimeZone = ?");
+        PreparedStatement copy =
+            own.prepareStatement(
+                "COPY (SELECT current_setting('TimeZone') FROM numbers WHERE price < ?) TO '"
+                    + directory
+                    + "/cheap.csv'")) {
+      zone.setString(1, "Asia/Tokyo");
+      zone.execute();
+      copy.setDouble(1, 0.6);
+      assertThat(copy.executeUpdate()).isEqualTo(3);
+    }
+    assertThat(directory.resolve("cheap.csv")).content().contains("Asia/Tokyo");
+  }
+
+  private Object valueOf(String expression, Object... values) throws SQLException {
+    try (PreparedStatement statement =
+        connection.prepareStatement(
+            "SELECT "
+                + expression
+                + " FROM (SELECT *, price::DECIMAL(9,2) AS money FROM numbers WHERE i = 10)")) {
+      for (int i = 0; i < values.length; i++) {
+        statement.setObject(i + 1, values[i]);
+      }
+      try (ResultSet row = statement.executeQuery()) {
+        assertThat(row.next()).isTrue();
+        return row.getObject(1);
+      }
     }
   }
 

@@ -1,6 +1,7 @@
 package io.mangonel.planner.bind;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Maps;
 import io.mangonel.planner.bind.Binding.Bound;
 import io.mangonel.planner.bind.Binding.Invalid;
 import io.mangonel.planner.bind.Workspace.DescribeKey;
@@ -36,7 +37,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -228,11 +228,12 @@ public final class StatementBinder implements AutoCloseable {
   }
 
   /** The value of a setting as DuckDB understands it, or its complaint. */
-  public SettingValue evaluateSetting(String name, String expression) {
+  public SettingValue evaluateSetting(
+      String name, String expression, SortedMap<String, String> settings) {
     try {
       return with(
           (here, connection) -> {
-            connection.apply(new TreeMap<>());
+            connection.apply(Maps.filterKeys(settings, SessionSettings::isVariable));
             connection.execute("SET SESSION " + name + " = " + expression);
             String value =
                 connection

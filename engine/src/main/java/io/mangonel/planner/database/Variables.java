@@ -9,11 +9,21 @@ import java.util.SortedMap;
 
 /** The values of a session's variables, which it keeps as SQL. */
 public final class Variables {
+  /**
+   * The text of an instant in the session's zone has no seconds in its offset, and may be of
+   * another calendar.
+   */
+  private static final String TEXT_OF_V =
+      "coalesce(CASE WHEN t = 'TIMESTAMP WITH TIME ZONE' THEN system.main.make_timestamp("
+          + "system.main.epoch_us(TRY_CAST(v AS TIMESTAMPTZ)))::VARCHAR || '+00' END, v::VARCHAR)";
+
   /** With an expression and {@link #LITERAL_END}, the query of a variable's value as a literal. */
   public static final String LITERAL_OF =
       "SELECT CASE WHEN t = system.main.typeof(NULL) THEN 'NULL'"
           + " WHEN v IS NULL THEN 'CAST(NULL AS ' || t || ')'"
-          + " ELSE 'CAST(''' || system.main.replace(v::VARCHAR, '''', '''''') || ''' AS ' || t || ')' END"
+          + " ELSE 'CAST(''' || system.main.replace("
+          + TEXT_OF_V
+          + ", '''', '''''') || ''' AS ' || t || ')' END"
           + " FROM (SELECT v, system.main.typeof(v) AS t FROM (SELECT ";
 
   public static final String LITERAL_END = "\n) AS computed(v) LIMIT 1)";

@@ -16,16 +16,29 @@ public record Preparation(Submission.Header header, List<Parameter> parameters) 
     parameters = List.copyOf(parameters);
   }
 
+  /** Where a parameter's type comes from. */
+  public enum Basis {
+    /** DuckDB has told it. */
+    TOLD,
+    /** It is the first with which the statement could be bound. */
+    GUESSED,
+    /** It is a guessed integer in a place that also takes fractions. */
+    ANY_NUMBER
+  }
+
   /**
    * A place for a value.
    *
    * @param name its number when it has no name
    * @param type the type that DuckDB would like, or null when it takes any
-   * @param guessed whether the type is only the first with which the statement could be bound
    */
-  public record Parameter(String name, @Nullable String type, boolean guessed) {
+  public record Parameter(String name, @Nullable String type, Basis basis) {
     public Parameter(String name, @Nullable String type) {
-      this(name, type, false);
+      this(name, type, Basis.TOLD);
+    }
+
+    public boolean guessed() {
+      return basis != Basis.TOLD;
     }
 
     /** The type of the values that clients send: a text where DuckDB takes any. */

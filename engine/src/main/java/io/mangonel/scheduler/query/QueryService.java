@@ -137,7 +137,13 @@ public final class QueryService {
    * the values are provisional.
    */
   public Answer<Preparation> prepare(StatementRequest request) {
-    return whenStarted(now -> now.audit.described(request, now.submissions.prepare(request)));
+    return whenStarted(
+        now -> now.audit.described(request, now.submissions.prepare(request, false)));
+  }
+
+  /** Returns the same, with a type of its own for each of the {@link OpenParameters}. */
+  public Answer<Preparation> prepareSettled(StatementRequest request) {
+    return whenStarted(now -> now.audit.described(request, now.submissions.prepare(request, true)));
   }
 
   /**

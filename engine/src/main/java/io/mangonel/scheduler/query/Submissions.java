@@ -29,6 +29,7 @@ import io.mangonel.scheduler.store.StoredState;
 import io.mangonel.scheduler.store.SubmitRecord;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -37,26 +38,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Turns a statement into a job, or answers it at once if it needs none. */
 public final class Submissions {
-  /**
-   * A stand-in for a parameter whose type DuckDB cannot tell.
-   *
-   * @param type that clients are told when the statement works with it; null for any
-   */
-  private record Sample(String sql, @Nullable String type) {}
-
-  /**
-   * The stand-ins are tried in this order. There are several because a quantile, for example,
-   * cannot be 2.
-   */
-  private static final List<Sample> SAMPLES =
-      List.of(
-          new Sample("CAST(NULL AS VARCHAR)", null),
-          new Sample("CAST(2 AS BIGINT)", "BIGINT"),
-          new Sample("CAST(2 AS INTEGER)", "INTEGER"),
-          new Sample("CAST(0.5 AS DOUBLE)", "DOUBLE"),
-          new Sample("NULL", null),
-          new Sample("''", null));
-
   /**
    * The columns of a statement that gets its real ones from its values, like {@code FROM
    * read_csv(?)}.
@@ -164,7 +145,10 @@ public final class Submissions {
     return new Submission.Header(columns, SessionSettings.timeZone(request.settings()));
   }
 
-  Answer<Preparation> prepare(StatementRequest statement) {
+  /**
+   * @param settled whether {@link OpenParameters} get types of their own
+   */
+  Answer<Preparation> prepare(StatementRequest statement, boolean settled) {
     Parameters parameters = Parameters.of(statement.sql());
     if (parameters.count() == 0) {
       return describe(statement)
@@ -179,9 +163,20 @@ public final class Submissions {
             statement, described(parameters, Collections.nCopies(parameters.count(), null), null))
         .orElseGet(
             () ->
-                request(statement, parameters.numbered(), catalog.meaning(statement))
-                    .then(this::parameterTypes)
-                    .then(types -> prepared(statement, parameters, types)));
+                typesOfQuery(statement, parameters)
+                    .then(types -> prepared(statement, parameters, types, settled)));
+  }
+
+  /** Programs send texts for the parameters of other statements, wherever those fit. */
+  private Answer<List<@Nullable String>> typesOfQuery(
+      StatementRequest statement, Parameters parameters) {
+    return StatementHead.of(statement.sql()) instanceof StatementHead.Query
+        ? parameterTypes(statement, parameters.numbered())
+        : new Answer.Ok<>(List.of());
+  }
+
+  private Answer<List<@Nullable String>> parameterTypes(StatementRequest statement, String sql) {
+    return request(statement, sql, catalog.meaning(statement)).then(this::parameterTypes);
   }
 
   private Answer<List<@Nullable String>> parameterTypes(Planning.Statement asked) {
@@ -200,18 +195,32 @@ public final class Submissions {
    *     number when it does not take the statement
    */
   private Answer<Preparation> prepared(
-      StatementRequest statement, Parameters parameters, List<@Nullable String> known) {
+      StatementRequest statement,
+      Parameters parameters,
+      List<@Nullable String> known,
+      boolean settled) {
     boolean accepted = known.size() == parameters.count();
     List<@Nullable String> types = accepted ? known : Collections.nCopies(parameters.count(), null);
-    Answer<Preparation> first = prepared(statement, parameters, types, SAMPLES.getFirst());
+    Answer<Preparation> first = prepared(statement, parameters, types, StandIn.TEXT);
     if (first instanceof Answer.Ok || !types.contains(null)) {
       return accepted ? orUnknown(first, statement, described(parameters, types, null)) : first;
     }
-    for (Sample sample : SAMPLES.subList(1, SAMPLES.size())) {
+    for (StandIn sample : EnumSet.complementOf(EnumSet.of(StandIn.TEXT))) {
       Answer<Preparation> other = prepared(statement, parameters, types, sample);
       if (other instanceof Answer.Ok) {
-        return other;
+        var open =
+            new OpenParameters(
+                parameters,
+                sample,
+                values -> describe(statement.withValues(values)),
+                sql -> parameterTypes(statement, sql));
+        return settled ? other.then(open::settle) : other;
       }
+    }
+    if (StatementHead.of(statement.sql()) instanceof StatementHead.Setting
+        && first instanceof Answer.UserFault) {
+      // No stand-in is a time zone, for example.
+      return new Answer.Ok<>(withColumns(List.of(), statement, described(parameters, types, null)));
     }
     return accepted ? orUnknown(first, statement, described(parameters, types, null)) : first;
   }
@@ -220,11 +229,8 @@ public final class Submissions {
       StatementRequest statement,
       Parameters parameters,
       List<@Nullable String> types,
-      Sample sample) {
-    List<String> values =
-        types.stream()
-            .map(type -> type == null ? sample.sql : "CAST(NULL AS " + type + ")")
-            .toList();
+      StandIn sample) {
+    List<String> values = types.stream().map(sample::unlessTyped).toList();
     return describe(statement.withValues(values))
         .then(
             header ->
@@ -241,7 +247,9 @@ public final class Submissions {
           new Preparation.Parameter(
               parameters.name(i + 1),
               type == null ? undecided : type,
-              type == null && undecided != null));
+              type == null && undecided != null
+                  ? Preparation.Basis.GUESSED
+                  : Preparation.Basis.TOLD));
     }
     return described;
   }
@@ -250,12 +258,17 @@ public final class Submissions {
       Answer<Preparation> answer,
       StatementRequest statement,
       List<Preparation.Parameter> parameters) {
-    if (!(answer instanceof Answer.UserFault)) {
-      return answer;
-    }
+    return answer instanceof Answer.UserFault
+        ? new Answer.Ok<>(withColumns(UNKNOWN_COLUMNS, statement, parameters))
+        : answer;
+  }
+
+  private Preparation withColumns(
+      List<ResultColumn> columns,
+      StatementRequest statement,
+      List<Preparation.Parameter> parameters) {
     String timeZone = SessionSettings.timeZone(catalog.settings(statement));
-    return new Answer.Ok<>(
-        new Preparation(new Submission.Header(UNKNOWN_COLUMNS, timeZone), parameters));
+    return new Preparation(new Submission.Header(columns, timeZone), parameters);
   }
 
   private static Optional<String> wrong(Parameters parameters) {
