@@ -109,3 +109,17 @@ SELECT sum(o_totalprice), max(o_comment), max(o_clerk) FROM (FROM orders
 SELECT sum(l_quantity) FROM (FROM lineitem
   QUALIFY row_number() OVER (PARTITION BY l_orderkey ORDER BY l_linenumber) = 1);
 FROM orders QUALIFY row_number() OVER (PARTITION BY o_clerk ORDER BY o_orderkey) <= 3;
+
+-- 63 to 70: the same behind joins and groups, with ties, and by DISTINCT ON
+SELECT c_nationkey, o_orderkey FROM orders JOIN customer ON o_custkey = c_custkey
+  QUALIFY row_number() OVER (PARTITION BY c_nationkey ORDER BY o_totalprice DESC, o_orderkey) <= 3;
+FROM orders JOIN customer ON o_custkey = c_custkey
+  QUALIFY row_number() OVER (PARTITION BY c_nationkey ORDER BY o_orderkey DESC) = 1;
+FROM orders JOIN customer ON o_custkey = c_custkey
+  QUALIFY o_totalprice = max(o_totalprice) OVER (PARTITION BY c_mktsegment);
+SELECT o_clerk, sum(o_totalprice) AS sold FROM orders GROUP BY o_clerk, o_orderdate
+  QUALIFY row_number() OVER (PARTITION BY o_clerk ORDER BY sold DESC) = 1;
+FROM orders QUALIFY rank() OVER (PARTITION BY o_clerk ORDER BY o_totalprice DESC) <= 3;
+FROM orders QUALIFY rank() OVER (ORDER BY o_totalprice DESC) <= 10;
+FROM orders QUALIFY row_number() OVER (PARTITION BY o_clerk ORDER BY o_orderkey DESC NULLS FIRST) = 1;
+SELECT DISTINCT ON (o_clerk) * FROM orders ORDER BY o_clerk, o_orderdate DESC, o_orderkey;

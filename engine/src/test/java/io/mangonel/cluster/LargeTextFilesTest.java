@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class LargeTextFilesTest {
   private static final Map<String, String> IN_STAGES = Map.of("mangonel_join_mode", "hash");
   private static final String PAD = "x".repeat(160);
-  private static final int ROWS = 200_000;
+  private static final int ROWS = 210_000;
 
   @TempDir static Path directory;
   private static Path data;
@@ -85,11 +85,11 @@ class LargeTextFilesTest {
   }
 
   private static boolean isDivided(String sql) {
-    return cluster
-        .queries()
-        .submit(cluster.request("EXPLAIN " + sql, IN_STAGES))
-        .toString()
-        .contains("parts by bytes");
+    return plan(sql).contains("parts by bytes");
+  }
+
+  private static String plan(String sql) {
+    return cluster.queries().submit(cluster.request("EXPLAIN " + sql, IN_STAGES)).toString();
   }
 
   @ParameterizedTest
@@ -109,6 +109,8 @@ class LargeTextFilesTest {
           true  | SELECT id FROM 'URL/k=07/a.csv' UNION ALL SELECT -id FROM 'URL/k=07/a.csv'
           false | SELECT id FROM '$/k=07/a.csv' UNION ALL SELECT -id FROM '$/k=07/a.csv'
           false | FROM '$/unsure.csv'
+          true  | FROM '$/k=07/a.csv' QUALIFY rank() OVER (PARTITION BY n ORDER BY id) <= 3
+          true  | FROM 'URL/k=07/a.csv' QUALIFY row_number() OVER (PARTITION BY n ORDER BY id) = 1
           true  | SELECT id, a.n, b.d FROM '$/k=07/a.csv' a JOIN '$/k=07/a.json' b USING (id)
           true  | SELECT id, n, s, d, k, filename FROM '$/k=07/a.json'
           true  | SELECT id, n, s, d, k FROM read_ndjson('URL/k=07/a.json')
@@ -130,6 +132,11 @@ class LargeTextFilesTest {
     assertThat(cluster.rows(asked, IN_STAGES).values())
         .isEqualTo(Rows.ofPlainDuckDb(sql.replace("URL", data.toString())).values());
     assertThat(isDivided(asked)).isEqualTo(divided);
+    if (rows.contains("rank()")) {
+      assertThat(plan(asked))
+          .as("a pipe's rows are kept for the second reading")
+          .contains("AS MATERIALIZED");
+    }
   }
 
   @ParameterizedTest

@@ -82,8 +82,7 @@ final class ComputedValues {
 
   /** Returns whether a cast drops the time of day or the digits after the point. */
   private static boolean cuts(DataType from, DataType to) {
-    boolean fraction =
-        from instanceof DataType.Decimal || Set.of("FLOAT", "DOUBLE").contains(from.sql());
+    boolean fraction = from instanceof DataType.Decimal || from.isFloat();
     return to.sql().equals("DATE") || (fraction && to.sql().contains("INT"));
   }
 

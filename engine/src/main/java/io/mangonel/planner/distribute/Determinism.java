@@ -71,8 +71,6 @@ final class Determinism {
   private static final Set<String> TIE_FREE_WINDOWS =
       Set.of("rank", "dense_rank", "rank_dense", "percent_rank", "cume_dist");
 
-  private static final Set<String> FLOATS = Set.of("FLOAT", "DOUBLE");
-
   private Determinism() {}
 
   static boolean isDeterministic(Relation relation) {
@@ -155,14 +153,14 @@ final class Determinism {
     return EXACT_AGGREGATES.contains(call.name())
         && call.order().isEmpty()
         && (ORDER_FREE.contains(call.name())
-            || call.argumentTypes().stream().noneMatch(Determinism::isFloat));
+            || call.argumentTypes().stream().noneMatch(DataType::isFloat));
   }
 
   private static boolean isExact(WindowCall call) {
     boolean stable = Columns.children(call).stream().allMatch(Determinism::isStable);
     boolean exactAggregate =
         EXACT_AGGREGATES.contains(call.name())
-            && call.arguments().stream().noneMatch(each -> isFloat(each.type()))
+            && call.arguments().stream().noneMatch(each -> each.type().isFloat())
             && call.frame().unit().isEmpty();
     return stable && (isTieFree(call.name()) || exactAggregate);
   }
@@ -201,9 +199,5 @@ final class Determinism {
 
   static boolean isStable(@Nullable Expression expression) {
     return expression == null || expression.isStable();
-  }
-
-  private static boolean isFloat(DataType type) {
-    return type instanceof DataType.Simple(var name) && FLOATS.contains(name);
   }
 }

@@ -13,9 +13,11 @@ import io.mangonel.planner.ir.Expression.WindowCall;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.table.RowFilters;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * A window that ranks rows, under a filter that keeps the first ranks only. A row's rank among the
@@ -111,5 +113,36 @@ record FirstRanks(Relation.Window window, long last) {
         new Relation.Project(first, Columns.all(input.types())),
         input.distribution(),
         rows.withRows(kept));
+  }
+
+  /**
+   * Returns the window's columns for the first row of each partition. All aggregates see the rows
+   * in one order, so they pick the same among ties, as those of DISTINCT ON do.
+   *
+   * @param picked the columns that are no keys of the partitions
+   */
+  Relation asGroups(Relation rows, List<Expression> picked) {
+    WindowCall call = window.calls().getFirst();
+    List<Expression.AggregateCall> firsts =
+        picked.stream()
+            .map(
+                column ->
+                    new Expression.AggregateCall(
+                        "first",
+                        List.of(column),
+                        List.of(column.type()),
+                        false,
+                        null,
+                        call.orderBy(),
+                        false,
+                        column.type()))
+            .toList();
+    List<Expression> grouped = Stream.concat(call.partitionBy().stream(), picked.stream()).toList();
+    List<Expression> results = new ArrayList<>();
+    Columns.all(rows.types())
+        .forEach(column -> results.add(new Column(grouped.indexOf(column), column.type())));
+    results.addAll(Collections.nCopies(window.calls().size(), Formulas.number(1)));
+    return new Relation.Project(
+        Relation.Aggregate.plain(rows, call.partitionBy(), firsts), results);
   }
 }

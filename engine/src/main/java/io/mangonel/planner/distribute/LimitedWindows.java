@@ -22,7 +22,7 @@ final class LimitedWindows {
   private static final double SCANNED_ROWS_MIN = 200_000;
 
   /** For more rows, DuckDB may sort all anyway. */
-  private static final long NEEDED_MAX = 5_000;
+  static final long NEEDED_MAX = 5_000;
 
   private LimitedWindows() {}
 

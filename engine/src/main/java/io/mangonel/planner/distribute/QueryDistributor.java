@@ -221,8 +221,7 @@ public final class QueryDistributor {
   }
 
   private static StageWriter writerOfOneTask(DistributeRequest request) {
-    return new StageWriter(
-        request.tables(), Colocation.none(), List.of(), request.prelude(), StageWidths.all(1));
+    return new StageWriter(request, Colocation.none(), List.of(), StageWidths.all(1));
   }
 
   /** Returns a statement of one stage with {@link SharedScans}, if they clearly save work. */
@@ -244,12 +243,8 @@ public final class QueryDistributor {
   /** Each task has a part of the answer, and a client reads them one after the other. */
   private static List<StagePlan> inParts(DistributeRequest request, AnswerCut cut, int tasks) {
     StageWriter writer =
-        new StageWriter(
-            request.tables(),
-            Colocation.none(),
-            cut.stages(),
-            request.prelude(),
-            StageWidths.all(tasks));
+        new StageWriter(request, Colocation.none(), cut.stages(), StageWidths.all(tasks));
+
     List<StagePlan> stages =
         new ArrayList<>(cut.stages().stream().map(draft -> writer.shuffle(draft, 1)).toList());
     stages.add(writer.parts(stages.size(), forRoot(request, cut.answer()), cut.parts()));
@@ -404,9 +399,7 @@ public final class QueryDistributor {
     Distributed distributed = sized.cut();
     List<StageDraft> drafts = distributed.stages();
     Located answer = distributed.answer();
-    StageWriter writer =
-        new StageWriter(
-            request.tables(), distributed.colocation(), drafts, request.prelude(), sized.widths());
+    StageWriter writer = new StageWriter(request, distributed.colocation(), drafts, sized.widths());
     List<StagePlan> stages = new ArrayList<>();
     var scans = new LongScans(request, distributed, sized.widths());
     drafts.forEach(draft -> stages.add(writer.shuffle(draft, scans.pieces(draft, stages))));

@@ -1,82 +1,95 @@
 package io.mangonel.planner.distribute;
 
-import io.mangonel.planner.cost.CallCost;
-import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.ir.Columns;
-import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
-import io.mangonel.planner.ir.Expression.Column;
 import io.mangonel.planner.ir.Expression.ComparisonOperator;
 import io.mangonel.planner.ir.Expression.SortKey;
 import io.mangonel.planner.ir.Expression.WindowCall;
 import io.mangonel.planner.ir.Inputs;
 import io.mangonel.planner.ir.NanKeys;
 import io.mangonel.planner.ir.Relation;
-import io.mangonel.planner.stage.TaskSql;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
- * Spares a task the sort of a large table for a window, by grouping a second scan of it. DuckDB has
- * optimizers for this, which give wrong rows and are turned off.
+ * Spares a task the sort of many rows for a window, by grouping them or a second reading of them.
+ * DuckDB has optimizers for this, which give wrong rows and are turned off.
  */
 final class ScannedWindows {
-  /** Fewer rows are soon sorted. */
-  private static final double ROWS_MIN = 200_000;
-
   /** The join costs more than it saves if a larger share of the rows is still ranked. */
   private static final double KEPT_SHARE_MAX = 0.125;
 
-  /** A group holds this many keys at most, and cannot spill them. */
-  private static final long RANKS_MAX = 100;
+  /** Wide rows take longer to sort. */
+  private static final double KEPT_WIDE_SHARE_MAX = 0.4;
 
-  /** For more rows, DuckDB may sort all anyway. */
-  private static final long TOP_ROWS_MAX = 5_000;
+  /** So many columns are picked more quickly by an aggregate for each. */
+  private static final int PICKED_COLUMNS_MAX = 4;
+
+  /** About what an aggregate holds for a value with its key, and cannot spill. */
+  private static final double STATE_BYTES = 64;
 
   private static final Pattern EXACT =
       Pattern.compile(
           "U?(TINY|SMALL|BIG|HUGE)INT|U?INTEGER|(DECIMAL|TIMESTAMP)[^\\[]*|DATE|VARCHAR|UUID|BOOLEAN");
 
-  private final Function<String, TableSource> tables;
+  private final RowEstimates estimates;
+  private final SecondReadings readings;
+  private final double statesMax;
 
-  private ScannedWindows(Function<String, TableSource> tables) {
-    this.tables = tables;
+  private ScannedWindows(Relation stage, DistributeRequest request, List<StageDraft> drafts) {
+    this.estimates = new RowEstimates(stage, request.tables(), drafts);
+    this.readings = new SecondReadings(stage, request.tables(), estimates, this::rewritten);
+    this.statesMax = request.taskMemoryBytes() * request.slots() / 2 / STATE_BYTES;
   }
 
-  /** Returns the same rows. */
-  static Relation in(Relation stage, Function<String, TableSource> tables) {
-    return stage.has(Relation.Window.class::isInstance)
-        ? new ScannedWindows(tables).rewritten(stage)
+  /** Returns the same rows. A plan after a lack of memory keeps its windows, which spill. */
+  static Relation in(Relation stage, DistributeRequest request, List<StageDraft> drafts) {
+    return stage.hasWindowOrDistinct() && !request.hasRunOutOfMemory()
+        ? new ScannedWindows(stage, request, drafts).rewritten(stage)
         : stage;
   }
 
-  /** Returns whether the number of partitions decides how a statement finds their first rows. */
+  /** Returns whether the number of groups decides how a statement finds their first rows. */
   static boolean dependOnSamples(DistributeRequest request) {
     return request
         .relation()
-        .has(
-            each ->
-                each instanceof Relation.Filter filter
-                    && fromFirst(filter).isPresent()
-                    && request.largestRows(filter) >= ROWS_MIN);
+        .has(each -> hasGroups(each) && request.largestRows(each) >= SecondReadings.ROWS_MIN);
   }
 
-  private Relation rewritten(Relation original) {
-    Relation relation = Inputs.replaced(original, this::rewritten);
-    return switch (relation) {
-      case Relation.Window window when mayBeJoined(window) ->
-          WindowTotals.of(window).map(ScannedWindows::joined).orElse(relation);
-      case Relation.Filter filter ->
-          fromFirst(filter)
-              .map(ranks -> new Relation.Window(candidates(ranks), ranks.window().calls()))
-              .map(window -> Inputs.replaced(filter, rows -> Inputs.underProjections(rows, window)))
-              .orElse(relation);
-      case Relation _ -> relation;
-    };
+  private static boolean hasGroups(Relation operator) {
+    Optional<FirstOfGroups> first =
+        switch (operator) {
+          case Relation.Filter filter -> fromFirst(filter).flatMap(FirstOfGroups::of);
+          case Relation.Distinct distinct -> ofWideRows(distinct);
+          case Relation _ -> Optional.empty();
+        };
+    return first.filter(each -> !each.groups().isEmpty() && hasBounds(each)).isPresent();
+  }
+
+  private Relation rewritten(Relation relation) {
+    Optional<Relation> changed =
+        switch (relation) {
+          case Relation.Window window -> withTotals(window);
+          case Relation.Filter filter ->
+              fromFirst(filter)
+                  .flatMap(ranks -> picked(ranks).or(() -> overCandidates(ranks)))
+                  .map(
+                      window ->
+                          Inputs.replaced(filter, rows -> Inputs.underProjections(rows, window)));
+          case Relation.Distinct distinct ->
+              ofWideRows(distinct)
+                  .flatMap(first -> candidates(first, distinct.input()))
+                  .map(rows -> new Relation.Distinct(rows, distinct.on(), distinct.order()));
+          case Relation _ -> Optional.empty();
+        };
+    return changed.orElseGet(() -> Inputs.replaced(relation, this::rewritten));
+  }
+
+  /** DuckDB picks each column of DISTINCT ON by an aggregate. */
+  private static Optional<FirstOfGroups> ofWideRows(Relation.Distinct distinct) {
+    return FirstOfGroups.of(distinct)
+        .filter(_ -> besideKeys(distinct, distinct.on()).size() > PICKED_COLUMNS_MAX);
   }
 
   /** Later pages number all rows, so that they agree on the order of ties. */
@@ -88,110 +101,104 @@ final class ScannedWindows {
     return FirstRanks.of(filter).filter(ranks -> upTo || ranks.last() == 1);
   }
 
-  private boolean isLarge(Relation rows) {
-    return rows.scans().stream()
-        .anyMatch(scan -> tables.apply(scan.table()).statistics().rows() >= ROWS_MIN);
+  private Optional<Relation> withTotals(Relation.Window window) {
+    List<Expression> keys = window.calls().getFirst().partitionBy();
+    if (keys.isEmpty()
+        || !areGroups(keys)
+        || !window.calls().stream().allMatch(call -> call.partitionBy().equals(keys))) {
+      return Optional.empty();
+    }
+    return WindowTotals.of(window)
+        .flatMap(
+            all ->
+                readings.of(
+                    window.input(),
+                    keys,
+                    rows -> {
+                      var totals =
+                          Relation.Aggregate.plain(
+                              rows, keys, all.totals().getFirst().aggregates());
+                      return new Relation.Project(
+                          WindowTotals.join(rows, keys, totals), all.results());
+                    }));
   }
 
-  private boolean mayBeJoined(Relation.Window window) {
-    Relation rows = window.input();
-    List<Expression> keys = window.calls().getFirst().partitionBy();
-    return !keys.isEmpty()
-        && keys.stream().allMatch(key -> isExact(key) && !Columns.read(key).isEmpty())
-        && window.calls().stream().allMatch(call -> call.partitionBy().equals(keys))
-        && rows.source() instanceof Relation.Scan scan
-        && tables.apply(scan.table()).function().equals(TaskSql.READ_PARQUET)
-        && isLarge(rows)
-        && Determinism.isDeterministic(rows)
-        && CallCost.isWorthRepeating(new Relation.Project(rows, keys));
+  /** Returns the window over fewer rows, among which are all that get the first ranks. */
+  private Optional<Relation> overCandidates(FirstRanks ranks) {
+    Relation rows = ranks.window().input();
+    WindowCall call = ranks.window().calls().getFirst();
+    Optional<Relation> fewer =
+        call.name().equals(FirstRanks.ROW_NUMBER) && call.partitionBy().isEmpty()
+            ? top(rows, call.orderBy(), ranks.last())
+            : FirstOfGroups.of(ranks).flatMap(first -> candidates(first, rows));
+    return fewer.map(input -> new Relation.Window(input, ranks.window().calls()));
+  }
+
+  private Optional<Relation> top(Relation rows, List<SortKey> order, long last) {
+    return !order.isEmpty()
+            && !Columns.read(order.getFirst().expression()).isEmpty()
+            && last <= LimitedWindows.NEEDED_MAX
+            && readings.largestRows(rows) >= SecondReadings.ROWS_MIN
+        ? Optional.of(new Relation.TopN(rewritten(rows), NanKeys.safe(order), last, 0))
+        : Optional.empty();
+  }
+
+  private Optional<Relation> candidates(FirstOfGroups first, Relation rows) {
+    if (!hasBounds(first) || !readings.areMany(rows)) {
+      return Optional.empty();
+    }
+    double kept = estimates.groups(rows, first.groups()) * (double) first.last();
+    double share =
+        rows.types().size() < SecondReadings.WIDE_COLUMNS_MIN
+            ? KEPT_SHARE_MAX
+            : KEPT_WIDE_SHARE_MAX;
+    return kept <= Math.min(statesMax, share * estimates.of(rows).rows())
+        ? readings.of(rows, first.expressions(), first::candidates)
+        : Optional.empty();
+  }
+
+  /** Returns the rows with the number 1 as groups. Nearly unique keys are sorted more quickly. */
+  private Optional<Relation> picked(FirstRanks ranks) {
+    Relation rows = ranks.window().input();
+    WindowCall call = ranks.window().calls().getFirst();
+    List<Expression> keys = call.partitionBy();
+    List<Expression> columns = besideKeys(rows, keys);
+    boolean pays =
+        ranks.last() == 1
+            && call.name().equals(FirstRanks.ROW_NUMBER)
+            && !keys.isEmpty()
+            && areGroups(keys)
+            && FirstOfGroups.of(ranks).isPresent()
+            && columns.size() <= PICKED_COLUMNS_MAX
+            && columns.stream().allMatch(ScannedWindows::isPlain)
+            && call.orderBy().stream()
+                .allMatch(
+                    key -> isPlain(key.expression()) && !Columns.read(key.expression()).isEmpty())
+            && !rows.sorts()
+            && readings.areMany(rows)
+            && estimates.valuesMin(rows, keys) <= estimates.of(rows).rows() / 2
+            && estimates.groups(rows, keys) * columns.size() <= statesMax;
+    return pays ? Optional.of(ranks.asGroups(rewritten(rows), columns)) : Optional.empty();
+  }
+
+  private static List<Expression> besideKeys(Relation rows, List<Expression> keys) {
+    return Columns.all(rows.types()).stream().filter(column -> !keys.contains(column)).toList();
+  }
+
+  private static boolean isPlain(Expression value) {
+    return isExact(value) || value.type().equals(Formulas.DOUBLE);
+  }
+
+  private static boolean hasBounds(FirstOfGroups first) {
+
+    return areGroups(first.groups()) && isPlain(first.key().expression());
+  }
+
+  private static boolean areGroups(List<Expression> keys) {
+    return keys.stream().allMatch(key -> isExact(key) && !Columns.read(key).isEmpty());
   }
 
   private static boolean isExact(Expression key) {
     return EXACT.matcher(key.type().sql()).matches();
-  }
-
-  private static Relation joined(WindowTotals window) {
-    Relation.Aggregate totals = window.totals().getFirst();
-    return new Relation.Project(
-        WindowTotals.join(totals.input(), totals.groups(), totals), window.results());
-  }
-
-  /** Returns rows of the window's input, among which are all that get the first ranks. */
-  private Relation candidates(FirstRanks ranks) {
-    Relation rows = ranks.window().input();
-    WindowCall call = ranks.window().calls().getFirst();
-    if (!call.name().equals(FirstRanks.ROW_NUMBER)
-        || call.orderBy().isEmpty()
-        || Columns.read(call.orderBy().getFirst().expression()).isEmpty()) {
-      return rows;
-    }
-    if (call.partitionBy().isEmpty()) {
-      return isLarge(rows) && ranks.last() <= TOP_ROWS_MAX
-          ? new Relation.TopN(rows, NanKeys.safe(call.orderBy()), ranks.last(), 0)
-          : rows;
-    }
-    SortKey key = call.orderBy().getFirst();
-    boolean pays =
-        mayBeJoined(ranks.window())
-            && ranks.last() <= RANKS_MAX
-            && !key.nullsFirst()
-            && (isExact(key.expression()) || key.expression().type().equals(Formulas.DOUBLE))
-            && CallCost.isWorthRepeating(new Relation.Project(rows, List.of(key.expression())))
-            && valuesPerRow(rows, call.partitionBy()) * (double) ranks.last() <= KEPT_SHARE_MAX;
-    return pays ? withinBounds(rows, call.partitionBy(), key, ranks.last()) : rows;
-  }
-
-  /**
-   * Returns a lower estimate of the partitions for each row of the table, which is 0 without a
-   * sample.
-   */
-  private double valuesPerRow(Relation rows, List<Expression> keys) {
-    List<Integer> columns =
-        List.copyOf(Columns.read(keys.stream().filter(Column.class::isInstance).toList()));
-    if (rows.unfiltered() instanceof Relation.Project(var input, var outputs)) {
-      return valuesPerRow(input, columns.stream().map(outputs::get).toList());
-    }
-    var scan = (Relation.Scan) rows.unfiltered();
-    TableSource.TableStatistics known = tables.apply(scan.table()).statistics();
-    return columns.stream()
-        .map(scan.columns()::get)
-        .filter(Objects::nonNull)
-        .map(name -> known.columns().get(name))
-        .filter(Objects::nonNull)
-        .mapToDouble(values -> values.distinct() / known.rows())
-        .max()
-        .orElse(0);
-  }
-
-  /** A partition's bound is the key of its last wanted row. It is NULL if there are fewer keys. */
-  private static Relation withinBounds(
-      Relation rows, List<Expression> partition, SortKey key, long last) {
-    Expression value = key.expression();
-    List<Expression> arguments = last == 1 ? List.of(value) : List.of(value, Formulas.number(last));
-    var first =
-        Formulas.aggregate(
-            key.descending() ? "max" : "min",
-            arguments,
-            last == 1 ? value.type() : new DataType.ListOf(value.type()));
-    Relation groups = Relation.Aggregate.plain(rows, partition, List.of(first));
-    List<Expression> bounds = new ArrayList<>(Columns.all(groups.types()));
-    if (last > 1) {
-      bounds.add(Formulas.element(bounds.removeLast(), last));
-    }
-    Relation both =
-        WindowTotals.join(
-            rows, Relation.JoinType.INNER, partition, new Relation.Project(groups, bounds));
-    var bound = new Column(both.types().size() - 1, value.type());
-    Expression wanted =
-        Formulas.or(
-            new Expression.Operation(Expression.Operator.IS_NULL, List.of(bound), Formulas.BOOLEAN),
-            Formulas.compare(
-                value,
-                key.descending()
-                    ? ComparisonOperator.GREATER_OR_EQUAL
-                    : ComparisonOperator.LESS_OR_EQUAL,
-                bound));
-    return new Relation.Project(
-        new Relation.Filter(both, List.of(wanted)), Columns.all(rows.types()));
   }
 }

@@ -5,7 +5,6 @@ import io.mangonel.core.graph.EdgeKind;
 import io.mangonel.input.FilePin;
 import io.mangonel.planner.carrier.ColumnCarrier;
 import io.mangonel.planner.cost.TableSource;
-import io.mangonel.planner.cost.Tables;
 import io.mangonel.planner.database.PlannerLimits;
 import io.mangonel.planner.distribute.StageDraft.Reading;
 import io.mangonel.planner.ir.DataType;
@@ -45,27 +44,26 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes drafts as stages: SQL, inputs with their carriers and splits, output. */
 final class StageWriter {
-  private final Tables tables;
+  private final DistributeRequest request;
   private final Colocation colocation;
   private final ScanNames names;
   private final List<StageDraft> drafts;
-  private final List<String> prelude;
+
   private final StageWidths widths;
 
   /** The casts that were printed for the stage that is being written. */
   private final Map<Integer, Expression.Origin> casts = new TreeMap<>();
 
   StageWriter(
-      Tables tables,
+      DistributeRequest request,
       Colocation colocation,
       List<StageDraft> drafts,
-      List<String> prelude,
       StageWidths widths) {
-    this.tables = tables;
+    this.request = request;
     this.colocation = colocation;
-    this.names = new ScanNames(tables.sources().keySet());
+    this.names = new ScanNames(request.tables().sources().keySet());
     this.drafts = drafts;
-    this.prelude = prelude;
+
     this.widths = widths;
   }
 
@@ -160,7 +158,7 @@ final class StageWriter {
         new StagePlan(
             id,
             stageTasks,
-            prelude,
+            request.prelude(),
             SqlPrinter.print(
                 names.renamed(aroundFaults(rows.relation())),
                 this::printed,
@@ -177,7 +175,7 @@ final class StageWriter {
   /** Returns the same rows, in a form that avoids the known faults of DuckDB's optimizers. */
   private Relation aroundFaults(Relation rows) {
     return FieldFilters.inOneScan(
-        ScannedWindows.in(PartitionExtremes.fromRows(rows, this::source), this::source));
+        ScannedWindows.in(PartitionExtremes.fromRows(rows, this::source), request, drafts));
   }
 
   private List<List<FileSlice>> divided(
@@ -274,7 +272,7 @@ final class StageWriter {
   }
 
   private TableSource source(String table) {
-    TableSource source = tables.sources().get(ReplicatedScans.table(table));
+    TableSource source = request.tables().sources().get(ReplicatedScans.table(table));
     if (source == null) {
       throw new Undistributable("table " + ReplicatedScans.table(table) + " has no files");
     }

@@ -99,4 +99,8 @@ public sealed interface DataType {
           .collect(Collectors.joining(", "));
     }
   }
+
+  default boolean isFloat() {
+    return this instanceof Simple(String name) && (name.equals("FLOAT") || name.equals("DOUBLE"));
+  }
 }

@@ -3,14 +3,12 @@ package io.mangonel.planner.ir;
 import io.mangonel.planner.ir.Expression.SortKey;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 
 /**
  * NaN is the largest float, but pyarrow leaves it out of a footer's bounds, by which DuckDB's top-N
  * skips row groups. A stage must not lose a NaN that DuckDB's own plan would find.
  */
 public final class NanKeys {
-  private static final Set<String> FLOATS = Set.of("FLOAT", "DOUBLE");
 
   private NanKeys() {}
 
@@ -22,7 +20,7 @@ public final class NanKeys {
     SortKey first = order.getFirst();
     DataType type = first.expression().type();
     if (!first.descending()
-        || !FLOATS.contains(type.sql())
+        || !type.isFloat()
         || !NestedFields.isColumnOrField(first.expression())) {
       return order;
     }

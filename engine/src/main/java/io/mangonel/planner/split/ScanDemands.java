@@ -89,16 +89,14 @@ public final class ScanDemands {
   }
 
   /**
-   * DuckDB inlines common table expressions, and turns some windows into joins of their input with
-   * itself. It makes a common table expression for a lateral join, and a recursion scans in every
-   * round.
+   * DuckDB inlines common table expressions. It makes one for a lateral join, and a recursion scans
+   * in every round.
    */
   private boolean mayCopyScan(Relation relation) {
     return (relation instanceof Relation.Common common && isScannedIn(common.definition()))
         || ((relation instanceof Relation.Recursive
                 || (relation instanceof Relation.Unnest unnest && unnest.isLateralJoin()))
             && isScannedIn(relation))
-        || relation instanceof Relation.Window
         || relation.inputs().stream().anyMatch(this::mayCopyScan);
   }
 

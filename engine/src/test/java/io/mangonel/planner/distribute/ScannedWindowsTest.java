@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -40,7 +41,9 @@ class ScannedWindowsTest {
                 COPY (SELECT i, ['eu', 'us'][i % 2 + 1] AS r, if(i = 0, 9, nullif(i % 9, 3)) AS g,
                     if(i % 9 < 7 OR i < 18 AND i % 9 = 8, nullif(hash(i) % 9000, 1), NULL)::INT AS n,
                     'a long prefix ' || n AS s, if(i % 50000 = 1, 'NaN', n / 3) AS d
-                  FROM range(210000) t(i)) TO '{dir}/t' (FORMAT parquet, PARTITION_BY r)
+                  FROM range(450000) t(i)) TO '{dir}/t' (FORMAT parquet, PARTITION_BY r);
+                COPY (FROM read_parquet('{dir}/t')) TO '{dir}/t.csv';
+                COPY (SELECT k AS n, k % 7 AS a, 'k' || k AS b FROM range(9000) t(k)) TO '{dir}/u.parquet'
                 """));
   }
 
@@ -65,22 +68,61 @@ class ScannedWindowsTest {
           LIMIT | QUALIFY row_number() OVER (ORDER BY d DESC, i) <= 9
           ""    | QUALIFY row_number() OVER (ORDER BY i) BETWEEN 3 AND 9
           ""    | QUALIFY row_number() OVER (ORDER BY i) = 2
-          ""    | QUALIFY row_number() OVER (PARTITION BY g ORDER BY n NULLS FIRST, i) = 1
+          JOIN  | QUALIFY row_number() OVER (PARTITION BY g ORDER BY n NULLS FIRST, i) <= 9
+          JOIN  | QUALIFY rank() OVER (PARTITION BY r ORDER BY n) <= 40
+          JOIN  | QUALIFY rank() OVER (ORDER BY d DESC) <= 12
+          JOIN  | QUALIFY dense_rank() OVER (PARTITION BY r ORDER BY n) = 1
+          ""    | WHERE n < 99 QUALIFY row_number() OVER (PARTITION BY g ORDER BY i) = 1
           ""    | WHERE n < 9 QUALIFY row_number() OVER (PARTITION BY i ORDER BY n) = 1
           ""    | QUALIFY dense_rank() OVER (PARTITION BY r ORDER BY n) <= 3
-          ""    | WHERE random() < 2 QUALIFY n = max(n) OVER (PARTITION BY g)
           """)
   void theRowsStayTheSame(String operator, String rest) throws Exception {
-    String sql = planned.here("FROM read_parquet('{dir}/t') " + rest);
+    check(operator, "FROM $t " + rest);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          WITH JOIN | FROM $t WHERE random() < 2 QUALIFY n = max(n) OVER (PARTITION BY g)
+          WITH JOIN | FROM '{dir}/t.csv' QUALIFY rank() OVER (PARTITION BY g ORDER BY i) <= 2
+          WITH JOIN | SELECT i FROM $t JOIN $u USING (n) QUALIFY i = max(i) OVER (PARTITION BY a)
+          JOIN      | FROM $t LEFT JOIN $u USING (n) QUALIFY rank() OVER (PARTITION BY a ORDER BY i) = 1
+          WITH JOIN | SELECT i FROM $t GROUP BY g, i QUALIFY rank() OVER (PARTITION BY g ORDER BY i) < 3
+          JOIN      | SELECT DISTINCT ON (g) * FROM $t ORDER BY g, n DESC, i
+          ""        | SELECT DISTINCT ON (g) i FROM $t ORDER BY g, i
+          first     | SELECT n, row_number() OVER (PARTITION BY g ORDER BY d DESC, i) k FROM $t QUALIFY k = 1
+          first     | SELECT s FROM $t QUALIFY row_number() OVER (PARTITION BY g % 8 ORDER BY n, i) = 1
+          ""        | FROM (FROM $t ORDER BY s) QUALIFY rank() OVER (PARTITION BY g ORDER BY i) = 1
+          """)
+  void soDoThoseOfOtherInputs(String operators, String sql) throws Exception {
+    check(operators, sql);
+  }
+
+  @Test
+  void allColumnsComeFromOneOfTheTiedRows() throws Exception {
+    check(
+        "JOIN first",
+        "SELECT count(*) FROM (SELECT i, s, d FROM $t"
+            + " QUALIFY row_number() OVER (PARTITION BY i % 5000 ORDER BY r) = 1) a"
+            + " JOIN $t b ON a.i = b.i AND (a.s, a.d) IS NOT DISTINCT FROM (b.s, b.d)");
+  }
+
+  private static void check(String operator, String template) throws Exception {
+    String sql =
+        planned.here(
+            template.replace("$t", "read_parquet('{dir}/t')").replace("$u", "'{dir}/u.parquet'"));
     QueryPlan plan =
         ((PlanResult.Query)
                 planned.planner().plan(new PlanRequest(sql, new TreeMap<>(), List.of(), "/", 1, 1)))
             .plan();
 
     assertThat(
-            Stream.of("JOIN", "LIMIT")
+            Stream.of("WITH", "JOIN", "LIMIT", "first")
                 .filter(plan.stages().getFirst().sql()::contains)
-                .collect(Collectors.joining()))
+                .collect(Collectors.joining(" ")))
         .isEqualTo(operator);
     assertThat(new StageRunner(planned.plain(), work, false).run(plan))
         .isNotEmpty()
