@@ -109,7 +109,7 @@ class LargeTextFilesTest {
           true  | SELECT id FROM 'URL/k=07/a.csv' UNION ALL SELECT -id FROM 'URL/k=07/a.csv'
           false | SELECT id FROM '$/k=07/a.csv' UNION ALL SELECT -id FROM '$/k=07/a.csv'
           false | FROM '$/unsure.csv'
-          true  | FROM '$/k=07/a.csv' QUALIFY rank() OVER (PARTITION BY n ORDER BY id) <= 3
+          true  | FROM '$/k=07/a.csv' QUALIFY rank() OVER (PARTITION BY d ORDER BY id) <= 3
           true  | FROM 'URL/k=07/a.csv' QUALIFY row_number() OVER (PARTITION BY n ORDER BY id) = 1
           true  | SELECT id, a.n, b.d FROM '$/k=07/a.csv' a JOIN '$/k=07/a.json' b USING (id)
           true  | SELECT id, n, s, d, k, filename FROM '$/k=07/a.json'

@@ -1,5 +1,6 @@
 package io.mangonel.planner.distribute;
 
+import io.mangonel.planner.cost.CallCost;
 import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.ComparisonOperator;
@@ -24,7 +25,7 @@ final class ScannedWindows {
   private static final double KEPT_WIDE_SHARE_MAX = 0.4;
 
   /** So many columns are picked more quickly by an aggregate for each. */
-  private static final int PICKED_COLUMNS_MAX = 4;
+  private static final int PICKED_COLUMNS_MAX = 2;
 
   /** About what an aggregate holds for a value with its key, and cannot spill. */
   private static final double STATE_BYTES = 64;
@@ -71,6 +72,12 @@ final class ScannedWindows {
     Optional<Relation> changed =
         switch (relation) {
           case Relation.Window window -> withTotals(window);
+          // Below a join, DuckDB would also parse the texts that a condition on the totals drops.
+          case Relation.Filter filter
+              when parses(filter)
+                  && filter.source() instanceof Relation.Window window
+                  && WindowTotals.of(window).isPresent() ->
+              Optional.of(filter);
           case Relation.Filter filter ->
               fromFirst(filter)
                   .flatMap(ranks -> picked(ranks).or(() -> overCandidates(ranks)))
@@ -84,6 +91,10 @@ final class ScannedWindows {
           case Relation _ -> Optional.empty();
         };
     return changed.orElseGet(() -> Inputs.replaced(relation, this::rewritten));
+  }
+
+  private static boolean parses(Relation.Filter filter) {
+    return CallCost.ofAll(filter) > CallCost.ofAll(filter.source());
   }
 
   /** DuckDB picks each column of DISTINCT ON by an aggregate. */

@@ -175,7 +175,7 @@ final class StageWriter {
   /** Returns the same rows, in a form that avoids the known faults of DuckDB's optimizers. */
   private Relation aroundFaults(Relation rows) {
     return FieldFilters.inOneScan(
-        ScannedWindows.in(PartitionExtremes.fromRows(rows, this::source), request, drafts));
+        PartitionExtremes.fromRows(ScannedWindows.in(rows, request, drafts), this::source));
   }
 
   private List<List<FileSlice>> divided(

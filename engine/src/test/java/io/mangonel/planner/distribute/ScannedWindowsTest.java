@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mangonel.planner.PlanRequest;
 import io.mangonel.planner.PlanResult;
 import io.mangonel.planner.stage.QueryPlan;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
@@ -28,7 +29,8 @@ class ScannedWindowsTest {
    * Of the groups 7 to 9, one has only NULLs as keys, one has two keys, and one has a single row.
    */
   @BeforeAll
-  static void open() throws SQLException {
+  static void open() throws Exception {
+    Files.createDirectory(directory.resolve("i=5"));
     planned = new PlannedFiles(directory, work);
     planned
         .plain()
@@ -43,6 +45,7 @@ class ScannedWindowsTest {
                     'a long prefix ' || n AS s, if(i % 50000 = 1, 'NaN', n / 3) AS d
                   FROM range(450000) t(i)) TO '{dir}/t' (FORMAT parquet, PARTITION_BY r);
                 COPY (FROM read_parquet('{dir}/t')) TO '{dir}/t.csv';
+                COPY (FROM range(210000) t(i)) TO '{dir}/i=5/a.parquet';
                 COPY (SELECT k AS n, k % 7 AS a, 'k' || k AS b FROM range(9000) t(k)) TO '{dir}/u.parquet'
                 """));
   }
@@ -93,8 +96,9 @@ class ScannedWindowsTest {
           WITH JOIN | SELECT i FROM $t GROUP BY g, i QUALIFY rank() OVER (PARTITION BY g ORDER BY i) < 3
           JOIN      | SELECT DISTINCT ON (g) * FROM $t ORDER BY g, n DESC, i
           ""        | SELECT DISTINCT ON (g) i FROM $t ORDER BY g, i
-          first     | SELECT n, row_number() OVER (PARTITION BY g ORDER BY d DESC, i) k FROM $t QUALIFY k = 1
-          first     | SELECT s FROM $t QUALIFY row_number() OVER (PARTITION BY g % 8 ORDER BY n, i) = 1
+          first     | SELECT n, row_number() OVER (PARTITION BY g ORDER BY n DESC, i) k FROM $t QUALIFY k = 1
+          first     | SELECT s FROM $t QUALIFY row_number() OVER (PARTITION BY g % 8 ORDER BY s) = 1
+          JOIN      | SELECT i FROM '{dir}/i=5/a.parquet' QUALIFY rank() OVER (ORDER BY i DESC) = 1
           ""        | FROM (FROM $t ORDER BY s) QUALIFY rank() OVER (PARTITION BY g ORDER BY i) = 1
           """)
   void soDoThoseOfOtherInputs(String operators, String sql) throws Exception {
@@ -105,12 +109,25 @@ class ScannedWindowsTest {
   void allColumnsComeFromOneOfTheTiedRows() throws Exception {
     check(
         "JOIN first",
-        "SELECT count(*) FROM (SELECT i, s, d FROM $t"
-            + " QUALIFY row_number() OVER (PARTITION BY i % 5000 ORDER BY r) = 1) a"
-            + " JOIN $t b ON a.i = b.i AND (a.s, a.d) IS NOT DISTINCT FROM (b.s, b.d)");
+        "SELECT count(*) FROM (SELECT i, s FROM $t"
+            + " QUALIFY row_number() OVER (PARTITION BY i % 5000 ORDER BY i % 3) = 1) a"
+            + " JOIN $t b ON a.i = b.i AND a.s IS NOT DISTINCT FROM b.s");
+  }
+
+  @Test
+  void aTotalStillKeepsTextsFromTheirCast() throws Exception {
+    checkOneTask(
+        "",
+        "FROM (SELECT g, if(g = 9, '7', r) v FROM $t QUALIFY count(*) OVER (PARTITION BY g) = 1)"
+            + " WHERE v::INT > 5");
   }
 
   private static void check(String operator, String template) throws Exception {
+    planned.answersAsDuckDb(checkOneTask(operator, template));
+  }
+
+  /** Returns the statement. */
+  private static String checkOneTask(String operator, String template) throws Exception {
     String sql =
         planned.here(
             template.replace("$t", "read_parquet('{dir}/t')").replace("$u", "'{dir}/u.parquet'"));
@@ -127,6 +144,6 @@ class ScannedWindowsTest {
     assertThat(new StageRunner(planned.plain(), work, false).run(plan))
         .isNotEmpty()
         .satisfies(SameRows.as(planned.plain().rows(sql)));
-    planned.answersAsDuckDb(sql);
+    return sql;
   }
 }
