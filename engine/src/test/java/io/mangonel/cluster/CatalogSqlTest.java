@@ -70,7 +70,7 @@ class CatalogSqlTest {
           switch (cluster.queries().openResult(job.id(), TestCluster.ANSWER_WAIT_MS)) {
             case Answer.Ok<ResultStream>(ResultStream result) -> {
               try (result) {
-                yield texts(Rows.of(List.of(), result.arrow()).values());
+                yield texts(Rows.of(result).values());
               }
             }
             case Answer<ResultStream> failed -> List.of(ERROR, failed.toString());

@@ -3,6 +3,9 @@ package io.mangonel.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import io.mangonel.flightsql.PromisedTypes;
+import io.mangonel.planner.stage.QueryPlan.ResultColumn;
+import io.mangonel.scheduler.query.ResultStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.sql.DriverManager;
@@ -30,6 +33,16 @@ public record Rows(List<String> names, List<List<@Nullable Object>> values) {
     try (BufferAllocator allocator = new RootAllocator();
         ArrowReader reader = new ArrowStreamReader(arrow, allocator)) {
       return new Rows(names, of(reader).values);
+    }
+  }
+
+  /** Reads an answer, whose types must be those that its plan has promised. */
+  static Rows of(ResultStream result) throws IOException {
+    try (BufferAllocator allocator = new RootAllocator();
+        ArrowReader reader = new ArrowStreamReader(result.arrow(), allocator)) {
+      PromisedTypes.check(result.columns(), reader.getVectorSchemaRoot().getSchema());
+      return new Rows(
+          result.columns().stream().map(ResultColumn::name).toList(), of(reader).values);
     }
   }
 

@@ -7,7 +7,6 @@ import io.mangonel.core.task.JobId;
 import io.mangonel.executor.ExecutorConfig;
 import io.mangonel.executor.ExecutorLimits;
 import io.mangonel.executor.ExecutorServer;
-import io.mangonel.planner.stage.QueryPlan.ResultColumn;
 import io.mangonel.scheduler.SchedulerConfig;
 import io.mangonel.scheduler.SchedulerServer;
 import io.mangonel.scheduler.limits.ShellLimits;
@@ -151,7 +150,7 @@ class SeveralSchedulersTest {
 
   private static Rows rows(SchedulerServer from, JobId job) throws IOException {
     try (ResultStream result = value(from.queries().openResult(job, ANSWER_MS))) {
-      return Rows.of(result.columns().stream().map(ResultColumn::name).toList(), result.arrow());
+      return Rows.of(result);
     }
   }
 

@@ -8,7 +8,6 @@ import io.mangonel.core.task.JobId;
 import io.mangonel.executor.ExecutorConfig;
 import io.mangonel.executor.ExecutorLimits;
 import io.mangonel.executor.ExecutorServer;
-import io.mangonel.planner.stage.QueryPlan.ResultColumn;
 import io.mangonel.scheduler.SchedulerConfig;
 import io.mangonel.scheduler.SchedulerServer;
 import io.mangonel.scheduler.query.Answer;
@@ -131,7 +130,7 @@ class SuspicionTest {
 
   private static Rows rows(SchedulerServer from, JobId job) throws IOException {
     try (ResultStream result = value(from.queries().openResult(job, ANSWER_MS))) {
-      return Rows.of(result.columns().stream().map(ResultColumn::name).toList(), result.arrow());
+      return Rows.of(result);
     }
   }
 

@@ -8,7 +8,6 @@ import io.mangonel.executor.ExecutorConfig;
 import io.mangonel.executor.ExecutorLimits;
 import io.mangonel.executor.ExecutorServer;
 import io.mangonel.objectstore.StoreSettings;
-import io.mangonel.planner.stage.QueryPlan.ResultColumn;
 import io.mangonel.scheduler.SchedulerConfig;
 import io.mangonel.scheduler.SchedulerServer;
 import io.mangonel.scheduler.query.Answer;
@@ -268,7 +267,7 @@ final class TestCluster implements AutoCloseable {
     return switch (queries().openResult(job, ANSWER_WAIT_MS)) {
       case Answer.Ok<io.mangonel.scheduler.query.ResultStream>(var result) -> {
         try (result) {
-          yield Rows.of(result.columns().stream().map(ResultColumn::name).toList(), result.arrow());
+          yield Rows.of(result);
         }
       }
       case Answer<io.mangonel.scheduler.query.ResultStream> other ->

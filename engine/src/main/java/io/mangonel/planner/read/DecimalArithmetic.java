@@ -10,6 +10,7 @@ import io.mangonel.planner.ir.Expression.Constant;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -29,8 +30,12 @@ final class DecimalArithmetic {
 
   private static final DataType INTEGER = new DataType.Simple("INTEGER");
 
-  /** The DECIMAL type that the binder takes for an INTEGER. */
-  private static final Decimal OF_INTEGER = new Decimal(10, 0);
+  /** The widths of the DECIMAL types that the binder takes for integers. */
+  private static final Map<String, Integer> INTEGER_WIDTHS =
+      Map.of("TINYINT", 3, "SMALLINT", 5, "INTEGER", 10, "BIGINT", 19);
+
+  /** Every number of so many characters is an INTEGER. */
+  private static final int INTEGER_LENGTH_MAX = 9;
 
   private DecimalArithmetic() {}
 
@@ -69,14 +74,23 @@ final class DecimalArithmetic {
     }
     if (operand instanceof Cast(var inner, var tryCast, var target, var _)
         && !tryCast
-        && target instanceof Decimal wide
-        && inner.type() instanceof Decimal narrow
-        && narrow.scale() <= wide.scale()
-        && narrow.width() - narrow.scale() <= wide.width() - wide.scale()) {
-      alternatives.add(inner);
+        && target instanceof Decimal wide) {
+      decimal(inner.type())
+          .filter(narrow -> widens(narrow, wide))
+          .ifPresent(
+              narrow ->
+                  alternatives.add(
+                      inner.type().equals(narrow) ? inner : new Cast(inner, false, narrow)));
     }
     alternatives.add(operand);
     return alternatives;
+  }
+
+  /** A cast to the same type is that of {@link #rebind}, without which the call has another. */
+  private static boolean widens(Decimal narrow, Decimal wide) {
+    return !narrow.equals(wide)
+        && narrow.scale() <= wide.scale()
+        && narrow.width() - narrow.scale() <= wide.width() - wide.scale();
   }
 
   /**
@@ -86,7 +100,7 @@ final class DecimalArithmetic {
   private static Optional<Constant> literal(BigDecimal value) {
     if (value.scale() <= 0) {
       String text = value.toPlainString();
-      return text.length() < OF_INTEGER.width()
+      return text.length() <= INTEGER_LENGTH_MAX
           ? Optional.of(new Constant(value.signum() < 0 ? "(" + text + ")" : text, INTEGER))
           : Optional.empty();
     }
@@ -109,7 +123,7 @@ final class DecimalArithmetic {
     if (type instanceof Decimal decimal) {
       return Optional.of(decimal);
     }
-    return type.equals(INTEGER) ? Optional.of(OF_INTEGER) : Optional.empty();
+    return Optional.ofNullable(INTEGER_WIDTHS.get(type.sql())).map(width -> new Decimal(width, 0));
   }
 
   private static Optional<Decimal> of(String function, Decimal l, Decimal r) {

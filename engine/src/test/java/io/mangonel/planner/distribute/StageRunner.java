@@ -9,6 +9,7 @@ import io.mangonel.objectstore.ObjectStores;
 import io.mangonel.planner.stage.FilePlaces;
 import io.mangonel.planner.stage.PartitionedWrite;
 import io.mangonel.planner.stage.QueryPlan;
+import io.mangonel.planner.stage.QueryPlan.ResultColumn;
 import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.stage.StageOutput;
 import io.mangonel.planner.stage.StageOutput.Partitioning;
@@ -25,6 +26,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -67,6 +69,9 @@ final class StageRunner {
                 task,
                 inputs(stage, task),
                 FilePlaces.IN_PLACE.withLeading(stage, task, copies));
+        if (task == 0) {
+          checkTypes(received, stage, select);
+        }
         switch (stage.output()) {
           case StageOutput.Result _ -> answer.addAll(executor.rows(select));
           case StageOutput.Shuffle shuffle -> write(stage, task, shuffle, select);
@@ -94,6 +99,29 @@ final class StageRunner {
         }
       }
     }
+  }
+
+  /** Equal values of other types look the same, but have other hashes, and clients refuse them. */
+  private void checkTypes(QueryPlan plan, StagePlan stage, String select) throws SQLException {
+    List<String> planned =
+        plan.stages().stream()
+            .flatMap(reader -> reader.inputs().stream())
+            .flatMap(
+                input ->
+                    input instanceof StageInput.Exchange exchange && exchange.stage() == stage.id()
+                        ? Stream.of(exchange.types())
+                        : Stream.empty())
+            .findFirst()
+            .orElse(plan.columns().stream().map(ResultColumn::clientType).toList());
+    String nulls =
+        planned.stream()
+            .map(type -> type.equals("NULL") ? type : "NULL::" + type)
+            .collect(Collectors.joining(", ", "SELECT ", ""));
+    assertThat(types(select)).as(select).isEqualTo(types(nulls));
+  }
+
+  private List<String> types(String select) throws SQLException {
+    return executor.rows("DESCRIBE " + select).stream().map(column -> column.get(1)).toList();
   }
 
   private Map<Integer, List<LocalFile>> inputs(StagePlan stage, int task) {
