@@ -6,6 +6,7 @@ import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.AggregateCall;
 import io.mangonel.planner.ir.Expression.Column;
 import io.mangonel.planner.ir.Expression.WindowCall;
+import io.mangonel.planner.ir.NanKeys;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.ir.Relation.Aggregate;
 import java.util.ArrayList;
@@ -122,6 +123,11 @@ record WindowTotals(Relation.Window window, List<Aggregate> totals) {
   /** Returns the window's columns, over its input joined to all totals in their order. */
   List<Expression> results() {
     List<Expression> results = new ArrayList<>(Columns.all(window.input().types()));
+    if (window.calls().stream().anyMatch(call -> call.type().isFloat())) {
+      // A comparison with a total becomes a condition of the join, by which its scan skips row
+      // groups.
+      results.replaceAll(column -> column.type().isFloat() ? NanKeys.computed(column) : column);
+    }
     for (WindowCall call : window.calls()) {
       int first = window.input().types().size();
       for (Aggregate grouping : totals) {

@@ -24,11 +24,14 @@ public final class NanKeys {
         || !NestedFields.isColumnOrField(first.expression())) {
       return order;
     }
-    var zero = new Expression.Constant("0", new DataType.Simple("INTEGER"));
-    var computed =
-        new Expression.Call("+", List.of(first.expression(), zero), List.of(), true, type);
     List<SortKey> keys = new ArrayList<>(order);
-    keys.set(0, new SortKey(computed, true, first.nullsFirst()));
+    keys.set(0, new SortKey(computed(first.expression()), true, first.nullsFirst()));
     return keys;
+  }
+
+  /** Returns the same float, also with the same sign of zero, but not as a column. */
+  public static Expression computed(Expression value) {
+    var zero = new Expression.Constant("0", new DataType.Simple("INTEGER"));
+    return new Expression.Call("-", List.of(value, zero), List.of(), true, value.type());
   }
 }

@@ -123,9 +123,10 @@ class FirstRowsTest {
   @ValueSource(
       strings = {
         "SELECT i, rank() OVER (ORDER BY d DESC) r FROM $t ORDER BY r LIMIT 1",
-        "SELECT a.i, b.d FROM $t a LEFT JOIN $t b ON a.i = b.i + 1 ORDER BY a.d DESC LIMIT 1"
+        "SELECT a.i, b.d FROM $t a LEFT JOIN $t b ON a.i = b.i + 1 ORDER BY a.d DESC LIMIT 1",
+        "SELECT i FROM $t QUALIFY d = max(d) OVER (PARTITION BY i % 2) ORDER BY i DESC"
       })
-  void anAddedLimitFindsANanThatTheFooterDenies(String sql) throws Exception {
+  void anAddedLimitOrJoinFindsANanThatTheFooterDenies(String sql) throws Exception {
     write("if(i = 399000, " + MARKER + ", 400000 - i)::DOUBLE AS d", 400_000);
     Path file = directory.resolve("t.parquet");
     byte[] bytes = Files.readAllBytes(file);
