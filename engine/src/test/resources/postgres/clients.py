@@ -94,6 +94,8 @@ def with_asyncpg():
                 ("i + $1 > 0 AND ($2 IS NULL OR i = $2)", [1, 100], True),
                 ("f IN (" + ", ".join(f"${n} + 0.5" for n in range(1, 41)) + ")", [1] * 39 + [99.5], True),
                 ("f < $1 AND n < $1", [100.5], True),
+                ("f * $1 > 149 AND s LIKE $2", [1.5, "a%"], True),
+                ("s LIKE $1 || '%' AND i = $2", ["a", 100], True),
                 ("n * $1 > $2 AND f < $3", [1.5, 149.5, 100.5], True),
                 ("($1 * interval '1 hour')::text", [1.5], "01:30:00"),
                 ("$1::float8, i < $1", [1.5], 1.5),

@@ -170,7 +170,7 @@ final class StatementCommands {
 
   /** Returns the types of the statement's parameters and columns. */
   Preparation prepare(String sql) {
-    return FlightCalls.value(queries.prepareSettled(request(Text.of(sql))));
+    return FlightCalls.value(queries.prepareForFlight(request(Text.of(sql))));
   }
 
   private QueryService asCaller() {

@@ -251,6 +251,7 @@ class JdbcDriverTest {
   void anOpenParameterKeepsItsFraction() throws SQLException {
     assertThat(valueOf("money * ?", new BigDecimal("1.19"))).isEqualTo(new BigDecimal("2.9750"));
     assertThat(valueOf("money * (1 - ?)", 0.5)).isEqualTo(new BigDecimal("1.250"));
+    assertThat(valueOf("? + i * ? + ?", 0.5, 1.8, 32)).isEqualTo(new BigDecimal("50.5"));
     assertThat(valueOf("price * ?", 1.0 / 3)).isEqualTo(2.5 * (1.0 / 3));
     assertThat(valueOf("price * ?", Double.POSITIVE_INFINITY)).isEqualTo(Double.POSITIVE_INFINITY);
     assertThat(valueOf("round(price * ?, ?)", 0.37, 1)).isEqualTo(0.9);
@@ -268,6 +269,12 @@ class JdbcDriverTest {
     assertThat(valueOf("? - i", large)).isEqualTo(large - 10);
     assertThat(valueOf("? IS NULL OR i < ?", large, large)).isEqualTo(true);
     assertThat(valueOf("price * ? > 0 AND i BETWEEN ? AND ?", 1, 1, large)).isEqualTo(true);
+    assertThat(
+            valueOf(
+                "(i, i) < (?, ?) AND i < ? - 5 AND ? % 10 = 1 AND ? / 1e9 > 0",
+                large, large, large, large, large))
+        .isEqualTo(true);
+    assertThat(valueOf("i * ? < ?", 2, Long.MAX_VALUE)).isEqualTo(true);
     assertThatThrownBy(() -> valueOf("? + 1", large)).hasMessageContaining("write ?::BIGINT");
   }
 

@@ -46,7 +46,7 @@ public final class AnyNumbers {
       return "CAST(NULL AS " + integerType + ")";
     }
     double value = ((Float8Vector) vector).get(row);
-    if (Double.isNaN(value) || Math.abs(value) > 0x1p63) {
+    if (Double.isNaN(value) || Math.abs(value) >= 0x1p63) {
       return ArrowLiterals.of(vector, row);
     }
     if (Math.abs(value) >= 0x1p53) {

@@ -5,10 +5,13 @@ import io.mangonel.scheduler.query.Preparation.Basis;
 import io.mangonel.scheduler.query.Preparation.Parameter;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -25,17 +28,33 @@ import org.jspecify.annotations.Nullable;
  * loses fractions or can never be right.
  */
 final class OpenParameters {
-  /** So many are examined one by one. */
-  private static final int EXAMINED_MAX = 32;
+  /** Each takes several plans, whose time grows with the number of all parameters. */
+  private static final int EXAMINED_MAX = 16;
 
-  private static final Pattern FRACTIONAL = Pattern.compile("FLOAT|DOUBLE|DECIMAL[^\\[]*");
+  private static final int EXAMINED_TIMES_ALL_MAX = 256;
+
+  private static final Pattern FRACTIONAL =
+      Pattern.compile("FLOAT|DOUBLE|DECIMAL\\(\\d+,[1-9]\\d*\\)");
   private static final Pattern NO_NUMBER = Pattern.compile("DATE|TIME[^\\[]*|UUID|BLOB");
 
+  // DuckDB's complaint about a value of the wrong type names the operator and the other operand.
+  private static final Pattern WITH_DOUBLE = Pattern.compile("types '\"?[-+*/]\"?\\([^']*DOUBLE");
+  private static final Pattern IN_PRODUCT = Pattern.compile("types '\"?[*/]\"?\\(");
+  private static final Pattern WITH_LONG =
+      Pattern.compile("(BIG|HUGE)INT|types '\"?(%|//)\"?\\((?![^']*(DOUBLE|DECIMAL))");
+
+  /** A date passes the sum of {@code id > ? + 1}, so the complaint is about the comparison. */
+  private static final List<String> WRONG_VALUES = List.of(StandIn.TEXT.sql, "DATE '2000-01-01'");
+
+  private static final Pattern FACTOR =
+      Pattern.compile("(?:\\*\\s*|(?=\\$\\d+\\s*\\*))\\$(\\d{1,4})");
+
   /**
-   * DuckDB's complaint about a text beside a long integer, whose digits a double would not hold.
+   * The first value of {@code ? IS NULL OR id > ?} may be a long, and loses nothing with its
+   * fraction.
    */
-  private static final Pattern LONG_OPERAND =
-      Pattern.compile("types '\"?([-+%]|//)\"?\\([^']*(BIG|HUGE)INT");
+  private static final Pattern NOT_TESTED =
+      Pattern.compile("(?i)\\$(\\d{1,4})\\b(?!\\s+IS\\s+(NOT\\s+)?NULL)");
 
   private final Parameters statement;
   private final StandIn common;
@@ -65,9 +84,7 @@ final class OpenParameters {
   }
 
   Answer<Preparation> settle(Preparation first) {
-    if (!common.isInteger() && common != StandIn.UNTYPED) {
-      return new Answer.Ok<>(first);
-    }
+
     for (Parameter parameter : first.parameters()) {
       String known = parameter.guessed() ? null : parameter.type();
       if (known == null) {
@@ -77,54 +94,91 @@ final class OpenParameters {
       values.add(common.unlessTyped(known));
     }
     adoptTold();
-    Integer next = open.ceiling(0);
-    for (int examined = 0; next != null && examined < EXAMINED_MAX; examined++) {
-      if (told(List.of(next)).isEmpty()) {
+    int examinedMax = Math.clamp(EXAMINED_TIMES_ALL_MAX / parameters.size(), 1, EXAMINED_MAX);
+    // A factor comes first, because its product may turn a long into a fraction.
+    Set<Integer> order = new LinkedHashSet<>(numbersIn(FACTOR));
+    order.addAll(open);
+    int examined = 0;
+    for (int next : order) {
+      if (open.contains(next)
+          && examined++ < examinedMax
+          && (open.size() == 1 || told(List.of(next)).isEmpty())) {
         choose(next);
         adoptTold();
       }
-      next = open.higher(next);
     }
     if (common.isInteger()
         && !open.isEmpty()
-        && complaint(with(open, StandIn.FRACTION)).isEmpty()) {
+        && complaint(with(open, StandIn.FRACTION)).isEmpty()
+        && neighbourOf(open.last()) != Neighbour.LONG) {
       List.copyOf(open).forEach(i -> settle(i, common.type, Basis.ANY_NUMBER));
     }
-    return trouble.then(_ -> new Answer.Ok<>(new Preparation(first.header(), parameters)));
+    // An untyped NULL may have given the columns other types.
+    Submission.Header header =
+        common == StandIn.UNTYPED
+                && noted(describe.apply(values)) instanceof Answer.Ok<Submission.Header>(var typed)
+            ? typed
+            : first.header();
+    return trouble.then(_ -> new Answer.Ok<>(new Preparation(header, parameters)));
   }
 
   /** Settles a parameter whose type DuckDB cannot tell even if it is the only one. */
   private void choose(int index) {
     StandIn chosen =
-        common.isInteger()
+        common != StandIn.UNTYPED
             ? common
             : Stream.of(StandIn.values())
                 .filter(each -> takes(index, each))
                 .findFirst()
                 .orElse(common);
-    boolean any =
+    boolean fractions =
         chosen.isInteger()
-            && isMoreThanTested(index)
-            && takes(index, StandIn.FRACTION)
-            && !isBesideLongInteger(index);
-    values.set(index, (any ? StandIn.FRACTION : chosen).sql);
-    settle(index, chosen.type, any ? Basis.ANY_NUMBER : Basis.GUESSED);
+            && numbersIn(NOT_TESTED).contains(index)
+            && takes(index, StandIn.FRACTION);
+    Neighbour neighbour = fractions ? neighbourOf(index) : Neighbour.LONG;
+    values.set(index, (neighbour == Neighbour.LONG ? chosen : StandIn.FRACTION).sql);
+    switch (neighbour) {
+      case LONG -> settle(index, chosen.type, Basis.GUESSED);
+      case DOUBLE -> settle(index, StandIn.FRACTION.type, Basis.GUESSED);
+      case OTHER -> settle(index, chosen.type, Basis.ANY_NUMBER);
+    }
   }
 
-  /**
-   * The first value of {@code ? IS NULL OR id > ?} may be a long, and loses nothing with its
-   * fraction.
-   */
-  private boolean isMoreThanTested(int index) {
-    return Pattern.compile("(?i)\\$" + (index + 1) + "\\b(?!\\s+IS\\s+(NOT\\s+)?NULL)")
+  /** What a number is added to or compared with. A double would not hold the digits of a long. */
+  private enum Neighbour {
+    LONG,
+    DOUBLE,
+    OTHER
+  }
+
+  /** Returns the indexes of the parameters in such places. */
+  private List<Integer> numbersIn(Pattern place) {
+    return place
         .matcher(statement.numbered())
-        .find();
+        .results()
+        .map(found -> Integer.parseInt(found.group(1)) - 1)
+        .toList();
   }
 
-  private boolean isBesideLongInteger(int index) {
-    List<String> probe = with(open, common.isInteger() ? StandIn.INTEGER : common);
-    probe.set(index, StandIn.TEXT.sql);
-    return complaint(probe).filter(LONG_OPERAND.asPredicate()).isPresent();
+  private Neighbour neighbourOf(int index) {
+    List<String> probe = new ArrayList<>(values);
+    // The other parameters must not count as longs or doubles.
+    Collections.replaceAll(probe, StandIn.BIGINT.sql, StandIn.INTEGER.sql);
+    Collections.replaceAll(probe, StandIn.FRACTION.sql, "0.5");
+    for (String wrong : WRONG_VALUES) {
+      probe.set(index, wrong);
+      String line = complaint(probe).flatMap(text -> text.lines().findFirst()).orElse("");
+      if (WITH_DOUBLE.matcher(line).find()) {
+        return Neighbour.DOUBLE;
+      }
+      if (IN_PRODUCT.matcher(line).find()) {
+        return Neighbour.OTHER;
+      }
+      if (WITH_LONG.matcher(line).find()) {
+        return Neighbour.LONG;
+      }
+    }
+    return Neighbour.OTHER;
   }
 
   private void adoptTold() {
@@ -133,6 +187,7 @@ final class OpenParameters {
             (index, type) -> {
               if (!common.isInteger() || NO_NUMBER.matcher(type).matches()) {
                 settle(index, type, Basis.TOLD);
+                values.set(index, common.unlessTyped(type));
               } else {
                 settle(
                     index,

@@ -38,7 +38,7 @@ public record Preparation(Submission.Header header, List<Parameter> parameters) 
     }
 
     public boolean guessed() {
-      return basis != Basis.TOLD;
+      return type != null && basis != Basis.TOLD;
     }
 
     /** The type of the values that clients send: a text where DuckDB takes any. */

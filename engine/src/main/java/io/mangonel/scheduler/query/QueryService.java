@@ -17,8 +17,10 @@ import io.mangonel.scheduler.job.TrackedJob;
 import io.mangonel.scheduler.limits.ShellLimits;
 import io.mangonel.state.StateException;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
@@ -137,13 +139,20 @@ public final class QueryService {
    * the values are provisional.
    */
   public Answer<Preparation> prepare(StatementRequest request) {
-    return whenStarted(
-        now -> now.audit.described(request, now.submissions.prepare(request, false)));
+    return prepare(request, EnumSet.of(StandIn.TEXT, StandIn.UNTYPED));
   }
 
-  /** Returns the same, with a type of its own for each of the {@link OpenParameters}. */
-  public Answer<Preparation> prepareSettled(StatementRequest request) {
-    return whenStarted(now -> now.audit.described(request, now.submissions.prepare(request, true)));
+  private Answer<Preparation> prepare(StatementRequest request, Set<StandIn> settled) {
+    return whenStarted(
+        now -> now.audit.described(request, now.submissions.prepare(request, settled)));
+  }
+
+  /**
+   * Returns the same for Flight SQL, whose programs send texts for all open parameters if texts
+   * fit.
+   */
+  public Answer<Preparation> prepareForFlight(StatementRequest request) {
+    return prepare(request, EnumSet.of(StandIn.BIGINT, StandIn.INTEGER, StandIn.UNTYPED));
   }
 
   /**

@@ -33,6 +33,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -146,9 +147,9 @@ public final class Submissions {
   }
 
   /**
-   * @param settled whether {@link OpenParameters} get types of their own
+   * @param settled with which of the stand-ins {@link OpenParameters} get types of their own
    */
-  Answer<Preparation> prepare(StatementRequest statement, boolean settled) {
+  Answer<Preparation> prepare(StatementRequest statement, Set<StandIn> settled) {
     Parameters parameters = Parameters.of(statement.sql());
     if (parameters.count() == 0) {
       return describe(statement)
@@ -198,23 +199,24 @@ public final class Submissions {
       StatementRequest statement,
       Parameters parameters,
       List<@Nullable String> known,
-      boolean settled) {
+      Set<StandIn> settled) {
     boolean accepted = known.size() == parameters.count();
     List<@Nullable String> types = accepted ? known : Collections.nCopies(parameters.count(), null);
     Answer<Preparation> first = prepared(statement, parameters, types, StandIn.TEXT);
+    if (first instanceof Answer.Ok
+        && Collections.frequency(types, null) > 1
+        && settled.contains(StandIn.TEXT)) {
+      return first.then(open(statement, parameters, StandIn.TEXT)::settle);
+    }
     if (first instanceof Answer.Ok || !types.contains(null)) {
       return accepted ? orUnknown(first, statement, described(parameters, types, null)) : first;
     }
     for (StandIn sample : EnumSet.complementOf(EnumSet.of(StandIn.TEXT))) {
       Answer<Preparation> other = prepared(statement, parameters, types, sample);
       if (other instanceof Answer.Ok) {
-        var open =
-            new OpenParameters(
-                parameters,
-                sample,
-                values -> describe(statement.withValues(values)),
-                sql -> parameterTypes(statement, sql));
-        return settled ? other.then(open::settle) : other;
+        return settled.contains(sample)
+            ? other.then(open(statement, parameters, sample)::settle)
+            : other;
       }
     }
     if (StatementHead.of(statement.sql()) instanceof StatementHead.Setting
@@ -236,6 +238,14 @@ public final class Submissions {
             header ->
                 new Answer.Ok<>(
                     new Preparation(header, described(parameters, types, sample.type))));
+  }
+
+  private OpenParameters open(StatementRequest statement, Parameters parameters, StandIn common) {
+    return new OpenParameters(
+        parameters,
+        common,
+        values -> describe(statement.withValues(values)),
+        sql -> parameterTypes(statement, sql));
   }
 
   private static List<Preparation.Parameter> described(
