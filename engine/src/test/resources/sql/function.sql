@@ -53,3 +53,5 @@ SELECT e.id, head FROM (SELECT 'x' AS p, id FROM emp) AS e LEFT JOIN dept ON con
 SELECT upper(x), count(*) FROM (SELECT 'x' AS x, dept FROM emp) WHERE starts_with(x, 'x') GROUP BY upper(x);
 -- whole: function json_serialize_sql, which reads the names of its arguments
 SELECT json_serialize_sql('SELECT ' || id, skip_null := true) FROM emp;
+SELECT id * 1.8 + 32, id * 0.5 + boss::UINTEGER * 0.3, round(salary::DECIMAL(18,0), -2) * 2 FROM emp;
+SELECT datepart(['year', 'month'], seen), grade_up([id, boss]), array_grade_up([id, boss], 'DESC') FROM emp;

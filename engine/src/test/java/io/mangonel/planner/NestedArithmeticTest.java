@@ -30,6 +30,7 @@ class NestedArithmeticTest {
           "DECIMAL(15,2)",
           "DECIMAL(18,3)",
           "DECIMAL(10,0)",
+          "DECIMAL(18,0)",
           "DECIMAL(38,6)",
           "FLOAT");
   private static final List<String> CONSTANTS =
@@ -48,6 +49,9 @@ class NestedArithmeticTest {
           "abs(@)",
           "round(@, 1)",
           "round(@)",
+          "round(@, -1)",
+          "round_even(@, -1)",
+          "trunc(@, -1)",
           "floor(@)",
           "coalesce(@, @)",
           "greatest(@, @)",

@@ -62,6 +62,17 @@ final class DecimalArithmetic {
     return new Cast(new Call(function, arguments, List.of(), true, type), false, type);
   }
 
+  /** Rounding a whole number to tens adds a digit, and would add another to a widened argument. */
+  static Expression withItsType(Call call) {
+    boolean grows =
+        call.name().startsWith("round")
+            && call.arguments().size() == 2
+            && call.type() instanceof Decimal type
+            && type.scale() == 0
+            && call.arguments().getFirst().type().equals(type);
+    return grows ? new Cast(call, false, call.type()) : call;
+  }
+
   /** Lists the forms that the operand may have had before it was widened, the most likely first. */
   private static List<Expression> alternatives(Expression operand, JsonNode json) {
     List<Expression> alternatives = new ArrayList<>();
@@ -86,7 +97,7 @@ final class DecimalArithmetic {
     return alternatives;
   }
 
-  /** A cast to the same type is that of {@link #rebind}, without which the call has another. */
+  /** A cast to the same type is from this class, and its call has another type without it. */
   private static boolean widens(Decimal narrow, Decimal wide) {
     return !narrow.equals(wide)
         && narrow.scale() <= wide.scale()

@@ -31,7 +31,10 @@ final class FunctionReader {
           "array_sort",
           "array_reverse_sort",
           "list_grade_up",
+          "array_grade_up",
+          "grade_up",
           "date_part",
+          "datepart",
           "list_aggr",
           "list_aggregate",
           "array_aggr",
@@ -138,7 +141,8 @@ final class FunctionReader {
     if (DecimalArithmetic.applies(name, type)) {
       return DecimalArithmetic.rebind(name, arguments, children, (DataType.Decimal) type);
     }
-    return new Call(name, arguments, names, isStable(name, arguments), type);
+    return DecimalArithmetic.withItsType(
+        new Call(name, arguments, names, isStable(name, arguments), type));
   }
 
   /**
