@@ -20,9 +20,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Improves on one {@link StandIn} for all open parameters, because Arrow's JDBC driver converts
- * each value to the type that it is told. DuckDB gives up at a parameter such as that of {@code
- * price * ?}, and leaves all later ones open. It tells their types once that one has a value.
+ * Improves on one {@link StandIn} for all open parameters, because drivers convert each value to
+ * the type that they are told. DuckDB gives up at a parameter such as that of {@code price * ?},
+ * and leaves all later ones open. It tells their types once that one has a value.
  *
  * <p>Programs may have sent integers for all of them, so a parameter keeps that type unless it
  * loses fractions or can never be right.
