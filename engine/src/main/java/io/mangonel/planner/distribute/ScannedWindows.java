@@ -9,7 +9,10 @@ import io.mangonel.planner.ir.Expression.WindowCall;
 import io.mangonel.planner.ir.Inputs;
 import io.mangonel.planner.ir.NanKeys;
 import io.mangonel.planner.ir.Relation;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -37,6 +40,12 @@ final class ScannedWindows {
   private final RowEstimates estimates;
   private final SecondReadings readings;
   private final double statesMax;
+
+  /**
+   * Each reader of a common relation may bring its definition along, and all of those must stay
+   * equal.
+   */
+  private final Map<Map.Entry<Integer, Relation>, Relation> definitions = new HashMap<>();
 
   private ScannedWindows(Relation stage, DistributeRequest request, List<StageDraft> drafts) {
     this.estimates = new RowEstimates(stage, request.tables(), drafts);
@@ -71,6 +80,13 @@ final class ScannedWindows {
   private Relation rewritten(Relation relation) {
     Optional<Relation> changed =
         switch (relation) {
+          case Relation.Common(int id, var definition, var input) -> {
+            var key = Map.entry(id, definition);
+            Relation same =
+                Objects.requireNonNullElseGet(definitions.get(key), () -> rewritten(definition));
+            definitions.put(key, same);
+            yield Optional.of(new Relation.Common(id, same, rewritten(input)));
+          }
           case Relation.Window window -> withTotals(window);
           // Below a join, DuckDB would also parse the texts that a condition on the totals drops.
           case Relation.Filter filter
