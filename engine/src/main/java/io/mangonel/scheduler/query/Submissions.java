@@ -173,7 +173,7 @@ public final class Submissions {
       StatementRequest statement, Parameters parameters) {
     return StatementHead.of(statement.sql()) instanceof StatementHead.Query
         ? parameterTypes(statement, parameters.numbered())
-        : new Answer.Ok<>(List.of());
+        : new Answer.Ok<>(new ArrayList<@Nullable String>());
   }
 
   private Answer<List<@Nullable String>> parameterTypes(StatementRequest statement, String sql) {
