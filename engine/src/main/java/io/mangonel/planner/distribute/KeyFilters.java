@@ -58,7 +58,7 @@ final class KeyFilters {
     int lastId = statement.lastCommonId();
     var filters = new KeyFilters(lastId, promising);
     Relation filtered = filters.rewritten(statement);
-    return filters.lastId > lastId && !SqlPrinter.print(statement).contains(Barrier.FUNCTION)
+    return filters.lastId > lastId && !SqlPrinter.hasBarrier(statement)
         ? Optional.of(filtered)
         : Optional.empty();
   }

@@ -47,7 +47,7 @@ final class SecondReadings {
     this.tables = tables;
     this.estimates = estimates;
     this.rewrite = rewrite;
-    this.hasBarrier = Suppliers.memoize(() -> SqlPrinter.print(stage).contains(Barrier.FUNCTION));
+    this.hasBarrier = Suppliers.memoize(() -> SqlPrinter.hasBarrier(stage));
     this.lastId = stage.lastCommonId();
   }
 

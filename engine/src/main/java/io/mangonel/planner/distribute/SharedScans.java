@@ -118,7 +118,7 @@ final class SharedScans {
   static Optional<Relation> in(Relation statement) {
     var scans = new SharedScans(statement);
     Relation shared = scans.rewritten(statement);
-    return scans.changed && !SqlPrinter.print(statement).contains(Barrier.FUNCTION)
+    return scans.changed && !SqlPrinter.hasBarrier(statement)
         ? Optional.of(ColumnPruning.prune(shared))
         : Optional.empty();
   }

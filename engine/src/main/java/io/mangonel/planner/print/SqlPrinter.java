@@ -71,6 +71,11 @@ public final class SqlPrinter {
     return new SqlPrinter(casts, lists).query(relation);
   }
 
+  /** Returns whether any expression of a relation has a {@link Barrier}. */
+  public static boolean hasBarrier(Relation relation) {
+    return print(relation).contains(Barrier.FUNCTION);
+  }
+
   /**
    * Returns SQL for the planning database. That lacks the optimizer which turns a long list of
    * {@code IN} into a join, and would compare every row with every value.
