@@ -254,6 +254,8 @@ class JdbcDriverTest {
     assertThat(valueOf("? + i * ? + ?", 0.5, 1.8, 32)).isEqualTo(new BigDecimal("50.5"));
     assertThat(valueOf("price * ?", 1.0 / 3)).isEqualTo(2.5 * (1.0 / 3));
     assertThat(valueOf("price * ?", Double.POSITIVE_INFINITY)).isEqualTo(Double.POSITIVE_INFINITY);
+    assertThat(valueOf("money * ?", 1.0 / 3)).isEqualTo(2.5 * (1.0 / 3));
+    assertThat(valueOf("money * ?", Double.POSITIVE_INFINITY)).isEqualTo(Double.POSITIVE_INFINITY);
     assertThat(valueOf("round(price * ?, ?)", 0.37, 1)).isEqualTo(0.9);
     assertThat(valueOf("? > i * ? AND price < ? AND money < ?", 2.6, 0.25, 2.6, 2.6))
         .isEqualTo(true);
