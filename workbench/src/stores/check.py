@@ -3,7 +3,7 @@
 
 The archive beside this file holds a RocksDB directory and an etcd snapshot, the work directories of
 two executors, and the answers of that commit. Its processes were killed while a job was running.
-A copy of the RocksDB directory is also put behind a login. The check needs etcd, etcdctl and faketime.
+A copy of the RocksDB directory is also put behind a login. The check needs etcd, etcdctl and libfaketime.
 """
 import base64
 import contextlib
@@ -32,6 +32,9 @@ PASSWORD = "of the check"
 # Certificates must be valid both at the servers' date and today.
 LIFETIME = "10000d"
 HASH_JOINS = ("hash-join", "interrupted")
+# The command `faketime` fails if a killed process of the same id has left its semaphore. The library goes on.
+FAKETIME = next((found for folder in ("lib*/*", "lib*")
+                 for found in Path("/usr").glob(f"{folder}/faketime/libfaketimeMT.so.1")), None)
 
 # The release showed this value in UTC, although the session's time zone is Asia/Tokyo.
 CORRECTED = {"SELECT TIMESTAMPTZ '2024-01-01 00:00:00+00' AS midnight":
@@ -56,6 +59,10 @@ def stop(process):
     if process.poll() is None:
         os.killpg(process.pid, signal.SIGKILL)
     process.wait()
+    # libfaketime leaves these behind after a kill, and after the launcher's exec.
+    for name in ("faketime_shm", "sem.faketime_sem"):
+        with contextlib.suppress(OSError):
+            os.unlink(f"/dev/shm/{name}_{process.pid}")
 
 
 def start_server(cleanup, log, *command):
@@ -86,7 +93,7 @@ def start_etcd(cleanup, folder):
 
 def launcher(made_ms):
     # Sessions expire, so commands run an hour after the store was written, whatever today's date is.
-    return ["faketime", "-m", "-f", f"{made_ms / 1000 + 3600 - time.time():+.0f}", LAUNCHER]
+    return ["env", f"LD_PRELOAD={FAKETIME}", f"FAKETIME={made_ms / 1000 + 3600 - time.time():+.0f}", LAUNCHER]
 
 
 def start_cluster(cleanup, folder, made_ms, *options):
@@ -172,8 +179,9 @@ def secured_comparisons(cleanup, folder, expected):
                     ["cert", "create-node", "--lifetime", LIFETIME, "--certs-dir", folder],
                     ["users", "add", "ada", "--admin", "--state", f"rocksdb:{folder / 'state'}",
                      "--new-password-file", folder / "password"]):
-        subprocess.run([*launcher(expected["made_ms"]), *command], env=ENVIRONMENT, stdout=subprocess.DEVNULL,
-                       check=True)
+        log = folder / "securing.log"
+        if spawn(cleanup, log, *launcher(expected["made_ms"]), *command).wait():
+            sys.exit(f"`{command[0]} {command[1]}` failed:\n{log.read_text(errors='replace')}")
     url = start_cluster(cleanup, folder, expected["made_ms"], "--tls-ca", folder / "ca.crt",
                         "--tls-cert", folder / "node.crt", "--tls-key", folder / "node.key")
     ada, bob = (Api(url, user, folder / "ca.crt") for user in ("ada", "bob"))
@@ -213,6 +221,8 @@ def check(unpacked, kind, compare):
 
 def main():
     signal.signal(signal.SIGTERM, lambda *_: sys.exit("stopped"))
+    if not FAKETIME:
+        sys.exit("libfaketime is missing: run `./mangonel test install`")
     # If the launcher has to build, it does so here, by the real clock.
     subprocess.run([LAUNCHER, "--version"], env=ENVIRONMENT, stdout=subprocess.DEVNULL, check=True)
     with contextlib.ExitStack() as cleanup:

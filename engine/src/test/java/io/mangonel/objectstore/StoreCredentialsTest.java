@@ -97,7 +97,9 @@ class StoreCredentialsTest {
 
   @Test
   void aProfileWorksOnAMachineWhoseClockIsOff() throws Exception {
-    Programs.require("faketime", "command -v faketime");
+    // The command `faketime` fails if a killed process of the same id has left its semaphore.
+    String find = "ls /usr/lib*/*/faketime/* /usr/lib*/faketime/* | grep -m 1 libfaketimeMT.so.1";
+    Programs.require("libfaketime", find);
     Files.writeString(
         directory.resolve("keys"),
         "[lake]\naws_access_key_id=%s\naws_secret_access_key=%s\n"
@@ -107,9 +109,8 @@ class StoreCredentialsTest {
         "AWS_PROFILE=lake",
         "FAKETIME_DONT_FAKE_MONOTONIC=1",
         "FAKETIME_FORCE_MONOTONIC_FIX=0",
-        "faketime",
-        "-f",
-        "+3h");
+        "FAKETIME=+3h",
+        "LD_PRELOAD=" + Programs.run(directory, "sh", "-c", find).strip());
     List<Relay.Request> requests = bucket.relay().requests();
     assertThat(requests.getFirst().header("X-Amz-Date"))
         .isGreaterThan(requests.getLast().header("X-Amz-Date"));
