@@ -72,6 +72,9 @@ public record AggregateSplit(
   }
 
   private static Optional<AggregateSplit> byName(AggregateCall call) {
+    if (TopValues.count(call) > 0) {
+      return Optional.of(TopValues.split(call));
+    }
     if (!call.order().isEmpty()
         || (call.distinct() && !DUPLICATE_FREE.contains(call.name()))
         || (call.arguments().size() > 1 && SELF_COMBINING.contains(call.name()))) {
@@ -104,12 +107,15 @@ public record AggregateSplit(
     };
   }
 
-  /** Returns how many values the call's sketch has for each group, or 0 if it has none. */
+  /**
+   * Returns how many values the call's sketch or list of top values has for each group, or 0 if it
+   * has none.
+   */
   public static int sketchValues(AggregateCall call) {
     return switch (call.name()) {
       case AggregateStates.SKETCHED -> AggregateStates.SKETCH_REGISTERS;
       case AggregateStates.DIGESTED -> AggregateStates.DIGEST_VALUES;
-      default -> 0;
+      default -> TopValues.count(call);
     };
   }
 

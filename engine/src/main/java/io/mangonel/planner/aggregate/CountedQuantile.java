@@ -83,7 +83,7 @@ public record CountedQuantile(Kind kind, List<Double> fractions, boolean isList,
     };
   }
 
-  private static boolean isKnown(DataType type) {
+  static boolean isKnown(DataType type) {
     return type instanceof DataType.Decimal
         || (type instanceof DataType.Simple(String name) && TYPES.matcher(name).matches());
   }

@@ -5,10 +5,8 @@ import io.mangonel.planner.cost.Cardinality;
 import io.mangonel.planner.cost.CostModel;
 import io.mangonel.planner.cost.Estimate;
 import io.mangonel.planner.ir.Columns;
-import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.AggregateCall;
-import io.mangonel.planner.ir.Expression.Cast;
 import io.mangonel.planner.ir.Expression.Column;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.ir.Relation.Aggregate;
@@ -22,7 +20,6 @@ import java.util.TreeSet;
 
 /** Grouping: in place where the groups are together, in two phases, or with all rows by group. */
 final class AggregateDistribution {
-  private static final DataType BIGINT = new DataType.Simple("BIGINT");
 
   /** Partial rows below this go to one task at once: a second parallel phase would cost more. */
   private static final double GATHER_ROWS_MAX = 300_000;
@@ -50,18 +47,55 @@ final class AggregateDistribution {
    */
   Located aggregate(Aggregate aggregate, Located input, List<Integer> advised) {
     Estimate estimate = cardinality.aggregate(aggregate, input.estimate());
-    boolean plain = isPlain(aggregate);
     if (isInPlace(aggregate, input)) {
       return inPlace(aggregate, input, estimate);
     }
-    Optional<List<AggregateSplit>> splits = splits(aggregate);
+    return twoPhases(aggregate, input)
+        .map(phases -> secondPhase(phases, firstPhase(phases, input), estimate, advised))
+        .orElseGet(() -> rawRows(aggregate, input, estimate, advised));
+  }
+
+  /** Returns nothing unless two phases are possible and pay. */
+  Optional<TwoPhases> twoPhases(Aggregate aggregate, Located input) {
     double partialRows = cardinality.groups(aggregate, input.estimate(), tasks);
-    boolean pays = !plain || !leaveMostRows(aggregate.groups(), input, tasks);
-    if (splits.isPresent() && pays && areStatesSmall(aggregate, input, partialRows)) {
-      return new TwoPhases(aggregate, splits.get())
-          .distribute(input, estimate, partialRows, advised);
+    boolean pays = !isPlain(aggregate) || !leaveMostRows(aggregate.groups(), input, tasks);
+    return TwoPhases.of(aggregate)
+        .filter(_ -> pays && areStatesSmall(aggregate, input, partialRows));
+  }
+
+  Located firstPhase(TwoPhases phases, Located input) {
+    Relation partial = phases.partial(input.relation());
+    List<Expression> groups = phases.aggregate().groups();
+    Estimate carried =
+        cardinality
+            .aggregate(groups, partial.types().size() - groups.size(), input.estimate())
+            .withRows(
+                groups.isEmpty()
+                    ? tasks
+                    : cardinality.groups(phases.aggregate(), input.estimate(), tasks));
+    return new Located(partial, new Distribution.Random(), carried);
+  }
+
+  /**
+   * @param estimate of the finished groups
+   */
+  Located secondPhase(TwoPhases phases, Located partial, Estimate estimate, List<Integer> advised) {
+    Optional<List<Expression>> keys = exchanges.advisedKeys(partial, advised);
+    if (phases.keyCount() == 0 || (keys.isEmpty() && suitOneTask(partial.estimate()))) {
+      Located all =
+          phases.keyCount() == 0 ? exchanges.gatherTotals(partial) : exchanges.gather(partial);
+      return new Located(phases.combined(all.relation()), new Distribution.Single(), estimate);
     }
-    return rawRows(aggregate, input, estimate, advised);
+    Located together =
+        exchanges.hash(
+            partial, keys.orElse(Columns.all(partial.types().subList(0, phases.keyCount()))));
+    Distribution distribution =
+        isPlain(phases.aggregate()) ? together.distribution() : new Distribution.Random();
+    return new Located(phases.combined(together.relation()), distribution, estimate);
+  }
+
+  boolean suitOneTask(Estimate partial) {
+    return partial.rows() < GATHER_ROWS_MAX && cost.holds(partial);
   }
 
   /** Describes a grouping to the join directly below it. Few groups need no shuffle to speak of. */
@@ -75,7 +109,7 @@ final class AggregateDistribution {
             tasks);
     boolean shuffles =
         isPlain(aggregate) && !exchanges.hasUnboundedRows() && partial.rows() >= GATHER_ROWS_MAX;
-    Estimate sent = splits(aggregate).isPresent() ? partial : partial.withRows(joined.rows());
+    Estimate sent = TwoPhases.of(aggregate).isPresent() ? partial : partial.withRows(joined.rows());
     return new GroupsAbove(
         groupColumns(aggregate),
         shuffles ? cost.hash(sent) : 0,
@@ -321,112 +355,5 @@ final class AggregateDistribution {
     return aggregate.groupingFunctions().isEmpty()
         && aggregate.groupingSets().size() == 1
         && new HashSet<>(aggregate.groupingSets().getFirst()).size() == aggregate.groups().size();
-  }
-
-  /**
-   * Splits the aggregates into partial and final steps. The result is empty if one needs all rows
-   * at once, or if a repeated grouping set would be lost.
-   */
-  private static Optional<List<AggregateSplit>> splits(Aggregate aggregate) {
-    if (!hasDifferentSets(aggregate)) {
-      return Optional.empty();
-    }
-    List<AggregateSplit> splits = new ArrayList<>();
-    for (AggregateCall call : aggregate.aggregates()) {
-      Optional<AggregateSplit> split = AggregateSplit.of(call);
-      if (split.isEmpty()) {
-        return Optional.empty();
-      }
-      splits.add(split.get());
-    }
-    return Optional.of(splits);
-  }
-
-  /**
-   * Partial values per task, combined by group. The rows of different grouping sets are kept apart
-   * by a number, DuckDB's {@code grouping} of all groups.
-   */
-  private final class TwoPhases {
-    private final Aggregate aggregate;
-    private final List<AggregateSplit> splits;
-    private final boolean plain;
-    private final int groups;
-
-    TwoPhases(Aggregate aggregate, List<AggregateSplit> splits) {
-      this.aggregate = aggregate;
-      this.splits = splits;
-      this.plain = isPlain(aggregate);
-      this.groups = aggregate.groups().size();
-    }
-
-    Located distribute(
-        Located input, Estimate estimate, double partialRows, List<Integer> advised) {
-      Relation partial = partial(input.relation());
-      int keyCount = plain ? groups : groups + 1;
-      Estimate carried =
-          cardinality
-              .aggregate(aggregate.groups(), partial.types().size() - groups, input.estimate())
-              .withRows(groups == 0 ? tasks : partialRows);
-      Located rows = new Located(partial, new Distribution.Random(), carried);
-      if (plain && groups == 0) {
-        Relation totals = combined(exchanges.gatherTotals(rows).relation(), keyCount);
-        return new Located(totals, new Distribution.Single(), estimate);
-      }
-      Optional<List<Expression>> keys = exchanges.advisedKeys(rows, advised);
-      if (keys.isEmpty() && partialRows < GATHER_ROWS_MAX && cost.holds(carried)) {
-        Relation all = combined(exchanges.gather(rows).relation(), keyCount);
-        return new Located(all, new Distribution.Single(), estimate);
-      }
-      Located together =
-          exchanges.hash(rows, keys.orElse(Columns.all(partial.types().subList(0, keyCount))));
-      Distribution distribution = plain ? together.distribution() : new Distribution.Random();
-      return new Located(combined(together.relation(), keyCount), distribution, estimate);
-    }
-
-    /** Groups, the grouping number if there are sets, partial values as they travel. */
-    private Relation partial(Relation input) {
-      List<AggregateCall> calls = new ArrayList<>();
-      List<DataType> carried = new ArrayList<>();
-      for (AggregateSplit split : splits) {
-        calls.addAll(split.partials());
-        carried.addAll(split.carried());
-      }
-      List<DataType> types = new ArrayList<>();
-      aggregate.groups().forEach(group -> types.add(group.type()));
-      calls.forEach(call -> types.add(call.type()));
-      List<List<Integer>> functions = plain ? List.of() : List.of(AggregateSplit.allGroups(groups));
-      functions.forEach(function -> types.add(BIGINT));
-      Relation rows =
-          new Aggregate(
-              input, aggregate.groups(), aggregate.groupingSets(), calls, functions, types);
-      List<Expression> travelling = new ArrayList<>(Columns.all(types.subList(0, groups)));
-      if (!plain) {
-        travelling.add(new Column(groups + calls.size(), BIGINT));
-      }
-      boolean changed = !plain;
-      for (int i = 0; i < calls.size(); i++) {
-        Column value = new Column(groups + i, calls.get(i).type());
-        boolean same = value.type().equals(carried.get(i));
-        travelling.add(same ? value : new Cast(value, false, carried.get(i)));
-        changed |= !same;
-      }
-      return changed ? new Relation.Project(rows, travelling) : rows;
-    }
-
-    private Relation combined(Relation partial, int keyCount) {
-      List<Expression> keys = Columns.all(partial.types().subList(0, keyCount));
-      List<AggregateCall> calls = new ArrayList<>();
-      List<Expression> results = new ArrayList<>(keys.subList(0, groups));
-      int from = keyCount;
-      for (AggregateSplit split : splits) {
-        results.add(split.finish().apply(keyCount + calls.size()));
-        calls.addAll(split.combine().apply(from));
-        from += split.carried().size();
-      }
-      for (List<Integer> function : aggregate.groupingFunctions()) {
-        results.add(AggregateSplit.groupingFunction(new Column(groups, BIGINT), groups, function));
-      }
-      return new Relation.Project(Aggregate.plain(partial, keys, calls), results);
-    }
   }
 }

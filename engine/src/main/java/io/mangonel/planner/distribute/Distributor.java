@@ -14,17 +14,14 @@ import io.mangonel.planner.split.Colocation;
 import io.mangonel.planner.split.RangeSplit;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Decides for each operator, from the scans upwards, which tasks have its rows and which exchanges
@@ -53,7 +50,7 @@ final class Distributor {
   private final SortDistribution sorts;
   private final Supplier<Predicate<Relation.Window>> unordered;
   private final int tasks;
-  private final Map<Integer, Common> commons = new HashMap<>();
+  private final CommonRows commons;
 
   private final IdentityHashMap<Relation.Join, StreamedScans.Passage> passages =
       new IdentityHashMap<>();
@@ -89,26 +86,7 @@ final class Distributor {
     this.windows =
         new WindowDistribution(this, exchanges, cardinality, later, joins, aggregates, ranges);
     this.tasks = cost.tasks();
-  }
-
-  /** A common sub-plan. It is distributed when it is first read. */
-  private static final class Common {
-    final Relation.Common plan;
-    @Nullable Located shared;
-
-    Common(Relation.Common plan) {
-      this.plan = plan;
-    }
-
-    boolean isReadOnce() {
-      return readers(plan.input(), plan.id()) == 1;
-    }
-
-    private static int readers(Relation relation, int id) {
-      return relation instanceof Relation.CommonReference reference && reference.id() == id
-          ? 1
-          : relation.inputs().stream().mapToInt(input -> readers(input, id)).sum();
-    }
+    this.commons = new CommonRows(this, exchanges, cardinality, aggregates, tasks);
   }
 
   /** Distributes a whole statement, whose last sort may leave its rows in several tasks. */
@@ -121,7 +99,7 @@ final class Distributor {
               sorts.withinTasks(sort, distribute(sort.input()));
           case Relation.Sort sort -> sorts.sort(sort, distribute(sort.input()));
           case Relation.Common common -> {
-            commons.put(common.id(), new Common(common));
+            commons.define(common);
             yield statement(common.input());
           }
           case Relation other -> distribute(other);
@@ -195,10 +173,10 @@ final class Distributor {
       case Relation.Recursive query -> recursive(query);
       case Relation.Sample sample -> limits.sample(sample.draw(), distribute(sample.input()));
       case Relation.Common common -> {
-        commons.put(common.id(), new Common(common));
+        commons.define(common);
         yield distribute(common.input());
       }
-      case Relation.CommonReference reference -> common(reference);
+      case Relation.CommonReference reference -> commons.read(reference);
       case Relation.Input input ->
           throw new IllegalStateException("input of a stage in a statement: " + input.name());
     };
@@ -208,7 +186,9 @@ final class Distributor {
     List<Integer> advised = later.advisedFor(aggregate);
     Relation.Aggregate direct = EarlyAggregation.withoutProjections(aggregate);
     if (!(direct.input() instanceof Relation.Join join)) {
-      return grouped(aggregate, distribute(aggregate.input()), advised);
+      return commons
+          .grouped(aggregate, advised)
+          .orElseGet(() -> grouped(aggregate, distribute(aggregate.input()), advised));
     }
     Located left = distribute(join.left());
     Located right = distribute(join.right());
@@ -416,10 +396,12 @@ final class Distributor {
     if (operator instanceof Relation.Window window) {
       return distribute(EarlyStops.overFirstRows(window, needed));
     }
-    Common common =
-        operator instanceof Relation.CommonReference(int id, var _) ? commons.get(id) : null;
-    if (common != null && common.isReadOnce()) {
-      return distribute(new Relation.Limit(common.plan.definition(), Long.toString(needed), null));
+    Optional<Relation> own =
+        operator instanceof Relation.CommonReference reader
+            ? commons.readOnlyBy(reader)
+            : Optional.empty();
+    if (own.isPresent()) {
+      return distribute(new Relation.Limit(own.get(), Long.toString(needed), null));
     }
     return EarlyStops.withDuplicates(operator)
         .filter(_ -> limits.areFewInAllTasks(needed, operator.types().size()))
@@ -570,16 +552,5 @@ final class Distributor {
             operation.types()),
         distribution,
         values.withOthers(rows));
-  }
-
-  private Located common(Relation.CommonReference reference) {
-    Common common = commons.get(reference.id());
-    if (common == null) {
-      throw new Undistributable("recursive common table expression");
-    }
-    if (common.shared == null) {
-      common.shared = exchanges.share(distribute(common.plan.definition()));
-    }
-    return common.shared;
   }
 }

@@ -16,6 +16,7 @@ import io.mangonel.planner.ir.Relation.JoinType;
 import io.mangonel.planner.split.ReplicatedScans;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,6 +42,7 @@ final class Exchanges {
   private int totalsStage;
 
   private int totalsInStage;
+  private final Set<Integer> largeCommons = new HashSet<>();
   private final StageWork work;
   private final boolean savesStages;
   private final boolean hasAllSlots;
@@ -116,7 +118,7 @@ final class Exchanges {
       case Distribution.Random _, Distribution.Hash _ ->
           isQuickerAlone(rows) || isQuickerToScan(rows)
               ? undivided(rows, new Distribution.Single())
-              : read(cut(rows, EdgeKind.ALL), new Distribution.Single());
+              : gatheredOnce(rows);
     };
   }
 
@@ -167,7 +169,7 @@ final class Exchanges {
    * An input from a stage could come from the shared one itself. A text that is read twice cannot
    * be streamed, and of an object a stage fetches all scans' columns in all scans' row groups.
    */
-  private boolean readsOnlyLocalParquet(Relation relation) {
+  boolean readsOnlyLocalParquet(Relation relation) {
     return switch (relation) {
       case Relation.Input _ -> false;
       case Relation.Scan scan -> {
@@ -353,6 +355,22 @@ final class Exchanges {
     return written(rows);
   }
 
+  /**
+   * Notes one of the statement's common relations whose many rows are {@linkplain #share shared}.
+   */
+  void noteLargeCommon(int id) {
+    largeCommons.add(id);
+  }
+
+  Set<Integer> largeCommons() {
+    return Set.copyOf(largeCommons);
+  }
+
+  /** Gathers rows by a stage of their own, so that several readers get the same. */
+  Located gatheredOnce(Located rows) {
+    return read(cut(rows, EdgeKind.ALL), new Distribution.Single());
+  }
+
   /** Works like {@link #share}, but lets each reader scan rows that are cheap to scan. */
   Located scanAgainOrShare(Located rows) {
     return areScannedCheaply(rows) ? rows : share(rows);
@@ -418,7 +436,7 @@ final class Exchanges {
         : Optional.empty();
   }
 
-  private boolean isQuickerAlone(Located rows) {
+  boolean isQuickerAlone(Located rows) {
     return savesStages
         && work.of(rows).movable()
         && cost.isQuickerAlone(work.of(rows).ns(), rows.estimate());

@@ -145,6 +145,7 @@ public final class QueryDistributor {
         || request.relation().joins() == 0
         || scans.withTextsMs() >= request.oneStageBelowMs() * CostModel.ALWAYS_DIVIDED_FACTOR
         || cut.answer().isPartitioned()
+        || cut.joinsOnlyOneOutput()
         || !request.tables().sources().values().stream().allMatch(TableSource::isLocalParquet)) {
       return false;
     }
@@ -276,6 +277,16 @@ public final class QueryDistributor {
       return new StreamingWriters(request, exchanges, colocation, tasks);
     }
 
+    /**
+     * Returns whether its only joins are among the rows of one stage, so that none could filter a
+     * scan.
+     */
+    boolean joinsOnlyOneOutput() {
+      return stages().size() == 1
+          && stages().getFirst().rows().relation().joins() == 0
+          && answer.relation().scans().isEmpty();
+    }
+
     List<StageShape> shapes() {
       return StageShape.all(exchanges, answer, colocation);
     }
@@ -331,8 +342,8 @@ public final class QueryDistributor {
   }
 
   /**
-   * Cuts with those of {@link SharedScans}, {@link KeyFilters} and {@link LimitedJoins} that are
-   * estimated to be clearly quicker.
+   * Cuts with those of {@link SharedScans}, {@link RepeatedCommons}, {@link KeyFilters} and {@link
+   * LimitedJoins} that are estimated to be clearly quicker.
    */
   private static Distributed cutWithRewrites(DistributeRequest request, int tasks) {
     Distributed usual = cutByKeys(request, tasks);
@@ -346,10 +357,26 @@ public final class QueryDistributor {
     if (request.hasRunOutOfMemory() || usual.exchanges().hasUnboundedRows() || tasks == 1) {
       return best;
     }
+    if (request.savesStages()) {
+      best = withRepeatedCommons(request, usual, best);
+    }
     return best.orQuicker(withKeyFilters(best))
         .orQuicker(
             LimitedJoins.in(request.relation(), request.tables())
                 .flatMap(limited -> withKeyFilters(cutByKeys(request.of(limited), tasks))));
+  }
+
+  /** Only the total work counts the texts that a stage writes. */
+  private static Distributed withRepeatedCommons(
+      DistributeRequest request, Distributed usual, Distributed best) {
+    return RepeatedCommons.in(request.relation(), usual.exchanges())
+        .map(rows -> cutByKeys(request.of(rows), usual.tasks()))
+        .filter(
+            cut ->
+                CostModel.paysForOneMoreJoin(cut.work().ns(), best.work().ns(), 0)
+                    || cut.paysBeside(best, 0))
+        .map(cut -> cut.insteadOf(usual))
+        .orElse(best);
   }
 
   private static Optional<Distributed> withKeyFilters(Distributed cut) {
