@@ -77,6 +77,10 @@ def with_asyncpg():
             equal(await pool.fetchval("SELECT count(*) FROM orders WHERE $1::int IS NULL OR id = $1", 1), 1)
             equal(len(await pool.fetch("SELECT id FROM orders LIMIT $1 OFFSET $2", 3, 1)), 3)
             equal(await pool.fetchval("SELECT typname FROM pg_type WHERE oid = $1", 23), "int4")
+            equal(await pool.fetchval("SELECT date_part($1, DATE '2024-01-09')::float8", "day"), 9)
+            for send in pool.execute, pool.fetch:
+                with raises(asyncpg.PostgresSyntaxError):
+                    await send("SELECT 1 /* of data/*.csv */ WHERE false")
             async with pool.acquire() as connection, connection.transaction():
                 equal([row["id"] async for row in connection.cursor("SELECT id FROM orders")], list(range(1, 501)))
             with raises(asyncio.TimeoutError):

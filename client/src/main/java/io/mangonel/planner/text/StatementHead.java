@@ -139,7 +139,12 @@ public sealed interface StatementHead {
   record Other(String keyword, int position) implements StatementHead {}
 
   static StatementHead of(String sql) {
-    return new HeadParser(sql, Tokens.of(sql)).parse();
+    Tokens.Scan scan = Tokens.scan(sql);
+    return scan.open() == Tokens.Open.COMMENT
+        ? new Malformed(
+            "unterminated comment: comments nest, so each /* in one needs its own */",
+            scan.tokens().getLast().start())
+        : new HeadParser(sql, scan.tokens()).parse();
   }
 
   /** Whether running it writes files. */

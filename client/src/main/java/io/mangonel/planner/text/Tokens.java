@@ -52,7 +52,7 @@ public final class Tokens {
 
   private void next() {
     char c = text.charAt(at);
-    if (Character.isWhitespace(c)) {
+    if (Character.isWhitespace(c) || isUnicodeSpace(c)) {
       at++;
     } else if (text.startsWith("--", at)) {
       while (at < text.length() && text.charAt(at) != '\n' && text.charAt(at) != '\r') {
@@ -77,15 +77,35 @@ public final class Tokens {
     }
   }
 
-  /** Block comments nest. */
+  /**
+   * Returns whether DuckDB reads it as a space, as it does a byte order mark and a no-break space.
+   */
+  private static boolean isUnicodeSpace(char c) {
+    return (c >= 0x2000 && c <= 0x200B)
+        || c == 0xA0
+        || c == 0x202F
+        || c == 0x205F
+        || c == 0x2060
+        || c == 0x3000
+        || c == 0xFEFF;
+  }
+
+  /**
+   * Block comments nest. One without its end is a token, so that nobody drops the SQL in it
+   * unnoticed.
+   */
   private void blockComment() {
+    int start = at;
     int depth = 0;
     do {
       int step = text.startsWith("/*", at) ? 1 : text.startsWith("*/", at) ? -1 : 0;
       depth += step;
       at += step == 0 ? 1 : 2;
     } while (depth > 0 && at < text.length());
-    open = depth > 0 ? Open.COMMENT : Open.NOTHING;
+    if (depth > 0) {
+      open = Open.COMMENT;
+      add(Kind.SYMBOL, start, at, "/*");
+    }
   }
 
   private void quoted(Kind kind, int start, int contentStart, char quote, boolean backslashes) {
@@ -144,7 +164,7 @@ public final class Tokens {
   }
 
   private static boolean isWordStart(char c) {
-    return c == '_' || Character.isLetter(c) || c >= 0x80;
+    return c == '_' || Character.isLetter(c) || (c >= 0x80 && !isUnicodeSpace(c));
   }
 
   private static boolean isWordPart(char c) {

@@ -25,6 +25,9 @@ public final class Fragments {
   private boolean ended;
   private int linesRead;
 
+  /** The start of a token in {@link #open}, ahead of which no statement ends. */
+  private int scanned;
+
   /** Number of the line on which {@link #open} begins. */
   private int openLine = 1;
 
@@ -41,7 +44,7 @@ public final class Fragments {
         takeStatements(true);
       } else {
         linesRead++;
-        take(line);
+        take(linesRead == 1 && line.startsWith("\uFEFF") ? line.substring(1) : line);
       }
     }
     return Optional.ofNullable(ready.poll());
@@ -49,7 +52,7 @@ public final class Fragments {
 
   private void take(String line) {
     if (isCommand(line) && isBlank(open)) {
-      open.setLength(0);
+      clear();
       ready.add(new Fragment.Command(line.strip(), linesRead));
       return;
     }
@@ -58,9 +61,24 @@ public final class Fragments {
     }
     open.append(line).append('\n');
     // Nothing else can end one.
-    if (line.indexOf(';') >= 0) {
+    if (line.indexOf(';') >= 0 && endsStatement()) {
       takeStatements(false);
     }
+  }
+
+  private void clear() {
+    open.setLength(0);
+    scanned = 0;
+  }
+
+  /**
+   * Looks only at what is new, because each line of a long statement may have a semicolon in a
+   * string.
+   */
+  private boolean endsStatement() {
+    List<Token> tokens = Tokens.of(open.substring(scanned));
+    scanned += tokens.isEmpty() ? 0 : tokens.getLast().start();
+    return tokens.stream().anyMatch(token -> token.isSymbol(';'));
   }
 
   private void takeStatements(boolean all) {
@@ -73,7 +91,7 @@ public final class Fragments {
         taken = range.end + (range.ended ? 1 : 0);
       }
     }
-    open.setLength(0);
+    clear();
     if (!all) {
       openLine += lines(text, taken);
       rest(text.substring(taken));

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -36,6 +37,8 @@ class FragmentsTest {
         script("SELECT /* ; */ 1; SELECT 2", "SELECT /* ; */ 1", "SELECT 2"),
         script("SELECT $$a;b$$; SELECT 2", "SELECT $$a;b$$", "SELECT 2"),
         script("SELECT $x$a;$$;b$x$; SELECT 2", "SELECT $x$a;$$;b$x$", "SELECT 2"),
+        script("SELECT 1; /* a/*.csv */ SELECT 2;", "SELECT 1", "/* a/*.csv */ SELECT 2;"),
+        script("SELECT 1;\u00A0", "SELECT 1"),
         script("SELECT $1; SELECT 2", "SELECT $1", "SELECT 2"),
         script("SELECT E'a\\';b'; SELECT 2", "SELECT E'a\\';b'", "SELECT 2"),
         script("SELECT 'a\\'; SELECT 2", "SELECT 'a\\'", "SELECT 2"),
@@ -96,5 +99,20 @@ class FragmentsTest {
 
   private static Arguments script(String script, String... statements) {
     return Arguments.of(script, List.of(statements));
+  }
+
+  @Test
+  void aByteOrderMarkIsNoPartOfTheFirstLine() throws IOException {
+    assertThat(new Fragments(new StringReader("\uFEFF\\x\n")).next())
+        .contains(new Fragment.Command("\\x", 1));
+  }
+
+  @Test
+  @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void semicolonsInTheStringsOfALongStatementAreReadOnce() throws IOException {
+    String values = "VALUES\n" + "(1, 'a;\nb;'),\n".repeat(50_000) + "(2, '')";
+    var fragments = new Fragments(new StringReader(values + ";\nSELECT 2;"));
+    assertThat(fragments.next()).contains(new Fragment.Statement(values, 1));
+    assertThat(fragments.next()).contains(new Fragment.Statement("SELECT 2", 100_003));
   }
 }
