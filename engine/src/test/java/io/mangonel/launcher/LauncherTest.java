@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.mangonel.cli.Programs;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -228,6 +229,10 @@ class LauncherTest {
     assertThat(run(new TreeMap<>(), "sql").out()).isEqualTo("locale C.UTF-8\n");
     assertThat(run(Map.of("LANG", "C"), "sql").out()).isEqualTo("locale C.UTF-8\n");
     assertThat(run(Map.of("LANG", "de_DE.UTF-8"), "sql").out()).isEqualTo("locale\n");
+    String locale = Programs.run(directory, "sh", "-c", "command -v locale").strip();
+    Files.createSymbolicLink(directory.resolve("tools/locale"), Path.of(locale));
+    assertThat(run(Map.of("LANG", "C.UTF-8"), "sql").out()).isEqualTo("locale\n");
+    assertThat(run(Map.of("LANG", "zz_ZZ.UTF-8"), "sql").out()).isEqualTo("locale C.UTF-8\n");
   }
 
   @Test
