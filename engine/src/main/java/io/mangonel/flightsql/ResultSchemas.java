@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.stream.Stream;
+import org.apache.arrow.flight.sql.FlightSqlColumnMetadata;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.ipc.ArrowReader;
 import org.apache.arrow.vector.types.TimeUnit;
@@ -28,7 +29,7 @@ import org.duckdb.DuckDBResultSet;
 
 /**
  * The Arrow schema of an answer, known before there is a row: DuckDB exports an empty relation of
- * the same types in the same time zone. Every field is nullable and has no metadata.
+ * the same types in the same time zone. Every field is nullable and only a decimal has metadata.
  */
 final class ResultSchemas implements AutoCloseable {
   /** Any will do where none is shown, and where only the layout counts. */
@@ -76,9 +77,23 @@ final class ResultSchemas implements AutoCloseable {
   Schema of(List<ResultColumn> columns, String timeZone) {
     List<Field> fields = new ArrayList<>();
     for (ResultColumn column : columns) {
-      fields.add(field(column.name(), column.clientType(), timeZone));
+      fields.add(withDigits(field(column.name(), column.clientType(), timeZone)));
     }
     return new Schema(fields);
+  }
+
+  /** The JDBC driver reports a precision and scale of 0 unless the metadata repeats them. */
+  private static Field withDigits(Field field) {
+    if (!(field.getType() instanceof ArrowType.Decimal decimal)) {
+      return field;
+    }
+    var digits =
+        new FlightSqlColumnMetadata.Builder()
+            .precision(decimal.getPrecision())
+            .scale(decimal.getScale())
+            .build();
+    return new Field(
+        field.getName(), new FieldType(true, decimal, null, digits.getMetadataMap()), List.of());
   }
 
   /**

@@ -1,11 +1,12 @@
 package io.mangonel.rows;
 
+import com.google.common.base.Strings;
 import java.math.BigDecimal;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
 
 /** Values as DuckDB writes them when it casts them to VARCHAR. */
 final class Notations {
@@ -18,7 +19,17 @@ final class Notations {
 
   private static final int FIXED_EXPONENT_MIN = -4;
 
+  private static final HexFormat HEX = HexFormat.of().withUpperCase();
+
   private Notations() {}
+
+  /**
+   * Puts zeros ahead of a number that is not negative. A format string would take most of a value's
+   * time.
+   */
+  static String padded(long number, int digits) {
+    return Strings.padStart(Long.toString(number), digits, '0');
+  }
 
   static String floating(double value, String shortest) {
     if (Double.isNaN(value)) {
@@ -37,8 +48,7 @@ final class Notations {
       return plain.contains(".") ? plain : plain + ".0";
     }
     String mantissa = digits.movePointLeft(exponent).toPlainString();
-    return String.format(
-        Locale.ROOT, "%se%s%02d", mantissa, exponent < 0 ? "-" : "+", Math.abs(exponent));
+    return mantissa + (exponent < 0 ? "e-" : "e+") + padded(Math.abs(exponent), 2);
   }
 
   static String date(int days) {
@@ -51,13 +61,12 @@ final class Notations {
   private static String date(LocalDate date) {
     boolean beforeChrist = date.getYear() <= 0;
     int year = beforeChrist ? 1 - date.getYear() : date.getYear();
-    return String.format(
-        Locale.ROOT,
-        "%04d-%02d-%02d%s",
-        year,
-        date.getMonthValue(),
-        date.getDayOfMonth(),
-        beforeChrist ? " (BC)" : "");
+    return padded(year, 4)
+        + "-"
+        + padded(date.getMonthValue(), 2)
+        + "-"
+        + padded(date.getDayOfMonth(), 2)
+        + (beforeChrist ? " (BC)" : "");
   }
 
   /**
@@ -65,8 +74,11 @@ final class Notations {
    */
   static String time(long nanos) {
     long seconds = nanos / NANOS_PER_SECOND;
-    return String.format(
-            Locale.ROOT, "%02d:%02d:%02d", seconds / 3600, seconds / 60 % 60, seconds % 60)
+    return padded(seconds / 3600, 2)
+        + ":"
+        + padded(seconds / 60 % 60, 2)
+        + ":"
+        + padded(seconds % 60, 2)
         + fraction(nanos % NANOS_PER_SECOND);
   }
 
@@ -130,7 +142,11 @@ final class Notations {
     StringBuilder text = new StringBuilder();
     for (byte one : bytes) {
       boolean plain = one >= ' ' && one <= '~' && one != '\\' && one != '\'' && one != '"';
-      text.append(plain ? String.valueOf((char) one) : String.format("\\x%02X", one));
+      if (plain) {
+        text.append((char) one);
+      } else {
+        HEX.toHexDigits(text.append("\\x"), one);
+      }
     }
     return text.toString();
   }
@@ -139,7 +155,7 @@ final class Notations {
     if (nanos == 0) {
       return "";
     }
-    String digits = String.format(Locale.ROOT, ".%09d", nanos);
+    String digits = "." + padded(nanos, 9);
     int end = digits.length();
     while (digits.charAt(end - 1) == '0') {
       end--;

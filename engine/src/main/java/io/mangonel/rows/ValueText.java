@@ -36,8 +36,8 @@ public final class ValueText {
   private static String nested(Value value) {
     String text = text(value);
     return switch (value) {
-      case Value.Text _ -> isAmbiguous(text) ? quoted(text) : text;
-      case Value.Notation _ -> hasSpecial(text) ? quoted(text) : text;
+      case Value.Text _, Value.Notation _ -> isAmbiguous(text) ? quoted(text) : text;
+
       case Value.Null _,
           Value.Bool _,
           Value.Exact _,

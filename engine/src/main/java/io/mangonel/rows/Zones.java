@@ -5,7 +5,6 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.HashMap;
-import java.util.Locale;
 import java.util.Map;
 
 /** Time zones by the names that DuckDB has for them. */
@@ -47,7 +46,7 @@ public final class Zones {
     int seconds = Math.abs(offset.getTotalSeconds());
     int minutes = seconds / SECONDS_PER_MINUTE % MINUTES_PER_HOUR;
     String sign = offset.getTotalSeconds() < 0 ? "-" : "+";
-    String hours = String.format(Locale.ROOT, "%s%02d", sign, seconds / SECONDS_PER_HOUR);
-    return minutes == 0 ? hours : hours + String.format(Locale.ROOT, ":%02d", minutes);
+    String hours = sign + Notations.padded(seconds / SECONDS_PER_HOUR, 2);
+    return minutes == 0 ? hours : hours + ":" + Notations.padded(minutes, 2);
   }
 }

@@ -28,7 +28,7 @@ import org.duckdb.DuckDBConnection;
  * pipe: a download takes no room on the scheduler's disk, and goes at the pace of its client.
  */
 final class ParquetStream {
-  /** Arrow carries these types as text, but Parquet has them. */
+  /** Arrow carries these types as text, also in lists, but Parquet has them. */
   private static final Set<String> RESTORED_TYPES = Set.of("UUID", "JSON");
 
   private ParquetStream() {}
@@ -108,7 +108,8 @@ final class ParquetStream {
   private static String selected(List<ResultColumn> columns) {
     List<String> selected = new ArrayList<>();
     for (ResultColumn column : columns) {
-      String cast = RESTORED_TYPES.contains(column.type()) ? "::" + column.type() : "";
+      String cast =
+          RESTORED_TYPES.contains(column.type().replace("[]", "")) ? "::" + column.type() : "";
       selected.add("#" + (selected.size() + 1) + cast + " AS " + Sql.identifier(column.name()));
     }
     return String.join(", ", selected);

@@ -73,7 +73,8 @@ final class ResultJson {
     String take(String text) {
       String taken = text;
       if (text.length() > WebLimits.VALUE_CHARS_MAX) {
-        taken = text.substring(0, WebLimits.VALUE_CHARS_MAX);
+        int end = WebLimits.VALUE_CHARS_MAX;
+        taken = text.substring(0, Character.isLowSurrogate(text.charAt(end)) ? end - 1 : end);
         values = true;
       }
       characters += taken.length();

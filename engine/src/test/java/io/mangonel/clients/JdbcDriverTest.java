@@ -278,6 +278,23 @@ class JdbcDriverTest {
         .isEqualTo(true);
     assertThat(valueOf("i * ? < ?", 2, Long.MAX_VALUE)).isEqualTo(true);
     assertThatThrownBy(() -> valueOf("? + 1", large)).hasMessageContaining("write ?::BIGINT");
+    assertThat(valueOf("? - 1", Long.MAX_VALUE)).isEqualTo(Long.MAX_VALUE - 1);
+    assertThat(valueOf("? + 1", Long.MIN_VALUE)).isEqualTo(Long.MIN_VALUE + 1);
+  }
+
+  @Test
+  void aDecimalTellsItsDigits() throws SQLException {
+    try (PreparedStatement statement = connection.prepareStatement("SELECT 1.5::DECIMAL(9, 2)");
+        ResultSet row = statement.executeQuery()) {
+      assertThat(row.getMetaData().getPrecision(1)).isEqualTo(9);
+      assertThat(row.getMetaData().getScale(1)).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void aCommentWithoutItsEndDropsNoFilter() {
+    assertThatThrownBy(() -> valueOf("1 /* of data/*.csv */ WHERE false"))
+        .hasStackTraceContaining("unterminated comment");
   }
 
   @Test
@@ -566,6 +583,16 @@ class JdbcDriverTest {
     try (Connection named = connect(options);
         Statement statement = named.createStatement()) {
       assertThat(text(statement, "SELECT 1 + 1")).isEqualTo("2");
+    }
+  }
+
+  @Test
+  void unicodeSpacesSeparateWords() throws SQLException {
+    try (PreparedStatement statement =
+            connection.prepareStatement("\uFEFFSELECT\u00A0'a\u00A0'\u3000;\u00A0");
+        ResultSet row = statement.executeQuery()) {
+      assertThat(row.next()).isTrue();
+      assertThat(row.getString(1)).isEqualTo("a\u00A0");
     }
   }
 }

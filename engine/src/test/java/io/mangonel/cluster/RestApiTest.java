@@ -293,7 +293,7 @@ class RestApiTest {
     String sql =
         """
     SELECT i, i AS i, md5(i::VARCHAR)::UUID AS "it's ""a"" %s", 0.1::DECIMAL(38,20) AS d,
-      [i, NULL] AS l, {a: 'é', b: true} AS s, to_timestamp(i) AS t, '[1]'::JSON AS j
+      [i, NULL] AS l, {a: 'é', b: true} AS s, to_timestamp(i) AS t, '[1]'::JSON AS j, [j] AS js
     """
             + "FROM range("
             + count
@@ -388,6 +388,8 @@ class RestApiTest {
     assertThat(page.path("values_cut").asBoolean()).isTrue();
     assertThat(page.path("rows").path(0).path(0).asText()).hasSize(65_536);
     assertThat(page.path("rows").size()).isBetween(10, 199);
+    JsonNode pairs = rows(job("SELECT 'x' || repeat('😀', 40000)"), "limit=1");
+    assertThat(pairs.path("rows").path(0).path(0).asText()).hasSize(65_535).endsWith("😀");
     assertThat(page.path("total_rows").asInt()).isEqualTo(200);
   }
 

@@ -46,7 +46,11 @@ public final class AnyNumbers {
       return "CAST(NULL AS " + integerType + ")";
     }
     double value = ((Float8Vector) vector).get(row);
-    if (Double.isNaN(value) || Math.abs(value) >= 0x1p63) {
+    if (Math.abs(value) == 0x1p63) {
+      // Programs send the ends of a long's range for "no limit".
+      return "CAST(" + (long) value + " AS BIGINT)";
+    }
+    if (Double.isNaN(value) || Math.abs(value) > 0x1p63) {
       return ArrowLiterals.of(vector, row);
     }
     if (Math.abs(value) >= 0x1p53) {

@@ -248,7 +248,7 @@ class FormatTest {
         "{'at': TIMESTAMP '2024-01-02 03:04:05', 'for': INTERVAL 90 MINUTE, 'days': INTERVAL 1"
             + " DAY}",
         "MAP {TIME '01:02:03': 'a:b'}",
-        "['\\x00'::BLOB, 'a=b'::BLOB, 'a'::BLOB]",
+        "['\\x00'::BLOB, 'a=b'::BLOB, 'a'::BLOB, ''::BLOB, 'null'::BLOB]",
         "['a\\b', 'it''s', 'NULL', 'a b']",
         "{'it''s': 1}",
         "array_value(1, 2, 3)"
