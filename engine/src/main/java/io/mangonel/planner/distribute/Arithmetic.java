@@ -1,5 +1,6 @@
 package io.mangonel.planner.distribute;
 
+import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.NestedFields;
@@ -26,6 +27,22 @@ final class Arithmetic {
 
   /** DuckDB widens a decimal result until nothing can overflow, but not beyond these digits. */
   private static final int DECIMAL_DIGITS_MAX = 18;
+
+  /** These take any value. LIKE has no escape character unless it names one. */
+  private static final Set<String> TOTAL_FUNCTIONS =
+      Set.of(
+          "contains",
+          "prefix",
+          "suffix",
+          "starts_with",
+          "~~",
+          "!~~",
+          "~~*",
+          "lower",
+          "upper",
+          "length",
+          "year",
+          "month");
 
   private Arithmetic() {}
 
@@ -76,5 +93,22 @@ final class Arithmetic {
               && sql.chars().anyMatch(digit -> digit >= '1' && digit <= '9');
       default -> false;
     };
+  }
+
+  /** Returns whether a condition may be tested on any row, and any number of times. */
+  static boolean isHarmless(Expression value) {
+    boolean total =
+        switch (value) {
+          case Expression.Comparison _,
+              Expression.Between _,
+              Expression.Conjunction _,
+              Expression.Operation _ ->
+              true;
+          case Expression.Call call -> TOTAL_FUNCTIONS.contains(call.name());
+          default -> false;
+        };
+    return total
+        ? Columns.children(value).stream().allMatch(Arithmetic::isHarmless)
+        : neverFails(value);
   }
 }

@@ -49,6 +49,7 @@ final class Distributor {
   private final RangedWindows ranges;
   private final SortDistribution sorts;
   private final Supplier<Predicate<Relation.Window>> unordered;
+  private final SetDistribution sets;
   private final int tasks;
   private final CommonRows commons;
 
@@ -86,6 +87,7 @@ final class Distributor {
     this.windows =
         new WindowDistribution(this, exchanges, cardinality, later, joins, aggregates, ranges);
     this.tasks = cost.tasks();
+    this.sets = new SetDistribution(exchanges, cardinality, aggregates, tasks);
     this.commons = new CommonRows(this, exchanges, cardinality, aggregates, tasks);
   }
 
@@ -169,7 +171,11 @@ final class Distributor {
       case Relation.Distinct distinct -> distinct(distinct, distribute(distinct.input()));
       case Relation.Window window -> window(window, distribute(window.input()));
       case Relation.Unnest unnest -> unnest(unnest, distribute(unnest.input()));
-      case Relation.SetOperation operation -> setOperation(operation);
+      case Relation.SetOperation operation ->
+          sets.setOperation(
+              operation,
+              operation.inputs().stream().map(this::distribute).toList(),
+              later.advisedFor(operation));
       case Relation.Recursive query -> recursive(query);
       case Relation.Sample sample -> limits.sample(sample.draw(), distribute(sample.input()));
       case Relation.Common common -> {
@@ -210,7 +216,11 @@ final class Distributor {
     return rewritten
         .filter(twice -> parts.isEmpty() || !repeatsManyRows(twice, input))
         .flatMap(twice -> groupedTwice(aggregate, twice, input, advised))
-        .or(() -> parts.map(each -> groupedSeparately(each, input)))
+        .or(
+            () ->
+                parts
+                    .or(() -> byPhases(aggregate, input))
+                    .map(each -> groupedSeparately(each, input)))
         .orElseGet(() -> aggregates.aggregate(aggregate, input, advised));
   }
 
@@ -222,6 +232,13 @@ final class Distributor {
     return twice.values().groupingSets().size() > 1
         && exchanges.areScannedCheaply(input)
         && aggregates.hasNearlyUniqueKey(twice.values().groups(), project(twice.rows(), input));
+  }
+
+  private Optional<SeparateAggregates> byPhases(Relation.Aggregate aggregate, Located input) {
+    return SeparateAggregates.byPhases(aggregate, input.estimate())
+        .filter(
+            _ ->
+                exchanges.areScannedCheaply(input) && aggregates.areFew(aggregate.groups(), input));
   }
 
   private Located groupedSeparately(SeparateAggregates aggregate, Located input) {
@@ -492,65 +509,5 @@ final class Distributor {
             inputs.stream().map(input -> exchanges.gather(input).relation()).toList()),
         new Distribution.Single(),
         Cardinality.unknown(Math.max(RECURSION_ROWS_MIN, rows), query.types().size()));
-  }
-
-  private Located setOperation(Relation.SetOperation operation) {
-    List<Located> inputs = operation.inputs().stream().map(this::distribute).toList();
-    boolean sameTypes = inputs.stream().allMatch(input -> input.types().equals(operation.types()));
-    boolean unionAll = operation.kind() == Relation.SetKind.UNION && operation.all();
-    if (!sameTypes && !unionAll) {
-      throw new Undistributable("set operation over different types");
-    }
-    if (!unionAll) {
-      inputs.forEach(input -> cardinality.noteDistinct(input.estimate()));
-    }
-    if (inputs.stream().noneMatch(Located::isPartitioned)) {
-      return combined(
-          operation, inputs.stream().map(exchanges::gather).toList(), new Distribution.Single());
-    }
-    if (unionAll) {
-      List<Located> divided =
-          inputs.stream()
-              .map(input -> input.isPartitioned() ? input : exchanges.hashOfAll(input))
-              .toList();
-      Distribution first = divided.getFirst().distribution();
-      boolean alike =
-          sameTypes && divided.stream().allMatch(input -> input.distribution().equals(first));
-      return combined(operation, divided, alike ? first : new Distribution.Random());
-    }
-    List<Expression> keys =
-        exchanges
-            .advisedKeys(inputs.getFirst(), later.advisedFor(operation))
-            .orElse(Columns.all(operation.types()));
-    List<Located> together = new ArrayList<>();
-    for (Located input : inputs) {
-      boolean stays = input.distribution().isBy(new PartitionFunction.HashOfKeys(), keys);
-      Located once =
-          operation.all()
-                  || !input.isPartitioned()
-                  || stays
-                  || aggregates.hasNearlyUniqueKey(Columns.all(input.types()), input)
-              ? input
-              : input.below(withoutDuplicates(input.relation()));
-      together.add(exchanges.together(once, keys));
-    }
-    return combined(operation, together, Distribution.by(new PartitionFunction.HashOfKeys(), keys));
-  }
-
-  private static Located combined(
-      Relation.SetOperation operation, List<Located> inputs, Distribution distribution) {
-    double rows = inputs.stream().mapToDouble(input -> input.estimate().rows()).sum();
-    Estimate values =
-        operation.kind() == Relation.SetKind.UNION
-            ? inputs.stream().map(Located::estimate).reduce(Estimate::withValuesOf).orElseThrow()
-            : inputs.getFirst().estimate();
-    return new Located(
-        new Relation.SetOperation(
-            operation.kind(),
-            operation.all(),
-            inputs.stream().map(Located::relation).toList(),
-            operation.types()),
-        distribution,
-        values.withOthers(rows));
   }
 }

@@ -385,10 +385,14 @@ final class Exchanges {
 
   /** Returns whether two stages can each read these rows from their files, and get the same. */
   boolean areScannedCheaply(Located rows) {
-    return rows.relation().source() instanceof Relation.Scan
-        && readsOnlyLocalParquet(rows.relation())
-        && CallCost.isWorthRepeating(rows.relation())
-        && Determinism.isDeterministic(rows.relation());
+    return isScannedCheaply(rows.relation());
+  }
+
+  boolean isScannedCheaply(Relation rows) {
+    return rows.source() instanceof Relation.Scan
+        && readsOnlyLocalParquet(rows)
+        && CallCost.isWorthRepeating(rows)
+        && Determinism.isDeterministic(rows);
   }
 
   /** Lets each task read all rows, which must be {@link #areScannedCheaply scanned cheaply}. */

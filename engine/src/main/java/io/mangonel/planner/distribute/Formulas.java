@@ -54,6 +54,10 @@ final class Formulas {
     return new Expression.Comparison(operator, left, right, BOOLEAN);
   }
 
+  static Expression nullOf(DataType type) {
+    return new Expression.Constant("CAST(NULL AS " + type.sql() + ")", type);
+  }
+
   static Expression or(Expression left, Expression right) {
     return new Expression.Conjunction(false, List.of(left, right), BOOLEAN);
   }

@@ -342,8 +342,8 @@ public final class QueryDistributor {
   }
 
   /**
-   * Cuts with those of {@link SharedScans}, {@link RepeatedCommons}, {@link KeyFilters} and {@link
-   * LimitedJoins} that are estimated to be clearly quicker.
+   * Cuts with those of {@link SharedScans}, {@link RepeatedCommons}, {@link OuterJoins}, {@link
+   * KeyFilters} and {@link LimitedJoins} that are estimated to be clearly quicker.
    */
   private static Distributed cutWithRewrites(DistributeRequest request, int tasks) {
     Distributed usual = cutByKeys(request, tasks);
@@ -358,24 +358,33 @@ public final class QueryDistributor {
       return best;
     }
     if (request.savesStages()) {
-      best = withRepeatedCommons(request, usual, best);
+      best =
+          orScanningAgain(
+              best, RepeatedCommons.in(request.relation(), usual.exchanges()).map(request::of));
     }
-    return best.orQuicker(withKeyFilters(best))
-        .orQuicker(
-            LimitedJoins.in(request.relation(), request.tables())
-                .flatMap(limited -> withKeyFilters(cutByKeys(request.of(limited), tasks))));
+    best =
+        best.orQuicker(withKeyFilters(best))
+            .orQuicker(
+                LimitedJoins.in(request.relation(), request.tables())
+                    .flatMap(limited -> withKeyFilters(cutByKeys(request.of(limited), tasks))));
+    return request.savesStages()
+        ? orScanningAgain(best, OuterJoins.in(request, usual.exchanges()).map(request::of))
+        : best;
   }
 
-  /** Only the total work counts the texts that a stage writes. */
-  private static Distributed withRepeatedCommons(
-      DistributeRequest request, Distributed usual, Distributed best) {
-    return RepeatedCommons.in(request.relation(), usual.exchanges())
-        .map(rows -> cutByKeys(request.of(rows), usual.tasks()))
+  /**
+   * Returns the cut of a statement that scans more and writes less, if it pays. Only its work
+   * counts written texts.
+   */
+  private static Distributed orScanningAgain(
+      Distributed best, Optional<DistributeRequest> rewritten) {
+    return rewritten
+        .map(request -> cutByKeys(request, best.tasks()))
         .filter(
             cut ->
                 CostModel.paysForOneMoreJoin(cut.work().ns(), best.work().ns(), 0)
                     || cut.paysBeside(best, 0))
-        .map(cut -> cut.insteadOf(usual))
+        .map(cut -> cut.insteadOf(best))
         .orElse(best);
   }
 

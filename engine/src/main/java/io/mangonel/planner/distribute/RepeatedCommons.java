@@ -1,8 +1,6 @@
 package io.mangonel.planner.distribute;
 
 import io.mangonel.planner.cost.CallCost;
-import io.mangonel.planner.ir.Columns;
-import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Inputs;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.ir.Relation.Common;
@@ -11,7 +9,6 @@ import io.mangonel.planner.print.SqlPrinter;
 import io.mangonel.planner.prune.ColumnPruning;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Lets each reader of a common relation make its rows again, with only the columns that it needs.
@@ -20,22 +17,6 @@ import java.util.Set;
 final class RepeatedCommons {
   private static final int READERS_MAX = 8;
   private static final int JOINS_MAX = 3;
-
-  /** These take any value. LIKE has no escape character unless it names one. */
-  private static final Set<String> TOTAL_FUNCTIONS =
-      Set.of(
-          "contains",
-          "prefix",
-          "suffix",
-          "starts_with",
-          "~~",
-          "!~~",
-          "~~*",
-          "lower",
-          "upper",
-          "length",
-          "year",
-          "month");
 
   private final Exchanges usual;
   private int lastId;
@@ -68,14 +49,16 @@ final class RepeatedCommons {
         && reference.id() == common.id();
   }
 
-  private Relation rewritten(Relation relation) {
+  /** Inner ones come first, so that no copy has the id of another. */
+  private Relation rewritten(Relation original) {
+    Relation relation = Inputs.replaced(original, this::rewritten);
     if (relation instanceof Common common
         && usual.largeCommons().contains(common.id())
         && mayRepeat(common)) {
       changed = true;
-      return rewritten(withCopies(common.input(), common));
+      return withCopies(common.input(), common);
     }
-    return Inputs.replaced(relation, this::rewritten);
+    return relation;
   }
 
   private boolean mayRepeat(Common common) {
@@ -93,7 +76,8 @@ final class RepeatedCommons {
 
   private static boolean isCostly(Relation operator) {
     return switch (operator) {
-      case Relation.Scan _, Relation.Filter _, Relation.Project _ -> false;
+      case Relation.Scan _, Relation.Filter _, Relation.Project _, CommonReference _ -> false;
+      case Relation.SetOperation union -> union.kind() != Relation.SetKind.UNION || !union.all();
       case Relation.Join join -> JoinDistribution.keys(join).isEmpty();
       case Relation _ -> true;
     };
@@ -105,24 +89,8 @@ final class RepeatedCommons {
    */
   private static boolean isRiskyFilter(Relation operator) {
     return operator instanceof Relation.Filter filter
-        && (!filter.conditions().stream().allMatch(RepeatedCommons::isHarmless)
+        && (!filter.conditions().stream().allMatch(Arithmetic::isHarmless)
             || !(filter.unfiltered() instanceof CommonReference));
-  }
-
-  private static boolean isHarmless(Expression value) {
-    boolean total =
-        switch (value) {
-          case Expression.Comparison _,
-              Expression.Between _,
-              Expression.Conjunction _,
-              Expression.Operation _ ->
-              true;
-          case Expression.Call call -> TOTAL_FUNCTIONS.contains(call.name());
-          default -> false;
-        };
-    return total
-        ? Columns.children(value).stream().allMatch(RepeatedCommons::isHarmless)
-        : Arithmetic.neverFails(value);
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.mangonel.planner.distribute;
 
 import io.mangonel.planner.aggregate.AggregateSplit;
+import io.mangonel.planner.cost.Estimate;
 import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.AggregateCall;
@@ -12,12 +13,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * A grouping as several that are joined by their groups: one for each argument of its DISTINCT
- * aggregates, and one for all others. Each can then divide the rows in its own way. They must all
- * get the same rows, so that they have the same groups.
+ * A grouping as several that are joined by their groups, such as one for each argument of its
+ * DISTINCT aggregates, and one for all others. Each can then divide the rows in its own way. They
+ * must all get the same rows, so that they have the same groups.
  *
  * @param parts at least two, over the original's input
  */
@@ -25,11 +28,12 @@ record SeparateAggregates(Aggregate original, List<Aggregate> parts) {
   /** Each part has up to two stages. */
   private static final int PARTS_MAX = 16;
 
+  /** Fewer bytes of a row are exchanged sooner than its groups are scanned and hashed again. */
+  private static final int SPARED_BYTES_MIN = 24;
+
   /** Returns nothing unless there are several parts, and tasks can divide each. */
   static Optional<SeparateAggregates> of(Aggregate aggregate) {
-    if (!AggregateDistribution.isPlain(aggregate)
-        || !Determinism.areStable(aggregate.groups())
-        || !Determinism.areStable(aggregate.aggregates())) {
+    if (!isSeparable(aggregate)) {
       return Optional.empty();
     }
     Map<List<Expression>, List<AggregateCall>> byValues = new LinkedHashMap<>();
@@ -48,6 +52,36 @@ record SeparateAggregates(Aggregate original, List<Aggregate> parts) {
     return parts.size() > 1 && parts.size() <= PARTS_MAX
         ? Optional.of(new SeparateAggregates(aggregate, parts))
         : Optional.empty();
+  }
+
+  /**
+   * Returns one part for the aggregates that need all rows of their group, such as a median, and
+   * one for the others. The result is empty unless that keeps many bytes of each row out of an
+   * exchange.
+   */
+  static Optional<SeparateAggregates> byPhases(Aggregate aggregate, Estimate rows) {
+    List<AggregateCall> whole =
+        aggregate.aggregates().stream().filter(call -> AggregateSplit.of(call).isEmpty()).toList();
+    List<AggregateCall> others =
+        aggregate.aggregates().stream().filter(call -> !whole.contains(call)).toList();
+    Set<Integer> spared = new TreeSet<>(Columns.read(others));
+    spared.removeAll(Columns.read(whole));
+    spared.removeAll(Columns.read(aggregate.groups()));
+    double bytes = spared.stream().mapToDouble(column -> rows.columns().get(column).bytes()).sum();
+    return whole.isEmpty() || bytes < SPARED_BYTES_MIN || !isSeparable(aggregate)
+        ? Optional.empty()
+        : Optional.of(
+            new SeparateAggregates(
+                aggregate,
+                Stream.of(whole, others)
+                    .map(calls -> Aggregate.plain(aggregate.input(), aggregate.groups(), calls))
+                    .toList()));
+  }
+
+  private static boolean isSeparable(Aggregate aggregate) {
+    return AggregateDistribution.isPlain(aggregate)
+        && Determinism.areStable(aggregate.groups())
+        && Determinism.areStable(aggregate.aggregates());
   }
 
   /** Returns a part over a projection of only those columns of the rows that it reads. */

@@ -38,11 +38,7 @@ record StackedRows(List<Located> parts) {
     List<Expression> columns = new ArrayList<>(List.of(Formulas.number(number)));
     for (int i = 0; i < parts.size(); i++) {
       for (Expression column : Columns.all(parts.get(i).types())) {
-        columns.add(
-            i == number
-                ? column
-                : new Expression.Constant(
-                    "CAST(NULL AS " + column.type().sql() + ")", column.type()));
+        columns.add(i == number ? column : Formulas.nullOf(column.type()));
       }
     }
     return new Relation.Project(parts.get(number).relation(), columns);

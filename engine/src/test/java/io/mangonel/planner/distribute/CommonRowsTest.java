@@ -51,6 +51,8 @@ class CommonRowsTest {
         """
         WITH x AS (FROM lines WHERE b > 3)
           SELECT c, max(t) FROM x WHERE t LIKE '%1%' AND a > (SELECT avg(a) FROM x) GROUP BY c;
+        WITH x AS (FROM lines UNION ALL FROM heads)
+          SELECT c, max(t) FROM x WHERE a > (SELECT avg(a) FROM x) GROUP BY c;
         WITH x AS MATERIALIZED (FROM lines)
           SELECT c, max(t), sum(b) FROM x WHERE t[2:]::INT > 3 AND a > (SELECT avg(a) FROM x) GROUP BY c;
         WITH x AS (FROM lines LEFT JOIN heads h(a, d, e, u) USING (a))

@@ -93,4 +93,12 @@ class SeparateAggregatesTest {
     assertThat(MADE.answerAsIf(sql, 2, Map.of("events", 1e7)).stages())
         .noneMatch(stage -> stage.sql().contains("(DISTINCT "));
   }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"nullif(c, 2), mad(c)", "histogram(c, [1, 3])", "c, list(c ORDER BY c)"})
+  void wideColumnsDoNotTravelWithRowsThatMustMeet(String whole) throws SQLException, IOException {
+    String sql = "SELECT " + whole + ", sum(a), avg(b), max(t) FROM lines GROUP BY ALL";
+    assertThat(MADE.plan(sql).stages()).anyMatch(stage -> stage.sql().contains("JOIN "));
+    MADE.answerAsDuckDb(sql, 2, 3);
+  }
 }

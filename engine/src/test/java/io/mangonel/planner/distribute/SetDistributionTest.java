@@ -1,0 +1,42 @@
+package io.mangonel.planner.distribute;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.sql.SQLException;
+import java.util.Map;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A large table is not shuffled to look a few rows up in it. */
+class SetDistributionTest {
+  @RegisterExtension static final MadeTables MADE = new MadeTables(4, ComposedQueries.TABLES);
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "SELECT b FROM events EXCEPT SELECT b FROM lines",
+        "SELECT b, c FROM events INTERSECT SELECT b, c FROM lines",
+        "SELECT t FROM lines INTERSECT VALUES ('w1'), ('w1'), (NULL), ('x')",
+        "SELECT count(*) FROM (SELECT (random() * 99)::BIGINT FROM heads EXCEPT SELECT a FROM lines)"
+      })
+  void theLargeSideSendsOnlyTheRowsOfTheSmallOne(String sql) throws SQLException, IOException {
+    assertThat(looksUp(sql)).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "SELECT b FROM lines EXCEPT SELECT b FROM events",
+        "SELECT b FROM events EXCEPT ALL SELECT b FROM lines"
+      })
+  void otherRowsAreSentIfTheyCount(String sql) throws SQLException, IOException {
+    assertThat(looksUp(sql)).isFalse();
+  }
+
+  private static boolean looksUp(String sql) throws SQLException, IOException {
+    return MADE.answerAsIf(sql, 4, Map.of("lines", 1e8)).stages().stream()
+        .anyMatch(stage -> stage.sql().contains("SEMI JOIN"));
+  }
+}
