@@ -386,6 +386,8 @@ public record CostModel(int tasks, double taskMemoryBytes) {
               Collections.min(inputRows) * BUILD_NS + all * FILTER_NS + rows * PROBE_NS;
           case Relation.Aggregate aggregate when !aggregate.groups().isEmpty() ->
               all * PROBE_NS + rows * BUILD_NS;
+          case Relation.Distinct distinct when distinct.on().isEmpty() ->
+              Math.min(all * BUILD_NS, all * PROBE_NS + rows * BUILD_NS);
           case Relation.Sort _, Relation.Window _, Relation.Distinct _ -> all * BUILD_NS;
           default -> 0;
         };
