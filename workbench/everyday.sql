@@ -123,3 +123,23 @@ FROM orders QUALIFY rank() OVER (PARTITION BY o_clerk ORDER BY o_totalprice DESC
 FROM orders QUALIFY rank() OVER (ORDER BY o_totalprice DESC) <= 10;
 FROM orders QUALIFY row_number() OVER (PARTITION BY o_clerk ORDER BY o_orderkey DESC NULLS FIRST) = 1;
 SELECT DISTINCT ON (o_clerk) * FROM orders ORDER BY o_clerk, o_orderdate DESC, o_orderkey;
+
+-- 71 to 75: the readers of a large WITH query
+WITH sales AS (SELECT *, l_extendedprice * (1 - l_discount) AS net FROM lineitem WHERE l_returnflag <> 'R')
+SELECT l_shipmode, sum(net) FROM sales GROUP BY 1 UNION ALL SELECT l_shipinstruct, sum(net) FROM sales GROUP BY 1;
+WITH sales AS (FROM lineitem JOIN supplier ON l_suppkey = s_suppkey)
+SELECT s_name, sum(l_extendedprice) / (SELECT sum(l_extendedprice) FROM sales) FROM sales GROUP BY 1;
+WITH sales AS (FROM lineitem WHERE l_shipdate >= '1994-01-01')
+SELECT l_shipmode, count(*), max(l_comment) FROM sales
+WHERE l_extendedprice > (SELECT 2 * avg(l_extendedprice) FROM sales) GROUP BY 1;
+WITH sales AS (FROM lineitem JOIN supplier ON l_suppkey = s_suppkey)
+SELECT s_name, sum(l_tax) FROM sales WHERE l_extendedprice > (SELECT avg(l_extendedprice) FROM sales) GROUP BY 1;
+SELECT mode(l_shipmode), max(l_comment) FROM lineitem;
+
+-- 76 to 81: states under a cube, top values, wide rows beside a histogram, and small sides that are kept
+SELECT l_shipmode, l_returnflag, year(l_shipdate), round(stddev(l_quantity), 5) FROM lineitem GROUP BY CUBE (1, 2, 3);
+SELECT max(l_extendedprice, 5), min(l_comment, 5) FROM lineitem;
+SELECT l_shipmode, histogram(l_quantity::INT, [10, 20, 30, 40])::VARCHAR, max(l_comment) FROM lineitem GROUP BY 1;
+SELECT s_nationkey, count(*), max(l_comment) FROM lineitem FULL JOIN supplier ON l_suppkey = s_suppkey GROUP BY 1;
+SELECT s_nationkey, count(*), max(l_comment) FROM supplier LEFT JOIN lineitem ON l_suppkey = s_suppkey GROUP BY 1;
+SELECT n_comment FROM nation EXCEPT SELECT l_comment FROM lineitem;

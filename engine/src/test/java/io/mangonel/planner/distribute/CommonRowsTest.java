@@ -74,6 +74,8 @@ class CommonRowsTest {
         """
         WITH x AS (SELECT *, random() AS r FROM lines)
           SELECT count(*), count(t) + count(b) < 3 FROM x WHERE r = (SELECT max(r) FROM x);
+        WITH x AS (SELECT __internal_barrier(COLUMNS(*)) FROM lines WHERE b > 3)
+          SELECT (SELECT max(t) FROM x), (SELECT avg(a + b + c) FROM x);
         WITH x AS (SELECT *, sha256(t) AS h FROM lines)
           SELECT max(t), sum(a) FROM x WHERE h > (SELECT min(h) FROM x);
         WITH x AS (FROM lines WHERE b > 3)
