@@ -2,6 +2,7 @@ package io.mangonel.planner.distribute;
 
 import io.mangonel.planner.aggregate.AggregateSplit;
 import io.mangonel.planner.cost.Estimate;
+import io.mangonel.planner.ir.Barrier;
 import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.AggregateCall;
@@ -101,14 +102,19 @@ record SeparateAggregates(Aggregate original, List<Aggregate> parts) {
     return Columns.all(original.types().subList(0, original.groups().size()));
   }
 
-  /** Returns the original's columns, over the join of all parts in their order. */
+  /**
+   * Returns the original's columns, over the join of all parts in their order. Without barriers
+   * DuckDB would test each condition of a HAVING in its own part, on groups that an earlier
+   * condition drops.
+   */
   List<Expression> results() {
     List<Expression> results = new ArrayList<>(groups());
     for (AggregateCall call : original.aggregates()) {
       int first = original.groups().size();
       for (Aggregate part : parts) {
         if (part.aggregates().contains(call)) {
-          results.add(new Column(first + part.aggregates().indexOf(call), call.type()));
+          results.add(
+              Barrier.over(new Column(first + part.aggregates().indexOf(call), call.type())));
         }
         first += part.types().size();
       }

@@ -31,6 +31,10 @@ final class SetDistribution {
     if (!sameTypes && !unionAll) {
       throw new Undistributable("set operation over different types");
     }
+    Optional<List<Located>> wanted = amongFewRows(operation, inputs);
+    if (wanted.isPresent()) {
+      return combined(operation, wanted.get(), new Distribution.Single());
+    }
     if (!unionAll) {
       inputs.forEach(input -> cardinality.noteDistinct(input.estimate()));
     }
@@ -47,10 +51,6 @@ final class SetDistribution {
       boolean alike =
           sameTypes && divided.stream().allMatch(input -> input.distribution().equals(first));
       return combined(operation, divided, alike ? first : new Distribution.Random());
-    }
-    Optional<List<Located>> wanted = amongFewRows(operation, inputs);
-    if (wanted.isPresent()) {
-      return combined(operation, wanted.get(), new Distribution.Single());
     }
     List<Expression> keys =
         exchanges.advisedKeys(inputs.getFirst(), advised).orElse(Columns.all(operation.types()));
@@ -83,6 +83,7 @@ final class SetDistribution {
         || operation.all()
         || inputs.size() != 2
         || !exchanges.knowsValues()
+        || cardinality.trust() != Cardinality.Trust.ESTIMATED
         || !exchanges.areFew(few)
         || !many.isPartitioned()
         || exchanges.areFew(many)

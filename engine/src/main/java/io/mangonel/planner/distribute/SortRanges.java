@@ -129,7 +129,7 @@ record SortRanges(List<SortKey> keys, Expression lot, boolean splitsTies, int ta
       double bound = lot.type().equals(UBIGINT) ? Math.scalb(share, Long.SIZE) : share;
       var highest = new Constant("CAST('" + bound + "' AS " + lot.type().sql() + ")", lot.type());
       // The keys may fail on the rows that the statement's own filters drop.
-      Expression drawn = call(Barrier.FUNCTION, List.of(new Column(0, lot.type())), lot.type());
+      Expression drawn = Barrier.over(new Column(0, lot.type()));
       lots =
           new Relation.Filter(
               lots, List.of(Formulas.compare(drawn, Expression.ComparisonOperator.LESS, highest)));

@@ -17,6 +17,10 @@ public final class Barrier {
     return "SELECT " + FUNCTION + "(COLUMNS(*)) FROM (" + query + "\n)";
   }
 
+  public static Expression over(Expression value) {
+    return new Expression.Call(FUNCTION, List.of(value), List.of(), true, value.type());
+  }
+
   public static boolean isIn(Expression expression) {
     return (expression instanceof Expression.Call call && call.name().equals(FUNCTION))
         || Columns.children(expression).stream().anyMatch(Barrier::isIn);

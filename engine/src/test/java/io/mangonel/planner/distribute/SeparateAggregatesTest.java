@@ -101,4 +101,14 @@ class SeparateAggregatesTest {
     assertThat(MADE.plan(sql).stages()).anyMatch(stage -> stage.sql().contains("JOIN "));
     MADE.answerAsDuckDb(sql, 2, 3);
   }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"mad(c * 2) + median(c)", "sum(DISTINCT c) * approx_count_distinct(a)"})
+  void aConditionOnOnePartGuardsThatOnAnother(String guard) throws SQLException, IOException {
+    MADE.answerAsDuckDb(
+        "SELECT c, sum(a), avg(b), max(t) FROM lines GROUP BY c HAVING "
+            + guard
+            + " > 0 AND (1 / avg(c))::INT >= 0",
+        2);
+  }
 }

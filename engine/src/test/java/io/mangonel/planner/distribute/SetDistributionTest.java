@@ -28,10 +28,11 @@ class SetDistributionTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
+        "SELECT b FROM events GROUP BY b HAVING min(a) < max(a) EXCEPT SELECT b FROM lines",
         "SELECT b FROM lines EXCEPT SELECT b FROM events",
         "SELECT b FROM events EXCEPT ALL SELECT b FROM lines"
       })
-  void otherRowsAreSentIfTheyCount(String sql) throws SQLException, IOException {
+  void allRowsAreSentIfTheyCountOrASizeIsGuessed(String sql) throws SQLException, IOException {
     assertThat(looksUp(sql)).isFalse();
   }
 
