@@ -256,7 +256,7 @@ final class StagePlanner {
                     table ->
                         relation
                             .get()
-                            .filter(all -> ScanDemands.of(all, table).once())
+                            .filter(all -> ScanDemands.isScannedOnceAsWritten(all, table))
                             .isPresent()),
             oneLine(reason),
             root)

@@ -108,6 +108,9 @@ class LargeTextFilesTest {
           true  | FROM '$/glob/*.csv'
           true  | SELECT id FROM 'URL/k=07/a.csv' UNION ALL SELECT -id FROM 'URL/k=07/a.csv'
           false | SELECT id FROM '$/k=07/a.csv' UNION ALL SELECT -id FROM '$/k=07/a.csv'
+          true  | WITH x AS (FROM '$/k=07/a.csv') SELECT sum(id), (SELECT max(n) FROM x) FROM x
+          true  | WITH x AS (FROM 'URL/k=07/a.json') SELECT sum(id), (SELECT max(s) FROM x) FROM x
+          true  | WITH x AS MATERIALIZED (FROM '$/k=07/a.csv') FROM x
           false | FROM '$/unsure.csv'
           true  | FROM '$/k=07/a.csv' QUALIFY rank() OVER (PARTITION BY d ORDER BY id) <= 3
           true  | FROM 'URL/k=07/a.csv' QUALIFY row_number() OVER (PARTITION BY n ORDER BY id) = 1

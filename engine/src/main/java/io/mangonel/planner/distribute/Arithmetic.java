@@ -95,8 +95,14 @@ final class Arithmetic {
     };
   }
 
-  /** Returns whether a condition may be tested on any row, and any number of times. */
+  /**
+   * Returns whether a condition may be tested on any row, and any number of times. That of a float
+   * would lose NaN in a scan, because pyarrow's statistics leave it out.
+   */
   static boolean isHarmless(Expression value) {
+    if (value instanceof Expression.Column) {
+      return !value.type().isFloat();
+    }
     boolean total =
         switch (value) {
           case Expression.Comparison _,

@@ -52,10 +52,12 @@ final class OuterJoins {
     };
   }
 
+  /** The anti join's keys filter the large table, whose statistics may leave NaN out. */
   private boolean mayBeReadTwice(Join join) {
     return join.residual() == null
         && !join.conditions().isEmpty()
-        && join.conditions().stream().allMatch(JoinDistribution::isKey)
+        && join.conditions().stream()
+            .allMatch(key -> JoinDistribution.isKey(key) && !key.left().type().isFloat())
         && join.inputs().stream().allMatch(usual::isScannedCheaply);
   }
 

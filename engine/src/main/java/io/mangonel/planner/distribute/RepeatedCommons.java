@@ -1,6 +1,7 @@
 package io.mangonel.planner.distribute;
 
 import io.mangonel.planner.cost.CallCost;
+import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Inputs;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.ir.Relation.Common;
@@ -70,8 +71,13 @@ final class RepeatedCommons {
         && usual.readsOnlyLocalParquet(rows)
         && CallCost.isWorthRepeating(rows)
         && Determinism.isDeterministic(rows)
-        && (rows.isWholeTable()
+        && (mayBeInlined(rows)
             || readers.stream().noneMatch(reader -> reader.has(RepeatedCommons::isRiskyFilter)));
+  }
+
+  /** Filters and joins would lose NaN in the scan of a file whose statistics leave it out. */
+  private static boolean mayBeInlined(Relation rows) {
+    return rows.isWholeTable() && rows.types().stream().noneMatch(DataType::isFloat);
   }
 
   private static boolean isCostly(Relation operator) {
@@ -101,7 +107,7 @@ final class RepeatedCommons {
     if (!(relation instanceof CommonReference reference) || reference.id() != common.id()) {
       return Inputs.replaced(relation, input -> withCopies(input, common));
     }
-    if (common.definition().isWholeTable()) {
+    if (mayBeInlined(common.definition())) {
       return common.definition();
     }
     lastId++;

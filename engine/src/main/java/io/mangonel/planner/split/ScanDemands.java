@@ -57,6 +57,18 @@ public final class ScanDemands {
         found.filters.size() == 1 && !found.mayCopyScan(stage));
   }
 
+  /**
+   * Returns whether a statement that runs as it was written scans a table once. DuckDB may inline
+   * its WITH queries.
+   */
+  public static boolean isScannedOnceAsWritten(Relation statement, String table) {
+    var found = new ScanDemands(table);
+    return of(statement, table).once()
+        && !statement.has(
+            each ->
+                each instanceof Relation.Common common && found.isScannedIn(common.definition()));
+  }
+
   /** Returns a demand's filters, extended by a task's range of keys. */
   public static List<List<WantedValues>> within(
       ScanDemand demand, StageInput.KeyCut cut, int task) {
@@ -89,12 +101,11 @@ public final class ScanDemands {
   }
 
   /**
-   * DuckDB inlines common table expressions. It makes one for a lateral join, and a recursion scans
-   * in every round.
+   * DuckDB may copy the input of a lateral join, and a recursion scans in every round. The common
+   * relations of a stage are MATERIALIZED, which it never inlines.
    */
   private boolean mayCopyScan(Relation relation) {
-    return (relation instanceof Relation.Common common && isScannedIn(common.definition()))
-        || ((relation instanceof Relation.Recursive
+    return ((relation instanceof Relation.Recursive
                 || (relation instanceof Relation.Unnest unnest && unnest.isLateralJoin()))
             && isScannedIn(relation))
         || relation.inputs().stream().anyMatch(this::mayCopyScan);

@@ -127,8 +127,8 @@ class ComposedQueriesTest {
     assertThat(QueryDistributor.distribute(large))
         .isEqualTo(new DistributeOutcome.Unsupported("recursive query over a large table"));
     // A pipe would be empty in the second round.
-    assertThat(ScanDemands.of(large.relation(), "heads").once()).isFalse();
-    assertThat(ScanDemands.of(large.relation(), "lines").once()).isTrue();
+    assertThat(ScanDemands.isScannedOnceAsWritten(large.relation(), "heads")).isFalse();
+    assertThat(ScanDemands.isScannedOnceAsWritten(large.relation(), "lines")).isTrue();
   }
 
   @ParameterizedTest

@@ -30,10 +30,12 @@ class OuterJoinsTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
+        "lines l FULL JOIN events e ON l.c::DOUBLE = e.b",
         "lines l FULL JOIN (FROM events WHERE random() < 2) e ON l.c = e.b",
         "lines l FULL JOIN events e ON l.c = e.b WHERE ln(coalesce(l.a + 1, abs(e.b))) > 1"
       })
-  void randomRowsAndFiltersThatMayFailKeepTheJoin(String rows) throws SQLException, IOException {
+  void floatsRandomRowsAndFiltersThatMayFailKeepTheJoin(String rows)
+      throws SQLException, IOException {
     assertThat(isHalved(rows)).isFalse();
   }
 
