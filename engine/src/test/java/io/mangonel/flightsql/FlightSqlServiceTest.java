@@ -43,6 +43,7 @@ import org.apache.arrow.flight.Ticket;
 import org.apache.arrow.flight.impl.Flight;
 import org.apache.arrow.flight.impl.FlightServiceGrpc;
 import org.apache.arrow.flight.sql.FlightSqlClient;
+import org.apache.arrow.flight.sql.FlightSqlColumnMetadata;
 import org.apache.arrow.flight.sql.impl.FlightSql.CommandStatementQuery;
 import org.apache.arrow.flight.sql.impl.FlightSql.SqlInfo;
 import org.apache.arrow.memory.BufferAllocator;
@@ -55,6 +56,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -149,8 +151,6 @@ class FlightSqlServiceTest {
         "true",
         "1::TINYINT",
         "1::UBIGINT",
-        "1::HUGEINT",
-        "1.5::DECIMAL(15,2)",
         "1.5::FLOAT",
         "'text'",
         "'ab'::BLOB",
@@ -177,6 +177,22 @@ class FlightSqlServiceTest {
     assertThat(info.getSchemaOptional().orElseThrow().getFields())
         .allMatch(Field::isNullable)
         .allMatch(field -> field.getMetadata().isEmpty());
+    assertThat(rows(info)).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {"1::HUGEINT | 38 | 0", "1.5::DECIMAL(15,2) | 15 | 2"})
+  void aDecimalTellsItsDigits(String expression, int precision, int scale) throws Exception {
+    FlightInfo info = client.execute("SELECT " + expression + " AS v");
+    Field field = info.getSchemaOptional().orElseThrow().findField("v");
+    var told = new FlightSqlColumnMetadata(field.getMetadata());
+
+    assertThat(field.isNullable()).isTrue();
+    assertThat(field.getMetadata()).hasSize(2);
+    assertThat(told.getPrecision()).isEqualTo(precision);
+    assertThat(told.getScale()).isEqualTo(scale);
     assertThat(rows(info)).hasSize(1);
   }
 

@@ -52,6 +52,7 @@ class FirstRowsOfGroupsTest {
             + " QUALIFY row_number() OVER (PARTITION BY y, z ORDER BY y, seq) < 3",
         "SELECT DISTINCT ON (device + 1) seq FROM readings ORDER BY -seq",
         "SELECT device, arg_max(note, seq), arg_min(note, time), max_by(seq, price) FROM readings GROUP BY 1",
+        "SELECT device, arg_max(note, seq, 3) FROM readings GROUP BY 1",
         "SELECT device, arg_max_null(note, time), arg_min_null(note, time) FROM readings GROUP BY 1",
         "SELECT device, first(note ORDER BY time DESC, seq), last(note ORDER BY seq)"
             + " FROM readings GROUP BY 1",
@@ -79,7 +80,7 @@ class FirstRowsOfGroupsTest {
             + " QUALIFY n = 1 OR level = 7",
         "SELECT seq FROM readings QUALIFY ntile(500) OVER (PARTITION BY device ORDER BY seq) = 1",
         "SELECT seq FROM readings QUALIFY row_number() OVER (PARTITION BY level ORDER BY seq) <= 5",
-        "SELECT device, arg_max(note, seq, 3) FROM readings GROUP BY 1",
+        "SELECT device, arg_max(note, seq, 10001) FROM readings GROUP BY 1",
         "SELECT device, arg_max(seq, [level, seq]) FROM readings GROUP BY 1",
         "SELECT device, arg_max(device, random()) FROM readings GROUP BY 1"
       })
