@@ -155,6 +155,8 @@
               <AWS_SECRET_ACCESS_KEY>test-secret-key</AWS_SECRET_ACCESS_KEY>
               <!-- It would cost each of several hundred servers some seconds of processor time. -->
               <MANGONEL_QUERY_WARM_UP>off</MANGONEL_QUERY_WARM_UP>
+              <!-- These are the launcher's, so that the tests of memory have the allocator of real servers. -->
+              <GLIBC_TUNABLES>glibc.malloc.tcache_count=256:glibc.malloc.mxfast=0</GLIBC_TUNABLES>
             </environmentVariables>
             <systemPropertyVariables>
               <mangonel.require>${mangonel.require}</mangonel.require>

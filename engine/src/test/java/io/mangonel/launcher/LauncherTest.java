@@ -221,6 +221,27 @@ class LauncherTest {
         .doesNotContain("Coredump");
   }
 
+  @Test
+  void theTestsHaveTheAllocatorOfServers() throws Exception {
+    executable(jdk("25").resolve("bin/java"), "#!/bin/sh\necho $GLIBC_TUNABLES\n");
+    built();
+    String tunables = run(Map.of(), "executor").out().strip();
+    assertThat(Files.readString(Path.of("").toAbsolutePath().resolveSibling("pom.xml")))
+        .contains("<GLIBC_TUNABLES>" + tunables + "</GLIBC_TUNABLES>");
+  }
+
+  /** The loader lists the values that glibc has understood. */
+  @Test
+  void glibcTakesTheTunablesAndPrefersThoseOfTheUser() throws Exception {
+    Path loader = Path.of("/lib64/ld-linux-x86-64.so.2");
+    assumeTrue(Files.exists(loader), "needs glibc on x86-64");
+    executable(jdk("25").resolve("bin/java"), "#!/bin/sh\nexec " + loader + " --list-tunables\n");
+    built();
+    assertThat(run(Map.of(), "executor").out()).contains("glibc.malloc.tcache_count: 0x100 ");
+    assertThat(run(Map.of("GLIBC_TUNABLES", "glibc.malloc.tcache_count=7"), "executor").out())
+        .contains("glibc.malloc.tcache_count: 0x7 ");
+  }
+
   /** Java would take every other file name for broken. */
   @Test
   void withoutALocaleFileNamesAreUtf8() throws Exception {
