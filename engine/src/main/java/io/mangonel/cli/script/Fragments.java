@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The fragments of a script, each as soon as its last line has been read. A statement ends at a
@@ -17,6 +18,9 @@ import java.util.Optional;
  *
  * <p>DuckDB's own splitting would need the whole text, and refuse all of it for one mistake at its
  * end.
+ *
+ * <p>A line ends with LF, CR LF or CR. The statement gets CR LF as LF, so that a script means the
+ * same when it is saved on Windows. A lone CR stays, because it may be part of a string.
  */
 public final class Fragments {
   private final BufferedReader in;
@@ -24,6 +28,9 @@ public final class Fragments {
   private final Deque<Fragment> ready = new ArrayDeque<>();
   private boolean ended;
   private int linesRead;
+
+  /** The end of the last line. After a CR it is not yet known whether an LF follows. */
+  private char lineEnd = '\n';
 
   /** The start of a token in {@link #open}, ahead of which no statement ends. */
   private int scanned;
@@ -38,7 +45,7 @@ public final class Fragments {
   /** Empty at the end. */
   public Optional<Fragment> next() throws IOException {
     while (ready.isEmpty() && !ended) {
-      String line = in.readLine();
+      String line = readLine();
       if (line == null) {
         ended = true;
         takeStatements(true);
@@ -50,6 +57,27 @@ public final class Fragments {
     return Optional.ofNullable(ready.poll());
   }
 
+  /** Returns null at the end. It reads nothing behind the line, which may not be typed yet. */
+  private @Nullable String readLine() throws IOException {
+    int next = in.read();
+    if (next == '\n' && lineEnd == '\r') {
+      if (!open.isEmpty()) {
+        open.setCharAt(open.length() - 1, '\n');
+      }
+      next = in.read();
+    }
+    var line = new StringBuilder();
+    for (; next >= 0 && !isLineEnd(next); next = in.read()) {
+      line.append((char) next);
+    }
+    lineEnd = next < 0 ? '\n' : (char) next;
+    return next < 0 && line.isEmpty() ? null : line.toString();
+  }
+
+  private static boolean isLineEnd(int character) {
+    return character == '\n' || character == '\r';
+  }
+
   private void take(String line) {
     if (isCommand(line) && isBlank(open)) {
       clear();
@@ -59,7 +87,7 @@ public final class Fragments {
     if (open.isEmpty()) {
       openLine = linesRead;
     }
-    open.append(line).append('\n');
+    open.append(line).append(lineEnd);
     // Nothing else can end one.
     if (line.indexOf(';') >= 0 && endsStatement()) {
       takeStatements(false);
@@ -87,25 +115,26 @@ public final class Fragments {
     for (Range range : ranges(text)) {
       if (range.ended || all) {
         String sql = text.substring(range.start, range.end).strip();
-        ready.add(new Fragment.Statement(sql, openLine + lines(text, range.content)));
-        taken = range.end + (range.ended ? 1 : 0);
+        int end = range.end + (range.ended ? 1 : 0);
+        ready.add(new Fragment.Statement(sql, openLine + lines(text, taken, range.content)));
+        openLine += lines(text, taken, end);
+        taken = end;
       }
     }
     clear();
     if (!all) {
-      openLine += lines(text, taken);
       rest(text.substring(taken));
     }
   }
 
-  private static int lines(String text, int end) {
-    return (int) text.chars().limit(end).filter(c -> c == '\n').count();
+  private static int lines(String text, int start, int end) {
+    return (int) text.substring(start, end).chars().filter(Fragments::isLineEnd).count();
   }
 
   /** What follows the last semicolon of a line, which may be a command. */
   private void rest(String text) {
     String line = text.stripTrailing();
-    if (isCommand(line) && line.indexOf('\n') < 0) {
+    if (isCommand(line) && lines(line, 0, line.length()) == 0) {
       ready.add(new Fragment.Command(line.strip(), linesRead));
     } else {
       open.append(text.isBlank() ? "" : text);

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.Reader;
 import java.io.StringReader;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,6 +14,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class FragmentsTest {
   @ParameterizedTest
@@ -72,20 +72,39 @@ class FragmentsTest {
             new Fragment.Statement("SELECT 3\n\\q", 9));
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"\n", "\r"})
+  void aStatementIsThereAsSoonAsItsLineHasBeenRead(String lineEnd) throws Exception {
+    var typed = new BufferedReader(new StringReader("SELECT 1;" + lineEnd + "SELECT 2;"));
+    assertThat(new Fragments(typed).next()).contains(new Fragment.Statement("SELECT 1", 1));
+    assertThat(typed.readLine()).isEqualTo("SELECT 2;");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"\n", "\r\n", "\r"})
+  void linesEndAsAnySystemSavesThem(String lineEnd) throws IOException {
+    String script = "-- a comment\n\\x\n\nSELECT 1; SELECT\n2; \\x\nSELECT 3\n";
+    assertThat(fragments(script.replace("\n", lineEnd)))
+        .containsExactly(
+            new Fragment.Command("\\x", 2),
+            new Fragment.Statement("SELECT 1", 4),
+            new Fragment.Statement(lineEnd.equals("\r") ? "SELECT\r2" : "SELECT\n2", 4),
+            new Fragment.Command("\\x", 5),
+            new Fragment.Statement("SELECT 3", 6));
+  }
+
   @Test
-  void aStatementIsThereAsSoonAsItsLineHasBeenRead() throws Exception {
-    List<String> asked = new ArrayList<>();
-    Reader lines =
-        new BufferedReader(new StringReader("SELECT 1;\nSELECT 2;\n")) {
-          @Override
-          public String readLine() throws IOException {
-            String line = super.readLine();
-            asked.add(String.valueOf(line));
-            return line;
-          }
-        };
-    assertThat(new Fragments(lines).next()).contains(new Fragment.Statement("SELECT 1", 1));
-    assertThat(asked).containsExactly("SELECT 1;");
+  void aStringKeepsItsCarriageReturn() throws IOException {
+    assertThat(fragments("SELECT 'a\rb;\r\r';\r\n"))
+        .containsExactly(new Fragment.Statement("SELECT 'a\rb;\r\r'", 1));
+  }
+
+  @Test
+  @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void manyStatementsOnOneLineAreReadOnce() throws IOException {
+    assertThat(fragments("\n" + "SELECT 1;".repeat(300_000)))
+        .hasSize(300_000)
+        .endsWith(new Fragment.Statement("SELECT 1", 2));
   }
 
   private static List<Fragment> fragments(String script) throws IOException {
