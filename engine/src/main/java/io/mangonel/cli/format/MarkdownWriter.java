@@ -5,6 +5,7 @@ import io.mangonel.rows.ArrowValues;
 import java.io.IOException;
 import java.io.Writer;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.arrow.vector.VectorSchemaRoot;
 import org.apache.arrow.vector.types.pojo.Field;
@@ -12,6 +13,13 @@ import org.apache.arrow.vector.types.pojo.Schema;
 
 /** A table of GitHub's Markdown; numbers are aligned to the right. */
 final class MarkdownWriter implements RowWriter {
+  /**
+   * What would end the cell, or be read as emphasis, code, a link or an entity. An underscore
+   * within a word is no emphasis.
+   */
+  private static final Pattern MARKUP =
+      Pattern.compile("[\\\\|*`~]|(?<![\\pL\\pN])_|_(?![\\pL\\pN])|(?<=])\\(|&(?=#?\\w{1,32};)");
+
   private final List<Field> fields;
   private final Writer out;
   private boolean begun;
@@ -60,8 +68,7 @@ final class MarkdownWriter implements RowWriter {
             .collect(Collectors.joining("|", "|", "|\n")));
   }
 
-  /** What would end the cell, or be read as markup of HTML. */
   private static String escaped(String text) {
-    return text.replace("\\", "\\\\").replace("|", "\\|").replace("<", "&lt;");
+    return MARKUP.matcher(text).replaceAll("\\\\$0").replace("<", "&lt;");
   }
 }

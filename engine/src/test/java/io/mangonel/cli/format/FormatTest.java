@@ -118,6 +118,24 @@ class FormatTest {
   }
 
   @Test
+  void markdownShowsMarkupAsText() throws Exception {
+    assertThat(
+            formatted(
+                Format.markdown,
+                "SELECT unnest(['2*3*4', '_a_ `b` ~c~', '![a](b)', '&lt; &#42;', 'a_b [1] R&D']) AS l_1"))
+        .isEqualTo(
+            """
+            | l_1 |
+            |---|
+            | 2\\*3\\*4 |
+            | \\_a\\_ \\`b\\` \\~c\\~ |
+            | ![a]\\(b) |
+            | \\&lt; \\&#42; |
+            | a_b [1] R&D |
+            """);
+  }
+
+  @Test
   void markdownEscapesWhatWouldEndACell() throws Exception {
     assertThat(
             formatted(
