@@ -91,14 +91,15 @@ final class Downloads implements AutoCloseable {
   private void send(HttpExchange exchange, HttpOutcome.Download download, ResultStream result)
       throws IOException {
     var body = new Body(exchange, download);
+    boolean csv = download.format().equals("csv");
     try (result;
-        var rows = new WholeResult(result, allocator)) {
+        var rows = new WholeResult(result, allocator, !csv)) {
       if (exchange.getRequestMethod().equals("HEAD")) {
         body.begin(-1);
         return;
       }
       var out = new BufferedOutputStream(body, WebLimits.SEND_BYTES);
-      if (download.format().equals("csv")) {
+      if (csv) {
         csv(rows, result.columns(), out);
       } else {
         ParquetStream.write(rows, result.columns(), allocator, out);
@@ -111,7 +112,7 @@ final class Downloads implements AutoCloseable {
       }
       HttpExchanges.send(
           exchange,
-          e instanceof SQLException
+          e instanceof SQLException || e instanceof LongDecimals.FoundException
               ? HttpReply.error(
                   HttpReply.BAD_REQUEST,
                   "this result cannot be written as Parquet; download it as CSV: " + e.getMessage())

@@ -10,12 +10,17 @@ import org.jspecify.annotations.Nullable;
 /** Reads the batches of a result, and fails if they end before the last row. */
 final class WholeResult extends ArrowStreamReader {
   private final long expectedRows;
+  private final boolean forParquet;
   private long readRows;
   private volatile @Nullable IOException failure;
 
-  WholeResult(ResultStream result, BufferAllocator allocator) {
+  /**
+   * @param forParquet whether it also fails for {@link LongDecimals}
+   */
+  WholeResult(ResultStream result, BufferAllocator allocator, boolean forParquet) {
     super(result.arrow(), allocator);
     this.expectedRows = result.rows();
+    this.forParquet = forParquet;
   }
 
   @Override
@@ -24,6 +29,9 @@ final class WholeResult extends ArrowStreamReader {
     try {
       if (super.loadNextBatch()) {
         readRows += getVectorSchemaRoot().getRowCount();
+        if (forParquet) {
+          LongDecimals.refuse(getVectorSchemaRoot());
+        }
         return true;
       }
       if (readRows != expectedRows) {

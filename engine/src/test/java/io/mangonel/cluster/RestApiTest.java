@@ -318,14 +318,31 @@ class RestApiTest {
     }
   }
 
-  @Test
-  void aValueThatParquetCannotHoldIsAnError() throws Exception {
-    String job = job("SELECT -INTERVAL 1 DAY AS i");
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "-INTERVAL 1 DAY",
+        "('1' || repeat('0', 38))::HUGEINT",
+        "{a: [NULL, ('-1' || repeat('0', 38))::HUGEINT]}"
+      })
+  void aValueThatParquetCannotHoldIsAnError(String value) throws Exception {
+    String job = job("SELECT " + value + " AS v");
     assertThat(
             get(DOWNLOAD, "/api/jobs/" + job + "/download?format=parquet", 400)
                 .path("error")
                 .asText())
         .contains("download it as CSV");
+    assertThat(send(download(job, "csv")).statusCode()).isEqualTo(200);
+  }
+
+  @Test
+  void aParquetDownloadHoldsAHugeintOf38Digits() throws Exception {
+    String job = job("SELECT repeat('9', 38)::HUGEINT AS v");
+    Path file = directory.resolve("digits.parquet");
+    assertThat(client.send(download(job, "parquet"), BodyHandlers.ofFile(file)).statusCode())
+        .isEqualTo(200);
+    assertThat(digest("FROM '" + file + "'"))
+        .isEqualTo(digest("SELECT repeat('9', 38)::DECIMAL(38, 0) AS v"));
   }
 
   @ParameterizedTest
