@@ -138,7 +138,7 @@ final class ExecutorCommand implements Callable<Integer> {
                 + ":"
                 + probes.port();
     if (warmUp.isOn()) {
-      QueryWarmUp.begin(server::idle, config.tls() != null);
+      QueryWarmUp.begin(QueryWarmUp.Role.EXECUTOR, server::idle, config.tls() != null);
     }
     Thread.ofVirtual().start(() -> announce(server, config, http));
     EndSignals.onFirst(server::drain);

@@ -7,7 +7,6 @@ import io.mangonel.login.LoginSettings;
 import io.mangonel.objectstore.StoreSettings;
 import io.mangonel.planner.database.SessionSettings;
 import io.mangonel.scheduler.SchedulerConfig;
-import io.mangonel.tls.CertificateMaker;
 import io.mangonel.tls.NodeTls;
 import io.mangonel.tls.TlsFiles;
 import java.io.IOException;
@@ -18,34 +17,36 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * A scheduler, two executors and a client in this process, for a {@link QueryWarmUp}. They share
- * the JVM's code with the real server and nothing else: their state is in memory, and they may read
- * one directory of their own.
+ * The practice of a process with a scheduler: another scheduler, two executors and a client. Their
+ * state is in memory, and they may read one directory of their own.
  */
-final class PracticeCluster implements AutoCloseable {
-  private static final String LOOPBACK = "127.0.0.1";
+final class PracticeCluster implements Practice {
   private static final int EXECUTORS = 2;
   private static final long MEMORY_BYTES = 128L << 20;
   private static final Duration STATEMENT_MAX = Duration.ofSeconds(30);
-  private static final Duration CERTIFICATE_LIFETIME = Duration.ofDays(1);
 
   private final EmbeddedCluster cluster;
   private final StatementSession session;
+
+  /** Its setting has queries run in several stages, however little data they read. */
+  private final StatementSession dividing;
+
   private final Path data;
 
-  private PracticeCluster(EmbeddedCluster cluster, StatementSession session, Path data) {
+  private PracticeCluster(EmbeddedCluster cluster, ClientLogin login, Path data) {
     this.cluster = cluster;
-    this.session = session;
+    this.session = session(cluster, login, Map.of());
+    this.dividing = session(cluster, login, Map.of(SessionSettings.JOIN_MODE, "broadcast"));
     this.data = data;
   }
 
   /**
    * @param directory is empty, and only this user can read it
-   * @param secured whether its ports require a certificate of an authority that is made for it, so
-   *     that a server with a login opens no port without one
+   * @param secured whether its ports require {@linkplain Practice#certificates certificates}
    * @param onFatal gets what would end a real scheduler's process
    */
   static PracticeCluster start(Path directory, boolean secured, Consumer<Throwable> onFatal)
@@ -54,7 +55,7 @@ final class PracticeCluster implements AutoCloseable {
     SchedulerConfig config = SchedulerConfig.local("memory", List.of(data));
     ClientLogin login = ClientLogin.NONE;
     if (secured) {
-      TlsFiles files = certificates(directory.resolve("tls"));
+      TlsFiles files = Practice.certificates(directory.resolve("tls"));
       config = config.withLogin(LoginSettings.of(new NodeTls(files), AuditLog.OFF));
       login =
           ClientLogin.trusting(files.authorities())
@@ -66,20 +67,32 @@ final class PracticeCluster implements AutoCloseable {
     EmbeddedCluster cluster =
         EmbeddedCluster.start(
             SchedulerProcess.start(config, onFatal), executors, List.of(data), StoreSettings.NONE);
-    // Without this setting, queries over so little data would run in one stage.
-    var settings = new TreeMap<>(Map.of(SessionSettings.JOIN_MODE, "broadcast"));
-    settings.put(SessionSettings.STATEMENT_TIMEOUT, String.valueOf(STATEMENT_MAX.toMillis()));
-    return new PracticeCluster(
-        cluster,
-        new StatementSession(List.of(cluster.address()), login, settings, 0, _ -> {}),
-        data);
+    return new PracticeCluster(cluster, login, data);
   }
 
-  private static TlsFiles certificates(Path directory) throws IOException {
-    var maker = new CertificateMaker(directory, directory.resolve("ca.key"));
-    maker.createAuthority(CERTIFICATE_LIFETIME);
-    maker.createNode(List.of(LOOPBACK), CERTIFICATE_LIFETIME);
-    return TlsFiles.in(directory);
+  private static StatementSession session(
+      EmbeddedCluster cluster, ClientLogin login, Map<String, String> own) {
+    var settings = new TreeMap<>(own);
+    settings.put(SessionSettings.STATEMENT_TIMEOUT, String.valueOf(STATEMENT_MAX.toMillis()));
+    return new StatementSession(List.of(cluster.address()), login, settings, 0, _ -> {});
+  }
+
+  @Override
+  public boolean prepare(BooleanSupplier wanted) throws IOException {
+    for (String statement : PracticeStatements.tables(data)) {
+      if (!wanted.getAsBoolean()) {
+        return false;
+      }
+      run(statement);
+    }
+    return true;
+  }
+
+  @Override
+  public void ask(int number) throws IOException {
+    run(
+        PracticeStatements.isDivided(number) ? dividing : session,
+        PracticeStatements.query(number));
   }
 
   /** Returns the directory that its statements may read and write. */
@@ -93,12 +106,17 @@ final class PracticeCluster implements AutoCloseable {
 
   /** Runs a statement and reads its rows. */
   void run(String statement) throws IOException {
-    session.read(session.execute(statement), _ -> {});
+    run(session, statement);
+  }
+
+  private static void run(StatementSession in, String statement) throws IOException {
+    in.read(in.execute(statement), _ -> {});
   }
 
   @Override
   public void close() {
-    try (cluster) {
+    try (cluster;
+        dividing) {
       session.close();
     }
   }

@@ -10,6 +10,9 @@ import java.util.List;
  * common types.
  */
 final class PracticeStatements {
+  static final int QUERIES = 34;
+
+  private static final int DIVIDED_QUERIES = 18;
   private static final int PARTS = 2;
 
   private record Table(String name, int rows, String columns) {}
@@ -29,7 +32,7 @@ final class PracticeStatements {
                   + " (i % 9 / 100)::DECIMAL(15, 2) AS rebate, 'state ' || i % 3 AS state"));
 
   /** Each takes a number, so that no plan is found in the cache. */
-  private static final List<String> QUERIES =
+  private static final List<String> DIVIDED =
       List.of(
           """
           SELECT state, sum(price), sum(price * (1 - rebate)) AS net, avg(rebate), count(*)
@@ -62,6 +65,17 @@ final class PracticeStatements {
           FROM sales WHERE visit > $n GROUP BY item HAVING count(*) > 1
           """);
 
+  /** Queries of one stage run other code, from the planner to the answer. */
+  private static final List<String> SMALL =
+      List.of(
+          "SELECT note, day FROM visits WHERE visit = $n",
+          "SELECT count(*), max(price) FROM sales WHERE item = $n",
+          "SELECT city, kind FROM shops WHERE shop = $n",
+          """
+          SELECT city, count(*) FROM visits JOIN shops USING (shop) WHERE visit > $n
+          GROUP BY city ORDER BY 2 DESC LIMIT 5
+          """);
+
   private PracticeStatements() {}
 
   /** Returns the statements that write the tables' files, and define a view of each table. */
@@ -89,6 +103,12 @@ final class PracticeStatements {
 
   /** Returns the query of this number, from 0 on. The shapes take turns. */
   static String query(int number) {
-    return QUERIES.get(number % QUERIES.size()).replace("$n", String.valueOf(number));
+    List<String> shapes = isDivided(number) ? DIVIDED : SMALL;
+    return shapes.get(number % shapes.size()).replace("$n", String.valueOf(number));
+  }
+
+  /** Returns whether that query is to run in several stages. */
+  static boolean isDivided(int number) {
+    return number < DIVIDED_QUERIES;
   }
 }

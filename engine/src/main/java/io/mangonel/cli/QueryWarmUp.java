@@ -4,6 +4,7 @@ import io.mangonel.cli.logs.QuietThreads;
 import io.mangonel.cli.process.OptimizingCompiler;
 import io.mangonel.files.ScratchDirectory;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
@@ -16,22 +17,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has the JVM compile the code of queries while a young server has nothing to do, by asking a
- * {@link PracticeCluster}. Otherwise the compiler takes the processors from the first real queries.
+ * Has the JVM compile the code of queries while a young server has nothing to do, by a {@link
+ * Practice}. Otherwise the compiler takes the processors from the first real queries.
  *
- * <p>The server serves all the while. When it gets work, the practice cluster is closed, so that
- * the work has the processors and the memory, and another goes on in the next pause.
+ * <p>The server serves all the while. When it gets work, the practice is closed, so that the work
+ * has the processors and the memory, and another goes on in the next pause.
  */
 final class QueryWarmUp {
   private static final Logger LOG = LoggerFactory.getLogger(QueryWarmUp.class);
-
-  static final int QUERIES = 18;
 
   /** A server that has had no work for this long has a pause. */
   private static final Duration PAUSE_MIN = Duration.ofSeconds(1);
 
   /** A server that is interrupted this often, or works this long, gets warm by its own queries. */
-  private static final int CLUSTERS_MAX = 3;
+  private static final int PRACTICES_MAX = 3;
 
   private static final Duration WAIT_MAX = Duration.ofMinutes(1);
 
@@ -41,6 +40,20 @@ final class QueryWarmUp {
   private static final long COMPILER_LOOK_MS = 200;
   private static final Duration STOP_MAX = Duration.ofSeconds(5);
 
+  /** Whose code the process runs. */
+  enum Role {
+    /** A scheduler, with or without executors beside it. */
+    SCHEDULER(PracticeStatements.QUERIES),
+    EXECUTOR(PracticeTasks.QUERIES);
+
+    final int queries;
+
+    Role(int queries) {
+      this.queries = queries;
+    }
+  }
+
+  private final Role role;
   private final Supplier<Duration> idle;
   private final BooleanSupplier compiling;
   private final boolean secured;
@@ -49,7 +62,8 @@ final class QueryWarmUp {
   private final AtomicReference<@Nullable Throwable> fatal = new AtomicReference<>();
   private int asked;
 
-  QueryWarmUp(Supplier<Duration> idle, BooleanSupplier compiling, boolean secured) {
+  QueryWarmUp(Role role, Supplier<Duration> idle, BooleanSupplier compiling, boolean secured) {
+    this.role = role;
     this.idle = idle;
     this.compiling = compiling;
     this.secured = secured;
@@ -61,27 +75,30 @@ final class QueryWarmUp {
    * @param idle tells for how long the server has had no work
    * @param secured whether the server has TLS
    */
-  static void begin(Supplier<Duration> idle, boolean secured) {
+  static void begin(Role role, Supplier<Duration> idle, boolean secured) {
     if (Runtime.getRuntime().maxMemory() < HEAP_BYTES_MIN) {
       LOG.info("warm-up skipped: it needs a heap of {} MiB", HEAP_BYTES_MIN >> 20);
       return;
     }
     LOG.info("warm-up begins when there is no work; --query-warm-up off leaves it out");
-    var warmUp = new QueryWarmUp(idle, OptimizingCompiler::isBusy, secured);
+    var warmUp = new QueryWarmUp(role, idle, OptimizingCompiler::isBusy, secured);
     ScratchDirectory.beforeDeletion(warmUp::stop);
     Thread.ofPlatform().daemon().name("warm-up").start(warmUp::run);
   }
 
   /** Asks all queries at once, in an empty directory, for the start-up archive to record. */
   static void rehearse(Path directory) throws IOException {
-    new QueryWarmUp(() -> PAUSE_MIN, () -> false, false).practiseIn(directory);
+    for (Role role : Role.values()) {
+      new QueryWarmUp(role, () -> PAUSE_MIN, () -> false, false)
+          .practiseIn(Files.createDirectory(directory.resolve(role.name())));
+    }
   }
 
   /** Blocks until it has ended. */
   void run() {
     long startNs = System.nanoTime();
     try {
-      for (int i = 0; i < CLUSTERS_MAX && asked < QUERIES && awaitPause(); i++) {
+      for (int i = 0; i < PRACTICES_MAX && asked < role.queries && awaitPause(); i++) {
         practise();
       }
       awaitCompiler();
@@ -89,7 +106,7 @@ final class QueryWarmUp {
         LOG.info(
             "warm-up ended after {} of {} queries, in {} ms",
             asked,
-            QUERIES,
+            role.queries,
             TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs));
       }
     } catch (IOException | RuntimeException failed) {
@@ -148,18 +165,22 @@ final class QueryWarmUp {
 
   private void practiseIn(Path directory) throws IOException {
     try (var _ = QuietThreads.begin();
-        var cluster = PracticeCluster.start(directory, secured, fatal::set)) {
-      for (String statement : PracticeStatements.tables(cluster.data())) {
-        if (!hasPause()) {
-          return;
-        }
-        cluster.run(statement);
+        Practice practice = start(directory)) {
+      if (!practice.prepare(this::hasPause)) {
+        return;
       }
-      while (asked < QUERIES && hasPause()) {
-        cluster.run(PracticeStatements.query(asked));
+      while (asked < role.queries && hasPause()) {
+        practice.ask(asked);
         asked++;
       }
     }
+  }
+
+  private Practice start(Path directory) throws IOException {
+    return switch (role) {
+      case SCHEDULER -> PracticeCluster.start(directory, secured, fatal::set);
+      case EXECUTOR -> PracticeTasks.start(directory, secured);
+    };
   }
 
   private boolean isStopped() {

@@ -87,7 +87,7 @@ final class SchedulerCommand implements Callable<Integer> {
     SchedulerProcess process = SchedulerProcess.start(config, ports);
     process.attach(catalogs);
     if (warmUp.isOn()) {
-      QueryWarmUp.begin(process::idle, process.tls() != null);
+      QueryWarmUp.begin(QueryWarmUp.Role.SCHEDULER, process::idle, process.tls() != null);
     }
     System.out.println(process.readyLine());
     lifetime.await(process);

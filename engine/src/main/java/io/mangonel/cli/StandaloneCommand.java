@@ -130,7 +130,7 @@ final class StandaloneCommand implements Callable<Integer> {
       }
     }
     if (warmUp.isOn()) {
-      QueryWarmUp.begin(cluster::idle, scheduler.tls() != null);
+      QueryWarmUp.begin(QueryWarmUp.Role.SCHEDULER, cluster::idle, scheduler.tls() != null);
     }
     System.out.println(ready);
     lifetime.await(cluster);

@@ -1,5 +1,7 @@
 package io.mangonel.cli;
 
+import static io.mangonel.cli.QueryWarmUp.Role.EXECUTOR;
+import static io.mangonel.cli.QueryWarmUp.Role.SCHEDULER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -35,7 +37,6 @@ class QueryWarmUpTest {
   private static final Duration WAIT_MAX = Duration.ofMinutes(3);
   private static final Duration LONG_IDLE = Duration.ofHours(1);
   private static final Path OWN_TEMPORARY = Path.of(System.getProperty("java.io.tmpdir"));
-  private static final String ENDED = "warm-up ended after 18 of 18 queries";
 
   @TempDir Path directory;
 
@@ -44,8 +45,8 @@ class QueryWarmUpTest {
     try (var scheduler = startScheduler("scheduler", List.of());
         var executor =
             start("executor", List.of(), "executor", "--schedulers=" + address(scheduler))) {
-      awaitLine(scheduler, ENDED);
-      awaitLine(executor, ENDED);
+      awaitLine(scheduler, ended(SCHEDULER));
+      awaitLine(executor, ended(EXECUTOR));
       HostAndPort address = address(scheduler);
 
       assertThat(AdminReports.read(SchedulerConnection.listJobs(List.of(address)))).isEmpty();
@@ -117,6 +118,7 @@ class QueryWarmUpTest {
     int midway = PracticeStatements.tables(directory).size() + 5;
     var warmUp =
         new QueryWarmUp(
+            SCHEDULER,
             () -> {
               List<Path> present = practiceDirectories(OWN_TEMPORARY);
               assertThat(present).hasSizeLessThan(2);
@@ -130,7 +132,7 @@ class QueryWarmUpTest {
 
     warmUp.run();
 
-    assertThat(warmUp.asked()).isEqualTo(QueryWarmUp.QUERIES);
+    assertThat(warmUp.asked()).isEqualTo(SCHEDULER.queries);
     assertThat(seen).hasSize(2).noneMatch(Files::exists);
   }
 
@@ -138,7 +140,8 @@ class QueryWarmUpTest {
   void theWaitForTheCompilerEndsWhenItRests() throws InterruptedException {
     var busyLooks = new AtomicInteger(3);
 
-    new QueryWarmUp(() -> LONG_IDLE, () -> busyLooks.decrementAndGet() > 0, false).awaitCompiler();
+    new QueryWarmUp(SCHEDULER, () -> LONG_IDLE, () -> busyLooks.decrementAndGet() > 0, false)
+        .awaitCompiler();
 
     assertThat(busyLooks).hasValue(0);
   }
@@ -151,7 +154,7 @@ class QueryWarmUpTest {
           looked.release();
           return true;
         };
-    var warmUp = new QueryWarmUp(() -> LONG_IDLE, alwaysBusy, false);
+    var warmUp = new QueryWarmUp(SCHEDULER, () -> LONG_IDLE, alwaysBusy, false);
     Thread.ofPlatform()
         .daemon()
         .start(
@@ -171,6 +174,7 @@ class QueryWarmUpTest {
     var busyLooks = new AtomicInteger();
     var warmUp =
         new QueryWarmUp(
+            SCHEDULER,
             () ->
                 seen.addAll(practiceDirectories(OWN_TEMPORARY)) || busyLooks.get() > 0
                     ? Duration.ZERO
@@ -186,15 +190,13 @@ class QueryWarmUpTest {
   }
 
   @Test
-  void eachQueryRunsInSeveralStagesAndEndsTheIdleTime() throws IOException {
+  void eachQueryRunsInItsKindOfPlanAndEndsTheIdleTime() throws IOException {
     try (var cluster = PracticeCluster.start(directory, false, _ -> {})) {
-      for (String statement : PracticeStatements.tables(cluster.data())) {
-        cluster.run(statement);
-      }
+      assertThat(cluster.prepare(() -> true)).isTrue();
       List<HostAndPort> addresses = List.of(cluster.servers().address());
-      for (int i = 0; i < QueryWarmUp.QUERIES; i++) {
+      for (int i = 0; i < SCHEDULER.queries; i++) {
         long startNs = System.nanoTime();
-        cluster.run(PracticeStatements.query(i));
+        cluster.ask(i);
 
         assertThat(cluster.servers().idle())
             .isLessThan(Duration.ofNanos(System.nanoTime() - startNs));
@@ -202,7 +204,9 @@ class QueryWarmUpTest {
             AdminReports.read(SchedulerConnection.listJobs(addresses)).path(0).path("id").asText();
         JsonNode shown =
             AdminReports.read(SchedulerConnection.ask(addresses, AdminActions.JOBS_SHOW, job));
-        assertThat(shown.path("stages")).as("query %s", i).hasSizeGreaterThan(1);
+        assertThat(shown.path("stages").size() > 1)
+            .as("query %s has several stages", i)
+            .isEqualTo(PracticeStatements.isDivided(i));
       }
       await().until(() -> cluster.servers().idle().toMillis() > 200);
     }
@@ -211,10 +215,8 @@ class QueryWarmUpTest {
   @Test
   void thePracticeOfASecuredServerLetsNobodyElseInAndReadsNothingElse() throws IOException {
     try (var cluster = PracticeCluster.start(directory, true, _ -> {})) {
-      for (String statement : PracticeStatements.tables(cluster.data())) {
-        cluster.run(statement);
-      }
-      cluster.run(PracticeStatements.query(1));
+      assertThat(cluster.prepare(() -> true)).isTrue();
+      cluster.ask(1);
       List<HostAndPort> addresses = List.of(cluster.servers().address());
       ClientLogin stranger = ClientLogin.trusting(directory.resolve("tls/ca.crt"));
 
@@ -228,6 +230,31 @@ class QueryWarmUpTest {
           .isInstanceOf(CommandFailure.class)
           .hasMessageContaining("--data-dirs");
     }
+  }
+
+  @Test
+  void workEndsAnExecutorsPracticeAndAnotherGoesOn() {
+    Set<Path> seen = new HashSet<>();
+    var looks = new AtomicInteger();
+    var warmUp =
+        new QueryWarmUp(
+            EXECUTOR,
+            () -> {
+              List<Path> present = practiceDirectories(OWN_TEMPORARY);
+              seen.addAll(present);
+              return !present.isEmpty() && looks.incrementAndGet() == 5 ? Duration.ZERO : LONG_IDLE;
+            },
+            () -> false,
+            true);
+
+    warmUp.run();
+
+    assertThat(warmUp.asked()).isEqualTo(EXECUTOR.queries);
+    assertThat(seen).hasSize(2).noneMatch(Files::exists);
+  }
+
+  private static String ended(QueryWarmUp.Role role) {
+    return "warm-up ended after %s of %s queries".formatted(role.queries, role.queries);
   }
 
   private static String[] standalone() {

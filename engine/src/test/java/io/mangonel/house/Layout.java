@@ -99,6 +99,10 @@ final class Layout {
                   "shuffle",
                   "objectstore")),
           Map.entry(
+              "executor.warmup",
+              List.of(
+                  "executor", "core.*", "planner.stage", "wire.*", "tls", "input", "objectstore")),
+          Map.entry(
               "executor.task",
               List.of(
                   "executor.work",
