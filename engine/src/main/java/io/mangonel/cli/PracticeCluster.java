@@ -95,11 +95,6 @@ final class PracticeCluster implements Practice {
         PracticeStatements.query(number));
   }
 
-  /** Returns the directory that its statements may read and write. */
-  Path data() {
-    return data;
-  }
-
   EmbeddedCluster servers() {
     return cluster;
   }

@@ -45,8 +45,8 @@ class QueryWarmUpTest {
     try (var scheduler = startScheduler("scheduler", List.of());
         var executor =
             start("executor", List.of(), "executor", "--schedulers=" + address(scheduler))) {
-      awaitLine(scheduler, ended(SCHEDULER));
-      awaitLine(executor, ended(EXECUTOR));
+      awaitLine(scheduler, "warm-up ended after 34 of 34 queries");
+      awaitLine(executor, "warm-up ended after 60 of 60 queries");
       HostAndPort address = address(scheduler);
 
       assertThat(AdminReports.read(SchedulerConnection.listJobs(List.of(address)))).isEmpty();
@@ -206,7 +206,7 @@ class QueryWarmUpTest {
             AdminReports.read(SchedulerConnection.ask(addresses, AdminActions.JOBS_SHOW, job));
         assertThat(shown.path("stages").size() > 1)
             .as("query %s has several stages", i)
-            .isEqualTo(PracticeStatements.isDivided(i));
+            .isEqualTo(i < 18);
       }
       await().until(() -> cluster.servers().idle().toMillis() > 200);
     }
@@ -251,10 +251,6 @@ class QueryWarmUpTest {
 
     assertThat(warmUp.asked()).isEqualTo(EXECUTOR.queries);
     assertThat(seen).hasSize(2).noneMatch(Files::exists);
-  }
-
-  private static String ended(QueryWarmUp.Role role) {
-    return "warm-up ended after %s of %s queries".formatted(role.queries, role.queries);
   }
 
   private static String[] standalone() {
