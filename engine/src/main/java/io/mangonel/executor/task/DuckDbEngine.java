@@ -40,25 +40,6 @@ import org.slf4j.LoggerFactory;
 public final class DuckDbEngine implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DuckDbEngine.class);
 
-  /** All but the first give wrong rows in DuckDB 2.0.0.1, or fail. */
-  private static final List<String> DISABLED_OPTIMIZERS =
-      List.of(
-          // It groups a large table ahead of its join, whose filter then misses the scan.
-          "partial_aggregate_pushdown",
-          // It ignores the order in row_number(ORDER BY x) OVER ().
-          "window_rewriter",
-          // It skips row groups that a sort needs after an unnest, or for an OFFSET among NULLs.
-          "row_group_pruner",
-          // Their copies of a scan read the files that a filter on partitions has left out.
-          "window_self_join",
-          "partitioned_execution",
-          // It casts the rows that a row_number keeps anew, without the time zone or JSON.
-          "top_n_window_elimination",
-          // Under DISTINCT it drops a left join whose repeated rows a window or a limit counts.
-          "join_elimination",
-          // It turns a left join into an anti join although a later join needs its columns.
-          "outer_join_simplification");
-
   /** Without tasks, DuckDB's allocator counts far less than this. */
   private static final long LOST_BYTES_MIN = 8L << 20;
 
@@ -157,8 +138,7 @@ public final class DuckDbEngine implements AutoCloseable {
       // Without async threads, a pipeline that cannot be suspended, as in a recursive CTE, would
       // wait for ever for a read-ahead.
       statement.execute("SET disable_parquet_prefetching = true");
-      statement.execute(
-          "SET disabled_optimizers = " + Sql.literal(String.join(",", DISABLED_OPTIMIZERS)));
+      statement.execute(EngineSettings.optimizers());
       if (config.threads() > 1) {
         startThreads(instance, config.threads());
       }

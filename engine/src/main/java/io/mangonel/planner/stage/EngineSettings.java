@@ -67,9 +67,33 @@ public final class EngineSettings {
    */
   public static final int PARTITIONS_IN_ONE_FILE_MAX = 5;
 
+  /** All but the first give wrong rows in DuckDB 2.0.0.1, or fail. */
+  private static final List<String> DISABLED_OPTIMIZERS =
+      List.of(
+          // It groups a large table ahead of its join, whose filter then misses the scan.
+          "partial_aggregate_pushdown",
+          // It ignores the order in row_number(ORDER BY x) OVER ().
+          "window_rewriter",
+          // It skips row groups that a sort needs after an unnest, or for an OFFSET among NULLs.
+          "row_group_pruner",
+          // Their copies of a scan read the files that a filter on partitions has left out.
+          "window_self_join",
+          "partitioned_execution",
+          // It casts the rows that a row_number keeps anew, without the time zone or JSON.
+          "top_n_window_elimination",
+          // Under DISTINCT it drops a left join whose repeated rows a window or a limit counts.
+          "join_elimination",
+          // It turns a left join into an anti join although a later join needs its columns.
+          "outer_join_simplification");
+
   private static final String SET = "SET SESSION ";
 
   private EngineSettings() {}
+
+  /** Returns the statement that leaves a task's DuckDB only the optimizers that are trusted. */
+  public static String optimizers() {
+    return "SET disabled_optimizers = " + Sql.literal(String.join(",", DISABLED_OPTIMIZERS));
+  }
 
   /** Returns a factory of daemon threads that may plan or run statements. */
   public static ThreadFactory threads(Thread.Builder.OfPlatform named) {

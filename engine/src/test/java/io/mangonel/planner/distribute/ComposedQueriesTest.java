@@ -73,7 +73,7 @@ class ComposedQueriesTest {
 
   private static void assertAnswers(MadeTables made, String sql, boolean sorted, Random random)
       throws SQLException {
-    List<List<String>> expected = made.plain(sql);
+    List<List<String>> expected = made.unoptimized(sql);
     Set<QueryPlan> tried = new HashSet<>();
     for (int i = 0; i < PLANS; i++) {
       // Only in one stage do all operators meet in the printer.

@@ -141,6 +141,10 @@ final class MadeTables implements BeforeAllCallback, AfterAllCallback {
     return planning.plain(sql);
   }
 
+  List<List<String>> unoptimized(String sql) throws SQLException {
+    return planning.unoptimized(sql);
+  }
+
   /** Returns the plan for as many tasks as a table has files. */
   QueryPlan plan(String sql) throws SQLException {
     return plan(request(sql, JoinMode.AUTO, files));

@@ -251,6 +251,16 @@ final class Planning implements AutoCloseable {
     return rows;
   }
 
+  /** Returns the rows of a statement without any optimizer, which may have a fault of its own. */
+  List<List<String>> unoptimized(String sql) throws SQLException {
+    database.execute("PRAGMA disable_optimizer");
+    try {
+      return database.rows(sql);
+    } finally {
+      database.execute("PRAGMA enable_optimizer");
+    }
+  }
+
   @Override
   public void close() throws SQLException {
     database.close();

@@ -6,6 +6,7 @@ import io.mangonel.core.graph.EdgeKind;
 import io.mangonel.input.Copies;
 import io.mangonel.input.CopyCache;
 import io.mangonel.objectstore.ObjectStores;
+import io.mangonel.planner.stage.EngineSettings;
 import io.mangonel.planner.stage.FilePlaces;
 import io.mangonel.planner.stage.PartitionedWrite;
 import io.mangonel.planner.stage.QueryPlan;
@@ -51,8 +52,18 @@ final class StageRunner {
     this.partitionBy = partitionBy;
   }
 
-  /** The rows of the answer. */
+  /** Returns the rows of the answer. The database has its own optimizers again afterwards. */
   List<List<String>> run(QueryPlan plan) throws SQLException, IOException {
+    String own = executor.column("SELECT current_setting('disabled_optimizers')").getFirst();
+    executor.execute(EngineSettings.optimizers());
+    try {
+      return runStages(plan);
+    } finally {
+      executor.execute("SET disabled_optimizers = '" + own + "'");
+    }
+  }
+
+  private List<List<String>> runStages(QueryPlan plan) throws SQLException, IOException {
     QueryPlan received = StagePlanCodec.decodeQuery(StagePlanCodec.encode(plan));
     List<List<String>> answer = new ArrayList<>();
     var copies =
