@@ -185,7 +185,7 @@ record Prepared(
     }
   }
 
-  /** Returns the steps that create the statement's schemas and its macros for time and session. */
+  /** Returns the steps that create the statement's schemas, and its macros for built-in calls. */
   private static List<Scope.Step> beginning(ParsedStatement parsed, Names names) {
     var steps = new ArrayList<Scope.Step>();
     schemas(parsed, names)
@@ -194,6 +194,9 @@ record Prepared(
                 steps.add(new Scope.Step("", "CREATE SCHEMA " + Sql.identifier(schema), "schema")));
     if (names.asks(parsed, SubmitTime::isAsked)) {
       steps.addAll(SubmitTime.steps());
+    }
+    if (names.asks(parsed, RandomCalls::areIn)) {
+      steps.addAll(RandomCalls.steps());
     }
     if (names.asks(parsed, ParsedStatement::asksSession)) {
       String schema = Sql.literal(names.currentSchema());

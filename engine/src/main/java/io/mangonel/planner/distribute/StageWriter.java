@@ -174,8 +174,9 @@ final class StageWriter {
 
   /** Returns the same rows, in a form that avoids the known faults of DuckDB's optimizers. */
   private Relation aroundFaults(Relation rows) {
-    return FieldFilters.inOneScan(
-        PartitionExtremes.fromRows(ScannedWindows.in(rows, request, drafts), this::source));
+    return RandomConditions.pinned(
+        FieldFilters.inOneScan(
+            PartitionExtremes.fromRows(ScannedWindows.in(rows, request, drafts), this::source)));
   }
 
   private List<List<FileSlice>> divided(

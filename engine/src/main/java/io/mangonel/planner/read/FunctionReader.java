@@ -1,6 +1,7 @@
 package io.mangonel.planner.read;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mangonel.planner.ir.Barrier;
 import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.Between;
@@ -138,11 +139,19 @@ final class FunctionReader {
     }
     List<Expression> arguments = expressions.readAll(children);
     List<String> names = names(fields, arguments.size());
+    // It has kept a condition in its place. Stages get barriers of their own.
+    if (name.equals(Barrier.FUNCTION) && isDraw(arguments.getFirst())) {
+      return arguments.getFirst();
+    }
     if (DecimalArithmetic.applies(name, type)) {
       return DecimalArithmetic.rebind(name, arguments, children, (DataType.Decimal) type);
     }
     return DecimalArithmetic.withItsType(
         new Call(name, arguments, names, isStable(name, arguments), type));
+  }
+
+  private static boolean isDraw(Expression value) {
+    return value instanceof Call call && !call.stable() && call.arguments().isEmpty();
   }
 
   /**

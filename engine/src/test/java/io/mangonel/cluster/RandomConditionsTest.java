@@ -1,0 +1,147 @@
+package io.mangonel.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * A random condition is drawn once for each of its rows. Every statement here should keep about a
+ * thousand, and the bounds are eight standard deviations away from that.
+ */
+class RandomConditionsTest {
+  private static final long ROWS_MIN = 750;
+  private static final long ROWS_MAX = 1_260;
+
+  @TempDir static Path work;
+  @TempDir static Path data;
+  private static TestCluster cluster;
+
+  @BeforeAll
+  static void start() throws Exception {
+    for (int file = 0; file < 2; file++) {
+      Rows.ofPlainDuckDb(
+          "COPY (SELECT i, i %% 10 AS g, i // 4 AS k FROM range(%s, 400000, 2) t(i)) TO '%s/%s.parquet'"
+              .formatted(file, data, file),
+          "SELECT 1");
+    }
+    cluster = new TestCluster(work, data, "memory", 2);
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+  }
+
+  /** A DuckDB that gets all of these right needs no macros for its random functions. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "$t WHERE random() < 1000 / (SELECT count(*) FROM $t)",
+        "(SELECT DISTINCT k FROM $t) WHERE random() < 0.01",
+        "(SELECT DISTINCT ON (k) * FROM $t) WHERE random() < 0.01",
+        "(SELECT k FROM $t GROUP BY k HAVING random() < 0.01 + k * 0)",
+        "(SELECT k FROM $t UNION SELECT k FROM $t) WHERE random() < 0.01",
+        "(SELECT k FROM $t INTERSECT SELECT k FROM $t) WHERE random() < 0.01",
+        "(SELECT i // 2 FROM $t EXCEPT SELECT k FROM $t) WHERE random() < 0.01",
+        "$t JOIN (SELECT g, count(*) AS n FROM $t GROUP BY g) USING (g) WHERE random() < 100 / n",
+        "(SELECT g, unnest(range(40000)) FROM range(10) t(g)) WHERE random() < 0.0025"
+      })
+  void duckDbsOptimizerDoesNotMoveIt(String rows) throws Exception {
+    assertKeepsAThousand(rows);
+    assertThat(count(Rows.ofPlainDuckDb(counting(rows))))
+        .matches(n -> n < ROWS_MIN || n > ROWS_MAX);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "(FROM $t QUALIFY random() < 1000 / count(*) OVER ())",
+        "(FROM $t QUALIFY random() < 100 / count(*) OVER (PARTITION BY g))",
+        "(SELECT *, count(*) OVER (PARTITION BY g) AS n FROM $t) WHERE random() < 100 / n",
+        "$totals JOIN range(100) r(x) ON floor(random() * n)::BIGINT = x",
+        "$totals JOIN range(1) r(x) ON random() * n < 100 + x",
+        "$totals SEMI JOIN range(1) r(x) ON random() < 100 / n + x"
+      })
+  void aTotalOfAWindowDoesNotAttractIt(String rows) throws Exception {
+    assertKeepsAThousand(
+        rows.replace("$totals", "(SELECT i, count(*) OVER (PARTITION BY g) AS n FROM $t)"));
+  }
+
+  static List<String> functions() throws Exception {
+    return Rows.ofPlainDuckDb(
+            "SELECT DISTINCT function_name FROM duckdb_functions() WHERE stability = 'VOLATILE'"
+                + " AND parameters = [] AND return_type IN ('DOUBLE', 'UUID')")
+        .values()
+        .stream()
+        .map(row -> String.valueOf(row.getFirst()))
+        .toList();
+  }
+
+  @ParameterizedTest
+  @MethodSource("functions")
+  void thatHoldsForEveryFunctionOfChance(String function) throws Exception {
+    assertKeepsAThousand("(SELECT DISTINCT k FROM $t) WHERE hash(" + function + "()) % 100 = 0");
+  }
+
+  @Test
+  void viewsAndMacrosMayHaveIt() throws Exception {
+    cluster.execute("CREATE MACRO lucky(share) AS random() < share");
+    cluster.execute(
+        inFiles("CREATE VIEW drawn AS FROM (SELECT DISTINCT k FROM $t) WHERE lucky(0.01)"));
+
+    assertKeepsAThousand("drawn");
+  }
+
+  @Test
+  void aMacroOfAUserStandsInFrontOfIt() throws Exception {
+    cluster.execute("CREATE SCHEMA own");
+    cluster.execute("CREATE MACRO own.uuid() AS 7");
+    cluster.execute("CREATE MACRO uuidv7(n) AS n + 1");
+    try {
+      assertThat(count(cluster.rows("SELECT own.uuid() + uuidv7(1) WHERE random() < 2", Map.of())))
+          .isEqualTo(9);
+    } finally {
+      cluster.execute("DROP MACRO uuidv7");
+    }
+  }
+
+  @Test
+  void callsKeepTheirNamesAndDiffer() throws Exception {
+    Rows rows = cluster.rows("SELECT random() = random(), uuid() = uuid()", Map.of());
+
+    rows.assertSameAs(Rows.ofPlainDuckDb("SELECT random() = random(), uuid() = uuid()"));
+  }
+
+  /** A limit by a subquery makes a statement run whole. */
+  private static void assertKeepsAThousand(String rows) throws Exception {
+    for (String mode : List.of("auto", "hash")) {
+      assertThat(count(cluster.rows(counting(rows), Map.of("mangonel_join_mode", mode))))
+          .as(mode)
+          .isBetween(ROWS_MIN, ROWS_MAX);
+    }
+    assertThat(count(cluster.rows(counting(rows) + " LIMIT (SELECT 1)", Map.of())))
+        .as("whole")
+        .isBetween(ROWS_MIN, ROWS_MAX);
+  }
+
+  private static String counting(String rows) {
+    return inFiles("SELECT count(*) FROM " + rows);
+  }
+
+  private static String inFiles(String sql) {
+    return sql.replace("$t", "'" + data + "/*.parquet'");
+  }
+
+  private static long count(Rows rows) {
+    return Long.parseLong(String.valueOf(rows.values().getFirst().getFirst()));
+  }
+}
