@@ -81,6 +81,9 @@ final class Block {
    */
   boolean filtersLate;
 
+  /** Whether WHERE has a cast or a call, which DuckDB may test after a later one. */
+  boolean filtersByCalls;
+
   /** A query that the block only passes on: a UNION needs no SELECT around it. */
   private @Nullable String body;
 

@@ -132,6 +132,10 @@ public final class SqlPrinter {
               String.valueOf(limit),
               String.valueOf(offset));
       case Relation.Limit(var input, var limit, var offset) -> limit(block(input), limit, offset);
+      // DuckDB plans EXCEPT and INTERSECT with a DISTINCT above them, which their SQL implies.
+      case Relation.Distinct(Relation.SetOperation once, var on, var order)
+          when !once.all() && on.isEmpty() && order.isEmpty() ->
+          setOperation(once);
       case Relation.Distinct distinct -> distinct(distinct);
       case Relation.Window(var input, var calls) -> extend(block(input), calls, Phase.WINDOWED);
       case Relation.Recursive query -> recursive(query);
@@ -180,6 +184,7 @@ public final class SqlPrinter {
     block.soleSource = true;
     ExpressionPrinter printer = over(block);
     scan.filters().forEach(condition -> block.where.add(conjunct(printer, condition)));
+    block.filtersByCalls = !scan.filters().stream().allMatch(Barrier::cannotFail);
     return block;
   }
 
@@ -248,6 +253,7 @@ public final class SqlPrinter {
     block.filtersLate |=
         Columns.read(conditions).stream()
             .anyMatch(column -> block.outputs.get(column).kind() == Kind.SUBQUERY);
+    block.filtersByCalls |= !conditions.stream().allMatch(Barrier::cannotFail);
     ExpressionPrinter printer = over(block);
     List<String> clause = block.phase == Phase.GROUPED ? block.having : block.where;
     for (Expression condition : conditions) {
@@ -260,9 +266,9 @@ public final class SqlPrinter {
   }
 
   /**
-   * Within one SELECT, DuckDB moves a condition below groups, joins and subqueries. There a random
-   * one would be drawn for other rows, and a cast would meet rows that were dropped. Neither moves
-   * into a subquery.
+   * Within one SELECT, DuckDB moves a condition below groups, joins and subqueries, and ahead of
+   * other conditions that may fail. A cast would there meet rows that were dropped. It does not
+   * move into a subquery.
    */
   private static boolean wouldSink(Block block, Expression condition) {
     if (Barrier.cannotFail(condition)
@@ -273,7 +279,7 @@ public final class SqlPrinter {
     }
     return block.filtersLate
         || block.phase == Phase.GROUPED
-        || (!condition.isStable() && !block.soleSource);
+        || (block.soleSource ? block.filtersByCalls : !condition.isStable());
   }
 
   /** A column that is written into WHERE is computed again for the result. */

@@ -605,6 +605,9 @@ class OddFilesTest {
         "SELECT min(n) FROM (SELECT i % 20 g, count(*) n FROM $t GROUP BY g) WHERE random() < 0.5 + g / 30",
         "FROM (SELECT s FROM $t GROUP BY s HAVING count(*) = 1) WHERE s::INT > 90",
         "FROM $numbers WHERE s::INT > 5",
+        "FROM (FROM $t WHERE i % 7 > 0) WHERE s::INT IN (5, 10)",
+        "FROM (FROM $t WHERE (i + length(s) * 7) % 7 > 0) WHERE s::INT < 3 OR s::INT > 90",
+        "WITH w AS (FROM $t WHERE i % 7 > 0) FROM w WHERE s::INT < 3 UNION ALL FROM w WHERE s::INT > 90",
         "FROM $numbers a JOIN $t b ON a.s::INT = b.i",
         "FROM $numbers a LEFT JOIN $t b ON a.s::INT = b.i"
       })
