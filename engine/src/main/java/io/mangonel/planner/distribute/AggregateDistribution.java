@@ -30,6 +30,9 @@ final class AggregateDistribution {
   /** ... and that is many rows. */
   private static final double PARTIAL_ROWS_MIN = 1_000_000;
 
+  /** From about so many groups on, their hash table outgrows the processor's caches. */
+  private static final double MANY_GROUPS_MIN = 150_000;
+
   private final Exchanges exchanges;
   private final Cardinality cardinality;
   private final CostModel cost;
@@ -153,6 +156,14 @@ final class AggregateDistribution {
    */
   boolean hasNearlyUniqueKey(List<Expression> keys, Located input) {
     return keys.stream().anyMatch(key -> leaveMostRows(List.of(key), input, 1));
+  }
+
+  /** Returns whether a grouping set has many groups, by the keys whose values are counted. */
+  boolean hasManyGroups(Aggregate aggregate, Located input) {
+    Estimate rows = input.estimate();
+    return aggregate.groupingSets().stream()
+        .map(set -> Cardinality.counted(set.stream().map(aggregate.groups()::get).toList(), rows))
+        .anyMatch(keys -> cardinality.aggregate(keys, 0, rows).rows() >= MANY_GROUPS_MIN);
   }
 
   /** Returns whether it pays to form the groups in each task ahead of a shuffle. */

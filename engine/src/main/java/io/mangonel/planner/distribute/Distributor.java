@@ -225,13 +225,13 @@ final class Distributor {
   }
 
   /**
-   * Returns whether the grouping sets of several distinct arguments would hash and shuffle most
-   * rows with the columns of all arguments, where each could read just its own.
+   * Returns whether the grouping sets of several distinct arguments would hash and shuffle many
+   * values with the columns of all arguments, where each could read just its own.
    */
   private boolean repeatsManyRows(DistinctAggregates twice, Located input) {
     return twice.values().groupingSets().size() > 1
         && exchanges.areScannedCheaply(input)
-        && aggregates.hasNearlyUniqueKey(twice.values().groups(), project(twice.rows(), input));
+        && aggregates.hasManyGroups(twice.values(), project(twice.rows(), input));
   }
 
   private Optional<SeparateAggregates> byPhases(Relation.Aggregate aggregate, Located input) {
@@ -421,6 +421,11 @@ final class Distributor {
       return distribute(new Relation.Limit(own.get(), Long.toString(needed), null));
     }
     return EarlyStops.withDuplicates(operator)
+        // The stage of a common relation may have begun this grouping, and kept no rows.
+        .filter(
+            rows ->
+                !(operator instanceof Relation.Aggregate
+                    && rows.source() instanceof Relation.CommonReference))
         .filter(_ -> limits.areFewInAllTasks(needed, operator.types().size()))
         .map(rows -> limits.someDistinct(needed, distribute(rows)))
         .orElseGet(() -> distribute(operator));

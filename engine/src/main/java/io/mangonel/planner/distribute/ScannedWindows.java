@@ -93,7 +93,7 @@ final class ScannedWindows {
               when parses(filter)
                   && filter.source() instanceof Relation.Window window
                   && WindowTotals.of(window).isPresent() ->
-              Optional.of(filter);
+              Optional.of(belowWindow(filter));
           case Relation.Filter filter ->
               fromFirst(filter)
                   .flatMap(ranks -> picked(ranks).or(() -> overCandidates(ranks)))
@@ -107,6 +107,12 @@ final class ScannedWindows {
           case Relation _ -> Optional.empty();
         };
     return changed.orElseGet(() -> Inputs.replaced(relation, this::rewritten));
+  }
+
+  /** Rewrites only the input of the window that lies below some filters and projections. */
+  private Relation belowWindow(Relation rows) {
+    return Inputs.replaced(
+        rows, rows instanceof Relation.Window ? this::rewritten : this::belowWindow);
   }
 
   private static boolean parses(Relation.Filter filter) {

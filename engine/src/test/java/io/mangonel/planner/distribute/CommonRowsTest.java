@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.sql.SQLException;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -90,6 +91,18 @@ class CommonRowsTest {
     QueryPlan plan = MADE.answerAsIf(sql, 2, LARGE);
     assertThat(scans(plan)).isEqualTo(1);
     assertThat(writesRows(plan)).isTrue();
+  }
+
+  @Test
+  void aGroupingUnderALimitHasItsFirstPhaseThereToo() throws SQLException, IOException {
+    QueryPlan plan =
+        MADE.answerAsIf(
+            "WITH x AS (FROM lines WHERE b > 3) SELECT count(*) FROM (SELECT c FROM x GROUP BY c LIMIT 3)"
+                + " UNION ALL SELECT length(max(t)) + sum(a) FROM x",
+            2,
+            LARGE);
+
+    assertThat(writesRows(plan)).isFalse();
   }
 
   private static int scans(QueryPlan plan) {

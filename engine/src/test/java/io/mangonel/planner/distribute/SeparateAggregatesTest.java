@@ -52,6 +52,16 @@ class SeparateAggregatesTest {
   }
 
   @Test
+  void soAreManyValuesThatRepeat() throws SQLException, IOException {
+    String sql = "SELECT count(DISTINCT a), count(*), count(DISTINCT c) FROM lines";
+
+    assertThat(MADE.answerAsIf(sql, 2, Map.of("lines", 9e5)).stages())
+        .noneMatch(stage -> stage.sql().contains("GROUPING SETS"));
+    assertThat(MADE.answerAsIf(sql, 2, Map.of("lines", 3e5)).stages())
+        .anyMatch(stage -> stage.sql().contains("GROUPING SETS"));
+  }
+
+  @Test
   void groupsThatMayBeManyAreNotJoined() throws SQLException, IOException {
     String sql = "SELECT a // 2, count(DISTINCT b), approx_count_distinct(t) FROM heads GROUP BY 1";
 
