@@ -47,10 +47,15 @@ final class SetDistribution {
           inputs.stream()
               .map(input -> input.isPartitioned() ? input : exchanges.hashOfAll(input))
               .toList();
-      Distribution first = divided.getFirst().distribution();
-      boolean alike =
-          sameTypes && divided.stream().allMatch(input -> input.distribution().equals(first));
-      return combined(operation, divided, alike ? first : new Distribution.Random());
+      return combined(
+          operation,
+          divided,
+          sameTypes && areAlike(divided)
+              ? divided.getFirst().distribution()
+              : new Distribution.Random());
+    }
+    if (areAlike(inputs)) {
+      return combined(operation, inputs, inputs.getFirst().distribution());
     }
     List<Expression> keys =
         exchanges.advisedKeys(inputs.getFirst(), advised).orElse(Columns.all(operation.types()));
@@ -67,6 +72,13 @@ final class SetDistribution {
       together.add(exchanges.together(once, keys));
     }
     return combined(operation, together, Distribution.by(new PartitionFunction.HashOfKeys(), keys));
+  }
+
+  /** Returns whether all sides are divided by the same function of the same columns. */
+  private static boolean areAlike(List<Located> sides) {
+    Distribution first = sides.getFirst().distribution();
+    return first instanceof Distribution.Hash
+        && sides.stream().allMatch(side -> side.distribution().equals(first));
   }
 
   /**

@@ -87,6 +87,7 @@ final class KeyUses {
         yield extended(input, window.types().size());
       }
       case Relation.Unnest unnest -> extended(origins(unnest.input()), unnest.types().size());
+      case Relation.SetOperation set when set.kind() != Relation.SetKind.UNION -> compared(set);
       case Relation.SetOperation _, Relation.Recursive _ -> {
         relation.inputs().forEach(this::origins);
         yield unknown(relation.types().size());
@@ -108,6 +109,18 @@ final class KeyUses {
       keys.add(column == null ? null : new KeyColumn(scan.table(), column, scan.types().get(i)));
     }
     return keys;
+  }
+
+  /** The sides of INTERSECT and EXCEPT meet by all their columns, as in a join. */
+  private List<@Nullable KeyColumn> compared(Relation.SetOperation operation) {
+    List<@Nullable KeyColumn> first = origins(operation.inputs().getFirst());
+    for (Relation input : operation.inputs().subList(1, operation.inputs().size())) {
+      List<@Nullable KeyColumn> other = origins(input);
+      for (int i = 0; i < first.size(); i++) {
+        joined(first.get(i), other.get(i));
+      }
+    }
+    return unknown(first.size());
   }
 
   private List<@Nullable KeyColumn> join(Relation.Join join) {

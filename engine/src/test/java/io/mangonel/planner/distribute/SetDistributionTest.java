@@ -9,7 +9,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A large table is not shuffled to look a few rows up in it. */
+/** A large table is not shuffled to look a few rows up in it, or if it is sorted like the other. */
 class SetDistributionTest {
   @RegisterExtension static final MadeTables MADE = new MadeTables(4, ComposedQueries.TABLES);
 
@@ -34,6 +34,19 @@ class SetDistributionTest {
       })
   void allRowsAreSentIfTheyCountOrASizeIsGuessed(String sql) throws SQLException, IOException {
     assertThat(looksUp(sql)).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"EXCEPT", "EXCEPT ALL", "INTERSECT", "INTERSECT ALL"})
+  void tablesThatAreSortedByAColumnAreComparedInPlace(String operator)
+      throws SQLException, IOException {
+    String sql = "SELECT c, a FROM lines " + operator + " SELECT c, a FROM heads";
+
+    assertThat(MADE.answerAsIf(sql, 2, Map.of("lines", 1e8, "heads", 4e7)).stages())
+        .singleElement()
+        .matches(stage -> stage.tasks() == 2 && !stage.sql().contains("hash("));
+    MADE.answerAsDuckDb(sql, 2, 3);
+    MADE.answerAsDuckDb("SELECT c, a FROM lines " + operator + " SELECT a, c FROM heads", 2, 3);
   }
 
   private static boolean looksUp(String sql) throws SQLException, IOException {
