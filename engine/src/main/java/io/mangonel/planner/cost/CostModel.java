@@ -233,6 +233,11 @@ public record CostModel(int tasks, double taskMemoryBytes) {
         && partNs + TASK_NS < allNs / Math.max(2, slots);
   }
 
+  /** Returns whether a small task can scan so many rows, in this time, and hash them. */
+  public static boolean isQuickToBuild(double rows, double scansNs) {
+    return scansNs + rows * BUILD_NS < ONE_STAGE_BELOW_MS * 1e6;
+  }
+
   /** Returns whether so many independent parts, of this much work together, can be one stage. */
   public boolean mayShareStage(int parts, double ns) {
     return parts <= SHARING_PARTS_MAX && ns / tasks <= SHARED_TASK_NS_MAX;

@@ -116,9 +116,12 @@ public record TableSource(
 
   /** Returns whether its files are listed, and DuckDB reads them in place as Parquet. */
   public boolean isLocalParquet() {
-    return function.equals(TaskSql.READ_PARQUET)
-        && slices() == null
-        && pins().stream().noneMatch(FilePin::needsCopy);
+    return function.equals(TaskSql.READ_PARQUET) && isReadInPlace();
+  }
+
+  /** Returns whether a task needs to list or copy nothing before DuckDB reads the files. */
+  public boolean isReadInPlace() {
+    return slices() == null && pins().stream().noneMatch(FilePin::needsCopy);
   }
 
   public boolean mayHaveDeletes() {

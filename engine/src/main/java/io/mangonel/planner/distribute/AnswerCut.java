@@ -20,9 +20,6 @@ record AnswerCut(List<StageDraft> stages, Located answer, List<GrowingParts.Part
   /** The record of a job's end lists all parts of its answer, and must fit into one commit. */
   static final int PARTS_MAX = 256;
 
-  /** A row with more bytes in its file counts as several rows. */
-  private static final double ROW_BYTES = 84;
-
   /**
    * Returns nothing if the answer is small or cannot stream, or if streaming would cost more than
    * it saves.
@@ -85,7 +82,6 @@ record AnswerCut(List<StageDraft> stages, Located answer, List<GrowingParts.Part
   }
 
   private static boolean isLarge(DistributeRequest request, StreamedScans streamed, double rows) {
-    double rowBytes = streamed.bytes() / Math.max(1, streamed.rows());
-    return request.wantsParts(rows * Math.max(1, rowBytes / ROW_BYTES));
+    return request.wantsParts(rows, streamed.bytes() / Math.max(1, streamed.rows()));
   }
 }

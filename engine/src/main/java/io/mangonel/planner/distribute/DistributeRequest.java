@@ -1,6 +1,7 @@
 package io.mangonel.planner.distribute;
 
 import io.mangonel.planner.cost.CostModel;
+import io.mangonel.planner.cost.Estimate;
 import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.cost.Tables;
 import io.mangonel.planner.ir.Relation;
@@ -36,6 +37,9 @@ public record DistributeRequest(
     double taskMemoryBytes) {
   /** A smaller answer is there soon enough as a whole. */
   public static final double PARTS_FROM_ROWS = 400_000;
+
+  /** A row with more bytes counts as several rows. */
+  private static final double ROW_BYTES = 84;
 
   /** A statement whose rows are its answer. */
   public DistributeRequest(
@@ -137,16 +141,18 @@ public record DistributeRequest(
   }
 
   /** Whether an answer of this many rows is to be made in parts. */
-  boolean wantsParts(double rows) {
+  boolean wantsParts(double rows, double rowBytes) {
     return root instanceof StageOutput.Result
         && Double.isFinite(partsFromRows)
-        && rows >= partsFromRows;
+        && rows * Math.max(1, rowBytes / ROW_BYTES) >= partsFromRows;
   }
 
   /** Whether each task may keep the rows it has, as files of a directory or as a part. */
-  boolean mayStayApart(double rows, int tasks) {
+  boolean mayStayApart(Estimate rows, int tasks) {
+    double rowBytes =
+        rows.columns().stream().mapToDouble(TableSource.ColumnStatistics::bytes).sum();
     return (root instanceof StageOutput.Write write && write.target().directory())
-        || (wantsParts(rows) && tasks <= AnswerCut.PARTS_MAX);
+        || (wantsParts(rows.rows(), rowBytes) && tasks <= AnswerCut.PARTS_MAX);
   }
 
   public DistributeRequest {

@@ -55,7 +55,7 @@ final class Distributor {
 
   private final IdentityHashMap<Relation.Join, StreamedScans.Passage> passages =
       new IdentityHashMap<>();
-  private final IdentityHashMap<Relation, Estimate> estimates = new IdentityHashMap<>();
+  private final IdentityHashMap<Relation, Located> estimates = new IdentityHashMap<>();
   private final List<Located> sidesInEachTask = new ArrayList<>();
 
   /** Operators that were distributed ahead of their turn, to decide about those above them. */
@@ -133,7 +133,7 @@ final class Distributor {
   Located distribute(Relation relation) {
     Located rows = ahead.remove(relation);
     rows = noted(rows == null ? locate(relation) : rows);
-    estimates.put(relation, rows.estimate());
+    estimates.put(relation, rows);
     return rows;
   }
 

@@ -285,7 +285,7 @@ final class JoinDistribution {
     double build = dividedNs(left, right);
     Optional<Alignment> leftAligned = aligned(left.distribution(), leftKeys);
     Optional<Alignment> rightAligned = aligned(right.distribution(), rightKeys);
-    if (leftAligned.isPresent() && leftAligned.equals(rightAligned)) {
+    if (areAligned(join, left.distribution(), right.distribution())) {
       candidates.add(
           new Candidate(
               true,
@@ -405,6 +405,14 @@ final class JoinDistribution {
     Located align(Exchanges exchanges, Located side, List<Expression> keys) {
       return exchanges.partition(side, function, order.stream().map(keys::get).toList());
     }
+  }
+
+  /** Returns whether each task has the partners of its rows, with the sides divided like this. */
+  static boolean areAligned(Join join, Distribution left, Distribution right) {
+    List<JoinCondition> keys = keys(join);
+    Optional<Alignment> ofLeft = aligned(left, keys.stream().map(JoinCondition::left).toList());
+    return ofLeft.isPresent()
+        && ofLeft.equals(aligned(right, keys.stream().map(JoinCondition::right).toList()));
   }
 
   private static Optional<Alignment> aligned(Distribution distribution, List<Expression> keys) {

@@ -20,7 +20,9 @@ import java.util.Set;
  * keys are read again.
  */
 final class OuterJoins {
-  private static final double SMALL_SHARE_MAX = 0.05;
+  /** DuckDB builds from a table of this share, whatever it guesses of the filters. */
+  static final double SMALL_SHARE_MAX = 0.05;
+
   private static final Set<JoinType> KEEPING = Set.of(JoinType.FULL, JoinType.LEFT, JoinType.RIGHT);
 
   private final DistributeRequest request;
@@ -89,7 +91,7 @@ final class OuterJoins {
         join.types());
   }
 
-  private static Join as(Join join, JoinType type, List<DataType> types) {
-    return new Join(join.left(), join.right(), type, join.conditions(), 0, null, types);
+  static Join as(Join join, JoinType type, List<DataType> types) {
+    return new Join(join.left(), join.right(), type, join.conditions(), 0, join.residual(), types);
   }
 }

@@ -35,9 +35,16 @@ public final class QueryDistributor {
           TablePage.of(request)
               .filter(page -> page.suitsOneOf(tasksMax))
               .map(page -> ofPage(request, page))
-              .or(() -> EndFirst.of(request).map(end -> ofEnd(request, end)));
+              .or(
+                  () ->
+                      EndFirst.of(request)
+                          .map(end -> ofSmallTask(request, end.statement(), (double) end.rows())));
       if (ofPart.isPresent()) {
         return new DistributeOutcome.Stages(ofPart.get());
+      }
+      if (tasksMax > 1 && JoinPreview.isQuickAlone(request)) {
+        return new DistributeOutcome.Stages(
+            ofSmallTask(request, request.relation(), scans.largestRows()));
       }
       boolean cheap =
           request.joinMode() == JoinMode.AUTO
@@ -204,11 +211,13 @@ public final class QueryDistributor {
     return QueryPlan.of(List.of(stage), columns(request), null, page.isSmall());
   }
 
-  /** It counts as small, so that rule D17 divides it if the end has too few rows. */
-  private static QueryPlan ofEnd(DistributeRequest request, EndFirst end) {
+  /**
+   * It counts as small, so that rule D17 divides it if it does not find its rows as soon as
+   * expected.
+   */
+  private static QueryPlan ofSmallTask(DistributeRequest request, Relation statement, double rows) {
     StagePlan stage =
-        writerOfOneTask(request)
-            .root(0, inOneTask(request, end.statement(), (double) end.rows()), request.root());
+        writerOfOneTask(request).root(0, inOneTask(request, statement, rows), request.root());
     return QueryPlan.of(List.of(stage), columns(request), null, true);
   }
 
@@ -332,7 +341,7 @@ public final class QueryDistributor {
     if (tasks == 1) {
       return cutWithRewrites(asked, tasks);
     }
-    DistributeRequest request = asked.of(EarlyValues.in(asked.relation()));
+    DistributeRequest request = asked.of(EarlyValues.in(ImpliedKeys.droppedFrom(asked.relation())));
     Optional<Distributed> unsorted =
         UnusedSorts.removedFrom(request.relation())
             .map(rows -> cutWithRewrites(request.of(rows), tasks));
@@ -342,8 +351,9 @@ public final class QueryDistributor {
   }
 
   /**
-   * Cuts with those of {@link SharedScans}, {@link RepeatedCommons}, {@link OuterJoins}, {@link
-   * KeyFilters} and {@link LimitedJoins} that are estimated to be clearly quicker.
+   * Cuts with those of {@link SharedScans}, {@link AlignedJoins}, {@link RepeatedCommons}, {@link
+   * OuterJoins}, {@link KeyFilters} and {@link LimitedJoins} that are estimated to be clearly
+   * quicker.
    */
   private static Distributed cutWithRewrites(DistributeRequest request, int tasks) {
     Distributed usual = cutByKeys(request, tasks);
@@ -357,6 +367,8 @@ public final class QueryDistributor {
     if (request.hasRunOutOfMemory() || usual.exchanges().hasUnboundedRows() || tasks == 1) {
       return best;
     }
+    best =
+        best.orQuicker(best.estimates().withAlignedJoins().map(moved -> cutByKeys(moved, tasks)));
     if (request.savesStages()) {
       best =
           orScanningAgain(
@@ -404,7 +416,7 @@ public final class QueryDistributor {
     return advised.time().elapsedNs() < plain.time().elapsedNs() ? advised : plain;
   }
 
-  private static Distributed cut(
+  static Distributed cut(
       DistributeRequest request, int tasks, Colocation colocation, LaterKeys later) {
     CostModel cost = request.cost(tasks);
     Exchanges exchanges = new Exchanges(request, cost, request.savesStages());
@@ -413,7 +425,7 @@ public final class QueryDistributor {
         new Distributor(exchanges, cardinality, cost, request, colocation, later, List.of());
     Located rows = distributor.statement(request.relation());
     Located answer =
-        rows.isPartitioned() && request.mayStayApart(rows.estimate().rows(), tasks)
+        rows.isPartitioned() && request.mayStayApart(rows.estimate(), tasks)
             ? rows
             : exchanges.gather(rows);
     return new Distributed(

@@ -26,7 +26,7 @@ final class SortDistribution {
   /** Returns whether the tasks can give these rows to the client or to files in their order. */
   boolean mayStayApart(Located rows) {
     return rows.isPartitioned()
-        && request.mayStayApart(rows.estimate().rows(), tasks)
+        && request.mayStayApart(rows.estimate(), tasks)
         && !request.root().writesPartitions();
   }
 

@@ -12,9 +12,9 @@ import java.util.Optional;
 final class StatementEstimates {
 
   private final DistributeRequest request;
-  private final IdentityHashMap<Relation, Estimate> estimates;
+  private final IdentityHashMap<Relation, Located> estimates;
 
-  StatementEstimates(DistributeRequest request, IdentityHashMap<Relation, Estimate> estimates) {
+  StatementEstimates(DistributeRequest request, IdentityHashMap<Relation, Located> estimates) {
     this.request = request;
     this.estimates = estimates;
   }
@@ -26,12 +26,22 @@ final class StatementEstimates {
     return KeyFilters.in(request.relation(), this::dropsMostRows).map(request::of);
   }
 
+  /** Returns the statement with its {@link AlignedJoins} first. */
+  Optional<DistributeRequest> withAlignedJoins() {
+    return AlignedJoins.in(
+            request.relation(),
+            rows -> Optional.ofNullable(estimates.get(rows)).map(Located::distribution))
+        .map(request::of);
+  }
+
   private boolean dropsMostRows(KeyFilters.Candidate sides) {
-    Estimate few = estimates.get(sides.few());
-    Estimate many = estimates.get(sides.many());
-    if (few == null || many == null) {
+    Located small = estimates.get(sides.few());
+    Located large = estimates.get(sides.many());
+    if (small == null || large == null) {
       return false;
     }
+    Estimate few = small.estimate();
+    Estimate many = large.estimate();
     var cardinality = new Cardinality(request.tables());
     Estimate wanted = cardinality.project(List.of(sides.ofFew()), few);
     Estimate all = cardinality.project(List.of(sides.ofMany()), many);
