@@ -143,3 +143,10 @@ SELECT l_shipmode, histogram(l_quantity::INT, [10, 20, 30, 40])::VARCHAR, max(l_
 SELECT s_nationkey, count(*), max(l_comment) FROM lineitem FULL JOIN supplier ON l_suppkey = s_suppkey GROUP BY 1;
 SELECT s_nationkey, count(*), max(l_comment) FROM supplier LEFT JOIN lineitem ON l_suppkey = s_suppkey GROUP BY 1;
 SELECT n_comment FROM nation EXCEPT SELECT l_comment FROM lineitem;
+
+-- 82 to 86: a preview of an outer join, sorted sides of EXCEPT, many distinct values, and a wide answer
+SELECT count(*) FROM (FROM supplier LEFT JOIN lineitem ON l_suppkey = s_suppkey LIMIT 100);
+SELECT count(*) FROM (SELECT o_orderkey FROM orders EXCEPT SELECT l_orderkey FROM lineitem WHERE l_quantity > 5);
+SELECT count(DISTINCT l_partkey), count(DISTINCT l_orderkey) FROM lineitem;
+SELECT count(DISTINCT l_partkey), count(DISTINCT l_extendedprice) FROM lineitem;
+FROM orders JOIN customer ON o_custkey = c_custkey WHERE o_orderdate >= '1997-04-01';
