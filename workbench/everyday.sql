@@ -150,3 +150,12 @@ SELECT count(*) FROM (SELECT o_orderkey FROM orders EXCEPT SELECT l_orderkey FRO
 SELECT count(DISTINCT l_partkey), count(DISTINCT l_orderkey) FROM lineitem;
 SELECT count(DISTINCT l_partkey), count(DISTINCT l_extendedprice) FROM lineitem;
 FROM orders JOIN customer ON o_custkey = c_custkey WHERE o_orderdate >= '1997-04-01';
+
+-- 87 to 92: cheap scans below functions, frames and sorts that take long
+SELECT count(*) FROM lineitem WHERE acos(sin(radians(l_extendedprice / 2000)) * cos(radians(l_quantity))) < 1.2;
+SELECT max(age(l_shipdate::TIMESTAMP, l_receiptdate::TIMESTAMP)) FROM lineitem;
+SELECT max(len(list_filter(range(o_orderkey % 30), lambda x: x % 2 = 0))) FROM orders;
+SELECT count(*) FROM (SELECT l_orderkey FROM lineitem EXCEPT ALL SELECT o_orderkey FROM orders);
+SELECT max(price) FROM (
+  SELECT median(o_totalprice) OVER (PARTITION BY o_clerk ORDER BY o_orderdate, o_orderkey ROWS 20 PRECEDING) AS price FROM orders);
+SELECT max(path) FROM (SELECT string_agg(o_orderstatus, '' ORDER BY o_orderkey) AS path FROM orders GROUP BY o_custkey);

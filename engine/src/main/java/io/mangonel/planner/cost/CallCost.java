@@ -13,8 +13,9 @@ import java.util.stream.Stream;
 /**
  * What the costly functions and casts of an operator take, in nanoseconds for a row. The figures
  * are rounded from runs of DuckDB 2.0 on texts of about 50 bytes, and a function's aliases and
- * close relatives share its figure. Arithmetic, comparisons and simple text functions are part of
- * what {@link CostModel} counts for a scan.
+ * close relatives share its figure. Arithmetic and comparisons are part of what {@link CostModel}
+ * counts for a scan. The time of an operator includes its {@link LightCalls} and its {@link
+ * OrderCost}.
  */
 public final class CallCost {
   static final Map<String, Double> FUNCTIONS_NS =
@@ -23,15 +24,18 @@ public final class CallCost {
               150.0,
               "->> json_extract json_extract_string json_valid json_transform from_json to_json"
                   + " json_object json_array strftime strptime try_strptime ~~* !~~* replace"
-                  + " jaccard jaro_similarity jaro_winkler_similarity url_decode",
+                  + " jaccard jaro_similarity jaro_winkler_similarity url_decode ~~~",
               300.0,
               "md5 md5_number sha1 regexp_matches regexp_full_match regexp_replace regexp_extract"
                   + " string_split str_split split string_to_array format printf"
-                  + " url_encode to_base64 base64 list_sort array_sort",
+                  + " url_encode to_base64 base64 list_sort array_sort trim"
+                  + " regexp_escape",
               600.0,
-              "sha256 lpad rpad translate list_distinct array_distinct",
+              "sha256 lpad rpad translate list_distinct array_distinct list_unique array_unique"
+                  + " list_has_any array_has_any list_has_all array_has_all map",
               2_000.0,
-              "regexp_extract_all regexp_split_to_array string_split_regex str_split_regex",
+              "regexp_extract_all regexp_split_to_array string_split_regex str_split_regex"
+                  + " list_intersect array_intersect",
               4_000.0,
               "levenshtein editdist3",
               20_000.0,
@@ -47,14 +51,14 @@ public final class CallCost {
   private static final double TEXT_CAST_NS = 60;
 
   /** A lambda is taken to be applied to this many elements. */
-  private static final double ELEMENTS = 5;
+  static final double ELEMENTS = 5;
 
   /** Writing a narrow row for another stage and reading it takes about this long. */
   private static final double REPEATED_NS_MAX = 100;
 
   private CallCost() {}
 
-  private static Map<String, Double> byName(Map<Double, String> names) {
+  static Map<String, Double> byName(Map<Double, String> names) {
     Map<String, Double> costs = new HashMap<>();
     names.forEach((ns, all) -> List.of(all.split(" ")).forEach(name -> costs.put(name, ns)));
     return Map.copyOf(costs);
@@ -89,7 +93,13 @@ public final class CallCost {
   }
 
   private static double perRow(Relation operator) {
-    return expressions(operator).mapToDouble(CallCost::of).sum();
+    return expressions(operator).mapToDouble(each -> of(each) + LightCalls.of(each)).sum()
+        + OrderCost.perRow(operator);
+  }
+
+  /** Returns whether an operator itself has a costly function or cast. */
+  public static boolean isCostly(Relation operator) {
+    return expressions(operator).anyMatch(each -> of(each) > 0);
   }
 
   private static Stream<? extends Expression> expressions(Relation operator) {

@@ -115,8 +115,9 @@ final class ScannedWindows {
         rows, rows instanceof Relation.Window ? this::rewritten : this::belowWindow);
   }
 
-  private static boolean parses(Relation.Filter filter) {
-    return CallCost.ofAll(filter) > CallCost.ofAll(filter.source());
+  private static boolean parses(Relation rows) {
+    return (rows instanceof Relation.Filter || rows instanceof Relation.Project)
+        && (CallCost.isCostly(rows) || rows.inputs().stream().anyMatch(ScannedWindows::parses));
   }
 
   /** DuckDB picks each column of DISTINCT ON by an aggregate. */

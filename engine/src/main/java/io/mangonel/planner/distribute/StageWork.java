@@ -120,6 +120,9 @@ final class StageWork {
 
   /** Returns the rows that an operator reads, without the row groups that its filters exclude. */
   private double readRows(Relation operator, List<Double> inputRows) {
+    if (operator instanceof Relation.SetOperation) {
+      return inputRows.stream().mapToDouble(Double::doubleValue).sum();
+    }
     double given = inputRows.isEmpty() ? Double.POSITIVE_INFINITY : inputRows.getFirst();
     if (!(operator.unfiltered() instanceof Relation.Scan scan)) {
       return given;

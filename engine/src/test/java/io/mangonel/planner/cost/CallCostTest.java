@@ -8,7 +8,7 @@ import java.util.HashSet;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** The table of costly functions agrees with DuckDB's catalogue. */
+/** The tables of functions' costs agree with DuckDB's catalogue. */
 class CallCostTest {
   @Test
   void duckDbHasEachFunction() throws SQLException {
@@ -17,12 +17,15 @@ class CallCostTest {
         var statement = connection.createStatement();
         var rows =
             statement.executeQuery(
-                "SELECT function_name FROM duckdb_functions() WHERE function_type = 'scalar'")) {
+                "SELECT function_name FROM duckdb_functions() WHERE function_type IN ('scalar', 'aggregate')")) {
       while (rows.next()) {
         known.add(rows.getString(1));
       }
     }
 
     assertThat(CallCost.FUNCTIONS_NS.keySet()).isNotEmpty().allMatch(known::contains);
+    assertThat(LightCalls.FUNCTIONS_NS.keySet()).isNotEmpty().allMatch(known::contains);
+    assertThat(LightCalls.AGGREGATES_NS.keySet()).isNotEmpty().allMatch(known::contains);
+    assertThat(OrderCost.HOLDING_ALL_VALUES).allMatch(known::contains);
   }
 }

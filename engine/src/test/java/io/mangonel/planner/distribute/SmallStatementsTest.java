@@ -61,6 +61,51 @@ class SmallStatementsTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "SELECT max(acos(sin(k) * cos(k))) FROM facts",
+        "SELECT max(round(k / 7, 2)) FROM facts",
+        "SELECT max(make_timestamp(k) + INTERVAL 1 MONTH) FROM facts",
+        "SELECT max(k::HUGEINT * k % 1000003) FROM facts",
+        "SELECT stddev(k) + kurtosis(k) FROM facts",
+        "SELECT count(*) FROM facts WHERE v LIKE '%a_b%'"
+      })
+  void lightFunctionsAddUpOverMillionsOfRows(String sql) throws Exception {
+    try (Planning planning = SmallTables.in(directory)) {
+      assertThat(tasks(planning, sql, 6e6, 0, 2)).containsExactly(2, 1);
+      assertThat(tasks(planning, sql, 2e5, 0, 2)).containsExactly(1);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "SELECT k AS n FROM facts EXCEPT ALL SELECT h FROM facts",
+        "SELECT k AS n FROM facts INTERSECT ALL SELECT h FROM facts",
+        "SELECT median(h) OVER (PARTITION BY k ORDER BY h ROWS 9 PRECEDING) AS n FROM facts",
+        "SELECT count(DISTINCT h) OVER (PARTITION BY k ORDER BY h) AS n FROM facts",
+        "SELECT sum(h) OVER (PARTITION BY k ORDER BY h RANGE 9 PRECEDING) AS n FROM facts",
+        "SELECT lag(h) OVER (PARTITION BY k ORDER BY h) + lag(h) OVER (PARTITION BY k ORDER BY g) AS n"
+            + " FROM facts"
+      })
+  void soDoTheSortsAndSearchesWithinAnOperator(String rows) throws Exception {
+    String sql = "SELECT sum(n) FROM (" + rows + ")";
+    try (Planning planning = SmallTables.in(directory)) {
+      assertThat(tasks(planning, sql, 1.5e6, 0, 2)).contains(2);
+      assertThat(tasks(planning, sql, 2e4, 0, 2)).containsExactly(1);
+    }
+  }
+
+  @Test
+  void oneSortOfAWindowTakesNoLongerThanItsShuffle() throws Exception {
+    String sql =
+        "SELECT sum(n) FROM (SELECT lag(h) OVER (PARTITION BY k ORDER BY h) AS n FROM facts)";
+    try (Planning planning = SmallTables.in(directory)) {
+      assertThat(tasks(planning, sql, 1.5e6, 0, 2)).containsExactly(1);
+    }
+  }
+
   @Test
   void aCostlyFunctionOfFewRowsNeedsNoStages() throws Exception {
     try (Planning planning = SmallTables.in(directory)) {
