@@ -390,7 +390,7 @@ public record CostModel(int tasks, double taskMemoryBytes) {
           case Relation.Join _ ->
               Collections.min(inputRows) * BUILD_NS + all * FILTER_NS + rows * PROBE_NS;
           case Relation.Aggregate aggregate when !aggregate.groups().isEmpty() ->
-              all * PROBE_NS + rows * BUILD_NS;
+              all * PROBE_NS + rows * BUILD_NS + OrderCost.ofQuantiles(aggregate, all, rows);
           case Relation.Distinct distinct when distinct.on().isEmpty() ->
               Math.min(all * BUILD_NS, all * PROBE_NS + rows * BUILD_NS);
           case Relation.Sort _, Relation.Window _, Relation.Distinct _ -> all * BUILD_NS;

@@ -16,6 +16,12 @@ final class OrderCost {
   /** Sorting a row among those of its partition or group. */
   private static final double SORT_NS = 300;
 
+  /** Growing and searching the list in which a quantile keeps the values of one group. */
+  private static final double HELD_GROUP_NS = 2_000;
+
+  /** The same for one row, if the groups are small. */
+  private static final double HELD_ROW_NS_MAX = 200;
+
   /** Finding the ends of a row's frame by their values. */
   private static final double FRAME_SEARCH_NS = 250;
 
@@ -41,6 +47,15 @@ final class OrderCost {
           NUMBERING_NS;
       case Relation _ -> 0;
     };
+  }
+
+  /** Returns the whole time for the quantiles of so many groups, which is little for few. */
+  static double ofQuantiles(Relation.Aggregate aggregate, double rows, double groups) {
+    long calls =
+        aggregate.aggregates().stream()
+            .filter(call -> HOLDING_ALL_VALUES.contains(call.name()))
+            .count();
+    return (double) calls * Math.min(groups * HELD_GROUP_NS, rows * HELD_ROW_NS_MAX);
   }
 
   private static int sorts(List<WindowCall> calls) {

@@ -84,6 +84,7 @@ class SmallStatementsTest {
         "SELECT k AS n FROM facts EXCEPT ALL SELECT h FROM facts",
         "SELECT k AS n FROM facts INTERSECT ALL SELECT h FROM facts",
         "SELECT median(h) OVER (PARTITION BY k ORDER BY h ROWS 9 PRECEDING) AS n FROM facts",
+        "SELECT length(string_agg(v ORDER BY h)) AS n FROM facts GROUP BY k",
         "SELECT count(DISTINCT h) OVER (PARTITION BY k ORDER BY h) AS n FROM facts",
         "SELECT sum(h) OVER (PARTITION BY k ORDER BY h RANGE 9 PRECEDING) AS n FROM facts",
         "SELECT lag(h) OVER (PARTITION BY k ORDER BY h) + lag(h) OVER (PARTITION BY k ORDER BY g) AS n"
@@ -94,6 +95,16 @@ class SmallStatementsTest {
     try (Planning planning = SmallTables.in(directory)) {
       assertThat(tasks(planning, sql, 1.5e6, 0, 2)).contains(2);
       assertThat(tasks(planning, sql, 2e4, 0, 2)).containsExactly(1);
+    }
+  }
+
+  @Test
+  void onlyQuantilesOfManyGroupsAreWorthAShuffle() throws Exception {
+    String sql = "SELECT sum(n) FROM (SELECT %s(f) AS n FROM facts GROUP BY %s)";
+    try (Planning planning = SmallTables.in(directory)) {
+      assertThat(tasks(planning, sql.formatted("mad", "k, h, g"), 7e5, 0, 2)).contains(2);
+      assertThat(tasks(planning, sql.formatted("max", "k, h, g"), 7e5, 0, 2)).containsExactly(1);
+      assertThat(tasks(planning, sql.formatted("mad", "g"), 7e5, 0, 2)).containsExactly(1);
     }
   }
 
