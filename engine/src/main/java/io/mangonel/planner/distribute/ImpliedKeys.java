@@ -1,5 +1,6 @@
 package io.mangonel.planner.distribute;
 
+import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.Column;
 import io.mangonel.planner.ir.Expression.ComparisonOperator;
 import io.mangonel.planner.ir.Inputs;
@@ -9,8 +10,10 @@ import io.mangonel.planner.ir.Relation.JoinCondition;
 import io.mangonel.planner.ir.Relation.JoinType;
 import io.mangonel.planner.prune.ColumnPruning;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 
@@ -61,12 +64,15 @@ final class ImpliedKeys {
       case Relation.Filter filter -> classes(filter.input());
       case Relation.Project(var input, var outputs) -> {
         List<Integer> below = classes(input);
-        List<Integer> own =
-            IntStream.range(0, outputs.size())
-                .mapToObj(
-                    i -> outputs.get(i) instanceof Column column ? below.get(column.index()) : ~i)
-                .toList();
-        yield own.stream().map(own::indexOf).toList();
+        Map<Integer, Integer> firstOutputs = new HashMap<>();
+        List<Integer> own = new ArrayList<>();
+        for (Expression output : outputs) {
+          own.add(
+              output instanceof Column column
+                  ? firstOutputs.computeIfAbsent(below.get(column.index()), _ -> own.size())
+                  : own.size());
+        }
+        yield own;
       }
       case Join join when join.joinType() == JoinType.INNER -> joined(join);
       case Relation _ -> IntStream.range(0, rows.types().size()).boxed().toList();
