@@ -17,7 +17,8 @@ class CallCostTest {
         var statement = connection.createStatement();
         var rows =
             statement.executeQuery(
-                "SELECT function_name FROM duckdb_functions() WHERE function_type IN ('scalar', 'aggregate')")) {
+                "SELECT function_name FROM duckdb_functions()"
+                    + " WHERE function_type IN ('scalar', 'aggregate')")) {
       while (rows.next()) {
         known.add(rows.getString(1));
       }

@@ -27,7 +27,7 @@ class OwnPartitionTest {
         "SELECT day, buyer // 9, median(amount) FROM sales GROUP BY ALL",
         "SELECT buyer, lag(amount) OVER (PARTITION BY buyer ORDER BY sale) FROM sales",
         "SELECT mad(amount), max(day) FROM sales",
-        "SELECT sale, day FROM sales EXCEPT SELECT score, kind % 3 FROM buyers WHERE kind < 9",
+        "SELECT sale, day FROM sales EXCEPT SELECT score + 1, kind % 3 FROM buyers WHERE kind < 9",
         "FROM (SELECT buyer, median(amount) FROM sales GROUP BY 1) FULL JOIN buyers ON buyer = id"
       })
   void eachRowIsInOneTask(String sql) throws SQLException, IOException {
