@@ -12,7 +12,7 @@ import java.util.List;
  * SubmitTime} do.
  */
 final class RandomCalls {
-  static final List<String> FUNCTIONS =
+  private static final List<String> FUNCTIONS =
       List.of("gen_random_uuid", "random", "uuid", "uuidv4", "uuidv7");
 
   private RandomCalls() {}

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.DoubleSupplier;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
 /**
@@ -51,7 +52,7 @@ public final class CallCost {
   private static final double TEXT_CAST_NS = 60;
 
   /** A lambda is taken to be applied to this many elements. */
-  static final double ELEMENTS = 5;
+  private static final double ELEMENTS = 5;
 
   /** Writing a narrow row for another stage and reading it takes about this long. */
   private static final double REPEATED_NS_MAX = 100;
@@ -93,7 +94,9 @@ public final class CallCost {
   }
 
   private static double perRow(Relation operator) {
-    return expressions(operator).mapToDouble(each -> of(each) + LightCalls.of(each)).sum()
+    return expressions(operator)
+            .mapToDouble(each -> sum(each, part -> own(part) + LightCalls.own(part)))
+            .sum()
         + OrderCost.perRow(operator);
   }
 
@@ -120,23 +123,32 @@ public final class CallCost {
     };
   }
 
+  /** Returns the time of an expression's costly functions and casts. */
   public static double of(Expression expression) {
+    return sum(expression, CallCost::own);
+  }
+
+  private static double sum(Expression expression, ToDoubleFunction<Expression> own) {
     double below = 0;
     for (Expression child : Columns.children(expression)) {
-      below += of(child);
+      below += sum(child, own);
     }
+    return expression instanceof Expression.Lambda
+        ? below * ELEMENTS
+        : below + own.applyAsDouble(expression);
+  }
+
+  private static double own(Expression expression) {
     return switch (expression) {
-      case Expression.Call call -> below + own(call);
+      case Expression.Call call -> ofCall(call);
       case Expression.Cast cast when !(cast.operand() instanceof Expression.Constant) ->
-          below + conversion(cast.operand().type(), cast.type());
-      case Expression.AggregateCall call when call.name().equals("approx_quantile") ->
-          below + DIGEST_NS;
-      case Expression.Lambda _ -> below * ELEMENTS;
-      default -> below;
+          conversion(cast.operand().type(), cast.type());
+      case Expression.AggregateCall call when call.name().equals("approx_quantile") -> DIGEST_NS;
+      default -> 0;
     };
   }
 
-  private static double own(Expression.Call call) {
+  private static double ofCall(Expression.Call call) {
     boolean calendar =
         !call.name().equals("hash")
             && !call.name().startsWith("epoch")

@@ -1,6 +1,5 @@
 package io.mangonel.planner.cost;
 
-import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
 import java.util.Map;
@@ -45,25 +44,25 @@ final class LightCalls {
   private static final double PATTERN_NS = 200;
 
   private static final Set<String> DIVIDING = Set.of("%", "//", "round");
+  private static final Set<String> LIKES = Set.of("~~", "!~~");
   private static final int NARROW_DIGITS_MAX = 18;
 
   private LightCalls() {}
 
-  static double of(Expression expression) {
-    double below = Columns.children(expression).stream().mapToDouble(LightCalls::of).sum();
+  /** Returns the time of an expression without that of its operands. */
+  static double own(Expression expression) {
     return switch (expression) {
-      case Expression.Call call -> below + own(call);
-      case Expression.AggregateCall call -> below + AGGREGATES_NS.getOrDefault(call.name(), 0.0);
-      case Expression.Lambda _ -> below * CallCost.ELEMENTS;
-      default -> below;
+      case Expression.Call call -> ofCall(call);
+      case Expression.AggregateCall call -> AGGREGATES_NS.getOrDefault(call.name(), 0.0);
+      default -> 0;
     };
   }
 
-  private static double own(Expression.Call call) {
+  private static double ofCall(Expression.Call call) {
     if (DIVIDING.contains(call.name()) && isWide(call.type())) {
       return WIDE_DIVISION_NS;
     }
-    if (call.name().endsWith("~~") && isSlowPattern(call.arguments().getLast())) {
+    if (LIKES.contains(call.name()) && isSlowPattern(call.arguments().getLast())) {
       return PATTERN_NS;
     }
     boolean shifts =

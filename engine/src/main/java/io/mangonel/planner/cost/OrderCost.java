@@ -39,10 +39,10 @@ final class OrderCost {
   static double perRow(Relation operator) {
     return switch (operator) {
       case Relation.Window(var _, var calls) ->
-          SORT_NS * Math.max(0, sorts(calls) - 1)
+          SORT_NS * Math.max(0, differentOrders(calls) - 1)
               + calls.stream().mapToDouble(OrderCost::ofFrame).sum();
       case Relation.Aggregate aggregate ->
-          SORT_NS * (double) aggregate.aggregates().stream().filter(OrderCost::sorts).count();
+          SORT_NS * (double) aggregate.aggregates().stream().filter(OrderCost::isOrdered).count();
       case Relation.SetOperation set when set.all() && set.kind() != Relation.SetKind.UNION ->
           NUMBERING_NS;
       case Relation _ -> 0;
@@ -58,7 +58,7 @@ final class OrderCost {
     return (double) calls * Math.min(groups * HELD_GROUP_NS, rows * HELD_ROW_NS_MAX);
   }
 
-  private static int sorts(List<WindowCall> calls) {
+  private static int differentOrders(List<WindowCall> calls) {
     return (int)
         calls.stream()
             .filter(call -> !call.orderBy().isEmpty())
@@ -67,7 +67,7 @@ final class OrderCost {
             .count();
   }
 
-  private static boolean sorts(AggregateCall call) {
+  private static boolean isOrdered(AggregateCall call) {
     return !call.order().isEmpty();
   }
 

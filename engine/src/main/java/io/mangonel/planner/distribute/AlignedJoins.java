@@ -5,6 +5,7 @@ import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.Column;
 import io.mangonel.planner.ir.Inputs;
+import io.mangonel.planner.ir.Lists;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.ir.Relation.Join;
 import io.mangonel.planner.ir.Relation.JoinCondition;
@@ -17,7 +18,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -108,7 +108,7 @@ final class AlignedJoins {
       case Relation.Project(var input, var outputs)
           when keys.stream().allMatch(key -> outputs.get(key.index()) instanceof Column) ->
           sunk(with(join, input, keys.stream().map(key -> outputs.get(key.index())).toList()))
-              .map(rows -> new Relation.Project(rows, concat(outputs, from(rows, input))));
+              .map(rows -> new Relation.Project(rows, Lists.concat(outputs, from(rows, input))));
       case Join passed when passed.joinType() == JoinType.INNER -> belowJoin(join, passed, keys);
       case Relation _ -> Optional.empty();
     };
@@ -164,7 +164,7 @@ final class AlignedJoins {
       Relation right,
       List<JoinCondition> conditions,
       @Nullable Expression residual) {
-    List<DataType> types = concat(left.types(), right.types());
+    List<DataType> types = Lists.concat(left.types(), right.types());
     return new Join(left, right, JoinType.INNER, conditions, 0, residual, types);
   }
 
@@ -178,9 +178,5 @@ final class AlignedJoins {
     List<Expression> columns = new ArrayList<>(Columns.all(rows.types()));
     Collections.rotate(columns.subList(first, columns.size()), -count);
     return new Relation.Project(rows, columns);
-  }
-
-  private static <T> List<T> concat(List<T> first, List<T> second) {
-    return Stream.concat(first.stream(), second.stream()).toList();
   }
 }

@@ -80,13 +80,17 @@ final class CommonRows {
     return rows;
   }
 
+  /**
+   * Returns whether an operator is a grouping whose first phase is in the stage of a common
+   * relation. That stage keeps no rows, so the operator's input cannot be read.
+   */
+  boolean hasBegun(Relation operator) {
+    return operator instanceof Aggregate aggregate && begunFor(aggregate).isPresent();
+  }
+
   /** Returns the groups, if their first phase is in the stage of a common relation. */
   Optional<Located> grouped(Aggregate aggregate, List<Integer> advised) {
-    if (!(aggregate.input().source() instanceof CommonReference reference)) {
-      return Optional.empty();
-    }
-    distribute(reference.id());
-    return Optional.ofNullable(begun.get(aggregate))
+    return begunFor(aggregate)
         .map(
             own ->
                 aggregates.secondPhase(
@@ -94,6 +98,14 @@ final class CommonRows {
                     own.partial,
                     own.estimate,
                     own.partial.isPartitioned() ? advised : List.of()));
+  }
+
+  private Optional<Begun> begunFor(Aggregate aggregate) {
+    if (!(aggregate.input().source() instanceof CommonReference reference)) {
+      return Optional.empty();
+    }
+    distribute(reference.id());
+    return Optional.ofNullable(begun.get(aggregate));
   }
 
   /**

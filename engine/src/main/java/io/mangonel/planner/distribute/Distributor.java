@@ -421,11 +421,7 @@ final class Distributor {
       return distribute(new Relation.Limit(own.get(), Long.toString(needed), null));
     }
     return EarlyStops.withDuplicates(operator)
-        // The stage of a common relation may have begun this grouping, and kept no rows.
-        .filter(
-            rows ->
-                !(operator instanceof Relation.Aggregate
-                    && rows.source() instanceof Relation.CommonReference))
+        .filter(_ -> !commons.hasBegun(operator))
         .filter(_ -> limits.areFewInAllTasks(needed, operator.types().size()))
         .map(rows -> limits.someDistinct(needed, distribute(rows)))
         .orElseGet(() -> distribute(operator));

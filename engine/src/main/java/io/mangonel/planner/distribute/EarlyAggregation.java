@@ -8,6 +8,7 @@ import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.AggregateCall;
 import io.mangonel.planner.ir.Expression.Column;
+import io.mangonel.planner.ir.Lists;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.ir.Relation.Aggregate;
 import io.mangonel.planner.ir.Relation.Join;
@@ -281,7 +282,7 @@ final class EarlyAggregation {
               join.conditions().stream().map(this::overKeys).toList(),
               0,
               null,
-              Stream.concat(left.types().stream(), right.types().stream()).toList());
+              Lists.concat(left.types(), right.types()));
       int shift = isLeft ? partial.width() - rows.width() : 0;
       IntUnaryOperator moved =
           column -> has(column) ? offset + keys.indexOf(column - offset) : column + shift;

@@ -15,6 +15,7 @@ import io.mangonel.planner.ir.Expression.ComparisonOperator;
 import io.mangonel.planner.ir.Expression.SortKey;
 import io.mangonel.planner.ir.Expression.WindowCall;
 import io.mangonel.planner.ir.Inputs;
+import io.mangonel.planner.ir.Lists;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.ir.Relation.JoinCondition;
 import io.mangonel.planner.ir.Relation.JoinType;
@@ -88,7 +89,7 @@ final class EarlyValues {
   private static Relation exactly(Relation relation, List<Expression> wanted) {
     Widened rows = widened(relation, wanted);
     List<Expression> columns =
-        rows.over(concat(Columns.all(relation.types()), wanted), Expression.class);
+        rows.over(Lists.concat(Columns.all(relation.types()), wanted), Expression.class);
     return columns.equals(Columns.all(rows.relation.types()))
         ? rows.relation
         : new Relation.Project(rows.relation, columns);
@@ -99,7 +100,7 @@ final class EarlyValues {
       return passed(relation, wanted);
     }
     Widened below = passed(relation, passingFields(wanted, relation));
-    List<Expression> columns = concat(Columns.all(relation.types()), wanted);
+    List<Expression> columns = Lists.concat(Columns.all(relation.types()), wanted);
     return inOrder(
         new Relation.Project(below.relation, below.over(columns, Expression.class)), columns);
   }
@@ -125,7 +126,7 @@ final class EarlyValues {
   }
 
   private static Widened passed(Relation relation, List<Expression> wanted) {
-    List<Expression> columns = concat(Columns.all(relation.types()), wanted);
+    List<Expression> columns = Lists.concat(Columns.all(relation.types()), wanted);
     return switch (relation) {
       case Relation.Project(var input, var expressions) -> {
         List<Expression> values =
@@ -137,7 +138,7 @@ final class EarlyValues {
             new Relation.Project(below.relation, below.over(values, Expression.class)), columns);
       }
       case Relation.Filter(var input, var conditions) -> {
-        Widened below = passed(input, passingFields(concat(wanted, conditions), input));
+        Widened below = passed(input, passingFields(Lists.concat(wanted, conditions), input));
         yield below.under(
             new Relation.Filter(below.relation, below.over(conditions, Expression.class)));
       }
@@ -148,14 +149,15 @@ final class EarlyValues {
       }
       case Relation.Window(var input, var calls) -> {
         Widened below =
-            widened(input, concat(fields(concat(wanted, calls)), costlyValues(relation)));
+            widened(
+                input, Lists.concat(fields(Lists.concat(wanted, calls)), costlyValues(relation)));
         yield withCalls(
             relation,
             below,
             new Relation.Window(below.relation, below.over(calls, WindowCall.class)));
       }
       case Relation.Unnest(var input, var calls) -> {
-        Widened below = widened(input, fields(concat(wanted, calls)));
+        Widened below = widened(input, fields(Lists.concat(wanted, calls)));
         yield withCalls(
             relation,
             below,
@@ -180,8 +182,8 @@ final class EarlyValues {
     Widened below =
         widened(
             aggregate.input(),
-            concat(
-                fields(concat(aggregate.groups(), aggregate.aggregates())),
+            Lists.concat(
+                fields(Lists.concat(aggregate.groups(), aggregate.aggregates())),
                 costlyValues(aggregate)));
     return new Relation.Aggregate(
         below.relation,
@@ -208,7 +210,7 @@ final class EarlyValues {
     Expression residual = join.residual();
     // These are over the columns of both sides, as the residual condition is.
     List<Expression> values =
-        concat(
+        Lists.concat(
             Columns.remap(wanted, column -> type.keepsLeft() ? column : column + width),
             residual == null ? List.of() : fields(List.of(residual)));
     Map<Boolean, List<Expression>> byLeft =
@@ -258,14 +260,15 @@ final class EarlyValues {
 
   private static List<Expression> ofSide(
       Relation.Join join, Function<JoinCondition, Expression> side, List<Expression> wanted) {
-    return concat(
-        fields(concat(wanted, join.conditions().stream().map(side).toList())), keys(join, side));
+    return Lists.concat(
+        fields(Lists.concat(wanted, join.conditions().stream().map(side).toList())),
+        keys(join, side));
   }
 
   private static List<Expression> costlyValues(Relation operator) {
     return switch (operator) {
       case Relation.Join join ->
-          concat(keys(join, JoinCondition::left), keys(join, JoinCondition::right));
+          Lists.concat(keys(join, JoinCondition::left), keys(join, JoinCondition::right));
       case Relation.Window window -> costly(window.calls().stream().flatMap(EarlyValues::keys));
       case Relation.Aggregate aggregate when sendsAllRows(aggregate) ->
           costly(
@@ -349,10 +352,5 @@ final class EarlyValues {
 
   private static Expression key(int column) {
     return new Column(column, Unsigned.TYPE);
-  }
-
-  private static List<Expression> concat(
-      List<? extends Expression> first, List<? extends Expression> second) {
-    return Stream.<Expression>concat(first.stream(), second.stream()).toList();
   }
 }

@@ -11,6 +11,7 @@ import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.Column;
+import io.mangonel.planner.ir.Lists;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.ir.Relation.JoinType;
 import io.mangonel.planner.split.ReplicatedScans;
@@ -21,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** Moves relations from one distribution to another, which cuts the plan into stages. */
 final class Exchanges {
@@ -147,7 +147,7 @@ final class Exchanges {
     }
     // The stage's earlier readers name only their own columns, which stay the first ones.
     Located earlier = stage.rows();
-    List<DataType> types = Stream.concat(earlier.types().stream(), rows.types().stream()).toList();
+    List<DataType> types = Lists.concat(earlier.types(), rows.types());
     var both =
         new Located(
             new Relation.Join(

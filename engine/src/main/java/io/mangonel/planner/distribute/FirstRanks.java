@@ -10,6 +10,7 @@ import io.mangonel.planner.ir.Expression.Comparison;
 import io.mangonel.planner.ir.Expression.ComparisonOperator;
 import io.mangonel.planner.ir.Expression.Constant;
 import io.mangonel.planner.ir.Expression.WindowCall;
+import io.mangonel.planner.ir.Lists;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.table.RowFilters;
 import java.util.ArrayList;
@@ -17,7 +18,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * A window that ranks rows, under a filter that keeps the first ranks only. A row's rank among the
@@ -137,7 +137,7 @@ record FirstRanks(Relation.Window window, long last) {
                         false,
                         column.type()))
             .toList();
-    List<Expression> grouped = Stream.concat(call.partitionBy().stream(), picked.stream()).toList();
+    List<Expression> grouped = Lists.concat(call.partitionBy(), picked);
     List<Expression> results = new ArrayList<>();
     Columns.all(rows.types())
         .forEach(column -> results.add(new Column(grouped.indexOf(column), column.type())));

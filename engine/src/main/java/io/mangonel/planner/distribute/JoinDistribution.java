@@ -285,7 +285,7 @@ final class JoinDistribution {
     double build = dividedNs(left, right);
     Optional<Alignment> leftAligned = aligned(left.distribution(), leftKeys);
     Optional<Alignment> rightAligned = aligned(right.distribution(), rightKeys);
-    if (areAligned(join, left.distribution(), right.distribution())) {
+    if (leftAligned.isPresent() && leftAligned.equals(rightAligned)) {
       candidates.add(
           new Candidate(
               true,

@@ -4,6 +4,7 @@ import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.ir.Barrier;
 import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.Expression;
+import io.mangonel.planner.ir.Lists;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.print.ExpressionPrinter;
@@ -31,11 +32,7 @@ public final class PartitionFilter {
       Relation relation, List<Expression> above, TableSource table, List<String> scans) {
     switch (relation) {
       case Relation.Filter filter ->
-          collect(
-              filter.input(),
-              Stream.concat(above.stream(), filter.conditions().stream()).toList(),
-              table,
-              scans);
+          collect(filter.input(), Lists.concat(above, filter.conditions()), table, scans);
       case Relation.Scan scan when scan.table().equals(table.name()) -> {
         IntFunction<String> names =
             index -> Objects.requireNonNullElse(scan.columns().get(index), "");

@@ -21,7 +21,8 @@ final class RandomConditions {
 
   static Relation pinned(Relation original) {
     return switch (Inputs.replaced(original, RandomConditions::pinned)) {
-      case Relation.Filter(var input, var conditions) ->
+      case Relation.Filter(var input, var conditions)
+          when !conditions.stream().allMatch(Expression::isStable) ->
           new Relation.Filter(input, conditions.stream().map(RandomConditions::barred).toList());
       case Join join when !Determinism.hasStableConditions(join) -> withClosedSides(join);
       case Relation other -> other;

@@ -11,6 +11,7 @@ import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.Column;
 import io.mangonel.planner.ir.Expression.ComparisonOperator;
+import io.mangonel.planner.ir.Lists;
 import io.mangonel.planner.ir.Relation;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -19,7 +20,6 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.ToDoubleBiFunction;
-import java.util.stream.Stream;
 
 /** Brings each row to the task that has its one of some {@link SortRanges}. */
 final class RangeExchange {
@@ -123,7 +123,7 @@ final class RangeExchange {
   /** Returns each row with its place and the one row of the bounds. */
   private static Relation placed(SortRanges ranges, Relation rows, Relation bounds) {
     var left = new Relation.Project(rows, columnsAnd(rows.types(), ranges.place()));
-    List<DataType> types = Stream.concat(left.types().stream(), bounds.types().stream()).toList();
+    List<DataType> types = Lists.concat(left.types(), bounds.types());
     return new Relation.Join(left, bounds, Relation.JoinType.INNER, List.of(), 0, null, types);
   }
 

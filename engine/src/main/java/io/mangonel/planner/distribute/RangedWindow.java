@@ -23,6 +23,7 @@ import io.mangonel.planner.ir.Expression.FrameBound;
 import io.mangonel.planner.ir.Expression.SortKey;
 import io.mangonel.planner.ir.Expression.WindowCall;
 import io.mangonel.planner.ir.Expression.WindowFrame;
+import io.mangonel.planner.ir.Lists;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.ir.Relation.JoinType;
 import java.util.ArrayList;
@@ -144,7 +145,7 @@ final class RangedWindow {
                 number(Math.max(1, 2 * reach)),
                 new Constant("true", BOOLEAN)),
             BOOLEAN);
-    var window = new Relation.Window(rows, concat(locals, List.of(inTail)));
+    var window = new Relation.Window(rows, Lists.concat(locals, List.of(inTail)));
     List<Expression> columns = new ArrayList<>(Columns.all(window.types()));
     if (reach > 0) {
       columns.add(or(columns.removeLast(), isAmongFirst(2 * reach)));
@@ -162,7 +163,7 @@ final class RangedWindow {
    * @param edges those of all tasks
    */
   Relation corrected(Relation written, Relation edges) {
-    List<Expression> run = concat(List.of(range), partitionBy());
+    List<Expression> run = Lists.concat(List.of(range), partitionBy());
     var lengthOfRun =
         new WindowCall(
             "max",
@@ -194,7 +195,7 @@ final class RangedWindow {
           joined(
               rows,
               JoinType.LEFT,
-              concat(List.of(position), run),
+              Lists.concat(List.of(position), run),
               patches(measured, rowsBehind),
               near);
       Iterator<Expression> patches = lastColumns(rows, near.size()).iterator();
@@ -280,9 +281,5 @@ final class RangedWindow {
 
   private static SortKey ascending(Expression key) {
     return new SortKey(key, false, false);
-  }
-
-  private static <T> List<T> concat(List<T> first, List<T> second) {
-    return Stream.concat(first.stream(), second.stream()).toList();
   }
 }

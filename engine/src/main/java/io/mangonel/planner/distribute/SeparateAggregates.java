@@ -7,6 +7,7 @@ import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.AggregateCall;
 import io.mangonel.planner.ir.Expression.Column;
+import io.mangonel.planner.ir.Lists;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.ir.Relation.Aggregate;
 import java.util.ArrayList;
@@ -87,10 +88,7 @@ record SeparateAggregates(Aggregate original, List<Aggregate> parts) {
 
   /** Returns a part over a projection of only those columns of the rows that it reads. */
   static Aggregate narrowed(Aggregate part, Relation rows) {
-    List<Integer> read =
-        List.copyOf(
-            Columns.read(
-                Stream.concat(part.groups().stream(), part.aggregates().stream()).toList()));
+    List<Integer> read = List.copyOf(Columns.read(Lists.concat(part.groups(), part.aggregates())));
     return Aggregate.plain(
         new Relation.Project(rows, read.stream().map(Columns.all(rows.types())::get).toList()),
         Columns.remap(part.groups(), read::indexOf),

@@ -6,6 +6,7 @@ import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.AggregateCall;
 import io.mangonel.planner.ir.Expression.Column;
 import io.mangonel.planner.ir.Expression.WindowCall;
+import io.mangonel.planner.ir.Lists;
 import io.mangonel.planner.ir.NanKeys;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.ir.Relation.Aggregate;
@@ -14,7 +15,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * A window whose functions aggregate whole partitions, such as {@code sum(x) OVER ()}, as a join of
@@ -111,13 +111,7 @@ record WindowTotals(Relation.Window window, List<Aggregate> totals) {
                         new Column(key, totals.types().get(key))))
             .toList();
     return new Relation.Join(
-        rows,
-        totals,
-        type,
-        conditions,
-        0,
-        null,
-        Stream.concat(rows.types().stream(), totals.types().stream()).toList());
+        rows, totals, type, conditions, 0, null, Lists.concat(rows.types(), totals.types()));
   }
 
   /** Returns the window's columns, over its input joined to all totals in their order. */

@@ -268,7 +268,7 @@ public sealed interface Relation {
   record Window(Relation input, List<Expression.WindowCall> calls) implements Relation {
     @Override
     public List<DataType> types() {
-      return append(input.types(), calls.stream().map(Expression::type).toList());
+      return Lists.concat(input.types(), calls.stream().map(Expression::type).toList());
     }
 
     @Override
@@ -286,7 +286,7 @@ public sealed interface Relation {
 
     @Override
     public List<DataType> types() {
-      return append(input.types(), calls.stream().map(Expression::type).toList());
+      return Lists.concat(input.types(), calls.stream().map(Expression::type).toList());
     }
 
     @Override
@@ -371,10 +371,6 @@ public sealed interface Relation {
   /** Returns whether it, or an operator below it, passes the test. */
   default boolean has(Predicate<Relation> test) {
     return test.test(this) || inputs().stream().anyMatch(input -> input.has(test));
-  }
-
-  private static List<DataType> append(List<DataType> first, List<DataType> second) {
-    return Stream.concat(first.stream(), second.stream()).toList();
   }
 
   /** Returns all scans in this relation, from left to right. */

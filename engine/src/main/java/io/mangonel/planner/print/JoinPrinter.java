@@ -9,6 +9,7 @@ import io.mangonel.planner.ir.Expression.Column;
 import io.mangonel.planner.ir.Expression.Comparison;
 import io.mangonel.planner.ir.Expression.ComparisonOperator;
 import io.mangonel.planner.ir.Expression.Constant;
+import io.mangonel.planner.ir.Lists;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.ir.Relation.Join;
 import io.mangonel.planner.ir.Relation.JoinCondition;
@@ -151,14 +152,8 @@ final class JoinPrinter {
 
   /** A computed key would be computed again for the result, or for each pair of rows. */
   private static boolean fits(Join join, Block left, Block right) {
-    Block both = new Block("", concat(left.outputs, right.outputs));
+    Block both = new Block("", Lists.concat(left.outputs, right.outputs));
     return Inline.fits(both, expressions(join), Kind.CONSTANT);
-  }
-
-  private static List<Output> concat(List<Output> left, List<Output> right) {
-    List<Output> both = new ArrayList<>(left);
-    both.addAll(right);
-    return both;
   }
 
   /** Returns all conditions as expressions over the left columns followed by the right ones. */
@@ -212,7 +207,8 @@ final class JoinPrinter {
     if (!start.isStable() || !fits(join, other, start)) {
       start = printer.nest(start);
     }
-    List<String> on = conditions(join, concat(other.outputs, start.outputs), other.outputs.size());
+    List<String> on =
+        conditions(join, Lists.concat(other.outputs, start.outputs), other.outputs.size());
     String clause = on.isEmpty() ? "true" : and(on);
     start.from += "\n" + keyword(join.joinType()) + " " + other.from + " ON " + clause;
     start.soleSource = false;
@@ -319,7 +315,7 @@ final class JoinPrinter {
     if (right.phase != Phase.ROWS || !Inline.fits(right, read, Kind.COMPUTED)) {
       right = printer.nest(right);
     }
-    List<Output> both = concat(left.outputs, right.outputs);
+    List<Output> both = Lists.concat(left.outputs, right.outputs);
     ExpressionPrinter expression = printer.over(both);
     for (JoinCondition condition : correlation) {
       right.where.add(expression.print(comparison(condition, left.outputs.size())));

@@ -5,6 +5,7 @@ import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.SortKey;
+import io.mangonel.planner.ir.Lists;
 import io.mangonel.planner.ir.NanKeys;
 import io.mangonel.planner.ir.Recursions;
 import io.mangonel.planner.ir.Relation;
@@ -469,7 +470,7 @@ public final class SqlPrinter {
             ? "\nLEFT JOIN LATERAL " + table + " ON true"
             : "\nCROSS JOIN LATERAL " + table;
     block.soleSource = false;
-    block.outputs = Stream.concat(block.outputs.stream(), called.outputs.stream()).toList();
+    block.outputs = Lists.concat(block.outputs, called.outputs);
     return nest(block);
   }
 

@@ -6,6 +6,7 @@ import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.AggregateCall;
 import io.mangonel.planner.ir.Expression.SortKey;
 import io.mangonel.planner.ir.Expression.WindowCall;
+import io.mangonel.planner.ir.Lists;
 import io.mangonel.planner.ir.Recursions;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.ir.Relation.SetKind;
@@ -191,7 +192,8 @@ public final class ColumnPruning {
     Pruned inner = exactly(window.input(), read);
     List<WindowCall> moved =
         calls.stream().map(call -> Columns.remap(call, inner::position)).toList();
-    return new Pruned(new Relation.Window(inner.relation(), moved), concat(inner.kept(), kept));
+    return new Pruned(
+        new Relation.Window(inner.relation(), moved), Lists.concat(inner.kept(), kept));
   }
 
   /** Keeps every call, because each may produce rows. */
@@ -201,7 +203,8 @@ public final class ColumnPruning {
     Pruned inner = exactly(unnest.input(), read);
     List<Expression> moved = Columns.remap(unnest.calls(), inner::position);
     List<Integer> calls = IntStream.range(width, width + unnest.calls().size()).boxed().toList();
-    return new Pruned(new Relation.Unnest(inner.relation(), moved), concat(inner.kept(), calls));
+    return new Pruned(
+        new Relation.Unnest(inner.relation(), moved), Lists.concat(inner.kept(), calls));
   }
 
   /** Only UNION ALL can be pruned, because the other set operations compare whole rows. */
@@ -238,11 +241,5 @@ public final class ColumnPruning {
     NavigableSet<Integer> union = new TreeSet<>(first);
     union.addAll(second);
     return union;
-  }
-
-  private static List<Integer> concat(List<Integer> first, List<Integer> second) {
-    List<Integer> both = new ArrayList<>(first);
-    both.addAll(second);
-    return both;
   }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.Conjunction;
+import io.mangonel.planner.ir.Lists;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.ir.Relation.Join;
 import io.mangonel.planner.ir.Relation.JoinCondition;
@@ -11,7 +12,6 @@ import io.mangonel.planner.ir.Relation.JoinType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads joins of every kind. */
@@ -99,8 +99,7 @@ final class JoinReader {
   }
 
   private ExpressionReader both(Relation left, Relation right) {
-    return new ExpressionReader(
-        stability, Stream.concat(left.types().stream(), right.types().stream()).toList());
+    return new ExpressionReader(stability, Lists.concat(left.types(), right.types()));
   }
 
   private static @Nullable Expression and(List<Expression> conditions) {

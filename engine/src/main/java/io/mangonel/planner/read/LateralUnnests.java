@@ -5,6 +5,7 @@ import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.Column;
 import io.mangonel.planner.ir.Inputs;
+import io.mangonel.planner.ir.Lists;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.ir.Relation.JoinCondition;
 import io.mangonel.planner.ir.Relation.JoinType;
@@ -161,7 +162,7 @@ final class LateralUnnests {
     return switch (rows) {
       case Relation.Filter(var input, var conditions)
           when input.unfiltered() instanceof Relation.CommonReference ->
-          concat(conditions, filtersOfCommon(input));
+          Lists.concat(conditions, filtersOfCommon(input));
       case Relation.Filter _, Relation.Project _ -> filtersOfCommon(rows.inputs().getFirst());
       default -> List.of();
     };
@@ -223,7 +224,7 @@ final class LateralUnnests {
       case Relation.Filter(var input, var conditions)
           when conditions.stream().allMatch(Expression::isStable) ->
           elements(input)
-              .map(e -> e.with(e.outputs, concat(e.conditions, over(conditions, e.outputs))));
+              .map(e -> e.with(e.outputs, Lists.concat(e.conditions, over(conditions, e.outputs))));
       default -> Optional.ofNullable(open.get(side));
     };
   }
@@ -268,7 +269,7 @@ final class LateralUnnests {
 
     List<Expression> arguments = over(elements.arguments, columns);
     List<Expression> own = Columns.all(rows.types());
-    var given = new Relation.Project(rows, concat(own, arguments));
+    var given = new Relation.Project(rows, Lists.concat(own, arguments));
     Relation all = elements.added.appended(given, columnsFrom(given, own.size()), padded);
     List<Expression> added = columnsFrom(all, given.types().size());
     if (padded) {
@@ -287,11 +288,11 @@ final class LateralUnnests {
               other.operator(), over(other.left(), left), over(other.right(), right)));
     }
     if (join.residual() != null) {
-      conditions.add(over(join.residual(), concat(left, right)));
+      conditions.add(over(join.residual(), Lists.concat(left, right)));
     }
     return Optional.of(
         new Relation.Project(
-            filters ? new Relation.Filter(all, conditions) : all, concat(left, right)));
+            filters ? new Relation.Filter(all, conditions) : all, Lists.concat(left, right)));
   }
 
   /** Returns whether the condition compares a key with the column that it was taken from. */
@@ -362,9 +363,5 @@ final class LateralUnnests {
     if (!open.isEmpty()) {
       throw new UnsupportedPlan("lateral table function or VALUES in this kind of join");
     }
-  }
-
-  private static List<Expression> concat(List<Expression> first, List<Expression> second) {
-    return Stream.concat(first.stream(), second.stream()).toList();
   }
 }

@@ -3,6 +3,7 @@ package io.mangonel.planner.split;
 import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.ComparisonOperator;
+import io.mangonel.planner.ir.Lists;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.stage.ScanDemand;
 import io.mangonel.planner.stage.StageInput;
@@ -118,10 +119,7 @@ public final class ScanDemands {
   private void collect(Relation relation, List<Expression> above, boolean limited) {
     switch (relation) {
       case Relation.Filter filter ->
-          collect(
-              filter.input(),
-              Stream.concat(above.stream(), filter.conditions().stream()).toList(),
-              limited);
+          collect(filter.input(), Lists.concat(above, filter.conditions()), limited);
       case Relation.Project project -> collect(project.input(), List.of(), limited);
       case Relation.Limit limit -> collect(limit.input(), List.of(), limit.limit() != null);
       case Relation.Scan scan when scan.table().equals(table) -> {

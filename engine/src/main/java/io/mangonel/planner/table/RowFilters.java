@@ -2,6 +2,7 @@ package io.mangonel.planner.table;
 
 import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.Expression;
+import io.mangonel.planner.ir.Lists;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.stage.TableField;
 import io.mangonel.planner.table.RowFilter.Kind;
@@ -39,11 +40,7 @@ public final class RowFilters {
       Relation relation, List<Expression> above, String table, List<TableField> fields) {
     return switch (relation) {
       case Relation.Filter filter ->
-          ofScans(
-              filter.input(),
-              Stream.concat(above.stream(), filter.conditions().stream()).toList(),
-              table,
-              fields);
+          ofScans(filter.input(), Lists.concat(above, filter.conditions()), table, fields);
       case Relation.Project project
           when project.expressions().stream().allMatch(Expression.Column.class::isInstance) ->
           ofScans(
