@@ -21,7 +21,6 @@ import io.mangonel.planner.distribute.PartitionFilter;
 import io.mangonel.planner.distribute.QueryDistributor;
 import io.mangonel.planner.distribute.WholeStatement;
 import io.mangonel.planner.ir.DataType;
-import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.ir.TypeText;
 import io.mangonel.planner.print.SqlPrinter;
@@ -29,6 +28,7 @@ import io.mangonel.planner.prune.ColumnPruning;
 import io.mangonel.planner.read.FunctionStability;
 import io.mangonel.planner.read.PlanReader;
 import io.mangonel.planner.read.ReadOutcome;
+import io.mangonel.planner.source.KeptShare;
 import io.mangonel.planner.source.LargeTextFiles;
 import io.mangonel.planner.split.ScanDemands;
 import io.mangonel.planner.stage.QueryPlan;
@@ -52,11 +52,6 @@ import org.slf4j.LoggerFactory;
 /** Cuts a bound statement into stages, or plans it as one task if it cannot be distributed. */
 final class StagePlanner {
   private static final Logger LOG = LoggerFactory.getLogger(StagePlanner.class);
-
-  /**
-   * A filter that keeps no row of the sample counts as keeping this many: the table may have some.
-   */
-  private static final double ROWS_KEPT_MIN = 0.5;
 
   /** Functions that take this long for a row would hold a planner for 50 ms of each sample. */
   private static final double SAMPLED_ROW_NS_MAX = 1_000;
@@ -296,32 +291,25 @@ final class StagePlanner {
 
   /**
    * Returns the share of the rows in a table's listed files that its filters keep, judged by its
-   * sample.
+   * sample and its footers.
    */
   private double selectivity(Bound bound, Map<String, TableSource> tables, Relation relation) {
     if (!(relation.unfiltered() instanceof Relation.Scan scan)) {
       return 1;
     }
     TableSource source = bound.tables().get(scan.table());
-    if (source == null || !isSampled(relation, List.of(), source)) {
+    if (source == null) {
       return 1;
     }
-    double sampled = (double) bound.sampledRows(scan.table());
-    // Statements that want other columns of the same rows share this question.
-    Relation rows = ColumnPruning.prune(new Relation.Project(relation, List.of()));
-    double kept =
-        binder.count(
-            bound, "SELECT count(*) FROM (" + SqlPrinter.printForSample(rows) + "\n) AS kept");
-    // The sample of a snapshot is of all its files, but the rows that are kept lie in the listed
-    // ones.
-    TableSource listed = tables.getOrDefault(scan.table(), source);
-    double pruning =
-        listed.table() == null
-            ? 1
-            : Math.max(1, source.statistics().rows() / Math.max(1, listed.statistics().rows()));
-    return sampled > 0 && !Double.isNaN(kept)
-        ? Math.min(1, Math.max(ROWS_KEPT_MIN, kept) / sampled * pruning)
-        : 1;
+    return new KeptShare(
+            source,
+            tables.getOrDefault(scan.table(), source),
+            (double) bound.sampledRows(scan.table()),
+            rows ->
+                binder.count(
+                    bound,
+                    "SELECT count(*) FROM (" + SqlPrinter.printForSample(rows) + "\n) AS kept"))
+        .of(relation);
   }
 
   private List<HotKey> hotKeys(Bound bound, Relation.Project keys, double shareMin) {
@@ -338,18 +326,6 @@ final class StagePlanner {
 
   private static boolean isSampled(Bound bound, Relation.Project keys) {
     TableSource source = bound.tables().get(keys.scans().getFirst().table());
-    return source != null && isSampled(keys.input(), keys.expressions(), source);
-  }
-
-  /**
-   * A column that is not sampled is NULL in the sample, where a filter on it would keep nothing.
-   */
-  private static boolean isSampled(Relation filtered, List<Expression> values, TableSource source) {
-    return ColumnPruning.prune(new Relation.Project(filtered, values))
-        .scans()
-        .getFirst()
-        .columns()
-        .stream()
-        .allMatch(column -> column == null || source.statistics().columns().containsKey(column));
+    return source != null && source.hasSampleOf(ColumnPruning.prune(keys).scans().getFirst());
   }
 }

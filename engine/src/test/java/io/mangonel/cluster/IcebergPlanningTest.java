@@ -202,6 +202,17 @@ class IcebergPlanningTest {
   }
 
   @Test
+  void theLastFilesOfALogCountThoughItsSampleHasNoRowOfThem() throws Exception {
+    var writer = create("log", 2, "day int", "v long", "kind long");
+    for (int day = 0; day < 16; day++) {
+      writer.append("SELECT " + day + " AS day, v, v % 4 AS kind FROM range(8000) t(v)");
+    }
+    String joined = "SELECT a.v FROM %1$s a JOIN %1$s b USING (v) WHERE a.day = 15 AND b.day = 15";
+    assertThat(lake.explain(joined.formatted(writer.scan("")) + " AND a.kind = 1 AND b.kind = 1"))
+        .containsPattern("stage 0: .*about (19|20)\\d\\d rows");
+  }
+
+  @Test
   void aPlanThatNoMessageHoldsIsRefused() throws Exception {
     var writer = create("long names", 2, "a int", "b int");
     var random = new Random(1);

@@ -133,7 +133,7 @@ public final class Cardinality {
   }
 
   /** Returns how many values a condition on one column names, or infinity if it keeps others. */
-  private static double named(Expression condition) {
+  public static double named(Expression condition) {
     return switch (condition) {
       case Expression.Comparison(var operator, Column _, Expression.Constant _, var _)
           when operator == ComparisonOperator.EQUAL ->

@@ -1,5 +1,6 @@
 package io.mangonel.planner.cost;
 
+import com.google.common.primitives.UnsignedLong;
 import io.mangonel.planner.ir.Relation;
 import java.util.List;
 import java.util.function.Function;
@@ -54,6 +55,17 @@ public record KeySpan(long smallest, long largest) {
   /** Returns the narrowest span that holds both. */
   public KeySpan or(KeySpan other) {
     return new KeySpan(Math.min(smallest, other.smallest), Math.max(largest, other.largest));
+  }
+
+  /** Returns the values that both hold. If there are none, its smallest is above its largest. */
+  public KeySpan and(KeySpan other) {
+    return new KeySpan(Math.max(smallest, other.smallest), Math.min(largest, other.largest));
+  }
+
+  /** Returns how many values it holds. */
+  public double width() {
+    // The difference of two large keys is lost in doubles, and may not fit a signed long.
+    return smallest > largest ? 0 : UnsignedLong.fromLongBits(largest - smallest).doubleValue() + 1;
   }
 
   public boolean meets(TableSource.KeyBounds bounds) {

@@ -3,6 +3,7 @@ package io.mangonel.planner.cost;
 import com.google.common.collect.Maps;
 import io.mangonel.input.FilePin;
 import io.mangonel.planner.ir.DataType;
+import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.stage.LeadingFiles;
 import io.mangonel.planner.stage.StageInput.Column;
 import io.mangonel.planner.stage.TableRead;
@@ -150,6 +151,20 @@ public record TableSource(
         Math.max(Estimate.UNKNOWN.bytes(), width == null ? 0 : width));
   }
 
+  /**
+   * A column that is not sampled is NULL in the sample, where a filter on it would keep nothing.
+   */
+  public boolean hasSampleOf(Relation.Scan scan) {
+    return scan.columns().stream()
+        .allMatch(column -> column == null || statistics.columns().containsKey(column));
+  }
+
+  /** Returns whether the sample has shown that a column's values depend on their place. */
+  public boolean isClusteredBy(String column) {
+    ColumnStatistics sampled = statistics.columns().get(column);
+    return sampled != null && sampled.clustered();
+  }
+
   public Optional<LeadingFiles> leading() {
     return LeadingFiles.of(function, options);
   }
@@ -176,20 +191,24 @@ public record TableSource(
    *     formats
    * @param keys by column of integers, dates or timestamps what the footer proves of each row
    *     group, in order; only for columns by which the row groups are sorted, or nearly
+   * @param coarse the bounds of other such columns, which serve only estimates: those of each row
+   *     group, or one for the whole file
    * @param division how tasks can share a large text file, or null
    */
   public record SourceFile(
       FilePin pin,
       List<Long> rowGroups,
       SortedMap<String, List<KeyBounds>> keys,
+      Map<String, List<KeyBounds>> coarse,
       @Nullable TextDivision division) {
     public SourceFile {
       rowGroups = List.copyOf(rowGroups);
       keys = new TreeMap<>(keys);
+      coarse = Map.copyOf(coarse);
     }
 
     public SourceFile(FilePin pin, List<Long> rowGroups, SortedMap<String, List<KeyBounds>> keys) {
-      this(pin, rowGroups, keys, null);
+      this(pin, rowGroups, keys, Map.of(), null);
     }
 
     /** A file of whose keys nothing is known. */
@@ -201,11 +220,21 @@ public record TableSource(
       return columns.isEmpty()
           ? this
           : new SourceFile(
-              pin, rowGroups, Maps.filterKeys(keys, key -> !columns.contains(key)), division);
+              pin,
+              rowGroups,
+              Maps.filterKeys(keys, key -> !columns.contains(key)),
+              Maps.filterKeys(coarse, key -> !columns.contains(key)),
+              division);
     }
 
     public SourceFile divided(@Nullable TextDivision how) {
-      return new SourceFile(pin, rowGroups, keys, how);
+      return new SourceFile(pin, rowGroups, keys, coarse, how);
+    }
+
+    /** Returns bounds that hold a row group's values, or null if none are known. */
+    public @Nullable KeyBounds boundsOf(String column, int rowGroup) {
+      List<KeyBounds> all = keys.containsKey(column) ? keys.get(column) : coarse.get(column);
+      return all == null ? null : all.get(all.size() == 1 ? 0 : rowGroup);
     }
 
     /**
@@ -239,6 +268,14 @@ public record TableSource(
 
     public boolean isAllNull() {
       return smallest > largest;
+    }
+
+    /** Returns the bounds of the rows of both. */
+    public KeyBounds and(KeyBounds other) {
+      return new KeyBounds(
+          Math.min(smallest, other.smallest),
+          Math.max(largest, other.largest),
+          nulls + other.nulls);
     }
   }
 
@@ -281,9 +318,16 @@ public record TableSource(
    * @param bytes average size of a value, uncompressed
    * @param origin the scan whose rows decide its values, or null
    * @param atMost whether {@code distinct} only bounds the values, which may be far fewer
+   * @param clustered whether its values depend on their place in the table, as a log's times do. A
+   *     sample of a few runs of rows then misses most of them, however many rows they have
    */
   public record ColumnStatistics(
-      double distinct, double bytes, @Nullable Origin origin, boolean atMost) {
+      double distinct, double bytes, @Nullable Origin origin, boolean atMost, boolean clustered) {
+    public ColumnStatistics(
+        double distinct, double bytes, @Nullable Origin origin, boolean atMost) {
+      this(distinct, bytes, origin, atMost, false);
+    }
+
     public ColumnStatistics(double distinct, double bytes) {
       this(distinct, bytes, null, false);
     }
@@ -293,12 +337,12 @@ public record TableSource(
       return new ColumnStatistics(distinct, 8, null, true);
     }
 
-    ColumnStatistics withDistinct(double values) {
-      return new ColumnStatistics(values, bytes, origin, atMost);
+    public ColumnStatistics withDistinct(double values) {
+      return new ColumnStatistics(values, bytes, origin, atMost, clustered);
     }
 
     ColumnStatistics from(@Nullable Origin other) {
-      return new ColumnStatistics(distinct, bytes, other, atMost);
+      return new ColumnStatistics(distinct, bytes, other, atMost, clustered);
     }
   }
 

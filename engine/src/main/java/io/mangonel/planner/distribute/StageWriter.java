@@ -14,6 +14,7 @@ import io.mangonel.planner.print.ExpressionPrinter;
 import io.mangonel.planner.print.ListForm;
 import io.mangonel.planner.print.SqlPrinter;
 import io.mangonel.planner.split.Colocation;
+import io.mangonel.planner.split.DealtFiles;
 import io.mangonel.planner.split.EvenRuns;
 import io.mangonel.planner.split.GrowingParts;
 import io.mangonel.planner.split.RangeSplit;
@@ -187,7 +188,7 @@ final class StageWriter {
         colocation.joined(),
         hasOrderOfFiles(rows, output)
             ? ScanSplits.inOrder(table, tasks)
-            : ScanSplits.divided(table, tasks));
+            : DealtFiles.of(table, rows, tasks).orElseGet(() -> ScanSplits.divided(table, tasks)));
   }
 
   private void printed(String cast, Expression.Origin origin) {

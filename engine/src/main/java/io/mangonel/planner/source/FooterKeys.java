@@ -1,10 +1,12 @@
 package io.mangonel.planner.source;
 
 import io.mangonel.planner.cost.TableSource.KeyBounds;
+import io.mangonel.planner.cost.TableSource.SourceFile;
 import io.mangonel.planner.parquet.ParquetChunk;
 import io.mangonel.planner.parquet.ParquetColumn;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -13,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What a file's footer proves of columns of integers and dates: exact bounds and the number of
- * NULLs of every row group. A column with a gap in the proof, or whose row groups are not sorted,
- * is left out. Timestamps are kept to the second, which serves to weigh row groups, not to cut.
+ * NULLs of every row group. A column with a gap in the proof is left out. Timestamps are kept to
+ * the second, which serves to weigh row groups, not to cut.
  */
 final class FooterKeys {
 
@@ -23,6 +25,9 @@ final class FooterKeys {
    * 3 when rows of one key are at the end of one and at the start of the next.
    */
   private static final double OVERLAPPED_MAX = 4;
+
+  /** Row groups that overlap more than this share of the others say no more than their file. */
+  private static final double CLUSTERED_SHARE_MAX = 0.6;
 
   private final Map<String, List<@Nullable KeyBounds>> columns = new TreeMap<>();
 
@@ -47,7 +52,34 @@ final class FooterKeys {
 
   /** By column, one entry per row group. */
   SortedMap<String, List<KeyBounds>> proven(int rowGroups) {
-    SortedMap<String, List<KeyBounds>> proven = new TreeMap<>();
+    SortedMap<String, List<KeyBounds>> proven = complete(rowGroups);
+    proven.values().removeIf(bounds -> overlapped(bounds) > OVERLAPPED_MAX);
+    return proven;
+  }
+
+  /**
+   * Returns the bounds of the other columns, as {@link SourceFile#coarse} has them. A day may fill
+   * many row groups, or a file whose rows are in no order.
+   */
+  Map<String, List<KeyBounds>> coarse(int rowGroups) {
+    Map<String, List<KeyBounds>> coarse = new HashMap<>();
+    complete(rowGroups)
+        .forEach(
+            (column, bounds) -> {
+              double overlapped = overlapped(bounds);
+              if (overlapped > OVERLAPPED_MAX) {
+                coarse.put(
+                    column,
+                    overlapped <= rowGroups * CLUSTERED_SHARE_MAX
+                        ? bounds
+                        : List.of(bounds.stream().reduce(KeyBounds::and).orElseThrow()));
+              }
+            });
+    return Map.copyOf(coarse);
+  }
+
+  private SortedMap<String, List<KeyBounds>> complete(int rowGroups) {
+    SortedMap<String, List<KeyBounds>> complete = new TreeMap<>();
     columns.forEach(
         (column, found) -> {
           List<KeyBounds> bounds = new ArrayList<>();
@@ -56,15 +88,15 @@ final class FooterKeys {
               bounds.add(each);
             }
           }
-          boolean complete = bounds.size() == rowGroups && found.size() == rowGroups;
-          if (complete && isNearlySorted(bounds)) {
-            proven.put(column, List.copyOf(bounds));
+          if (bounds.size() == rowGroups && found.size() == rowGroups) {
+            complete.put(column, List.copyOf(bounds));
           }
         });
-    return proven;
+    return complete;
   }
 
-  private static boolean isNearlySorted(List<KeyBounds> bounds) {
+  /** Returns how many row groups each one overlaps on average, itself included. */
+  private static double overlapped(List<KeyBounds> bounds) {
     List<Long> starts = new ArrayList<>();
     List<Long> ends = new ArrayList<>();
     for (KeyBounds each : bounds) {
@@ -83,7 +115,7 @@ final class FooterKeys {
         overlapped += notAfter - before;
       }
     }
-    return overlapped <= OVERLAPPED_MAX * starts.size();
+    return overlapped / Math.max(1, starts.size());
   }
 
   /** How many of the sorted numbers are at most {@code bound}. */

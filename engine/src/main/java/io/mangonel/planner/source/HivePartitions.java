@@ -1,12 +1,17 @@
 package io.mangonel.planner.source;
 
+import com.google.common.primitives.Longs;
 import io.mangonel.input.FilePin;
 import io.mangonel.objectstore.ObjectUrl;
 import io.mangonel.planner.cost.TableSource;
+import io.mangonel.planner.cost.TableSource.KeyBounds;
+import io.mangonel.planner.cost.TableSource.SourceFile;
 import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.stage.StageInput.Column;
 import java.sql.SQLException;
+import java.time.LocalDate;
+import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -18,6 +23,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tables of objects, or of {@link ManyFiles}, whose directories are named {@code key=value}. The
@@ -76,6 +82,42 @@ public final class HivePartitions {
       }
     }
     return values;
+  }
+
+  /**
+   * Adds the integers and dates in the files' paths to their bounds. The planner keeps all files of
+   * a local table, but should know which of them a filter leaves.
+   */
+  static List<SourceFile> withBounds(FileCall call, List<SourceFile> files, List<Column> columns) {
+    Set<String> keys = ofAnyFiles(call, files.stream().map(SourceFile::pin).toList());
+    List<Column> ofPath = columns.stream().filter(column -> keys.contains(column.name())).toList();
+    return files.stream()
+        .map(file -> ofPath.isEmpty() || file.rowGroups().isEmpty() ? file : bounded(file, ofPath))
+        .toList();
+  }
+
+  private static SourceFile bounded(SourceFile file, List<Column> keys) {
+    Map<String, String> values = values(file.path());
+    Map<String, List<KeyBounds>> coarse = new HashMap<>(file.coarse());
+    for (Column key : keys) {
+      Long value = number(values.getOrDefault(key.name(), ""), key.type());
+      if (value != null) {
+        coarse.put(key.name(), List.of(new KeyBounds(value, value, 0)));
+      }
+    }
+    return new SourceFile(file.pin(), file.rowGroups(), file.keys(), coarse, file.division());
+  }
+
+  private static @Nullable Long number(String value, String type) {
+    try {
+      return switch (type) {
+        case "BIGINT" -> Longs.tryParse(value);
+        case "DATE" -> Long.valueOf(LocalDate.parse(value).toEpochDay());
+        default -> null;
+      };
+    } catch (DateTimeParseException otherForm) {
+      return null;
+    }
   }
 
   /** Returns the files from which DuckDB takes the columns, which therefore are never left out. */

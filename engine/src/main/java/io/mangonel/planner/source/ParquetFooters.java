@@ -1,6 +1,8 @@
 package io.mangonel.planner.source;
 
+import io.mangonel.input.FilePin;
 import io.mangonel.planner.cost.TableSource.KeyBounds;
+import io.mangonel.planner.cost.TableSource.SourceFile;
 import io.mangonel.planner.database.LruCache;
 import io.mangonel.planner.database.PlannerLimits;
 import io.mangonel.planner.database.PlanningConnection;
@@ -37,6 +39,7 @@ public final class ParquetFooters {
    * @param ranges the number of integers or days between the smallest and the largest value, by
    *     column
    * @param keys what is proven of each row group, in order; see {@link FooterKeys}
+   * @param coarse as in {@link SourceFile}
    * @param heavy the columns whose values are too large to be sampled
    * @param fewValues the columns that seem to have the same few values in every row group
    * @param textBytes the uncompressed size of each column that has lists, texts or other strings of
@@ -48,6 +51,7 @@ public final class ParquetFooters {
       List<Long> rowGroups,
       Map<String, Range> ranges,
       SortedMap<String, List<KeyBounds>> keys,
+      Map<String, List<KeyBounds>> coarse,
       Set<String> heavy,
       Map<String, FewValues> fewValues,
       Map<String, Long> textBytes,
@@ -56,6 +60,11 @@ public final class ParquetFooters {
       String signature) {
     long rows() {
       return rowGroups.stream().mapToLong(Long::longValue).sum();
+    }
+
+    /** Returns its file with the row groups and their bounds. */
+    SourceFile describe(FilePin file) {
+      return new SourceFile(file, rowGroups, keys, coarse, null);
     }
   }
 
@@ -126,6 +135,7 @@ public final class ParquetFooters {
             (long) footer.ranges().size()
                 + footer.fewValues().size()
                 + footer.textBytes().size()
+                + footer.coarse().values().stream().mapToLong(List::size).sum()
                 + (footer.keys().size() + 1L) * footer.rowGroups().size());
   }
 
@@ -175,6 +185,7 @@ public final class ParquetFooters {
         List.of(Long.valueOf(row.getFirst())),
         Map.of(),
         new TreeMap<>(),
+        Map.of(),
         Set.of(),
         Map.of(),
         Map.of(),
@@ -221,6 +232,7 @@ public final class ParquetFooters {
         layout.groups().stream().map(ParquetLayout.Group::rows).toList(),
         ranges,
         keys.proven(layout.groups().size()),
+        keys.coarse(layout.groups().size()),
         heavy,
         few,
         Map.copyOf(textBytes),

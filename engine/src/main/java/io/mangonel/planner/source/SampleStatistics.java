@@ -9,7 +9,9 @@ import io.mangonel.planner.source.ParquetFooters.Range;
 import io.mangonel.planner.stage.StageInput.Column;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -28,6 +30,9 @@ record SampleStatistics(String table, Sample sample, List<Footer> footers, doubl
   /** Above this growth from chunk to chunk a column is taken to keep growing at that rate. */
   private static final double GROWING = 0.9;
 
+  /** A column is clustered if no more than this share of the pairs of chunks overlap in it. */
+  private static final double OVERLAPPING_SHARE_MAX = 0.5;
+
   /** One statement measures all columns, because planning it takes long beside small tables. */
   SortedMap<String, ColumnStatistics> of(PlanningConnection connection, List<Column> columns)
       throws SQLException {
@@ -39,6 +44,7 @@ record SampleStatistics(String table, Sample sample, List<Footer> footers, doubl
         IntStream.range(0, columns.size())
             .mapToObj(i -> "SELECT " + i + ", " + question(columns.get(i)))
             .collect(Collectors.joining(" UNION ALL "));
+    Set<String> clustered = clustered(connection, columns);
     for (List<@Nullable String> row : connection.rows(questions)) {
       Column column = columns.get((int) number(row.getFirst()));
       double distinct = number(row.get(1));
@@ -51,9 +57,58 @@ record SampleStatistics(String table, Sample sample, List<Footer> footers, doubl
       }
       double size =
           TableSample.isText(column) ? number(row.get(4)) : TableSample.width(column.type());
-      statistics.put(column.name(), limited(column, estimate, size));
+      // Runs that may all be from the table's beginning say little of a value that fills them.
+      boolean isClustered =
+          clustered.contains(column.name())
+              || (!isWhole() && sample.spread() == Sample.Spread.RUNS && distinct == 1);
+      statistics.put(
+          column.name(),
+          new ColumnStatistics(
+              limited(column, estimate), Math.max(1, size), null, false, isClustered));
     }
     return statistics;
+  }
+
+  /**
+   * Returns the columns whose values depend on their place in the table. Runs that may all come
+   * from the table's beginning cannot show that, so there it is assumed of all times.
+   */
+  private Set<String> clustered(PlanningConnection connection, List<Column> columns)
+      throws SQLException {
+    if (isWhole() || !hasRuns()) {
+      return Set.of();
+    }
+    var ranges = new StringJoiner(", ");
+    var overlaps = new StringJoiner(", ");
+    for (int i = 0; i < columns.size(); i++) {
+      ranges.add(
+          "min(%1$s) AS low%2$s, max(%1$s) AS high%2$s"
+              .formatted(Sql.identifier(columns.get(i).name()), i));
+      overlaps.add(
+          "coalesce(avg((a.low%1$s <= b.high%1$s AND b.low%1$s <= a.high%1$s)::INT), 1)"
+              .formatted(i));
+    }
+    List<@Nullable String> shares =
+        connection
+            .rows(
+                """
+                WITH chunks AS MATERIALIZED (SELECT rowid // %s AS chunk, %s FROM %s GROUP BY 1)
+                SELECT %s FROM chunks AS a JOIN chunks AS b ON a.chunk < b.chunk\
+                """
+                    .formatted(CHUNK_ROWS, ranges, table, overlaps))
+            .getFirst();
+    return IntStream.range(0, columns.size())
+        .filter(
+            i ->
+                number(shares.get(i)) <= OVERLAPPING_SHARE_MAX
+                    || sortedRows(columns.get(i)) > 0
+                    || (sample.spread() == Sample.Spread.RUNS && isTime(columns.get(i).type())))
+        .mapToObj(i -> columns.get(i).name())
+        .collect(Collectors.toSet());
+  }
+
+  private static boolean isTime(String type) {
+    return type.equals("DATE") || type.startsWith("TIMESTAMP");
   }
 
   /** With all rows nothing is guessed: only the number and the length of the values count. */
@@ -117,7 +172,7 @@ record SampleStatistics(String table, Sample sample, List<Footer> footers, doubl
     return Double.parseDouble(String.valueOf(value));
   }
 
-  private ColumnStatistics limited(Column column, double distinct, double size) {
+  private double limited(Column column, double distinct) {
     double estimate = distinct;
     Range range = null;
     for (Footer footer : footers) {
@@ -127,7 +182,7 @@ record SampleStatistics(String table, Sample sample, List<Footer> footers, doubl
     if (range != null && isCountable(column.type())) {
       estimate = Math.min(estimate, range.largest() - range.smallest() + 1);
     }
-    return new ColumnStatistics(Math.clamp(estimate, 1, Math.max(1, rows)), Math.max(1, size));
+    return Math.clamp(estimate, 1, Math.max(1, rows));
   }
 
   /**

@@ -433,7 +433,11 @@ public final class ShadowTables {
                       ? OldWriters.option(call, opened, read, columns, irregular)
                       : ""),
               columns,
-              sourceFiles(pins, many ? List.of() : read, call.options()).stream()
+              HivePartitions.withBounds(
+                      reading.call,
+                      sourceFiles(pins, many ? List.of() : read, call.options()),
+                      columns)
+                  .stream()
                   .map(file -> file.withoutKeys(irregular.all()))
                   .toList(),
               new TableStatistics(
@@ -491,17 +495,15 @@ public final class ShadowTables {
     TableSource source = table.source;
     var readable =
         ReadableFiles.of(table.reading.call, source.pins(), table.reading.asWritten, copies);
+    boolean all = source.partitions().isEmpty() && !ManyFiles.are(source.function(), source.pins());
     List<Footer> read =
         footers(
-            builder,
-            readable.call(),
-            source.partitions().isEmpty() && !ManyFiles.are(source.function(), source.pins())
-                ? readable.stamps()
-                : readable.stamps().subList(0, 1));
+            builder, readable.call(), all ? readable.stamps() : readable.stamps().subList(0, 1));
+    // The ranges of the first file are no bounds of the table.
     return new Sampler.Input(
         basis(source),
         read,
-        read,
+        all ? read : List.of(),
         (into, columns) -> into.fill(readable.call(), table, columns, copies));
   }
 
@@ -575,10 +577,9 @@ public final class ShadowTables {
         .mapToObj(
             i ->
                 i < read.size()
-                    ? new SourceFile(
-                        pins.get(i),
-                        read.get(i).rowGroups(),
-                        renamed ? new TreeMap<>() : read.get(i).keys())
+                    ? renamed
+                        ? new SourceFile(pins.get(i), read.get(i).rowGroups())
+                        : read.get(i).describe(pins.get(i))
                     : new SourceFile(pins.get(i), List.of()))
         .toList();
   }

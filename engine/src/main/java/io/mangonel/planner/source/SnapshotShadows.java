@@ -272,7 +272,7 @@ public final class SnapshotShadows {
       files.add(
           footer == null
               ? new SourceFile(file, List.of())
-              : new SourceFile(file, footer.rowGroups(), all ? footer.keys() : new TreeMap<>()));
+              : all ? footer.describe(file) : new SourceFile(file, footer.rowGroups()));
     }
     TableSource source = shadow.source();
     var columns = new TreeMap<>(source.statistics().columns());
@@ -284,8 +284,7 @@ public final class SnapshotShadows {
                     column,
                     new ColumnStatistics(Math.min(most, Math.max(1, listing.rows())), Long.BYTES),
                     (sampled, bound) ->
-                        new ColumnStatistics(
-                            Math.min(sampled.distinct(), bound.distinct()), sampled.bytes())));
+                        sampled.withDistinct(Math.min(sampled.distinct(), bound.distinct()))));
     return new TableSource(
         source.name(),
         FileFormats.PARQUET,
@@ -351,6 +350,7 @@ public final class SnapshotShadows {
               stored.rowGroups(),
               new HashMap<>(),
               new TreeMap<>(),
+              new HashMap<>(),
               new HashSet<>(),
               Map.of(),
               new HashMap<>(),
@@ -369,6 +369,8 @@ public final class SnapshotShadows {
                 boolean widened = times.contains(name) && stored.ranges().containsKey(inFile);
                 Optional.ofNullable(widened ? null : stored.keys().get(inFile))
                     .ifPresent(keys -> footer.keys().put(name, keys));
+                Optional.ofNullable(widened ? null : stored.coarse().get(inFile))
+                    .ifPresent(bounds -> footer.coarse().put(name, bounds));
                 if (stored.heavy().contains(inFile)) {
                   footer.heavy().add(name);
                 }

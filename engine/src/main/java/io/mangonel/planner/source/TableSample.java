@@ -85,11 +85,16 @@ final class TableSample {
       return Spread.RUNS;
     }
     boolean many = ManyFiles.are(source.function(), source.pins());
-    if (rowsMax == PlannerLimits.SAMPLE_ROWS_MAX
-        && !many
-        && call.function().equals(FileFormats.PARQUET)
-        && call.options().isEmpty()
-        && source.statistics().rows() > rowsMax) {
+    boolean large =
+        rowsMax == PlannerLimits.SAMPLE_ROWS_MAX
+            && call.function().equals(FileFormats.PARQUET)
+            && source.statistics().rows() > rowsMax;
+    boolean opened = !many && source.partitions().isEmpty();
+    if (large && (!opened || !call.options().isEmpty()) && mayBeSpread(source)) {
+      insert(select + headsOfFiles(source) + " LIMIT " + rowsMax);
+      return Spread.RUNS;
+    }
+    if (large && !many && call.options().isEmpty()) {
       Spread spread = source.statistics().rows() <= EVEN_ROWS_MAX ? Spread.EVEN : Spread.HEADS;
       insert(fromPlaces(earlier, sampled, spread) + " LIMIT " + rowsMax);
       return spread;
@@ -178,6 +183,27 @@ final class TableSample {
             source.options(),
             (long) source.statistics().rows(),
             rows);
+  }
+
+  /** Files that are united by name have the table's columns only together. */
+  private static boolean mayBeSpread(TableSource source) {
+    return source.files().size() >= PlannerLimits.SAMPLE_CHUNKS
+        && !source.options().toLowerCase(Locale.ROOT).contains("union_by_name");
+  }
+
+  /** Returns the first rows of Parquet files from all over a table. That needs no footers. */
+  private static String headsOfFiles(TableSource source) {
+    int files = source.files().size();
+    double enough = Math.ceil(PlannerLimits.SAMPLE_ROWS_MAX / source.statistics().rows() * files);
+    int count = (int) Math.clamp(enough, PlannerLimits.SAMPLE_CHUNKS, files);
+    return "read_parquet(%s%s) WHERE file_row_number < %s"
+        .formatted(
+            FileCall.list(
+                IntStream.range(0, count)
+                    .mapToObj(i -> source.files().get((int) ((long) i * files / count)).path())
+                    .toList()),
+            source.options(),
+            Math.ceilDiv(PlannerLimits.SAMPLE_ROWS_MAX, count));
   }
 
   /** Returns the heads of row groups from all over Parquet files. Only their pages are read. */

@@ -54,8 +54,8 @@ public final class JoinedKeys {
     return spans.getOrDefault(table, Map.of()).entrySet().stream()
         .allMatch(
             span -> {
-              List<KeyBounds> bounds = file.keys().get(span.getKey());
-              return bounds == null || span.getValue().meets(bounds.get(rowGroup));
+              KeyBounds bounds = file.boundsOf(span.getKey(), rowGroup);
+              return bounds == null || span.getValue().meets(bounds);
             });
   }
 
@@ -110,8 +110,9 @@ public final class JoinedKeys {
     long lastStart = Long.MIN_VALUE;
     long firstEnd = Long.MAX_VALUE;
     for (SourceFile file : table.files()) {
-      for (KeyBounds bounds : file.keys().getOrDefault(column, List.of())) {
-        if (!bounds.isAllNull()) {
+      for (int group = 0; group < file.rowGroups().size(); group++) {
+        KeyBounds bounds = file.boundsOf(column, group);
+        if (bounds != null && !bounds.isAllNull()) {
           lastStart = Math.max(lastStart, bounds.smallest());
           firstEnd = Math.min(firstEnd, bounds.largest());
         }

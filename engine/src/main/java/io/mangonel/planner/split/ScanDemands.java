@@ -151,7 +151,7 @@ public final class ScanDemands {
                       edge(range.upper(), range.upperInclusive()))));
       case Expression.Comparison(var operator, var left, var right, var _) ->
           left instanceof Expression.Constant
-              ? ofColumn(right, scan, Stream.of(kept(RowGroupFilter.turned(operator), left)))
+              ? ofColumn(right, scan, Stream.of(kept(KeptKeys.turned(operator), left)))
               : ofColumn(left, scan, Stream.of(kept(operator, right)));
       case Expression.Operation(var operator, var operands, var _)
           when operator == Expression.Operator.IN && operands.size() <= LIST_VALUES_MAX ->
