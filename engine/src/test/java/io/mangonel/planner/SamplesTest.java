@@ -120,6 +120,47 @@ class SamplesTest {
   }
 
   @Test
+  void valuesThatRecurEvenlyAreCountedByThat() throws Exception {
+    write(
+        "sales-1.parquet",
+        """
+        SELECT 'k' || hash(i) % 150000 AS even, if(i % 3 = 0, 'none', even) AS with_default,
+          'k' || if(i % 5 = 0, hash(i) % 3000, i) AS skewed
+        FROM range(2000000) t(i)
+        """);
+    var _ = plan(SALES, "even < with_default AND even < skewed");
+
+    var columns = shadow(SALES).source().statistics().columns();
+    assertThat(columns.get("even").distinct()).isCloseTo(150_000, withinPercentage(10));
+    assertThat(columns.get("with_default").distinct()).isCloseTo(150_000, withinPercentage(10));
+    assertThat(columns.get("skewed").distinct()).isGreaterThan(800_000);
+  }
+
+  @Test
+  void filesThatAreSortedAlikeDoNotMakeTheirKeysSeemFew() throws Exception {
+    for (int file = 0; file < 4; file++) {
+      write(
+          "sales-" + file + ".parquet",
+          "SELECT 'k' || i // 10 * 30 + hash(i // 10 * 4 + %s) %% 30 AS key FROM range(240000) t(i)"
+              .formatted(file));
+    }
+    var _ = plan(SALES, "key < 'k5'");
+
+    assertThat(shadow(SALES).source().statistics().columns().get("key").distinct())
+        .isGreaterThan(60_000);
+  }
+
+  @Test
+  void droppingTheEmptyTextLeavesAllOtherValues() throws Exception {
+    write(
+        "sales-1.parquet",
+        "SELECT if(i % 10 = 0, 'k' || hash(i) % 2000, '') AS phrase FROM range(280000) t(i)");
+
+    assertThat(plan(SALES, "phrase <> '' GROUP BY phrase").stages().getLast().estimatedRows())
+        .isCloseTo(2_000, withinPercentage(10));
+  }
+
+  @Test
   void aColumnThatCannotBeReadCostsOnlyItsOwnEstimates() throws Exception {
     Files.writeString(
         directory.resolve("late.csv"),

@@ -104,14 +104,16 @@ public final class Cardinality {
   }
 
   /**
-   * Conditions on a single column leave the same share of its values as of the rows, and no
-   * condition leaves more than it names. Named values that are too rare for a sample have the mean
-   * number of rows.
+   * Conditions on a single column leave the same share of its values as of the rows, unless they
+   * only drop some that they name. No condition leaves more than it names. Named values that are
+   * too rare for a sample have the mean number of rows.
    */
   private static Estimate filtered(Estimate input, List<Expression> conditions, double rows) {
     var read = Columns.read(conditions);
     List<ColumnStatistics> columns = new ArrayList<>(input.columns());
-    if (read.size() == 1 && rows < input.rows()) {
+    if (read.size() == 1
+        && rows < input.rows()
+        && !conditions.stream().allMatch(Cardinality::dropsNamed)) {
       ColumnStatistics column = columns.get(read.first());
       columns.set(
           read.first(), column.withDistinct(Math.max(1, column.distinct() * rows / input.rows())));
@@ -130,6 +132,20 @@ public final class Cardinality {
       }
     }
     return new Estimate(kept, columns);
+  }
+
+  /** An empty text or a NULL may fill most rows, and is still one value. */
+  private static boolean dropsNamed(Expression condition) {
+    return switch (condition) {
+      case Expression.Comparison(var operator, Column _, Expression.Constant _, var _) ->
+          operator == ComparisonOperator.NOT_EQUAL || operator == ComparisonOperator.DISTINCT;
+      case Expression.Operation(var operator, var operands, var _) ->
+          (operator == Expression.Operator.IS_NOT_NULL || operator == Expression.Operator.NOT_IN)
+              && operands.getFirst() instanceof Column;
+      case Expression.Conjunction(boolean and, var operands, var _) ->
+          and && operands.stream().allMatch(Cardinality::dropsNamed);
+      default -> false;
+    };
   }
 
   /** Returns how many values a condition on one column names, or infinity if it keeps others. */

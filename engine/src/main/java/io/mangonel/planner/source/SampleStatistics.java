@@ -33,6 +33,38 @@ record SampleStatistics(String table, Sample sample, List<Footer> footers, doubl
   /** A column is clustered if no more than this share of the pairs of chunks overlap in it. */
   private static final double OVERLAPPING_SHARE_MAX = 0.5;
 
+  /** The number of values that two chunks share is off by less than a fifth from so many on. */
+  private static final double SHARED_VALUES_MIN = 30;
+
+  /**
+   * With fewer single rows, a value's rows lie side by side. Two chunks then share values if their
+   * files are sorted alike, and not because the values are few.
+   */
+  private static final double SINGLE_SHARE_MIN = 0.8;
+
+  /** So many values, such as defaults, may be frequent in a column that is even otherwise. */
+  private static final double FREQUENT_VALUES_MAX = 10;
+
+  /**
+   * The numbers of a column's values in the sample.
+   *
+   * @param once those that occur in one row
+   * @param summed those of each chunk, added up
+   */
+  private record Seen(
+      double distinct, double once, double summed, double inOneChunk, double inTwoChunks) {
+    /**
+     * Returns whether enough values recur, and about as few are in three chunks or more as if all
+     * were equally frequent. Otherwise those that recur say little of the others.
+     */
+    boolean recurEvenly() {
+      return inTwoChunks >= SHARED_VALUES_MIN
+          && once >= inOneChunk * SINGLE_SHARE_MIN
+          && distinct - inOneChunk - inTwoChunks
+              <= FREQUENT_VALUES_MAX + inTwoChunks * inTwoChunks / inOneChunk;
+    }
+  }
+
   /** One statement measures all columns, because planning it takes long beside small tables. */
   SortedMap<String, ColumnStatistics> of(PlanningConnection connection, List<Column> columns)
       throws SQLException {
@@ -49,7 +81,9 @@ record SampleStatistics(String table, Sample sample, List<Footer> footers, doubl
       Column column = columns.get((int) number(row.getFirst()));
       double distinct = number(row.get(1));
       double summed = number(row.get(3));
-      double estimate = isWhole() ? distinct : extrapolate(distinct, number(row.get(2)), summed);
+      var seen =
+          new Seen(distinct, number(row.get(2)), summed, number(row.get(5)), number(row.get(6)));
+      double estimate = isWhole() ? distinct : extrapolate(seen);
       if (!isWhole() && hasRuns()) {
         // Sorted files may all begin with the same values, which are all that their heads show.
         double changesPerRow = summed / (double) sample.rows() - 1.0 / CHUNK_ROWS;
@@ -120,10 +154,7 @@ record SampleStatistics(String table, Sample sample, List<Footer> footers, doubl
     return sample.spread() != Sample.Spread.EVEN;
   }
 
-  /**
-   * What to select to learn how many values there are, how many of them occur once, how many there
-   * are in all chunks together, and how long they are.
-   */
+  /** Returns what to select to learn what is {@link Seen} of the values, and how long they are. */
   private String question(Column column) {
     String value = Sql.identifier(column.name()) + " AS the_value";
     String bytes =
@@ -131,7 +162,7 @@ record SampleStatistics(String table, Sample sample, List<Footer> footers, doubl
     if (isWhole()) {
       return "count(*), 0, 0, "
           + bytes
-          + " FROM (SELECT "
+          + ", 0, 0 FROM (SELECT "
           + value
           + " FROM "
           + table
@@ -142,6 +173,7 @@ record SampleStatistics(String table, Sample sample, List<Footer> footers, doubl
     // growing.
     return "count(*), count(*) FILTER (n = 1), coalesce(sum(bit_count(chunks)), 0), "
         + bytes
+        + ", count(*) FILTER (bit_count(chunks) = 1), count(*) FILTER (bit_count(chunks) = 2)"
         + " FROM (SELECT "
         + value
         + ", count(*) AS n, bit_or(1 << (rowid // "
@@ -187,19 +219,34 @@ record SampleStatistics(String table, Sample sample, List<Footer> footers, doubl
 
   /**
    * Distinct values of the whole column. When nearly every chunk brings new values (a key, a sorted
-   * column), their number grows with the rows; otherwise the values that occur once tell how many
-   * were not seen (the "Duj1" estimator of Haas et al., 1995).
+   * column), their number grows with the rows, unless enough of them recur to be counted by that.
+   * Otherwise the values that occur once tell how many were not seen (the "Duj1" estimator of Haas
+   * et al., 1995).
    */
-  private double extrapolate(double distinct, double once, double summed) {
+  private double extrapolate(Seen seen) {
     double sampled = (double) sample.rows();
     double chunks = Math.max(1, sampled / CHUNK_ROWS);
-    double perChunk = summed / chunks;
-    double growth = chunks > 1 ? Math.log(distinct / perChunk) / Math.log(chunks) : 0;
+    double perChunk = seen.summed / chunks;
+    double growth = chunks > 1 ? Math.log(seen.distinct / perChunk) / Math.log(chunks) : 0;
     if (hasRuns() && perChunk >= 1 && growth > GROWING) {
-      return perChunk * Math.pow(rows / CHUNK_ROWS, growth);
+      double grown = perChunk * Math.pow(rows / CHUNK_ROWS, growth);
+      return seen.recurEvenly() ? Math.min(grown, recaptured(seen, chunks)) : grown;
     }
-    double seen = sampled / rows;
-    return distinct / Math.max(seen, 1 - (1 - seen) * once / sampled);
+    double share = sampled / rows;
+    return seen.distinct / Math.max(share, 1 - (1 - share) * seen.once / sampled);
+  }
+
+  /**
+   * Estimates the values by those that one chunk has, and those that two share (Chao and Lin,
+   * 2012).
+   */
+  private double recaptured(Seen seen, double chunks) {
+    double share = (double) sample.rows() / rows;
+    return seen.distinct
+        + seen.inOneChunk
+            * seen.inOneChunk
+            / (2 * seen.inTwoChunks * chunks / Math.max(1, chunks - 1)
+                + seen.inOneChunk * share / (1 - share));
   }
 
   private static boolean isCountable(String type) {
