@@ -25,6 +25,7 @@ import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.ir.TypeText;
 import io.mangonel.planner.print.SqlPrinter;
 import io.mangonel.planner.prune.ColumnPruning;
+import io.mangonel.planner.prune.ImpliedTimes;
 import io.mangonel.planner.read.FunctionStability;
 import io.mangonel.planner.read.PlanReader;
 import io.mangonel.planner.read.ReadOutcome;
@@ -97,7 +98,8 @@ final class StagePlanner {
     try {
       return switch (reader.read(bound.planJson())) {
         case ReadOutcome.Plan plan -> {
-          Relation relation = ColumnPruning.prune(plan.relation());
+          Relation relation =
+              ImpliedTimes.addedTo(ColumnPruning.prune(plan.relation()), request.settings());
           Optional<Bound> better =
               sampled
                       || !QueryDistributor.needsSamples(
@@ -236,7 +238,9 @@ final class StagePlanner {
     List<DataType> types =
         bound.columns().stream().map(column -> TypeText.parse(column.type())).toList();
 
-    var relation = Suppliers.memoize(() -> relation(bound));
+    var relation =
+        Suppliers.memoize(
+            () -> relation(bound).map(all -> ImpliedTimes.addedTo(all, request.settings())));
     return WholeStatement.plan(
             new WholeStatement.Text(bound.executable().edited(), prelude, catalog),
             names,

@@ -71,6 +71,20 @@ class IcebergPlanningTest {
   }
 
   @Test
+  void timesPruneFilesThroughTheSessionsZone() throws Exception {
+    var writer = create("zoned", 2, "id int", "t timestamp", "z timestamptz");
+    String row = "SELECT %s AS id, TIMESTAMP '%s' AS t, t AT TIME ZONE 'UTC' AS z";
+    writer.append(row.formatted(1, "2026-03-01 20:00:00"));
+    writer.deleteFile(writer.append(row.formatted(2, "2026-02-20 20:00:00")).location());
+    for (String condition :
+        List.of("t > TIMESTAMPTZ '2026-03-01 10:00:00+00'", "z::DATE = '2026-03-02'")) {
+      assertThat(lake.rows("SELECT id FROM " + writer.scan("") + " WHERE " + condition))
+          .as(condition)
+          .containsExactly("[1]");
+    }
+  }
+
+  @Test
   void oneNanosecondDecidesWhetherAFileIsPruned() throws Exception {
     var writer = create("nanos", 3, "id int", "t timestamptz_ns");
     writer.table().updateSpec().addField(Expressions.day("t")).commit();

@@ -1,4 +1,6 @@
-/** Relations without the columns that nobody reads. */
+/**
+ * Relations that read less: without the columns that nobody needs, and with bounds for their scans.
+ */
 @NullMarked
 package io.mangonel.planner.prune;
 
