@@ -161,6 +161,21 @@ class SamplesTest {
   }
 
   @Test
+  void aConditionOnLongTextsIsNotJudgedByTheirBeginnings() throws Exception {
+    write(
+        "sales-1.parquet",
+        """
+        SELECT i % 10 AS shop, md5(i::VARCHAR) || if(i % 4 < 2, repeat('.', 600) || 'end', '') AS body
+        FROM range(40000) t(i)
+        """);
+
+    assertEstimate(SALES, "length(body) > 500", 6_000);
+    assertEstimate(SALES, "body LIKE '%end' AND shop = 4", 600);
+    assertEstimate(SALES, "length(body) > 100", 20_000);
+    assertEstimate(SALES, "body = md5('2')", 1);
+  }
+
+  @Test
   void aColumnThatCannotBeReadCostsOnlyItsOwnEstimates() throws Exception {
     Files.writeString(
         directory.resolve("late.csv"),

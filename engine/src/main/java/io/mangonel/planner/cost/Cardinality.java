@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** How many rows an operator gives, from what is known of its inputs. */
 public final class Cardinality {
   /** The share of rows that an unknown condition keeps. */
-  private static final double CONDITION_SELECTIVITY = 0.3;
+  public static final double CONDITION_SELECTIVITY = 0.3;
 
   /** An anti join keeps at least this share: the distinct counts are bounds, not facts. */
   private static final double ANTI_SELECTIVITY_MIN = 0.2;

@@ -138,10 +138,12 @@ public record TableSource(
    */
   ColumnStatistics estimateOf(String column, DataType type) {
     ColumnStatistics sampled = statistics.columns().get(column);
-    if (sampled != null) {
-      return sampled;
-    }
     Double width = statistics.textWidths().get(column);
+    if (sampled != null) {
+      return width == null || sampled.blind().cutShare() == 0 || width < sampled.bytes()
+          ? sampled
+          : new ColumnStatistics(sampled.distinct(), width, null, false, sampled.blind());
+    }
     if (width == null && type.sql().equals("VARCHAR")) {
       double bytes = files.stream().mapToDouble(SourceFile::bytes).sum();
       width = bytes / Math.max(1, statistics.rows()) / columns.size();
@@ -162,7 +164,7 @@ public record TableSource(
   /** Returns whether the sample has shown that a column's values depend on their place. */
   public boolean isClusteredBy(String column) {
     ColumnStatistics sampled = statistics.columns().get(column);
-    return sampled != null && sampled.clustered();
+    return sampled != null && sampled.blind().clustered();
   }
 
   public Optional<LeadingFiles> leading() {
@@ -318,14 +320,12 @@ public record TableSource(
    * @param bytes average size of a value, uncompressed
    * @param origin the scan whose rows decide its values, or null
    * @param atMost whether {@code distinct} only bounds the values, which may be far fewer
-   * @param clustered whether its values depend on their place in the table, as a log's times do. A
-   *     sample of a few runs of rows then misses most of them, however many rows they have
    */
   public record ColumnStatistics(
-      double distinct, double bytes, @Nullable Origin origin, boolean atMost, boolean clustered) {
+      double distinct, double bytes, @Nullable Origin origin, boolean atMost, BlindSpots blind) {
     public ColumnStatistics(
         double distinct, double bytes, @Nullable Origin origin, boolean atMost) {
-      this(distinct, bytes, origin, atMost, false);
+      this(distinct, bytes, origin, atMost, BlindSpots.NONE);
     }
 
     public ColumnStatistics(double distinct, double bytes) {
@@ -338,12 +338,23 @@ public record TableSource(
     }
 
     public ColumnStatistics withDistinct(double values) {
-      return new ColumnStatistics(values, bytes, origin, atMost, clustered);
+      return new ColumnStatistics(values, bytes, origin, atMost, blind);
     }
 
     ColumnStatistics from(@Nullable Origin other) {
-      return new ColumnStatistics(distinct, bytes, other, atMost, clustered);
+      return new ColumnStatistics(distinct, bytes, other, atMost, blind);
     }
+  }
+
+  /**
+   * What the sample of a table does not show of a column.
+   *
+   * @param clustered whether its values depend on their place in the table, as a log's times do. A
+   *     few runs of rows then miss most of them, however many rows they have
+   * @param cutShare the share of its rows with a text that the sample has only the beginning of
+   */
+  public record BlindSpots(boolean clustered, double cutShare) {
+    static final BlindSpots NONE = new BlindSpots(false, 0);
   }
 
   /**

@@ -61,14 +61,53 @@ public record KeptShare(
     if (sampled == 0 || open.isEmpty() || !table.hasSampleOf(pruned(rows).scans().getFirst())) {
       return 1;
     }
-    List<Expression> clustered =
-        open.stream().filter(each -> readsOnly(each, scan, table::isClusteredBy)).toList();
-    // The rows that a snapshot's filters keep lie in its listed files.
-    double share =
-        clustered.isEmpty()
-            ? share(rows) * (listed.table() == null ? 1 : pruning())
-            : ofClustered(scan, clustered) * ofOthers(scan, clustered, open);
+    double share = Math.max(seen(rows, open), amongCutTexts(scan, open));
     return Double.isNaN(share) ? 1 : Math.min(1, share);
+  }
+
+  /**
+   * @param rows the scan with these conditions
+   */
+  private double seen(Relation rows, List<Expression> conditions) {
+    var scan = (Relation.Scan) rows.unfiltered();
+    List<Expression> clustered =
+        conditions.stream().filter(each -> readsOnly(each, scan, table::isClusteredBy)).toList();
+    // The rows that a snapshot's filters keep lie in its listed files.
+    return clustered.isEmpty()
+        ? share(rows) * (listed.table() == null ? 1 : pruning())
+        : ofClustered(scan, clustered) * ofOthers(scan, clustered, conditions);
+  }
+
+  /**
+   * Guesses the share that is kept among the texts of which the sample has only the beginning. That
+   * shows neither their length nor their later words.
+   */
+  private double amongCutTexts(Relation.Scan scan, List<Expression> conditions) {
+    List<Expression> others = new ArrayList<>();
+    double cut = 0;
+    for (Expression condition : conditions) {
+      double ofCondition =
+          Columns.read(condition).stream()
+              .map(scan.columns()::get)
+              .filter(_ -> Double.isInfinite(Cardinality.named(condition)))
+              .mapToDouble(this::cutShare)
+              .max()
+              .orElse(0);
+      cut = Math.max(cut, ofCondition);
+      if (ofCondition == 0) {
+        others.add(condition);
+      }
+    }
+    return cut == 0
+        ? 0
+        : cut
+            * Cardinality.CONDITION_SELECTIVITY
+            * (others.isEmpty() ? 1 : seen(where(scan, others), others));
+  }
+
+  private double cutShare(@Nullable String column) {
+    var known = column == null ? null : table.statistics().columns().get(column);
+    return known == null ? 0 : known.blind().cutShare();
   }
 
   /** Clustered columns tend to go together, as a time and a serial number do, so the least wins. */

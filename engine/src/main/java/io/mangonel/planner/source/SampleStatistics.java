@@ -1,7 +1,9 @@
 package io.mangonel.planner.source;
 
+import io.mangonel.planner.cost.TableSource.BlindSpots;
 import io.mangonel.planner.cost.TableSource.ColumnStatistics;
 import io.mangonel.planner.cost.TableSource.KeyBounds;
+import io.mangonel.planner.database.PlannerLimits;
 import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.source.ParquetFooters.Footer;
@@ -98,7 +100,11 @@ record SampleStatistics(String table, Sample sample, List<Footer> footers, doubl
       statistics.put(
           column.name(),
           new ColumnStatistics(
-              limited(column, estimate), Math.max(1, size), null, false, isClustered));
+              limited(column, estimate),
+              Math.max(1, size),
+              null,
+              false,
+              new BlindSpots(isClustered, number(row.get(7)) / (double) sample.rows())));
     }
     return statistics;
   }
@@ -156,31 +162,28 @@ record SampleStatistics(String table, Sample sample, List<Footer> footers, doubl
 
   /** Returns what to select to learn what is {@link Seen} of the values, and how long they are. */
   private String question(Column column) {
-    String value = Sql.identifier(column.name()) + " AS the_value";
-    String bytes =
-        TableSample.isText(column) ? "coalesce(avg(strlen(the_value::VARCHAR)), 0)" : "0.0";
+    boolean text = TableSample.isText(column);
+    String bytes = text ? "coalesce(avg(strlen(the_value::VARCHAR)), 0)" : "0.0";
+    String cut =
+        text
+            ? "coalesce(sum(n) FILTER (length(the_value) >= %s), 0)"
+                .formatted(PlannerLimits.SAMPLE_TEXT_CHARACTERS_MAX)
+            : "0";
+    String values = "SELECT " + Sql.identifier(column.name()) + " AS the_value, count(*) AS n";
     if (isWhole()) {
-      return "count(*), 0, 0, "
-          + bytes
-          + ", 0, 0 FROM (SELECT "
-          + value
-          + " FROM "
-          + table
-          + " GROUP BY 1)";
+      return "count(*), 0, 0, %s, 0, 0, %s FROM (%s FROM %s GROUP BY 1)"
+          .formatted(bytes, cut, values, table);
     }
     // A bit for each chunk is cheaper than count(DISTINCT chunk), which keeps a set for each value.
     // NULL is left out: it occurs in every chunk, and would hide that a sorted column keeps
     // growing.
-    return "count(*), count(*) FILTER (n = 1), coalesce(sum(bit_count(chunks)), 0), "
-        + bytes
-        + ", count(*) FILTER (bit_count(chunks) = 1), count(*) FILTER (bit_count(chunks) = 2)"
-        + " FROM (SELECT "
-        + value
-        + ", count(*) AS n, bit_or(1 << (rowid // "
-        + CHUNK_ROWS
-        + " & 15)) AS chunks FROM "
-        + table
-        + " GROUP BY 1) WHERE the_value IS NOT NULL";
+    return """
+    count(*), count(*) FILTER (n = 1), coalesce(sum(chunks), 0), %s,
+      count(*) FILTER (chunks = 1), count(*) FILTER (chunks = 2), %s
+    FROM (%s, bit_count(bit_or(1 << (rowid // %s & 15))) AS chunks FROM %s GROUP BY 1)
+    WHERE the_value IS NOT NULL\
+    """
+        .formatted(bytes, cut, values, CHUNK_ROWS, table);
   }
 
   /** Returns the rows of the largest file whose row groups rise in a column, or 0. */
