@@ -29,9 +29,10 @@ import org.jspecify.annotations.Nullable;
  * Gives a scan the bounds that its conditions on converted times imply. In {@code at > now() -
  * INTERVAL 7 DAY} and {@code at::DATE = '2026-01-31'} a time zone stands between the column and the
  * constant, so no file or row group would be skipped, and every row would be converted. The
- * conditions themselves stay, and decide about the rows within the bounds.
+ * conditions themselves stay, and decide about the rows near the bounds.
  */
 public final class ImpliedTimes {
+  private static final DataType BOOLEAN = new DataType.Simple("BOOLEAN");
   private static final String DATE = "DATE";
   private static final String ZONED = "TIMESTAMP WITH TIME ZONE";
   private static final Set<String> TIMES = Set.of(DATE, "TIMESTAMP", ZONED);
@@ -41,9 +42,9 @@ public final class ImpliedTimes {
   private static final Duration OFFSET_MAX = Duration.ofDays(1);
 
   /** Other years are rare, and have other spellings or calendars. */
-  private static final int YEAR_MIN = 1800;
+  private static final Instant FIRST = Instant.parse("1800-01-01T00:00:00Z");
 
-  private static final int YEAR_MAX = 9000;
+  private static final Instant LAST = Instant.parse("9000-01-01T00:00:00Z");
 
   /**
    * An expression that differs little from a column, if both are read as times of UTC.
@@ -57,8 +58,20 @@ public final class ImpliedTimes {
     }
   }
 
-  /** The first and the last time that a constant stands for. */
-  private record Span(Instant first, Instant last) {}
+  /**
+   * One side of what a condition asks of a value.
+   *
+   * @param lower whether the value is at least the least of the constants, or else at most the
+   *     greatest
+   * @param keepsAll whether all values on that side meet this part of the condition
+   */
+  private record Limit(
+      Expression value, List<Expression> constants, boolean lower, boolean keepsAll) {
+    static List<Limit> among(Expression value, List<Expression> constants) {
+      return List.of(
+          new Limit(value, constants, true, false), new Limit(value, constants, false, false));
+    }
+  }
 
   private final Duration sessionOffsetMax;
 
@@ -82,7 +95,8 @@ public final class ImpliedTimes {
     return switch (relation) {
       case Relation.Scan scan -> bounded(scan, scan.filters());
       case Relation.Filter(Relation.Scan scan, var conditions) ->
-          new Relation.Filter(bounded(scan, Lists.concat(scan.filters(), conditions)), conditions);
+          new Relation.Filter(
+              bounded(scan, Lists.concat(scan.filters(), conditions)), shortened(conditions));
       case Relation other -> Inputs.replaced(other, this::rewritten);
     };
   }
@@ -92,67 +106,107 @@ public final class ImpliedTimes {
     return bounds.isEmpty()
         ? scan
         : new Relation.Scan(
-            scan.table(), scan.columns(), scan.types(), Lists.concat(bounds, scan.filters()));
+            scan.table(),
+            scan.columns(),
+            scan.types(),
+            Lists.concat(bounds, shortened(scan.filters())));
   }
 
   private Stream<Expression> implied(Expression condition) {
+    return condition instanceof Expression.Conjunction(boolean and, var operands, var _) && and
+        ? operands.stream().flatMap(this::implied)
+        : limits(condition).stream().flatMap(limit -> bound(limit).stream());
+  }
+
+  /** Lets the rows that are sure to meet a condition pass without being converted. */
+  private List<Expression> shortened(List<Expression> conditions) {
+    List<Expression> shortened = new ArrayList<>();
+    for (Expression condition : conditions) {
+      List<Limit> limits = limits(condition);
+      List<Expression> sure = limits.stream().flatMap(limit -> sure(limit).stream()).toList();
+      if (sure.isEmpty() || sure.size() < limits.size()) {
+        shortened.add(condition);
+      } else {
+        Expression all =
+            sure.size() == 1 ? sure.getFirst() : new Expression.Conjunction(true, sure, BOOLEAN);
+        shortened.add(new Expression.Conjunction(false, List.of(all, condition), BOOLEAN));
+      }
+    }
+    return shortened;
+  }
+
+  private static List<Limit> limits(Expression condition) {
     return switch (condition) {
-      case Expression.Conjunction(boolean and, var operands, var _) when and ->
-          operands.stream().flatMap(this::implied);
       case Expression.Between range ->
-          Stream.concat(
-              bounds(range.operand(), List.of(range.lower()), true, false),
-              bounds(range.operand(), List.of(range.upper()), false, true));
+          List.of(
+              new Limit(range.operand(), List.of(range.lower()), true, true),
+              new Limit(range.operand(), List.of(range.upper()), false, true));
       case Expression.Operation(var operator, var operands, var _)
           when operator == Expression.Operator.IN ->
-          bounds(operands.getFirst(), operands.subList(1, operands.size()), true, true);
+          Limit.among(operands.getFirst(), operands.subList(1, operands.size()));
       case Expression.Comparison(var operator, var left, var right, var _) -> {
         boolean turned = left instanceof Constant;
-        boolean above =
-            operator == ComparisonOperator.GREATER
-                || operator == ComparisonOperator.GREATER_OR_EQUAL;
-        boolean below =
-            operator == ComparisonOperator.LESS || operator == ComparisonOperator.LESS_OR_EQUAL;
-        boolean equal = operator == ComparisonOperator.EQUAL;
-        yield bounds(
-            turned ? right : left,
-            List.of(turned ? left : right),
-            equal || (turned ? below : above),
-            equal || (turned ? above : below));
+        Expression value = turned ? right : left;
+        List<Expression> other = List.of(turned ? left : right);
+        yield switch (operator) {
+          case EQUAL -> Limit.among(value, other);
+          case GREATER, GREATER_OR_EQUAL -> List.of(new Limit(value, other, !turned, true));
+          case LESS, LESS_OR_EQUAL -> List.of(new Limit(value, other, turned, true));
+          case NOT_EQUAL, NOT_DISTINCT, DISTINCT -> List.of();
+        };
       }
-      default -> Stream.empty();
+      default -> List.of();
     };
   }
 
-  /**
-   * Returns bounds of the column below a value.
-   *
-   * @param from whether the value is at least the least of the constants
-   * @param upTo whether it is at most the greatest
-   */
-  private Stream<Expression> bounds(
-      Expression value, List<Expression> constants, boolean from, boolean upTo) {
-    Expression ofYear = argumentOfYear(value);
-    Near near = ofYear == null ? near(value) : local(ofYear);
-    if (near == null || value instanceof Column) {
-      return Stream.empty();
-    }
-    List<Instant> ends = new ArrayList<>();
-    for (Expression constant : constants) {
-      Optional<Span> span = span(constant, ofYear != null);
-      if (span.isEmpty()) {
-        return Stream.empty();
-      }
-      Collections.addAll(ends, span.get().first, span.get().last);
-    }
-    Instant first = Collections.min(ends).minus(near.later);
-    Instant last = Collections.max(ends).plus(near.earlier);
+  /** Returns a condition on the column that all rows within a limit meet. */
+  private Optional<Expression> bound(Limit limit) {
+    Expression ofYear = argumentOfYear(limit.value);
+    Near near = ofYear == null ? near(limit.value) : local(ofYear);
     // The year of an instant has no era, so 2026 may also be one before Christ.
-    boolean rises = ofYear == null || !isZoned(ofYear.type());
-    return Stream.concat(
-        Stream.of(compared(near.column, ComparisonOperator.GREATER_OR_EQUAL, first))
-            .filter(_ -> from && rises),
-        Stream.of(compared(near.column, ComparisonOperator.LESS_OR_EQUAL, last)).filter(_ -> upTo));
+    if (near == null
+        || limit.value instanceof Column
+        || (limit.lower && ofYear != null && isZoned(ofYear.type()))) {
+      return Optional.empty();
+    }
+    return end(limit, ofYear != null)
+        .map(
+            end ->
+                limit.lower
+                    ? compared(
+                        near.column, ComparisonOperator.GREATER_OR_EQUAL, end.minus(near.later))
+                    : compared(
+                        near.column, ComparisonOperator.LESS_OR_EQUAL, end.plus(near.earlier)));
+  }
+
+  /** Returns a condition on the column whose rows are all within a limit. */
+  private Optional<Expression> sure(Limit limit) {
+    Near near = near(limit.value);
+    if (near == null || limit.value instanceof Column || !limit.keepsAll) {
+      return Optional.empty();
+    }
+    return end(limit, false)
+        .map(
+            end ->
+                limit.lower
+                    ? compared(near.column, ComparisonOperator.GREATER, end.plus(near.earlier))
+                    : compared(near.column, ComparisonOperator.LESS, end.minus(near.later)));
+  }
+
+  /** Returns the first time of a lower limit, or the last of an upper one. */
+  private static Optional<Instant> end(Limit limit, boolean isYear) {
+    List<Instant> ends = new ArrayList<>();
+    for (Expression constant : limit.constants) {
+      Optional<Instant> time = time(constant, isYear);
+      if (time.isEmpty()) {
+        return Optional.empty();
+      }
+      ends.add(time.get());
+    }
+    return Optional.of(
+        limit.lower
+            ? Collections.min(ends)
+            : Collections.max(ends).atOffset(ZoneOffset.UTC).plusYears(isYear ? 1 : 0).toInstant());
   }
 
   private static @Nullable Expression argumentOfYear(Expression value) {
@@ -181,7 +235,7 @@ public final class ImpliedTimes {
       case Column column -> {
         return new Near(column, Duration.ZERO, Duration.ZERO);
       }
-      case Expression.Cast cast -> {
+      case Expression.Cast cast when !cast.tryCast() -> {
         operand = near(cast.operand());
         offset =
             isZoned(cast.type()) == isZoned(cast.operand().type())
@@ -204,23 +258,16 @@ public final class ImpliedTimes {
     return operand == null ? null : operand.shifted(offset.plus(cut), offset);
   }
 
-  private static Optional<Span> span(Expression constant, boolean isYear) {
+  /** Returns a constant's time, which for a year is its beginning. */
+  private static Optional<Instant> time(Expression constant, boolean isYear) {
     String text = constant instanceof Constant(String sql, var _) ? RowFilters.literal(sql) : null;
-    if (text == null) {
-      return Optional.empty();
-    }
     try {
-      Instant first = isYear ? start(Integer.parseInt(text)) : TableValues.instant(text);
-      int year = first.atOffset(ZoneOffset.UTC).getYear();
-      return Optional.of(new Span(first, isYear ? start(year + 1) : first))
-          .filter(_ -> year >= YEAR_MIN && year <= YEAR_MAX);
-    } catch (DateTimeException | NumberFormatException otherForm) {
+      return Optional.ofNullable(text)
+          .map(some -> TableValues.instant(isYear ? some + "-01-01" : some))
+          .filter(time -> time.isAfter(FIRST) && time.isBefore(LAST));
+    } catch (DateTimeException otherForm) {
       return Optional.empty();
     }
-  }
-
-  private static Instant start(int year) {
-    return LocalDate.of(year, 1, 1).atStartOfDay().toInstant(ZoneOffset.UTC);
   }
 
   private static Expression compared(Column column, ComparisonOperator operator, Instant bound) {
@@ -229,8 +276,7 @@ public final class ImpliedTimes {
         type.sql().equals(DATE)
             ? "DATE '" + TableValues.text(LocalDate.ofInstant(bound, ZoneOffset.UTC)) + "'"
             : "CAST('" + TableValues.text(bound, isZoned(type)) + "' AS " + type.sql() + ")";
-    return new Expression.Comparison(
-        operator, column, new Constant(sql, type), new DataType.Simple("BOOLEAN"));
+    return new Expression.Comparison(operator, column, new Constant(sql, type), BOOLEAN);
   }
 
   private static boolean isZoned(DataType type) {
