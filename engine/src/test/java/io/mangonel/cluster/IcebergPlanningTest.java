@@ -221,8 +221,8 @@ class IcebergPlanningTest {
     for (int day = 0; day < 16; day++) {
       writer.append("SELECT " + day + " AS day, v, v % 4 AS kind FROM range(8000) t(v)");
     }
-    String joined = "SELECT a.v FROM %1$s a JOIN %1$s b USING (v) WHERE a.day = 15 AND b.day = 15";
-    assertThat(lake.explain(joined.formatted(writer.scan("")) + " AND a.kind = 1 AND b.kind = 1"))
+    String last = "(FROM " + writer.scan("") + " WHERE day = 15 AND kind = 1)";
+    assertThat(lake.explain("SELECT v FROM " + last + " a JOIN " + last + " b USING (v)"))
         .containsPattern("stage 0: .*about (19|20)\\d\\d rows");
   }
 
