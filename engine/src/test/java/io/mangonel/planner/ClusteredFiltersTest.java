@@ -13,6 +13,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -118,7 +119,7 @@ class ClusteredFiltersTest {
           text    | tenant = 'tenant58'                                            | 7
           """)
   void theEstimateIsNearTheTruth(String table, String condition, double factor) throws Exception {
-    double rows = count(TABLES.get(table) + " WHERE " + condition);
+    double rows = count(source(table) + " WHERE " + condition);
     assertThat(scanning(table, condition).estimatedRows()).isBetween(rows / factor, rows * factor);
   }
 
@@ -190,8 +191,12 @@ class ClusteredFiltersTest {
             SELECT max(n) FROM (
               SELECT lag(kind) OVER (PARTITION BY visitor ORDER BY born) AS n FROM %s WHERE %s)
             """
-            .formatted(TABLES.get(table), condition))
+            .formatted(source(table), condition))
         .getFirst();
+  }
+
+  private static String source(String table) {
+    return Objects.requireNonNull(TABLES.get(table));
   }
 
   private static List<StagePlan> plan(String sql) {

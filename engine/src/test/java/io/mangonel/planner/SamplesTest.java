@@ -18,6 +18,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -88,6 +89,11 @@ class SamplesTest {
     return bind(request("FROM " + table)).shadows().getFirst();
   }
 
+  private double distinct(String column) {
+    var columns = shadow(SALES).source().statistics().columns();
+    return Objects.requireNonNull(columns.get(column)).distinct();
+  }
+
   private String holder(String table) {
     return shadow(table).source().name();
   }
@@ -130,10 +136,9 @@ class SamplesTest {
         """);
     var _ = plan(SALES, "even < with_default AND even < skewed");
 
-    var columns = shadow(SALES).source().statistics().columns();
-    assertThat(columns.get("even").distinct()).isCloseTo(150_000, withinPercentage(10));
-    assertThat(columns.get("with_default").distinct()).isCloseTo(150_000, withinPercentage(10));
-    assertThat(columns.get("skewed").distinct()).isGreaterThan(800_000);
+    assertThat(distinct("even")).isCloseTo(150_000, withinPercentage(10));
+    assertThat(distinct("with_default")).isCloseTo(150_000, withinPercentage(10));
+    assertThat(distinct("skewed")).isGreaterThan(800_000);
   }
 
   @Test
@@ -146,8 +151,7 @@ class SamplesTest {
     }
     var _ = plan(SALES, "key < 'k5'");
 
-    assertThat(shadow(SALES).source().statistics().columns().get("key").distinct())
-        .isGreaterThan(60_000);
+    assertThat(distinct("key")).isGreaterThan(60_000);
   }
 
   @Test

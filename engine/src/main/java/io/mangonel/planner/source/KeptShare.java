@@ -166,7 +166,8 @@ public record KeptShare(
 
   /** Returns the share that the other conditions keep of what the clustered ones leave. */
   private double ofOthers(Relation.Scan scan, List<Expression> clustered, List<Expression> all) {
-    List<Expression> others = all.stream().filter(each -> !clustered.contains(each)).toList();
+    List<Expression> others =
+        all.stream().filter(each -> !readsOnly(each, scan, table::isClusteredBy)).toList();
     if (others.isEmpty()) {
       return 1;
     }
