@@ -50,32 +50,31 @@ final class FooterKeys {
     return chunk.nulls() == chunk.values() ? KeyBounds.allNull(chunk.nulls()) : null;
   }
 
-  /** By column, one entry per row group. */
-  SortedMap<String, List<KeyBounds>> proven(int rowGroups) {
-    SortedMap<String, List<KeyBounds>> proven = complete(rowGroups);
-    proven.values().removeIf(bounds -> overlapped(bounds) > OVERLAPPED_MAX);
-    return proven;
-  }
-
   /**
-   * Returns the bounds of the other columns, as {@link SourceFile#coarse} has them. A day may fill
-   * many row groups, or a file whose rows are in no order.
+   * The bounds of a file's columns, as {@link SourceFile} has them.
+   *
+   * @param keys one entry per row group, for the columns that are nearly sorted
+   * @param coarse for the others. A day may fill many row groups, or a file whose rows are in no
+   *     order
    */
-  Map<String, List<KeyBounds>> coarse(int rowGroups) {
+  record Proven(SortedMap<String, List<KeyBounds>> keys, Map<String, List<KeyBounds>> coarse) {}
+
+  Proven proven(int rowGroups) {
+    SortedMap<String, List<KeyBounds>> keys = new TreeMap<>();
     Map<String, List<KeyBounds>> coarse = new HashMap<>();
     complete(rowGroups)
         .forEach(
             (column, bounds) -> {
               double overlapped = overlapped(bounds);
-              if (overlapped > OVERLAPPED_MAX) {
-                coarse.put(
-                    column,
-                    overlapped <= rowGroups * CLUSTERED_SHARE_MAX
-                        ? bounds
-                        : List.of(bounds.stream().reduce(KeyBounds::and).orElseThrow()));
+              if (overlapped <= OVERLAPPED_MAX) {
+                keys.put(column, bounds);
+              } else if (overlapped <= rowGroups * CLUSTERED_SHARE_MAX) {
+                coarse.put(column, bounds);
+              } else {
+                coarse.put(column, List.of(bounds.stream().reduce(KeyBounds::and).orElseThrow()));
               }
             });
-    return Map.copyOf(coarse);
+    return new Proven(keys, Map.copyOf(coarse));
   }
 
   private SortedMap<String, List<KeyBounds>> complete(int rowGroups) {

@@ -228,11 +228,12 @@ public final class ParquetFooters {
       }
     }
     few.values().removeIf(FewValues::areMany);
+    FooterKeys.Proven proven = keys.proven(layout.groups().size());
     return new Footer(
         layout.groups().stream().map(ParquetLayout.Group::rows).toList(),
         ranges,
-        keys.proven(layout.groups().size()),
-        keys.coarse(layout.groups().size()),
+        proven.keys(),
+        proven.coarse(),
         heavy,
         few,
         Map.copyOf(textBytes),

@@ -8,6 +8,7 @@ import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.source.Sample.Spread;
 import io.mangonel.planner.source.ShadowTables.Shadow;
+import io.mangonel.planner.split.ScanSplits;
 import io.mangonel.planner.stage.LeadingFiles;
 import io.mangonel.planner.stage.StageInput.Column;
 import java.io.IOException;
@@ -185,10 +186,9 @@ final class TableSample {
             rows);
   }
 
-  /** Files that are united by name have the table's columns only together. */
   private static boolean mayBeSpread(TableSource source) {
     return source.files().size() >= PlannerLimits.SAMPLE_CHUNKS
-        && !source.options().toLowerCase(Locale.ROOT).contains("union_by_name");
+        && !ScanSplits.isIndivisible(source);
   }
 
   /** Returns the first rows of Parquet files from all over a table. That needs no footers. */

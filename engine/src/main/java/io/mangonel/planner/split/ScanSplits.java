@@ -211,7 +211,7 @@ public final class ScanSplits {
   }
 
   /** Files with different columns: only together do they have the columns of the table. */
-  static boolean isIndivisible(TableSource source) {
+  public static boolean isIndivisible(TableSource source) {
     return source.options().toLowerCase(Locale.ROOT).contains("union_by_name");
   }
 }
