@@ -1,5 +1,13 @@
 package io.mangonel.planner.aggregate;
 
+import static io.mangonel.planner.ir.Types.BIGINT;
+import static io.mangonel.planner.ir.Types.BOOLEAN;
+import static io.mangonel.planner.ir.Types.DOUBLE;
+import static io.mangonel.planner.ir.Types.HUGEINT;
+import static io.mangonel.planner.ir.Types.INTEGER;
+import static io.mangonel.planner.ir.Types.UBIGINT;
+import static io.mangonel.planner.ir.Types.VARCHAR;
+
 import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.AggregateCall;
@@ -32,12 +40,6 @@ public record AggregateSplit(
     List<DataType> carried,
     IntFunction<List<AggregateCall>> combine,
     IntFunction<Expression> finish) {
-
-  private static final DataType DOUBLE = new DataType.Simple("DOUBLE");
-  private static final DataType BIGINT = new DataType.Simple("BIGINT");
-  private static final DataType UBIGINT = new DataType.Simple("UBIGINT");
-  private static final DataType BOOLEAN = new DataType.Simple("BOOLEAN");
-  private static final DataType HUGEINT = new DataType.Simple("HUGEINT");
 
   /** The opaque type of a state in DuckDB. Such a value never leaves its stage. */
   private static final DataType STATE = new DataType.Simple("AGGREGATE_STATE");
@@ -227,13 +229,13 @@ public record AggregateSplit(
   }
 
   private static List<Expression> signature(String aggregate, List<DataType> arguments) {
-    var text = new DataType.Simple("VARCHAR");
     String types =
         arguments.stream()
             .map(type -> Sql.literal(type.sql()))
             .collect(Collectors.joining(", ", "[", "]"));
     return List.of(
-        new Constant(Sql.literal(aggregate), text), new Constant(types, new DataType.ListOf(text)));
+        new Constant(Sql.literal(aggregate), VARCHAR),
+        new Constant(types, new DataType.ListOf(VARCHAR)));
   }
 
   private static Expression toState(Expression fields, List<Expression> signature) {
@@ -385,8 +387,7 @@ public record AggregateSplit(
   }
 
   private static Expression number(int value) {
-    return new Cast(
-        new Constant(Integer.toString(value), new DataType.Simple("INTEGER")), false, BIGINT);
+    return new Cast(new Constant(Integer.toString(value), INTEGER), false, BIGINT);
   }
 
   /** Returns the indexes of all groups. */

@@ -1,5 +1,10 @@
 package io.mangonel.planner.aggregate;
 
+import static io.mangonel.planner.ir.Types.BIGINT;
+import static io.mangonel.planner.ir.Types.DOUBLE;
+import static io.mangonel.planner.ir.Types.HUGEINT;
+import static io.mangonel.planner.ir.Types.UBIGINT;
+
 import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.DataType.Field;
 import io.mangonel.planner.ir.DataType.Struct;
@@ -13,8 +18,6 @@ import java.util.Optional;
  * keeps exactly are listed. A test compares the table with the pinned DuckDB.
  */
 final class AggregateStates {
-  private static final DataType DOUBLE = new DataType.Simple("DOUBLE");
-  private static final DataType UBIGINT = new DataType.Simple("UBIGINT");
 
   /** Sketches of parts combine to exactly the sketch of all rows. */
   static final String SKETCHED = "approx_count_distinct";
@@ -108,10 +111,8 @@ final class AggregateStates {
   static Optional<Struct> ofAverage(DataType argument) {
     return switch (argument.sql()) {
       case "TIMESTAMP", "TIMESTAMP WITH TIME ZONE", "TIME", "TIME WITH TIME ZONE" ->
-          Optional.of(struct(count(), part("value", new DataType.Simple("HUGEINT"))));
-      case "INTERVAL" ->
-          Optional.of(
-              struct(part("count", new DataType.Simple("BIGINT")), part("value", argument)));
+          Optional.of(struct(count(), part("value", HUGEINT)));
+      case "INTERVAL" -> Optional.of(struct(part("count", BIGINT), part("value", argument)));
       default -> Optional.empty();
     };
   }

@@ -1,5 +1,10 @@
 package io.mangonel.planner.aggregate;
 
+import static io.mangonel.planner.ir.Types.BIGINT;
+import static io.mangonel.planner.ir.Types.BOOLEAN;
+import static io.mangonel.planner.ir.Types.DOUBLE;
+import static io.mangonel.planner.ir.Types.VARCHAR;
+
 import com.google.common.primitives.Doubles;
 import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
@@ -29,9 +34,6 @@ import java.util.regex.Pattern;
  * @param type of the result for one fraction
  */
 public record CountedQuantile(Kind kind, List<Double> fractions, boolean isList, DataType type) {
-  private static final DataType BIGINT = new DataType.Simple("BIGINT");
-  private static final DataType BOOLEAN = new DataType.Simple("BOOLEAN");
-  private static final DataType DOUBLE = new DataType.Simple("DOUBLE");
   private static final DataType FLOAT = new DataType.Simple("FLOAT");
 
   /** Groups, sorts and quantiles compare these alike, as they do decimals. */
@@ -174,7 +176,7 @@ public record CountedQuantile(Kind kind, List<Double> fractions, boolean isList,
   private Expression between(Column first, Column second, Expression way) {
     Expression apart = greater(way, number(0));
     if (kind == Kind.MEDIAN) {
-      var median = new Constant("'median'", new DataType.Simple("VARCHAR"));
+      var median = new Constant("'median'", VARCHAR);
       return new Call(
           "list_aggregate",
           List.of(list(List.of(first, Expression.Case.orNull(apart, second))), median),

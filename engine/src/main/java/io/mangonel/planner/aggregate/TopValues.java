@@ -1,5 +1,8 @@
 package io.mangonel.planner.aggregate;
 
+import static io.mangonel.planner.ir.Types.BIGINT;
+import static io.mangonel.planner.ir.Types.VARCHAR;
+
 import com.google.common.primitives.Ints;
 import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
@@ -20,7 +23,6 @@ final class TopValues {
   private static final Set<String> OF_KEYS = Set.of("min", "max");
   private static final Set<String> OF_VALUES =
       Set.of("arg_min", "argmin", "min_by", "arg_max", "argmax", "max_by");
-  private static final DataType BIGINT = new DataType.Simple("BIGINT");
 
   /** The lists of all tasks are sorted as one, which cannot spill. */
   private static final int COUNT_MAX = 10_000;
@@ -61,8 +63,7 @@ final class TopValues {
                 .toList(),
         at -> {
           var positions = new DataType.ListOf(BIGINT);
-          var direction =
-              new Constant(largest ? "'DESC'" : "'ASC'", new DataType.Simple("VARCHAR"));
+          var direction = new Constant(largest ? "'DESC'" : "'ASC'", VARCHAR);
           Expression order =
               call(
                   "list_grade_up",

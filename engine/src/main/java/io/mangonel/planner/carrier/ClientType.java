@@ -1,5 +1,8 @@
 package io.mangonel.planner.carrier;
 
+import static io.mangonel.planner.ir.Types.INTEGER;
+import static io.mangonel.planner.ir.Types.VARCHAR;
+
 import io.mangonel.planner.ir.DataType;
 import java.util.List;
 import java.util.Set;
@@ -24,7 +27,7 @@ public final class ClientType {
   public static DataType of(DataType type) {
     return switch (type) {
       case DataType.Simple(var name) when AS_TEXT.contains(name) -> text();
-      case DataType.Simple(var name) when name.equals("NULL") -> new DataType.Simple("INTEGER");
+      case DataType.Simple(var name) when name.equals("NULL") -> INTEGER;
       // The type of row(), by which no cast can name it.
       case DataType.Simple(var name) when name.equals("TUPLE") -> new DataType.Struct(List.of());
       // DuckDB cannot export a coordinate system without its extension for them.
@@ -48,6 +51,6 @@ public final class ClientType {
   }
 
   private static DataType text() {
-    return new DataType.Simple("VARCHAR");
+    return VARCHAR;
   }
 }

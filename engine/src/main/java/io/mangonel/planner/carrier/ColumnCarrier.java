@@ -1,5 +1,7 @@
 package io.mangonel.planner.carrier;
 
+import static io.mangonel.planner.ir.Types.HUGEINT;
+
 import io.mangonel.planner.ir.DataType;
 import java.util.List;
 import java.util.Optional;
@@ -14,7 +16,6 @@ public record ColumnCarrier(List<FileColumn> columns, String read) {
   /** Of the second file column: what did not fit the first. */
   private static final String WIDE_SUFFIX = "_wide";
 
-  private static final DataType HUGEINT = new DataType.Simple("HUGEINT");
   private static final int MANY_HUGEINTS = 64;
   private static final double TEXT_ROWS_PER_HUGEINT = 10;
 

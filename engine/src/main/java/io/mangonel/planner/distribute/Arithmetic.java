@@ -1,5 +1,7 @@
 package io.mangonel.planner.distribute;
 
+import static io.mangonel.planner.ir.Types.DOUBLE;
+
 import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
@@ -22,8 +24,6 @@ final class Arithmetic {
           "DATE",
           "TIMESTAMP",
           "UUID");
-
-  private static final DataType DOUBLE = new DataType.Simple("DOUBLE");
 
   /** DuckDB widens a decimal result until nothing can overflow, but not beyond these digits. */
   private static final int DECIMAL_DIGITS_MAX = 18;

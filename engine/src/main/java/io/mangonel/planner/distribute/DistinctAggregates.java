@@ -1,5 +1,9 @@
 package io.mangonel.planner.distribute;
 
+import static io.mangonel.planner.ir.Types.BIGINT;
+import static io.mangonel.planner.ir.Types.BOOLEAN;
+import static io.mangonel.planner.ir.Types.HUGEINT;
+
 import io.mangonel.planner.aggregate.AggregateSplit;
 import io.mangonel.planner.aggregate.CountedQuantile;
 import io.mangonel.planner.ir.Columns;
@@ -54,8 +58,6 @@ record DistinctAggregates(
   /** DuckDB's {@code grouping} takes no more columns. */
   private static final int KEYS_MAX = 63;
 
-  private static final DataType BIGINT = new DataType.Simple("BIGINT");
-  private static final DataType HUGEINT = new DataType.Simple("HUGEINT");
   private static final AggregateCall COUNT =
       new AggregateCall("count_star", List.of(), List.of(), false, null, List.of(), false, BIGINT);
   private static final Constant ZERO = new Constant("CAST(0 AS BIGINT)", BIGINT);
@@ -302,7 +304,7 @@ record DistinctAggregates(
           Expression.ComparisonOperator.EQUAL,
           new Column(firstNumber, BIGINT),
           new Constant("CAST(" + number + " AS BIGINT)", BIGINT),
-          new DataType.Simple("BOOLEAN"));
+          BOOLEAN);
     }
   }
 

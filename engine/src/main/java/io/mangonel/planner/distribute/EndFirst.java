@@ -1,5 +1,8 @@
 package io.mangonel.planner.distribute;
 
+import static io.mangonel.planner.ir.Types.BIGINT;
+import static io.mangonel.planner.ir.Types.BOOLEAN;
+
 import io.mangonel.planner.cost.CallCost;
 import io.mangonel.planner.cost.CostModel;
 import io.mangonel.planner.cost.TableSource;
@@ -32,8 +35,6 @@ import java.util.Set;
  * @param rows the most that the statement gives
  */
 record EndFirst(Relation statement, long rows) {
-  private static final DataType BOOLEAN = new DataType.Simple("BOOLEAN");
-  private static final DataType BIGINT = new DataType.Simple("BIGINT");
 
   /** Returns the statement in that form, if it is then small. Only its key may have filters. */
   static Optional<EndFirst> of(DistributeRequest request) {

@@ -1,5 +1,7 @@
 package io.mangonel.planner.distribute;
 
+import static io.mangonel.planner.ir.Types.BOOLEAN;
+
 import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
@@ -17,8 +19,7 @@ import java.util.stream.IntStream;
 final class FieldFilters {
   private static final Expression ONCE =
       new Expression.UnnestCall(
-          new Expression.Constant("[true]", new DataType.ListOf(Formulas.BOOLEAN)),
-          Formulas.BOOLEAN);
+          new Expression.Constant("[true]", new DataType.ListOf(BOOLEAN)), BOOLEAN);
 
   private FieldFilters() {}
 

@@ -1,5 +1,7 @@
 package io.mangonel.planner.distribute;
 
+import static io.mangonel.planner.ir.Types.HUGEINT;
+
 import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
@@ -38,7 +40,7 @@ final class FinestGroups {
     for (AggregateCall call : partial.aggregates()) {
       int at = groups + calls.size();
       if (isCount(call)) {
-        types.set(at, new DataType.Simple("HUGEINT"));
+        types.set(at, HUGEINT);
         // The empty set has its row even without any groups to add up.
         results.set(
             at,

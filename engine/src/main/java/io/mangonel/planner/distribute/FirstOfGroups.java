@@ -1,5 +1,7 @@
 package io.mangonel.planner.distribute;
 
+import static io.mangonel.planner.ir.Types.BOOLEAN;
+
 import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
@@ -79,6 +81,6 @@ record FirstOfGroups(List<Expression> groups, SortKey key, long last) {
   }
 
   private static Expression isNull(Expression value) {
-    return new Expression.Operation(Expression.Operator.IS_NULL, List.of(value), Formulas.BOOLEAN);
+    return new Expression.Operation(Expression.Operator.IS_NULL, List.of(value), BOOLEAN);
   }
 }

@@ -1,5 +1,7 @@
 package io.mangonel.planner.distribute;
 
+import static io.mangonel.planner.ir.Types.BIGINT;
+
 import com.google.common.primitives.Longs;
 import io.mangonel.planner.cost.Cardinality;
 import io.mangonel.planner.cost.Estimate;
@@ -104,7 +106,7 @@ record FirstRanks(Relation.Window window, long last) {
     }
     Expression isFirst =
         Formulas.compare(
-            new Column(input.width(), Formulas.BIGINT),
+            new Column(input.width(), BIGINT),
             ComparisonOperator.LESS_OR_EQUAL,
             Formulas.number(last));
     var first =

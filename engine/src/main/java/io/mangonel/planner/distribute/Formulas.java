@@ -1,5 +1,9 @@
 package io.mangonel.planner.distribute;
 
+import static io.mangonel.planner.ir.Types.BIGINT;
+import static io.mangonel.planner.ir.Types.BOOLEAN;
+import static io.mangonel.planner.ir.Types.DOUBLE;
+
 import com.google.common.primitives.Ints;
 import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
@@ -11,9 +15,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Short ways to write the expressions that the planner adds to a statement. */
 final class Formulas {
-  static final DataType BIGINT = new DataType.Simple("BIGINT");
-  static final DataType BOOLEAN = new DataType.Simple("BOOLEAN");
-  static final DataType DOUBLE = new DataType.Simple("DOUBLE");
   static final Expression RANDOM =
       new Expression.Call("random", List.of(), List.of(), false, DOUBLE);
 

@@ -1,7 +1,8 @@
 package io.mangonel.planner.distribute;
 
+import static io.mangonel.planner.ir.Types.BOOLEAN;
+
 import io.mangonel.planner.cost.Estimate;
-import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.Column;
 import io.mangonel.planner.ir.Expression.Comparison;
@@ -25,8 +26,6 @@ final class JoinGuard {
 
   /** Without its day, a join by customer and day would first pair all rows of each customer. */
   private static final double PARTNERS_MAX = 2;
-
-  private static final DataType BOOLEAN = new DataType.Simple("BOOLEAN");
 
   private JoinGuard() {}
 

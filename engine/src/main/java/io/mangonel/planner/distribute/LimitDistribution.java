@@ -1,12 +1,13 @@
 package io.mangonel.planner.distribute;
 
+import static io.mangonel.planner.ir.Types.DOUBLE;
+
 import com.google.common.primitives.Longs;
 import io.mangonel.planner.cost.Cardinality;
 import io.mangonel.planner.cost.CostModel;
 import io.mangonel.planner.cost.Estimate;
 import io.mangonel.planner.cost.TableSource.ColumnStatistics;
 import io.mangonel.planner.ir.Columns;
-import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.SortKey;
 import io.mangonel.planner.ir.Relation;
@@ -17,7 +18,6 @@ import java.util.OptionalLong;
 
 /** Operators that keep some of their rows: each task keeps its candidates, and one task chooses. */
 final class LimitDistribution {
-  private static final DataType DOUBLE = new DataType.Simple("DOUBLE");
 
   /** DuckDB moves the projections below a limit of fewer rows above it. */
   private static final long PAGE_ROWS = 8_192;

@@ -2,6 +2,7 @@ package io.mangonel.planner.distribute;
 
 import static io.mangonel.planner.distribute.Formulas.apply;
 import static io.mangonel.planner.distribute.Formulas.number;
+import static io.mangonel.planner.ir.Types.BIGINT;
 
 import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
@@ -22,12 +23,11 @@ final class LongIntervals {
   private LongIntervals() {}
 
   static Expression exportable(Expression.Column value) {
-    Expression hours = call("hour", value, Formulas.BIGINT);
+    Expression hours = call("hour", value, BIGINT);
     Expression days = apply(hours, "//", number(24));
     Expression rest = apply(value, "-", call("to_hours", apply(days, "*", number(24)), INTERVAL));
     return Formulas.choose(
-        Formulas.compare(
-            call("abs", hours, Formulas.BIGINT), ComparisonOperator.GREATER, number(HOURS_MAX)),
+        Formulas.compare(call("abs", hours, BIGINT), ComparisonOperator.GREATER, number(HOURS_MAX)),
         apply(rest, "+", call("to_days", days, INTERVAL)),
         value);
   }

@@ -1,5 +1,7 @@
 package io.mangonel.planner.distribute;
 
+import static io.mangonel.planner.ir.Types.BOOLEAN;
+
 import io.mangonel.planner.cost.Cardinality;
 import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.DataType;
@@ -18,7 +20,6 @@ import java.util.stream.Stream;
  * the same SQL, so each gets its number as a row of an earlier stage.
  */
 final class OwnPartition {
-  private static final DataType BOOLEAN = new DataType.Simple("BOOLEAN");
 
   private OwnPartition() {}
 

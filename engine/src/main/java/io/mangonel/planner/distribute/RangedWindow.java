@@ -1,13 +1,13 @@
 package io.mangonel.planner.distribute;
 
-import static io.mangonel.planner.distribute.Formulas.BIGINT;
-import static io.mangonel.planner.distribute.Formulas.BOOLEAN;
 import static io.mangonel.planner.distribute.Formulas.apply;
 import static io.mangonel.planner.distribute.Formulas.cast;
 import static io.mangonel.planner.distribute.Formulas.choose;
 import static io.mangonel.planner.distribute.Formulas.compare;
 import static io.mangonel.planner.distribute.Formulas.number;
 import static io.mangonel.planner.distribute.Formulas.or;
+import static io.mangonel.planner.ir.Types.BIGINT;
+import static io.mangonel.planner.ir.Types.BOOLEAN;
 
 import io.mangonel.planner.carrier.ColumnCarrier;
 import io.mangonel.planner.distribute.WindowSplit.Carried;

@@ -1,5 +1,7 @@
 package io.mangonel.planner.distribute;
 
+import static io.mangonel.planner.ir.Types.DOUBLE;
+
 import io.mangonel.planner.cost.CallCost;
 import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.Expression;
@@ -220,7 +222,7 @@ final class ScannedWindows {
   }
 
   private static boolean isPlain(Expression value) {
-    return isExact(value) || value.type().equals(Formulas.DOUBLE);
+    return isExact(value) || value.type().equals(DOUBLE);
   }
 
   private static boolean hasBounds(FirstOfGroups first) {

@@ -1,5 +1,7 @@
 package io.mangonel.planner.distribute;
 
+import static io.mangonel.planner.ir.Types.BIGINT;
+
 import com.google.common.math.LongMath;
 import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.Expression;
@@ -135,6 +137,6 @@ record ShownWindow(Relation statement, Relation.Window window, long needed, bool
   }
 
   private static Expression numberBehind(Relation rows) {
-    return new Column(rows.types().size(), Formulas.BIGINT);
+    return new Column(rows.types().size(), BIGINT);
   }
 }

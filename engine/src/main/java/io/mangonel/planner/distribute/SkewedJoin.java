@@ -1,5 +1,7 @@
 package io.mangonel.planner.distribute;
 
+import static io.mangonel.planner.ir.Types.BOOLEAN;
+
 import io.mangonel.planner.cost.HotKey;
 import io.mangonel.planner.cost.TableSource.ColumnStatistics;
 import io.mangonel.planner.cost.Tables;
@@ -47,7 +49,6 @@ record SkewedJoin(Join join, boolean leftIsSkewed, List<HotKey> hot, int tasks) 
           "TIMESTAMP_MS",
           "TIMESTAMP_S");
 
-  private static final DataType BOOLEAN = new DataType.Simple("BOOLEAN");
   private static final DataType TASKS = new DataType.ListOf(Unsigned.TYPE);
 
   SkewedJoin {

@@ -1,5 +1,10 @@
 package io.mangonel.planner.distribute;
 
+import static io.mangonel.planner.ir.Types.DOUBLE;
+import static io.mangonel.planner.ir.Types.INTEGER;
+import static io.mangonel.planner.ir.Types.UBIGINT;
+import static io.mangonel.planner.ir.Types.VARCHAR;
+
 import io.mangonel.planner.cost.Estimate;
 import io.mangonel.planner.ir.Barrier;
 import io.mangonel.planner.ir.Columns;
@@ -29,12 +34,9 @@ import java.util.stream.IntStream;
  * @param splitsTies false if places leave the lot out, which then only draws the sample
  */
 record SortRanges(List<SortKey> keys, Expression lot, boolean splitsTies, int tasks) {
-  static final DataType TASK = new DataType.Simple("INTEGER");
+  static final DataType TASK = INTEGER;
 
   private static final DataType BLOB = new DataType.Simple("BLOB");
-
-  private static final DataType VARCHAR = new DataType.Simple("VARCHAR");
-  private static final DataType UBIGINT = new DataType.Simple("UBIGINT");
 
   /** The types beside the exact ones that ORDER BY compares as they are, without a collation. */
   private static final Set<String> PLAIN =
@@ -153,7 +155,7 @@ record SortRanges(List<SortKey> keys, Expression lot, boolean splitsTies, int ta
     List<Expression> arguments =
         List.of(
             place(values.subList(1, values.size()), values.getFirst()),
-            new Constant(shares, new DataType.ListOf(new DataType.Simple("DOUBLE"))));
+            new Constant(shares, new DataType.ListOf(DOUBLE)));
     var all = new Column(0, new DataType.ListOf(BLOB));
     var quantiles = Formulas.aggregate("quantile_disc", arguments, all.type());
     return new Relation.Project(

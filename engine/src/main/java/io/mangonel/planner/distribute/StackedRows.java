@@ -1,5 +1,7 @@
 package io.mangonel.planner.distribute;
 
+import static io.mangonel.planner.ir.Types.BIGINT;
+
 import io.mangonel.planner.cost.Cardinality;
 import io.mangonel.planner.cost.Estimate;
 import io.mangonel.planner.ir.Columns;
@@ -16,7 +18,7 @@ import java.util.stream.IntStream;
  */
 record StackedRows(List<Located> parts) {
   Located all() {
-    List<DataType> types = new ArrayList<>(List.of(Formulas.BIGINT));
+    List<DataType> types = new ArrayList<>(List.of(BIGINT));
     Estimate estimate = Cardinality.unknown(0, 1);
     for (Located part : parts) {
       types.addAll(part.types());

@@ -1,5 +1,7 @@
 package io.mangonel.planner.distribute;
 
+import static io.mangonel.planner.ir.Types.BIGINT;
+
 import io.mangonel.planner.aggregate.AggregateSplit;
 import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.DataType;
@@ -18,7 +20,6 @@ import java.util.Optional;
  * a number, DuckDB's {@code grouping} of all groups.
  */
 final class TwoPhases {
-  private static final DataType BIGINT = Formulas.BIGINT;
 
   private final Aggregate aggregate;
   private final List<AggregateSplit> splits;

@@ -1,5 +1,7 @@
 package io.mangonel.planner.distribute;
 
+import static io.mangonel.planner.ir.Types.UBIGINT;
+
 import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.Constant;
@@ -7,7 +9,7 @@ import java.util.List;
 
 /** Expressions of the type that hashes have. */
 final class Unsigned {
-  static final DataType TYPE = new DataType.Simple("UBIGINT");
+  static final DataType TYPE = UBIGINT;
 
   private Unsigned() {}
 

@@ -1,13 +1,15 @@
 package io.mangonel.planner.distribute;
 
-import static io.mangonel.planner.distribute.Formulas.BIGINT;
-import static io.mangonel.planner.distribute.Formulas.DOUBLE;
 import static io.mangonel.planner.distribute.Formulas.apply;
 import static io.mangonel.planner.distribute.Formulas.cast;
 import static io.mangonel.planner.distribute.Formulas.choose;
 import static io.mangonel.planner.distribute.Formulas.coalesce;
 import static io.mangonel.planner.distribute.Formulas.compare;
 import static io.mangonel.planner.distribute.Formulas.number;
+import static io.mangonel.planner.ir.Types.BIGINT;
+import static io.mangonel.planner.ir.Types.DOUBLE;
+import static io.mangonel.planner.ir.Types.HUGEINT;
+import static io.mangonel.planner.ir.Types.VARCHAR;
 
 import io.mangonel.planner.aggregate.AggregateSplit;
 import io.mangonel.planner.ir.Columns;
@@ -32,7 +34,6 @@ import java.util.OptionalLong;
  * @param formula its columns are the corrected pieces
  */
 record WindowSplit(List<Piece> pieces, Expression formula) {
-  private static final DataType HUGEINT = new DataType.Simple("HUGEINT");
 
   sealed interface Piece {
     /** Returns the call over the rows of one range. */
@@ -210,13 +211,12 @@ record WindowSplit(List<Piece> pieces, Expression formula) {
 
   /** A window exports no states. That of a sum of decimals is its digits. */
   private static Expression digits(Expression sum) {
-    var text = new DataType.Simple("VARCHAR");
     return new Expression.Call(
         "replace",
-        List.of(cast(sum, text), new Constant("'.'", text), new Constant("''", text)),
+        List.of(cast(sum, VARCHAR), new Constant("'.'", VARCHAR), new Constant("''", VARCHAR)),
         List.of(),
         true,
-        text);
+        VARCHAR);
   }
 
   /** The first tiles each get one of the rows that are left over. */

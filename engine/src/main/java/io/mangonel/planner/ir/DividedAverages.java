@@ -1,5 +1,9 @@
 package io.mangonel.planner.ir;
 
+import static io.mangonel.planner.ir.Types.BIGINT;
+import static io.mangonel.planner.ir.Types.DOUBLE;
+import static io.mangonel.planner.ir.Types.HUGEINT;
+
 import io.mangonel.planner.ir.Expression.AggregateCall;
 import io.mangonel.planner.ir.Expression.Call;
 import io.mangonel.planner.ir.Expression.Cast;
@@ -18,9 +22,6 @@ import java.util.function.Function;
  * The planning database lacks that optimizer, and tasks see only parts of an average.
  */
 public final class DividedAverages {
-  private static final DataType BIGINT = new DataType.Simple("BIGINT");
-  private static final DataType HUGEINT = new DataType.Simple("HUGEINT");
-  private static final DataType DOUBLE = new DataType.Simple("DOUBLE");
 
   private DividedAverages() {}
 

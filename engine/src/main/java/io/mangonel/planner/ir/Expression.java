@@ -1,5 +1,7 @@
 package io.mangonel.planner.ir;
 
+import static io.mangonel.planner.ir.Types.BOOLEAN;
+
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -77,7 +79,12 @@ public sealed interface Expression {
   }
 
   record Comparison(ComparisonOperator operator, Expression left, Expression right, DataType type)
-      implements Expression {}
+      implements Expression {
+    /** Returns the same condition, turned around if its left side is a constant. */
+    public Comparison constantLast() {
+      return left instanceof Constant ? new Comparison(operator.turned(), right, left, type) : this;
+    }
+  }
 
   record Between(
       Expression operand,
@@ -96,7 +103,7 @@ public sealed interface Expression {
     }
 
     public static Operation isNotNull(Expression value) {
-      return new Operation(Operator.IS_NOT_NULL, List.of(value), new DataType.Simple("BOOLEAN"));
+      return new Operation(Operator.IS_NOT_NULL, List.of(value), BOOLEAN);
     }
   }
 
@@ -323,6 +330,16 @@ public sealed interface Expression {
 
     public String sql() {
       return sql;
+    }
+
+    private ComparisonOperator turned() {
+      return switch (this) {
+        case LESS -> GREATER;
+        case GREATER -> LESS;
+        case LESS_OR_EQUAL -> GREATER_OR_EQUAL;
+        case GREATER_OR_EQUAL -> LESS_OR_EQUAL;
+        case EQUAL, NOT_EQUAL, NOT_DISTINCT, DISTINCT -> this;
+      };
     }
   }
 

@@ -1,5 +1,7 @@
 package io.mangonel.planner.ir;
 
+import static io.mangonel.planner.ir.Types.INTEGER;
+
 import io.mangonel.planner.ir.Expression.SortKey;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +33,7 @@ public final class NanKeys {
 
   /** Returns the same float, also with the same sign of zero, but not as a column. */
   public static Expression computed(Expression value) {
-    var zero = new Expression.Constant("0", new DataType.Simple("INTEGER"));
+    var zero = new Expression.Constant("0", INTEGER);
     return new Expression.Call("-", List.of(value, zero), List.of(), true, value.type());
   }
 }

@@ -1,5 +1,7 @@
 package io.mangonel.planner.print;
 
+import static io.mangonel.planner.ir.Types.BIGINT;
+
 import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
@@ -62,8 +64,6 @@ public final class ExpressionPrinter {
   private static final Pattern PLAIN_NAME = Pattern.compile("[a-z][a-z0-9_]*");
 
   private static final String PARAMETERS = "p";
-
-  private static final DataType BIGINT = new DataType.Simple("BIGINT");
 
   private static final Pattern BIGINT_CONSTANT =
       Pattern.compile("CAST\\('(-?[0-9]{1,18})' AS BIGINT\\)");

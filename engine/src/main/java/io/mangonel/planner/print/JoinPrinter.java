@@ -1,5 +1,7 @@
 package io.mangonel.planner.print;
 
+import static io.mangonel.planner.ir.Types.BOOLEAN;
+
 import io.mangonel.planner.ir.Barrier;
 import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.DataType;
@@ -171,8 +173,7 @@ final class JoinPrinter {
 
   private static Expression comparison(JoinCondition condition, int leftWidth) {
     Expression right = Columns.remap(condition.right(), i -> i + leftWidth);
-    return new Comparison(
-        condition.operator(), condition.left(), right, new DataType.Simple("BOOLEAN"));
+    return new Comparison(condition.operator(), condition.left(), right, BOOLEAN);
   }
 
   private List<String> conditions(Join join, List<Output> both, int leftWidth) {

@@ -1,5 +1,7 @@
 package io.mangonel.planner.print;
 
+import static io.mangonel.planner.ir.Types.BOOLEAN;
+
 import io.mangonel.planner.ir.Barrier;
 import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.DataType;
@@ -362,9 +364,7 @@ public final class SqlPrinter {
     }
     var isNull =
         new Expression.Operation(
-            Expression.Operator.IS_NULL,
-            List.of(keys.getFirst().expression()),
-            new DataType.Simple("BOOLEAN"));
+            Expression.Operator.IS_NULL, List.of(keys.getFirst().expression()), BOOLEAN);
     return sort(
         block(input),
         Stream.concat(Stream.of(new SortKey(isNull, true, false)), keys.stream()).toList());

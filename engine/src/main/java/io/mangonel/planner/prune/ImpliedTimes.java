@@ -1,5 +1,7 @@
 package io.mangonel.planner.prune;
 
+import static io.mangonel.planner.ir.Types.BOOLEAN;
+
 import io.mangonel.planner.database.SessionSettings;
 import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
@@ -32,7 +34,6 @@ import org.jspecify.annotations.Nullable;
  * conditions themselves stay, and decide about the rows near the bounds.
  */
 public final class ImpliedTimes {
-  private static final DataType BOOLEAN = new DataType.Simple("BOOLEAN");
   private static final String DATE = "DATE";
   private static final String ZONED = "TIMESTAMP WITH TIME ZONE";
   private static final Set<String> TIMES = Set.of(DATE, "TIMESTAMP", ZONED);
@@ -144,18 +145,19 @@ public final class ImpliedTimes {
       case Expression.Operation(var operator, var operands, var _)
           when operator == Expression.Operator.IN ->
           Limit.among(operands.getFirst(), operands.subList(1, operands.size()));
-      case Expression.Comparison(var operator, var left, var right, var _) -> {
-        boolean turned = left instanceof Constant;
-        Expression value = turned ? right : left;
-        List<Expression> other = List.of(turned ? left : right);
-        yield switch (operator) {
-          case EQUAL -> Limit.among(value, other);
-          case GREATER, GREATER_OR_EQUAL -> List.of(new Limit(value, other, !turned, true));
-          case LESS, LESS_OR_EQUAL -> List.of(new Limit(value, other, turned, true));
-          case NOT_EQUAL, NOT_DISTINCT, DISTINCT -> List.of();
-        };
-      }
+      case Expression.Comparison comparison -> limitsOf(comparison.constantLast());
       default -> List.of();
+    };
+  }
+
+  private static List<Limit> limitsOf(Expression.Comparison comparison) {
+    Expression value = comparison.left();
+    List<Expression> other = List.of(comparison.right());
+    return switch (comparison.operator()) {
+      case EQUAL -> Limit.among(value, other);
+      case GREATER, GREATER_OR_EQUAL -> List.of(new Limit(value, other, true, true));
+      case LESS, LESS_OR_EQUAL -> List.of(new Limit(value, other, false, true));
+      case NOT_EQUAL, NOT_DISTINCT, DISTINCT -> List.of();
     };
   }
 

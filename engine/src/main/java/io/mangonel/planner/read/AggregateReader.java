@@ -1,5 +1,7 @@
 package io.mangonel.planner.read;
 
+import static io.mangonel.planner.ir.Types.BIGINT;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
@@ -13,7 +15,6 @@ import java.util.stream.IntStream;
 
 /** Reads GROUP BY and its aggregate functions. */
 final class AggregateReader {
-  private static final DataType BIGINT = new DataType.Simple("BIGINT");
 
   /**
    * The bound data of these aggregates follows from their arguments, which include constant

@@ -1,5 +1,7 @@
 package io.mangonel.planner.read;
 
+import static io.mangonel.planner.ir.Types.INTEGER;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.DataType.Decimal;
@@ -27,8 +29,6 @@ final class DecimalArithmetic {
 
   /** Up to this width a DECIMAL is a 64-bit integer; the binder stays below it when it can. */
   private static final int WIDTH_OF_BIGINT = 18;
-
-  private static final DataType INTEGER = new DataType.Simple("INTEGER");
 
   /** The widths of the DECIMAL types that the binder takes for integers. */
   private static final Map<String, Integer> INTEGER_WIDTHS =

@@ -1,5 +1,7 @@
 package io.mangonel.planner.read;
 
+import static io.mangonel.planner.ir.Types.BOOLEAN;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
@@ -21,7 +23,6 @@ import java.util.List;
  * column's, because that is a read of a pseudo column such as {@code rowid}.
  */
 final class ExpressionReader {
-  static final DataType BOOLEAN = new DataType.Simple("BOOLEAN");
 
   /** Fields that every expression has and that do not change its value. */
   private static final String[] COMMON = {

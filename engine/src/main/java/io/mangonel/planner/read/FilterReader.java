@@ -1,5 +1,8 @@
 package io.mangonel.planner.read;
 
+import static io.mangonel.planner.ir.Types.BOOLEAN;
+import static io.mangonel.planner.ir.Types.VARCHAR;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mangonel.planner.ir.Barrier;
 import io.mangonel.planner.ir.Columns;
@@ -121,7 +124,7 @@ final class FilterReader {
     return switch (operands.size()) {
       case 0 -> Optional.empty();
       case 1 -> Optional.of(operands.getFirst());
-      default -> Optional.of(new Conjunction(and, operands, ExpressionReader.BOOLEAN));
+      default -> Optional.of(new Conjunction(and, operands, BOOLEAN));
     };
   }
 
@@ -131,7 +134,7 @@ final class FilterReader {
         && index < fields.size()
         && !fields.get(index).name().isEmpty()) {
       Field field = fields.get(index);
-      Expression name = new Constant(Sql.literal(field.name()), new DataType.Simple("VARCHAR"));
+      Expression name = new Constant(Sql.literal(field.name()), VARCHAR);
       return new Call("struct_extract", List.of(struct, name), List.of(), true, field.type());
     }
     throw new UnsupportedPlan("table filter on field " + index + " of " + struct.type().sql());
@@ -145,6 +148,6 @@ final class FilterReader {
   }
 
   private static Expression operation(Operator operator, List<Expression> operands) {
-    return new Operation(operator, operands, ExpressionReader.BOOLEAN);
+    return new Operation(operator, operands, BOOLEAN);
   }
 }

@@ -1,5 +1,7 @@
 package io.mangonel.planner.read;
 
+import static io.mangonel.planner.ir.Types.BOOLEAN;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mangonel.planner.ir.Barrier;
 import io.mangonel.planner.ir.DataType;
@@ -111,12 +113,7 @@ final class FunctionReader {
       throw new UnsupportedPlan("between of " + operands.size());
     }
     return new Between(
-        operands.get(0),
-        operands.get(1),
-        lowerInclusive,
-        operands.get(2),
-        upperInclusive,
-        ExpressionReader.BOOLEAN);
+        operands.get(0), operands.get(1), lowerInclusive, operands.get(2), upperInclusive, BOOLEAN);
   }
 
   private Expression call(String name, JsonObject fields, List<JsonNode> children, DataType type) {

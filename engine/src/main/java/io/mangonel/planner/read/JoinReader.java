@@ -1,5 +1,7 @@
 package io.mangonel.planner.read;
 
+import static io.mangonel.planner.ir.Types.BOOLEAN;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
@@ -106,7 +108,7 @@ final class JoinReader {
     return switch (conditions.size()) {
       case 0 -> null;
       case 1 -> conditions.getFirst();
-      default -> new Conjunction(true, conditions, ExpressionReader.BOOLEAN);
+      default -> new Conjunction(true, conditions, BOOLEAN);
     };
   }
 
@@ -125,7 +127,7 @@ final class JoinReader {
       types.addAll(right.types());
     }
     if (type == JoinType.MARK) {
-      types.add(ExpressionReader.BOOLEAN);
+      types.add(BOOLEAN);
     }
     return new Join(
         left, right, type, List.copyOf(conditions), correlated, residual, List.copyOf(types));

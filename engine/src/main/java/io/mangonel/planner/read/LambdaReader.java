@@ -1,5 +1,7 @@
 package io.mangonel.planner.read;
 
+import static io.mangonel.planner.ir.Types.BIGINT;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mangonel.planner.ir.Barrier;
 import io.mangonel.planner.ir.Columns;
@@ -29,7 +31,7 @@ final class LambdaReader {
           "array_filter",
           "filter");
 
-  private static final DataType POSITION = new DataType.Simple("BIGINT");
+  private static final DataType POSITION = BIGINT;
 
   private final ExpressionReader expressions;
   private final FunctionStability stability;

@@ -1,5 +1,7 @@
 package io.mangonel.planner.read;
 
+import static io.mangonel.planner.ir.Types.BIGINT;
+
 import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Relation;
@@ -12,7 +14,6 @@ import java.util.Objects;
  * What a lateral join adds to each row: the elements of a list, or the rows of a table function.
  */
 sealed interface LateralRows {
-  DataType BIGINT = new DataType.Simple("BIGINT");
   Expression ONE = new Expression.Constant("CAST(1 AS BIGINT)", BIGINT);
 
   /**

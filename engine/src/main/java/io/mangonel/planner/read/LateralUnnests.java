@@ -1,5 +1,7 @@
 package io.mangonel.planner.read;
 
+import static io.mangonel.planner.ir.Types.INTEGER;
+
 import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
@@ -27,7 +29,6 @@ import java.util.stream.Stream;
  * same holds for the rows of other table functions, and of a lateral {@code VALUES}.
  */
 final class LateralUnnests {
-  private static final DataType INTEGER = new DataType.Simple("INTEGER");
 
   /** The calls that were read, and whose join was not. */
   private final IdentityHashMap<Relation, Elements> open = new IdentityHashMap<>();

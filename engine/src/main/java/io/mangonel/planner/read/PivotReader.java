@@ -1,5 +1,8 @@
 package io.mangonel.planner.read;
 
+import static io.mangonel.planner.ir.Types.INTEGER;
+import static io.mangonel.planner.ir.Types.VARCHAR;
+
 import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
@@ -19,9 +22,6 @@ import java.util.Set;
 final class PivotReader {
   /** The time of the look-ups grows with the square of the values. */
   private static final int VALUES_MAX = 400;
-
-  private static final DataType VARCHAR = new DataType.Simple("VARCHAR");
-  private static final DataType INTEGER = new DataType.Simple("INTEGER");
 
   private static final Set<String> ZERO_WITHOUT_ROWS =
       Set.of("count", "count_star", "approx_count_distinct");

@@ -1,5 +1,7 @@
 package io.mangonel.planner.read;
 
+import static io.mangonel.planner.ir.Types.VARCHAR;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.DataType.Field;
@@ -61,7 +63,7 @@ final class TypeReader {
   private static DataType simple(String id) {
     return switch (id) {
       case "NULL", "SQLNULL" -> new DataType.Simple("NULL");
-      case "STRING_LITERAL" -> new DataType.Simple("VARCHAR");
+      case "STRING_LITERAL" -> VARCHAR;
       default -> {
         if (!SIMPLE.contains(id)) {
           throw new UnsupportedPlan("type " + id);

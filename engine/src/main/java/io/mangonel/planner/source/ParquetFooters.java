@@ -62,9 +62,18 @@ public final class ParquetFooters {
       return rowGroups.stream().mapToLong(Long::longValue).sum();
     }
 
-    /** Returns its file with the row groups and their bounds. */
-    SourceFile describe(FilePin file) {
-      return new SourceFile(file, rowGroups, keys, coarse, null);
+    /**
+     * Returns a file with what its footer says of it.
+     *
+     * @param footer null if it was not read
+     */
+    static SourceFile sourceFile(FilePin file, @Nullable Footer footer, boolean withBounds) {
+      if (footer == null) {
+        return new SourceFile(file, List.of());
+      }
+      return withBounds
+          ? new SourceFile(file, footer.rowGroups, footer.keys, footer.coarse, null)
+          : new SourceFile(file, footer.rowGroups);
     }
   }
 

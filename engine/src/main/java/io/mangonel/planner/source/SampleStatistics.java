@@ -78,7 +78,7 @@ record SampleStatistics(String table, Sample sample, List<Footer> footers, doubl
         IntStream.range(0, columns.size())
             .mapToObj(i -> "SELECT " + i + ", " + question(columns.get(i)))
             .collect(Collectors.joining(" UNION ALL "));
-    Set<String> clustered = clustered(connection, columns);
+    Set<String> apart = apartInChunks(connection, columns);
     for (List<@Nullable String> row : connection.rows(questions)) {
       Column column = columns.get((int) number(row.getFirst()));
       double distinct = number(row.get(1));
@@ -93,10 +93,7 @@ record SampleStatistics(String table, Sample sample, List<Footer> footers, doubl
       }
       double size =
           TableSample.isText(column) ? number(row.get(4)) : TableSample.width(column.type());
-      // Runs that may all be from the table's beginning say little of a value that fills them.
-      boolean isClustered =
-          clustered.contains(column.name())
-              || (!isWhole() && sample.spread() == Sample.Spread.RUNS && distinct == 1);
+      boolean isClustered = apart.contains(column.name()) || mayBeClustered(column, distinct);
       statistics.put(
           column.name(),
           new ColumnStatistics(
@@ -110,10 +107,17 @@ record SampleStatistics(String table, Sample sample, List<Footer> footers, doubl
   }
 
   /**
-   * Returns the columns whose values depend on their place in the table. Runs that may all come
-   * from the table's beginning cannot show that, so there it is assumed of all times.
+   * Runs that may all come from the table's beginning cannot show that values depend on their
+   * place. There it is assumed of all times, and of a value that fills the runs.
    */
-  private Set<String> clustered(PlanningConnection connection, List<Column> columns)
+  private boolean mayBeClustered(Column column, double distinct) {
+    return !isWhole()
+        && sample.spread() == Sample.Spread.RUNS
+        && (isTime(column.type()) || distinct == 1);
+  }
+
+  /** Returns the columns whose values are seen to depend on their place in the table. */
+  private Set<String> apartInChunks(PlanningConnection connection, List<Column> columns)
       throws SQLException {
     if (isWhole() || !hasRuns()) {
       return Set.of();
@@ -139,10 +143,7 @@ record SampleStatistics(String table, Sample sample, List<Footer> footers, doubl
             .getFirst();
     return IntStream.range(0, columns.size())
         .filter(
-            i ->
-                number(shares.get(i)) <= OVERLAPPING_SHARE_MAX
-                    || sortedRows(columns.get(i)) > 0
-                    || (sample.spread() == Sample.Spread.RUNS && isTime(columns.get(i).type())))
+            i -> number(shares.get(i)) <= OVERLAPPING_SHARE_MAX || sortedRows(columns.get(i)) > 0)
         .mapToObj(i -> columns.get(i).name())
         .collect(Collectors.toSet());
   }

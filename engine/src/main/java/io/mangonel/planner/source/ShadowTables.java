@@ -575,12 +575,7 @@ public final class ShadowTables {
     boolean renamed = new FileCall(FileFormats.PARQUET, List.of(), options).hasOption("schema");
     return IntStream.range(0, pins.size())
         .mapToObj(
-            i ->
-                i < read.size()
-                    ? renamed
-                        ? new SourceFile(pins.get(i), read.get(i).rowGroups())
-                        : read.get(i).describe(pins.get(i))
-                    : new SourceFile(pins.get(i), List.of()))
+            i -> Footer.sourceFile(pins.get(i), i < read.size() ? read.get(i) : null, !renamed))
         .toList();
   }
 

@@ -13,6 +13,7 @@ import io.mangonel.planner.database.LruCache;
 import io.mangonel.planner.database.PlannerLimits;
 import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.database.PlanningDatabase;
+import io.mangonel.planner.ir.Lists;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.source.ParquetFooters.Footer;
 import io.mangonel.planner.source.ShadowTables.Shadow;
@@ -43,7 +44,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -269,10 +269,7 @@ public final class SnapshotShadows {
     for (FilePin file : sliced == null ? listing.files() : sliced.pins()) {
       Footer footer = footers.get(file);
       // A table is cut by ranges of a key only if the bounds of all its files are known.
-      files.add(
-          footer == null
-              ? new SourceFile(file, List.of())
-              : all ? footer.describe(file) : new SourceFile(file, footer.rowGroups()));
+      files.add(Footer.sourceFile(file, footer, all));
     }
     TableSource source = shadow.source();
     var columns = new TreeMap<>(source.statistics().columns());
@@ -414,7 +411,9 @@ public final class SnapshotShadows {
             : listing;
     Listing whole = listing.pruned() ? first : listing;
     TableFiles files = files(builder, copies);
-    Map<FilePin, Footer> opened = footers(builder, files, whole.read(), spread(whole.files()));
+    Map<FilePin, Footer> opened =
+        footers(
+            builder, files, whole.read(), Lists.spread(whole.files(), PlannerLimits.SAMPLE_CHUNKS));
     // The ranges of some files are no bounds of the table.
     List<FilePin> bounding = !listing.pruned() && hasAllFiles(whole) ? whole.files() : List.of();
     return new Sampler.Input(
@@ -481,7 +480,7 @@ public final class SnapshotShadows {
           }
         });
     long rows = rowsMax / PlannerLimits.SAMPLE_CHUNKS;
-    return spread(starts).stream()
+    return Lists.spread(starts, PlannerLimits.SAMPLE_CHUNKS).stream()
         .map(
             start ->
                 new TableSql.Piece(
@@ -489,10 +488,5 @@ public final class SnapshotShadows {
                     new StageInput.RowRange(start.getValue(), start.getValue() + rows - 1),
                     ""))
         .toList();
-  }
-
-  private static <T> List<T> spread(List<T> all) {
-    int count = Math.min(PlannerLimits.SAMPLE_CHUNKS, all.size());
-    return IntStream.range(0, count).mapToObj(i -> all.get(i * all.size() / count)).toList();
   }
 }

@@ -5,6 +5,7 @@ import io.mangonel.input.FilePin;
 import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.database.PlannerLimits;
 import io.mangonel.planner.database.PlanningConnection;
+import io.mangonel.planner.ir.Lists;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.source.Sample.Spread;
 import io.mangonel.planner.source.ShadowTables.Shadow;
@@ -199,8 +200,8 @@ final class TableSample {
     return "read_parquet(%s%s) WHERE file_row_number < %s"
         .formatted(
             FileCall.list(
-                IntStream.range(0, count)
-                    .mapToObj(i -> source.files().get((int) ((long) i * files / count)).path())
+                Lists.spread(source.files(), count).stream()
+                    .map(TableSource.SourceFile::path)
                     .toList()),
             source.options(),
             Math.ceilDiv(PlannerLimits.SAMPLE_ROWS_MAX, count));

@@ -7,11 +7,8 @@ import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.stage.StageInput.FileSlice;
 import io.mangonel.planner.stage.TaskSql;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.PriorityQueue;
 
 /**
  * Gives the files of a table to the tasks in turn. A filter on a clustered column keeps
@@ -21,8 +18,6 @@ import java.util.PriorityQueue;
 public final class DealtFiles {
   /** With fewer, the usual division cuts files or is no less even. */
   private static final int FILES_PER_TASK_MIN = 4;
-
-  private record Hand(int task, List<FileSlice> files, long bytes) {}
 
   private DealtFiles() {}
 
@@ -38,7 +33,7 @@ public final class DealtFiles {
     }
     double all = table.files().stream().mapToDouble(SourceFile::bytes).sum();
     return table.files().stream().allMatch(file -> file.bytes() <= all / tasks / FILES_PER_TASK_MIN)
-        ? Optional.of(dealt(table.files(), tasks))
+        ? Optional.of(ScanSplits.dealt(table, tasks))
         : Optional.empty();
   }
 
@@ -64,22 +59,5 @@ public final class DealtFiles {
                         file ->
                             !file.rowGroups().isEmpty()
                                 && file.boundsOf(kept.column(), 0) != null));
-  }
-
-  /** Each file goes to the task that has least so far, so all share any run of files evenly. */
-  private static List<List<FileSlice>> dealt(List<SourceFile> files, int tasks) {
-    List<List<FileSlice>> all = new ArrayList<>();
-    var hands =
-        new PriorityQueue<>(Comparator.comparingLong(Hand::bytes).thenComparingInt(Hand::task));
-    for (int task = 0; task < tasks; task++) {
-      all.add(new ArrayList<>());
-      hands.add(new Hand(task, all.getLast(), 0));
-    }
-    for (SourceFile file : files) {
-      Hand least = hands.remove();
-      least.files.add(new FileSlice(file.path(), null));
-      hands.add(new Hand(least.task, least.files, least.bytes + file.bytes()));
-    }
-    return all;
   }
 }

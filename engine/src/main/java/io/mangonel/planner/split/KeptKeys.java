@@ -49,10 +49,12 @@ record KeptKeys(String column, List<KeySpan> spans) {
           of(
               column(operands.getFirst(), scan),
               operands.stream().skip(1).map(each -> span(ComparisonOperator.EQUAL, each)).toList());
-      case Comparison(var operator, Constant value, var right, var _) ->
-          of(column(right, scan), List.of(span(turned(operator), value)));
-      case Comparison(var operator, var left, var value, var _) ->
-          of(column(left, scan), List.of(span(operator, value)));
+      case Comparison either -> {
+        Comparison comparison = either.constantLast();
+        yield of(
+            column(comparison.left(), scan),
+            List.of(span(comparison.operator(), comparison.right())));
+      }
       default -> Stream.empty();
     };
   }
@@ -82,16 +84,6 @@ record KeptKeys(String column, List<KeySpan> spans) {
       case GREATER, GREATER_OR_EQUAL ->
           new KeySpan(lower(value, operator != ComparisonOperator.GREATER), Long.MAX_VALUE);
       case NOT_EQUAL, NOT_DISTINCT, DISTINCT -> KeySpan.ALL;
-    };
-  }
-
-  static ComparisonOperator turned(ComparisonOperator operator) {
-    return switch (operator) {
-      case LESS -> ComparisonOperator.GREATER;
-      case GREATER -> ComparisonOperator.LESS;
-      case LESS_OR_EQUAL -> ComparisonOperator.GREATER_OR_EQUAL;
-      case GREATER_OR_EQUAL -> ComparisonOperator.LESS_OR_EQUAL;
-      case EQUAL, NOT_EQUAL, NOT_DISTINCT, DISTINCT -> operator;
     };
   }
 

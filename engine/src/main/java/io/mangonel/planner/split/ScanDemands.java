@@ -149,10 +149,11 @@ public final class ScanDemands {
                   new Between(
                       edge(range.lower(), range.lowerInclusive()),
                       edge(range.upper(), range.upperInclusive()))));
-      case Expression.Comparison(var operator, var left, var right, var _) ->
-          left instanceof Expression.Constant
-              ? ofColumn(right, scan, Stream.of(kept(KeptKeys.turned(operator), left)))
-              : ofColumn(left, scan, Stream.of(kept(operator, right)));
+      case Expression.Comparison either -> {
+        Expression.Comparison comparison = either.constantLast();
+        yield ofColumn(
+            comparison.left(), scan, Stream.of(kept(comparison.operator(), comparison.right())));
+      }
       case Expression.Operation(var operator, var operands, var _)
           when operator == Expression.Operator.IN && operands.size() <= LIST_VALUES_MAX ->
           ofColumn(

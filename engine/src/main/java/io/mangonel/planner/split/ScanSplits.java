@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.PriorityQueue;
 import java.util.stream.IntStream;
 
 /**
@@ -51,6 +52,8 @@ public final class ScanSplits {
     }
   }
 
+  private record Load(int task, double bytes) {}
+
   /** Every task reads everything. */
   public static List<List<FileSlice>> replicated(TableSource source, int tasks) {
     List<FileSlice> all =
@@ -81,23 +84,30 @@ public final class ScanSplits {
 
   private static List<List<Part>> even(List<Part> inOrder, int tasks) {
     List<Part> parts = new ArrayList<>(inOrder);
+    parts.sort(Comparator.comparingDouble(Part::bytes).reversed().thenComparingInt(Part::order));
+    return dealt(parts, tasks).stream().map(ScanSplits::joined).toList();
+  }
+
+  /** Each whole file in one task, so that the tasks share any run of neighbouring files evenly. */
+  static List<List<FileSlice>> dealt(TableSource source, int tasks) {
+    return slices(dealt(parts(source, 1), tasks));
+  }
+
+  /** Gives each part in turn to the task that has least so far. */
+  private static List<List<Part>> dealt(List<Part> parts, int tasks) {
     List<List<Part>> assigned = new ArrayList<>();
-    double[] bytes = new double[tasks];
+    var loads =
+        new PriorityQueue<>(Comparator.comparingDouble(Load::bytes).thenComparingInt(Load::task));
     for (int task = 0; task < tasks; task++) {
       assigned.add(new ArrayList<>());
+      loads.add(new Load(task, 0));
     }
-    parts.sort(Comparator.comparingDouble(Part::bytes).reversed().thenComparingInt(Part::order));
     for (Part part : parts) {
-      int least = 0;
-      for (int task = 1; task < tasks; task++) {
-        if (bytes[task] < bytes[least]) {
-          least = task;
-        }
-      }
-      assigned.get(least).add(part);
-      bytes[least] += part.bytes();
+      Load least = loads.remove();
+      assigned.get(least.task).add(part);
+      loads.add(new Load(least.task, least.bytes + part.bytes));
     }
-    return assigned.stream().map(ScanSplits::joined).toList();
+    return assigned;
   }
 
   /** Returns the parts of a task in the order of the files, with neighbouring ranges as one. */

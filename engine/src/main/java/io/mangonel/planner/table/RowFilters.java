@@ -90,7 +90,7 @@ public final class RowFilters {
                       range.operand(),
                       range.upperInclusive() ? Kind.AT_MOST : Kind.LESS,
                       range.upper())));
-      case Expression.Comparison comparison -> comparison(comparison);
+      case Expression.Comparison comparison -> comparison(comparison.constantLast());
       case Expression.Operation(var operator, var operands, var _) ->
           switch (operator) {
             case IS_NULL -> check(operands.getFirst(), Kind.NULL, "");
@@ -110,16 +110,15 @@ public final class RowFilters {
   }
 
   private RowFilter comparison(Expression.Comparison comparison) {
-    boolean turned = comparison.left() instanceof Expression.Constant;
-    Expression column = turned ? comparison.right() : comparison.left();
-    Expression value = turned ? comparison.left() : comparison.right();
+    Expression column = comparison.left();
+    Expression value = comparison.right();
     return switch (comparison.operator()) {
       case EQUAL, NOT_DISTINCT -> compare(column, Kind.EQUAL, value);
       case NOT_EQUAL -> compare(column, Kind.NOT_EQUAL, value);
-      case LESS -> compare(column, turned ? Kind.GREATER : Kind.LESS, value);
-      case LESS_OR_EQUAL -> compare(column, turned ? Kind.AT_LEAST : Kind.AT_MOST, value);
-      case GREATER -> compare(column, turned ? Kind.LESS : Kind.GREATER, value);
-      case GREATER_OR_EQUAL -> compare(column, turned ? Kind.AT_MOST : Kind.AT_LEAST, value);
+      case LESS -> compare(column, Kind.LESS, value);
+      case LESS_OR_EQUAL -> compare(column, Kind.AT_MOST, value);
+      case GREATER -> compare(column, Kind.GREATER, value);
+      case GREATER_OR_EQUAL -> compare(column, Kind.AT_LEAST, value);
       case DISTINCT -> RowFilter.everything();
     };
   }
