@@ -152,6 +152,10 @@ class ClusteredFiltersTest {
           daily | tenant >= 'tenant52'         | 30000
           many  | ts >= TIMESTAMP '2026-03-26' | 22000
           hive  | batch >= 17                  | 35000
+          one   | tenant >= 'tenant52'         | 31000
+          one   | month(day) = 4               | 21000
+          one   | ts > (SELECT max(ts) - INTERVAL 16 DAY FROM 'one.parquet')                 | 31000
+          daily | day > (SELECT max(day) - 16 FROM 'daily/*.parquet')                        | 30000
           """)
   void tasksShareTheLastDays(String table, String condition, double rowsMax) throws Exception {
     List<Double> kept = new ArrayList<>();
@@ -176,6 +180,29 @@ class ClusteredFiltersTest {
     assertThat(stages.getFirst().estimatedRows()).isGreaterThan(500_000);
   }
 
+  /**
+   * Where a join keeps rows from all over, executors go on caching and decoding their own files.
+   */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          day IN (SELECT DISTINCT day FROM 'one.parquet' ORDER BY day DESC LIMIT 16) | true
+          day IN (SELECT DISTINCT day FROM 'one.parquet')                            | false
+          visitor IN (SELECT visitor FROM 'one.parquet' ORDER BY born LIMIT 16)      | false
+          """)
+  void aJoinWithFewValuesOfAClusteredColumnIsDealtOut(String condition, boolean dealt) {
+    var stages = plan("SELECT sum(kind) FROM 'daily/*.parquet' WHERE " + condition, "broadcast");
+    List<String> files =
+        scan(stages.get(stages.size() - 2)).splits().stream()
+            .flatMap(List::stream)
+            .map(FileSlice::path)
+            .toList();
+    assertThat(files).hasSize(100);
+    assertThat(files.equals(files.stream().sorted().toList())).isEqualTo(!dealt);
+  }
+
   @Test
   void rowsThatKeepTheirOrderAreNotDealtOut() {
     var stages = plan("SELECT id FROM 'many/*.parquet' WHERE ts >= '2026-03-26' LIMIT 10");
@@ -187,12 +214,16 @@ class ClusteredFiltersTest {
 
   /** Returns the stage that sends on the rows which a condition keeps. */
   private static StagePlan scanning(String table, String condition) {
-    return plan("""
+    return plan(
+            """
             SELECT max(n) FROM (
               SELECT lag(kind) OVER (PARTITION BY visitor ORDER BY born) AS n FROM %s WHERE %s)
             """
-            .formatted(source(table), condition))
-        .getFirst();
+                .formatted(source(table), condition))
+        .stream()
+        .filter(stage -> stage.sql().contains("visitor"))
+        .findFirst()
+        .orElseThrow();
   }
 
   private static String source(String table) {
@@ -200,7 +231,11 @@ class ClusteredFiltersTest {
   }
 
   private static List<StagePlan> plan(String sql) {
-    var settings = new TreeMap<>(Map.of("mangonel_join_mode", "hash"));
+    return plan(sql, "hash");
+  }
+
+  private static List<StagePlan> plan(String sql, String joinMode) {
+    var settings = new TreeMap<>(Map.of("mangonel_join_mode", joinMode));
     var request = new PlanRequest(sql, settings, List.of(), directory.toString(), TASKS, TASKS);
     return ((PlanResult.Query) planner.plan(request)).plan().stages();
   }

@@ -161,6 +161,12 @@ public record TableSource(
         .allMatch(column -> column == null || statistics.columns().containsKey(column));
   }
 
+  /** Returns whether any file that was opened has such a column, which hides DuckDB's own. */
+  public boolean hasStoredColumn(String name) {
+    return Stream.concat(columns.stream().map(Column::name), irregular.all().stream())
+        .anyMatch(name::equalsIgnoreCase);
+  }
+
   /** Returns whether the sample has shown that a column's values depend on their place. */
   public boolean isClusteredBy(String column) {
     ColumnStatistics sampled = statistics.columns().get(column);

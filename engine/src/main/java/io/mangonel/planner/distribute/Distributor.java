@@ -37,6 +37,7 @@ final class Distributor {
   /** A recursion without a table mostly makes a calendar. */
   private static final double RECURSION_ROWS_MIN = 1_000;
 
+  private final DistributeRequest request;
   private final Exchanges exchanges;
   private final Colocation colocation;
   private final LaterKeys later;
@@ -73,6 +74,7 @@ final class Distributor {
       LaterKeys later,
       List<StreamedScans.Passage> streamed) {
     streamed.forEach(passage -> passages.put(passage.join(), passage));
+    this.request = request;
     this.exchanges = exchanges;
     this.colocation = colocation;
     this.later = later;
@@ -162,7 +164,8 @@ final class Distributor {
               new Estimate(series.rows(), List.of(new ColumnStatistics(series.rows(), 8))));
       case Relation.Filter filter -> filter(filter, inputOf(filter));
       case Relation.Project project -> project(project, distribute(project.input()));
-      case Relation.Aggregate aggregate -> aggregate(aggregate);
+      case Relation.Aggregate aggregate ->
+          extremes(aggregate).orElseGet(() -> aggregate(aggregate));
       case Relation.Join join ->
           join(join, distribute(join.left()), distribute(join.right()), GroupsAbove.NONE);
       case Relation.Sort sort -> limits.sort(sort, OptionalLong.empty(), distribute(sort.input()));
@@ -186,6 +189,16 @@ final class Distributor {
       case Relation.Input input ->
           throw new IllegalStateException("input of a stage in a statement: " + input.name());
     };
+  }
+
+  private Optional<Located> extremes(Relation.Aggregate aggregate) {
+    return ExtremesFirst.of(aggregate, request, exchanges::newCommonId)
+        .map(
+            form ->
+                exchanges.alone(
+                    form.rows().get(),
+                    Cardinality.unknown(1, aggregate.types().size()),
+                    form.ns()));
   }
 
   private Located aggregate(Relation.Aggregate aggregate) {

@@ -77,14 +77,14 @@ record EndFirst(Relation statement, long rows) {
         .map(statement -> new EndFirst(statement, top.limit()));
   }
 
-  private static Expression inScan(Expression key, Relation rows) {
+  static Expression inScan(Expression key, Relation rows) {
     return rows instanceof Relation.Project project && key instanceof Column column
         ? inScan(project.expressions().get(column.index()), project.input())
         : key;
   }
 
   /** Any value would be right, NULL included. */
-  private static Expression constant(long bound, DataType type) {
+  static Expression constant(long bound, DataType type) {
     String value =
         switch (type.sql()) {
           case "DATE" -> LocalDate.ofEpochDay(bound).toString();

@@ -109,6 +109,13 @@ final class Exchanges {
     return ++commons;
   }
 
+  /** Returns rows that one task computes in this time, from as much of the tables as it likes. */
+  Located alone(Relation relation, Estimate estimate, double ns) {
+    var rows = new Located(ReplicatedScans.in(relation), new Distribution.Single(), estimate);
+    work.alone(rows, ns);
+    return rows;
+  }
+
   /** Brings all rows to one task. */
   Located gather(Located rows) {
     return switch (rows.distribution()) {

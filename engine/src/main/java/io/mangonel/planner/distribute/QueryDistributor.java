@@ -38,7 +38,11 @@ public final class QueryDistributor {
               .or(
                   () ->
                       EndFirst.of(request)
-                          .map(end -> ofSmallTask(request, end.statement(), (double) end.rows())));
+                          .map(end -> ofSmallTask(request, end.statement(), (double) end.rows())))
+              .or(
+                  () ->
+                      ExtremesFirst.of(request.relation().unprojected(), request, () -> 0)
+                          .map(_ -> ofSmallTask(request, request.relation(), 1)));
       if (ofPart.isPresent()) {
         return new DistributeOutcome.Stages(ofPart.get());
       }
@@ -225,7 +229,7 @@ public final class QueryDistributor {
     return forRoot(
         request,
         new Located(
-            statement,
+            ExtremesFirst.in(statement, request),
             new Distribution.Single(),
             Cardinality.unknown(rows, statement.types().size())));
   }

@@ -59,6 +59,27 @@ final class RowEstimates {
     return cardinality.aggregate(Cardinality.counted(keys, of(rows)), 0, of(rows)).rows();
   }
 
+  /** Returns the rows of an operator, also of one that {@link #of} takes for a single row. */
+  double rowsOfAny(Relation relation) {
+    return switch (relation) {
+      case Relation.TopN top -> (double) top.limit();
+      case Relation.Limit limit when limit.needed().isPresent() ->
+          (double) limit.needed().getAsLong();
+      case Relation.Scan _,
+          Relation.Input _,
+          Relation.Join _,
+          Relation.Aggregate _,
+          Relation.Common _,
+          Relation.CommonReference _ ->
+          of(relation).rows();
+      case Relation.Filter filter when filter.unfiltered() instanceof Relation.Scan ->
+          of(filter).rows();
+      case Relation.Values values -> values.rows().size();
+      case Relation.Series series -> (double) series.rows();
+      case Relation other -> other.inputs().stream().mapToDouble(this::rowsOfAny).sum();
+    };
+  }
+
   /** An operator that is not listed, such as a limit, counts as one row. */
   Estimate of(Relation relation) {
     Estimate estimate = known.get(relation);

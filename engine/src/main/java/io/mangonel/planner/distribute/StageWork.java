@@ -61,6 +61,12 @@ final class StageWork {
         new Effort(rows.estimate().rows(), CostModel.read(rows.estimate()), 0, 0, all));
   }
 
+  /** Notes rows whose scans skip far more than their filters show. */
+  void alone(Located rows, double ns) {
+    located.put(rows.relation(), rows);
+    known.put(rows.relation(), new Effort(rows.estimate().rows(), ns, 0, 0, true));
+  }
+
   /** Notes that each task that needs these rows computes all of them, as {@code whole}. */
   void undivided(Located rows, Relation whole) {
     Effort once = of(rows);

@@ -14,14 +14,16 @@ import io.mangonel.planner.print.ExpressionPrinter;
 import io.mangonel.planner.print.ListForm;
 import io.mangonel.planner.print.SqlPrinter;
 import io.mangonel.planner.split.Colocation;
-import io.mangonel.planner.split.DealtFiles;
+import io.mangonel.planner.split.DealtScans;
 import io.mangonel.planner.split.EvenRuns;
+import io.mangonel.planner.split.GroupRanges;
 import io.mangonel.planner.split.GrowingParts;
 import io.mangonel.planner.split.RangeSplit;
 import io.mangonel.planner.split.ReplicatedScans;
 import io.mangonel.planner.split.ScanDemands;
 import io.mangonel.planner.split.ScanSplits;
 import io.mangonel.planner.split.TextRanges;
+import io.mangonel.planner.stage.PositionFilters;
 import io.mangonel.planner.stage.SourceMap;
 import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.stage.StageInput.Column;
@@ -182,13 +184,16 @@ final class StageWriter {
 
   private List<List<FileSlice>> divided(
       TableSource table, Relation rows, StageOutput output, int tasks) {
+    var estimates = new RowEstimates(rows, request.tables(), drafts);
     return EvenRuns.orUsual(
         table,
         rows,
         colocation.joined(),
         hasOrderOfFiles(rows, output)
             ? ScanSplits.inOrder(table, tasks)
-            : DealtFiles.of(table, rows, tasks).orElseGet(() -> ScanSplits.divided(table, tasks)));
+            : new DealtScans(table, colocation.joined(), estimates::rowsOfAny)
+                .in(rows, tasks)
+                .orElseGet(() -> ScanSplits.divided(table, tasks)));
   }
 
   private void printed(String cast, Expression.Origin origin) {
@@ -262,15 +267,22 @@ final class StageWriter {
             .anyMatch(split -> slices.fileCount(split) > PlannerLimits.TABLE_FILES_MAX)) {
       throw new Undistributable("one task would read too many files");
     }
-    return new StageInput.Scan(
-            names.name(table),
-            source.function(),
-            source.options() + (unlike.isEmpty() ? "" : StageInput.Scan.UNITED),
-            read,
-            splits,
-            source.pinsWithSniffed(),
-            ranges.map(split -> new KeyCut(split.column(), split.ranges())).orElse(null))
-        .withTable(source.table());
+    StageInput.Scan scan =
+        new StageInput.Scan(
+                names.name(table),
+                source.function(),
+                source.options() + (unlike.isEmpty() ? "" : StageInput.Scan.UNITED),
+                read,
+                splits,
+                source.pinsWithSniffed(),
+                ranges.map(split -> new KeyCut(split.column(), split.ranges())).orElse(null))
+            .withTable(source.table());
+    if (scan.hasRanges()
+        && source.irregular().all().stream()
+            .anyMatch(PositionFilters.ROW_NUMBER::equalsIgnoreCase)) {
+      throw new Undistributable("a file's column file_row_number hides the numbers of its rows");
+    }
+    return GroupRanges.in(scan, source);
   }
 
   private TableSource source(String table) {

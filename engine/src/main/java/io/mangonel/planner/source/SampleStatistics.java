@@ -17,6 +17,7 @@ import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -208,8 +209,24 @@ record SampleStatistics(String table, Sample sample, List<Footer> footers, doubl
     return Double.parseDouble(String.valueOf(value));
   }
 
+  /** Counts the different bounds in the footers. A sample has few of the days of daily files. */
+  private long valuesInBounds(Column column) {
+    return footers.stream()
+        .flatMap(
+            footer ->
+                footer
+                    .keys()
+                    .getOrDefault(
+                        column.name(), footer.coarse().getOrDefault(column.name(), List.of()))
+                    .stream())
+        .filter(bounds -> !bounds.isAllNull())
+        .flatMapToLong(bounds -> LongStream.of(bounds.smallest(), bounds.largest()))
+        .distinct()
+        .count();
+  }
+
   private double limited(Column column, double distinct) {
-    double estimate = distinct;
+    double estimate = Math.max(distinct, (double) valuesInBounds(column));
     Range range = null;
     for (Footer footer : footers) {
       Range here = footer.ranges().get(column.name());

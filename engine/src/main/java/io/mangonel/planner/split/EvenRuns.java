@@ -124,7 +124,7 @@ public final class EvenRuns {
 
   /** The opening of files does not count, so that the pieces are the same for any columns. */
   private Collection<List<FileSlice>> pieces(List<FileSlice> task, int count) {
-    double each = task.stream().mapToDouble(this::matchedBytes).sum() / count;
+    double each = matchedBytes(task) / count;
     DoubleToIntFunction pieceAt =
         place -> each == 0 ? 0 : Math.min(count - 1, (int) (place / each));
     Map<Integer, List<FileSlice>> pieces = new TreeMap<>();
@@ -223,15 +223,22 @@ public final class EvenRuns {
     return runs;
   }
 
-  private static double longest(List<List<FileSlice>> tasks, ToDoubleFunction<FileSlice> bytes) {
-    return tasks.stream()
-        .mapToDouble(slices -> slices.stream().mapToDouble(bytes).sum())
-        .max()
-        .orElse(0);
+  private static double longest(
+      List<List<FileSlice>> tasks, ToDoubleFunction<List<FileSlice>> bytes) {
+    return tasks.stream().mapToDouble(bytes).max().orElse(0);
   }
 
-  private double bytes(FileSlice slice) {
-    return units(slice.path()).getFirst().open + matchedBytes(slice);
+  private double bytes(List<FileSlice> task) {
+    return matchedBytes(task)
+        + task.stream()
+            .map(FileSlice::path)
+            .distinct()
+            .mapToDouble(path -> units(path).getFirst().open)
+            .sum();
+  }
+
+  private double matchedBytes(List<FileSlice> task) {
+    return task.stream().mapToDouble(this::matchedBytes).sum();
   }
 
   private double matchedBytes(FileSlice slice) {

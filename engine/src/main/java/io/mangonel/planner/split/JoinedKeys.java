@@ -106,7 +106,7 @@ public final class JoinedKeys {
   }
 
   /** Returns whether two row groups have no value in common. Else the sample need not be asked. */
-  private static boolean isClustered(TableSource table, String column) {
+  static boolean isClustered(TableSource table, String column) {
     long lastStart = Long.MIN_VALUE;
     long firstEnd = Long.MAX_VALUE;
     for (SourceFile file : table.files()) {

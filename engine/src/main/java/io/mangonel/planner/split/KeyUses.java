@@ -46,7 +46,11 @@ final class KeyUses {
     return List.copyOf(domains.values());
   }
 
-  /** For each column of a relation the table's column whose value it is, or null. */
+  /** Returns for each column of a relation the table's column whose value it is, or null. */
+  static List<@Nullable KeyColumn> originsOf(Relation relation) {
+    return new KeyUses().origins(relation);
+  }
+
   private List<@Nullable KeyColumn> origins(Relation relation) {
     return switch (relation) {
       case Relation.Scan scan -> scan(scan);

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.PriorityQueue;
+import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 
 /**
@@ -85,12 +86,19 @@ public final class ScanSplits {
   private static List<List<Part>> even(List<Part> inOrder, int tasks) {
     List<Part> parts = new ArrayList<>(inOrder);
     parts.sort(Comparator.comparingDouble(Part::bytes).reversed().thenComparingInt(Part::order));
-    return dealt(parts, tasks).stream().map(ScanSplits::joined).toList();
+    return dealt(parts, tasks);
   }
 
-  /** Each whole file in one task, so that the tasks share any run of neighbouring files evenly. */
-  static List<List<FileSlice>> dealt(TableSource source, int tasks) {
-    return slices(dealt(parts(source, 1), tasks));
+  /**
+   * Each row in one task, so that the tasks share any long run of neighbouring rows evenly.
+   *
+   * @param pieces into how many a file is cut at most
+   */
+  static List<List<FileSlice>> dealt(
+      TableSource source, int tasks, ToIntFunction<SourceFile> pieces) {
+    List<Part> parts = new ArrayList<>();
+    source.files().forEach(file -> add(file, pieces.applyAsInt(file), parts));
+    return slices(dealt(parts, tasks));
   }
 
   /** Gives each part in turn to the task that has least so far. */
@@ -107,7 +115,7 @@ public final class ScanSplits {
       assigned.get(least.task).add(part);
       loads.add(new Load(least.task, least.bytes + part.bytes));
     }
-    return assigned;
+    return assigned.stream().map(ScanSplits::joined).toList();
   }
 
   /** Returns the parts of a task in the order of the files, with neighbouring ranges as one. */
@@ -187,21 +195,20 @@ public final class ScanSplits {
       return parts;
     }
     for (SourceFile file : source.files()) {
-      boolean big = file.bytes() > all / tasks && file.units().size() > 1 && tasks > 1;
-      if (!big) {
-        parts.add(new Part(parts.size(), new FileSlice(file.path(), null), file.bytes()));
-        continue;
-      }
-      addRanges(file, tasks, parts);
+      add(file, file.bytes() > all / tasks ? tasks : 1, parts);
     }
     return parts;
   }
 
-  /** Cuts a file between its units into up to one part per task, of about equal length. */
-  private static void addRanges(SourceFile file, int tasks, List<Part> parts) {
-    List<Long> units = file.units();
+  /** Adds a file, cut between its units into up to so many parts of about equal length. */
+  private static void add(SourceFile file, int piecesMax, List<Part> parts) {
+    List<Long> units = piecesMax == 1 ? List.of() : file.units();
+    int pieces = Math.min(piecesMax, units.size());
+    if (pieces <= 1) {
+      parts.add(new Part(parts.size(), new FileSlice(file.path(), null), file.bytes()));
+      return;
+    }
     long rows = units.stream().mapToLong(Long::longValue).sum();
-    int pieces = Math.min(tasks, units.size());
     long first = 0;
     long end = 0;
     int piece = 1;

@@ -32,8 +32,12 @@ public final class ScannedRows {
     this.filter = new RowGroupFilter(statement);
     this.firstRows = firstRows(statement);
     this.onlyCounts = onlyTotals(statement, (call, _) -> isCount(call));
-    this.onlyCountsAndExtremes =
-        onlyTotals(statement, (call, rows) -> isCount(call) || isExtreme(call, rows));
+    this.onlyCountsAndExtremes = onlyCountsAndExtremes(statement);
+  }
+
+  /** Returns whether it only counts a whole table, and asks for extremes of its columns. */
+  public static boolean onlyCountsAndExtremes(Relation statement) {
+    return onlyTotals(statement, (call, rows) -> isCount(call) || isExtreme(call, rows));
   }
 
   /** Returns the rows of the scan that reads most of this table. */

@@ -13,7 +13,8 @@ import java.util.Set;
  */
 public record ParquetCall(String sql, List<FilePin> files, Set<String> columns) {
   /** DuckDB's hidden columns by which tasks divide files and apply deletes. */
-  public static final List<String> POSITIONS = List.of(LeadingFiles.INDEX, "file_row_number");
+  public static final List<String> POSITIONS =
+      List.of(LeadingFiles.INDEX, PositionFilters.ROW_NUMBER, PositionFilters.GROUP_NUMBER);
 
   public ParquetCall {
     files = List.copyOf(files);

@@ -98,8 +98,7 @@ public final class PlanText {
           + boundaries.stream().limit(BOUNDARIES_SHOWN_MAX).collect(Collectors.joining(", "))
           + (boundaries.size() > BOUNDARIES_SHOWN_MAX ? ", ..." : "");
     }
-    boolean ranges =
-        scan.splits().stream().flatMap(List::stream).anyMatch(slice -> slice.range() != null);
+    boolean ranges = scan.hasRanges();
     long used = scan.splits().stream().filter(slices -> !slices.isEmpty()).count();
     String unit =
         scan.function().equals(TaskSql.READ_PARQUET)

@@ -13,7 +13,8 @@ public final class SecondScans {
   /** The entry of a prelude that asks for it. Older executors would refuse the setting itself. */
   public static final String NONE = "SELECT 'no second scans'";
 
-  private static final Pattern HIDDEN = Pattern.compile("(?i)filename|file_row_number|file_index");
+  private static final Pattern HIDDEN =
+      Pattern.compile("(?i)filename|file_row_(group_)?number|file_index");
   private static final Pattern KEEPING_FEW = Pattern.compile("(?i)limit|fetch|sample");
 
   private SecondScans() {}

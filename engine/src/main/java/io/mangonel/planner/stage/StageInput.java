@@ -1,5 +1,6 @@
 package io.mangonel.planner.stage;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.mangonel.core.graph.EdgeKind;
 import io.mangonel.input.FilePin;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -204,6 +206,29 @@ public sealed interface StageInput {
           name, function, options, columns, splits, files, cut, demand, other, division);
     }
 
+    /** Returns whether a task reads only a range of some file. */
+    public boolean hasRanges() {
+      return splits.stream().flatMap(List::stream).anyMatch(slice -> slice.range != null);
+    }
+
+    /**
+     * @param change gets each range with its file's path, in the order of the splits
+     */
+    public Scan withRanges(BiFunction<String, RowRange, RowRange> change) {
+      List<List<FileSlice>> changed = new ArrayList<>();
+      for (List<FileSlice> split : splits) {
+        List<FileSlice> slices = new ArrayList<>();
+        for (FileSlice slice : split) {
+          slices.add(
+              slice.range == null
+                  ? slice
+                  : new FileSlice(slice.path, change.apply(slice.path, slice.range), slice.cut));
+        }
+        changed.add(slices);
+      }
+      return withSplits(changed, division);
+    }
+
     public Scan withSplits(List<List<FileSlice>> others, @Nullable TextDivision how) {
       return new Scan(name, function, options, columns, others, files, cut, demand, table, how);
     }
@@ -258,10 +283,21 @@ public sealed interface StageInput {
    */
   record KeyCut(String column, KeyRanges ranges) {}
 
-  /** First and last row number, both inclusive, counted from 0. */
-  record RowRange(long first, long last) {
+  /** First and last number of a row group in its file, both inclusive, counted from 0. */
+  record RowGroups(int first, int last) {}
+
+  /**
+   * First and last row number, both inclusive, counted from 0.
+   *
+   * @param groups those that have exactly these rows, or null. See {@link StageGroups}
+   */
+  record RowRange(long first, long last, @JsonIgnore @Nullable RowGroups groups) {
     /** The last row of a range that goes to the end of its file. */
     public static final long NO_END = Long.MAX_VALUE;
+
+    public RowRange(long first, long last) {
+      this(first, last, null);
+    }
 
     public long length() {
       return last + 1 - first;

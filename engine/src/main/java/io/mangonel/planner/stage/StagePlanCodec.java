@@ -22,6 +22,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPInputStream;
@@ -84,7 +85,8 @@ public final class StagePlanCodec {
             StageInput.Exchange.class,
             FilePin.Fixed.class,
             StageOutput.Shuffle.class,
-            SourceMap.class)) {
+            SourceMap.class,
+            Extras.class)) {
       var _ = MAPPER.readerFor(type);
     }
   }
@@ -301,13 +303,20 @@ public final class StagePlanCodec {
 
   /** What a plan can do without. A reader ignores the fields that it does not know. */
   @JsonIgnoreProperties(ignoreUnknown = true)
-  private record Extras(List<StageLogs> logs, List<String> notices) {
-    static final Extras NONE = new Extras(List.of(), List.of());
+  private record Extras(List<StageLogs> logs, List<String> notices, List<StageGroups> groups) {
+    static final Extras NONE = new Extras(List.of(), List.of(), List.of());
+
+    Extras {
+      groups = Objects.requireNonNullElse(groups, List.of()); // Older versions write none.
+    }
 
     static Extras of(List<StagePlan> stages, List<String> notices) {
       List<StageLogs> logs = stages.stream().map(StageLogs::of).toList();
+      List<StageGroups> groups = stages.stream().map(StageGroups::of).toList();
       return new Extras(
-          logs.stream().allMatch(stage -> stage.logs().isEmpty()) ? List.of() : logs, notices);
+          logs.stream().allMatch(stage -> stage.logs().isEmpty()) ? List.of() : logs,
+          notices,
+          groups.stream().allMatch(StageGroups.NONE::equals) ? List.of() : groups);
     }
   }
 
@@ -315,7 +324,8 @@ public final class StagePlanCodec {
   private record Rest(List<SourceMap> sources, Extras extras) {
     StagePlan addTo(StagePlan stage, int index) {
       StagePlan mapped = stage.withSource(sources.get(index));
-      return extras.logs.isEmpty() ? mapped : extras.logs.get(index).addTo(mapped);
+      StagePlan logged = extras.logs.isEmpty() ? mapped : extras.logs.get(index).addTo(mapped);
+      return extras.groups.isEmpty() ? logged : extras.groups.get(index).addTo(logged);
     }
   }
 

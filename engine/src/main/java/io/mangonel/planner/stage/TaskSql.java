@@ -8,6 +8,7 @@ import io.mangonel.planner.stage.StageInput.Exchange;
 import io.mangonel.planner.stage.StageInput.FileSlice;
 import io.mangonel.planner.stage.StageInput.KeyCut;
 import io.mangonel.planner.stage.StageInput.Named;
+import io.mangonel.planner.stage.StageInput.RowGroups;
 import io.mangonel.planner.stage.StageInput.RowRange;
 import io.mangonel.planner.stage.StageInput.Scan;
 import io.mangonel.planner.stage.StageOutput.Partitioning;
@@ -257,7 +258,11 @@ public final class TaskSql {
     }
     var table = new ParquetCall.Source(run.table(), Set.copyOf(scan.columns()));
     return read(
-        stage, scan, table, condition(scan, run.slices().getFirst(), task), FilePlaces.IN_PLACE);
+        stage,
+        scan,
+        table,
+        condition(stage, scan, run.slices().getFirst(), task),
+        FilePlaces.IN_PLACE);
   }
 
   private static InputRows files(
@@ -267,13 +272,15 @@ public final class TaskSql {
     }
     Map<String, FilePin> pins = scan.pinsByPath();
     // Slices stay in their order: it is that of the rows.
+    List<Selection> selected = selections(stage, scan, slices, task);
     List<InputRows> parts = new ArrayList<>();
     int start = 0;
-    for (int end = 1; end <= slices.size(); end++) {
-      FileSlice first = slices.get(start);
-      if (end == slices.size() || !shareCall(scan, first, slices.get(end), task)) {
-        ParquetCall.Source source = source(scan, slices.subList(start, end), task, pins, places);
-        parts.add(read(stage, scan, source, condition(scan, first, task), places));
+    for (int end = 1; end <= selected.size(); end++) {
+      Selection first = selected.get(start);
+      if (end == selected.size() || !shareCall(scan, first, selected.get(end))) {
+        List<FileSlice> ofCall =
+            selected.subList(start, end).stream().map(Selection::slice).toList();
+        parts.add(read(stage, scan, source(scan, ofCall, task, pins, places), first.where, places));
         start = end;
       }
     }
@@ -283,12 +290,55 @@ public final class TaskSql {
         : new InputRows(all.select(), all.table(), RowHints.overlookedLines(scan, slices, pins));
   }
 
-  private static boolean shareCall(Scan scan, FileSlice one, FileSlice other, int task) {
-    TextDivision division = scan.division();
-    if (division != null && (scan.isInSections(one) || scan.isInSections(other))) {
-      return division.syntax().ofJson() && scan.isInSections(one) && scan.isInSections(other);
+  /**
+   * The rows that one clause selects of a file.
+   *
+   * @param slice the first of those that it stands for
+   */
+  private record Selection(FileSlice slice, String where) {}
+
+  /** Runs of row groups that follow each other in one file are read in one scan. */
+  private static List<Selection> selections(
+      StagePlan stage, Scan scan, List<FileSlice> slices, int task) {
+    List<Selection> all = new ArrayList<>();
+    int start = 0;
+    while (start < slices.size()) {
+      FileSlice first = slices.get(start);
+      List<RowGroups> runs = leadingRuns(slices.subList(start, slices.size()));
+      all.add(
+          new Selection(
+              first,
+              runs.size() > 1
+                  ? PositionFilters.whereAny(runs)
+                  : condition(stage, scan, first, task)));
+      start += Math.max(1, runs.size());
     }
-    return condition(scan, one, task).equals(condition(scan, other, task));
+    return all;
+  }
+
+  private static List<RowGroups> leadingRuns(List<FileSlice> slices) {
+    List<RowGroups> runs = new ArrayList<>();
+    for (FileSlice slice : slices) {
+      RowRange range = slice.range();
+      RowGroups run = range == null || slice.cut() ? null : range.groups();
+      if (run == null
+          || !slice.path().equals(slices.getFirst().path())
+          || (!runs.isEmpty() && run.first() <= runs.getLast().last())) {
+        break;
+      }
+      runs.add(run);
+    }
+    return runs;
+  }
+
+  private static boolean shareCall(Scan scan, Selection one, Selection other) {
+    TextDivision division = scan.division();
+    if (division != null && (scan.isInSections(one.slice) || scan.isInSections(other.slice))) {
+      return division.syntax().ofJson()
+          && scan.isInSections(one.slice)
+          && scan.isInSections(other.slice);
+    }
+    return one.where.equals(other.where);
   }
 
   private static InputRows union(List<InputRows> parts) {
@@ -301,7 +351,7 @@ public final class TaskSql {
   }
 
   /** Returns the clause that selects a slice's rows of its file. */
-  private static String condition(Scan scan, FileSlice slice, int task) {
+  private static String condition(StagePlan stage, Scan scan, FileSlice slice, int task) {
     if (slice.cut()) {
       KeyCut by = Objects.requireNonNull(scan.cut(), "key of a slice that is cut");
       return " WHERE " + by.ranges().condition(Sql.identifier(by.column()), task);
@@ -311,7 +361,7 @@ public final class TaskSql {
       return "";
     }
     if (scan.function().equals(READ_PARQUET)) {
-      return PositionFilters.where(range);
+      return PositionFilters.where(stage, range);
     }
     String limit = range.last() == RowRange.NO_END ? "" : " LIMIT " + range.length();
     return limit + " OFFSET " + range.first();

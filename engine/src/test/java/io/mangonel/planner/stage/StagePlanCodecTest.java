@@ -110,6 +110,22 @@ class StagePlanCodecTest {
     assertThat(TaskSql.select(whole, 0, Map.of())).isEqualTo("FROM '/x'");
   }
 
+  /** Older versions refuse a field that they do not know, but read only the first value. */
+  @Test
+  void theRowGroupsOfRangesFollowThePlan() {
+    var groups = new StageInput.RowGroups(3, 4);
+    StagePlan named =
+        ofOneFile("FROM \"t\" AS t0", new FileSlice("/x", new RowRange(5, 9, groups)));
+    StagePlan plain = ofOneFile("FROM \"t\" AS t0", new FileSlice("/x", new RowRange(5, 9)));
+
+    byte[] bytes = StagePlanCodec.encode(named);
+
+    assertThat(StagePlanCodec.decodeStage(bytes)).isEqualTo(named);
+    assertThat(text(bytes))
+        .startsWith(text(StagePlanCodec.encode(plain)))
+        .containsOnlyOnce("groups");
+  }
+
   @Test
   void refusesANewerFormatByName() {
     byte[] newer =
