@@ -50,6 +50,9 @@ public record TableSource(
     Set<String> partitions,
     @Nullable TableRead table,
     List<FilePin> sniffed) {
+  /** The option for Parquet files whose bounds may leave out a NaN. */
+  public static final String MAY_HAVE_NAN = ", can_have_nan = true";
+
   /** A table whose files all have the same columns. */
   public TableSource(
       String name,
@@ -123,6 +126,11 @@ public record TableSource(
   /** Returns whether a task needs to list or copy nothing before DuckDB reads the files. */
   public boolean isReadInPlace() {
     return slices() == null && pins().stream().noneMatch(FilePin::needsCopy);
+  }
+
+  /** Returns whether DuckDB takes no upper bounds of floats from its footers. */
+  public boolean mayHideNan() {
+    return table != null || options.contains(MAY_HAVE_NAN);
   }
 
   public boolean mayHaveDeletes() {

@@ -148,7 +148,8 @@ final class StageWriter {
           }
           inputs.add(
               scan.files().stream().anyMatch(FilePin::needsCopy)
-                  ? scan.withDemand(ScanDemands.of(rows.relation(), table))
+                  ? scan.withDemand(
+                      ScanDemands.of(rows.relation(), table, source(table).mayHideNan()))
                   : scan);
         });
     for (ReadOutput read : ReadOutput.in(rows.relation(), drafts)) {

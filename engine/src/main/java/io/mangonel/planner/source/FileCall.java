@@ -22,6 +22,7 @@ public record FileCall(String function, List<String> patterns, String options, b
   private static final List<String> PARQUET_OPTIONS =
       List.of(
           "binary_as_string",
+          "can_have_nan",
           "compression",
           "encryption_config",
           "file_row_number",

@@ -431,6 +431,7 @@ public final class ShadowTables {
               split.options()
                   + (parquet && split.whole() == null
                       ? OldWriters.option(call, opened, read, columns, irregular)
+                          + HiddenNans.option(call, pins.size(), read, columns)
                       : ""),
               columns,
               HivePartitions.withBounds(

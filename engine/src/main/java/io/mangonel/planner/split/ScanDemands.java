@@ -5,6 +5,7 @@ import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.ComparisonOperator;
 import io.mangonel.planner.ir.Lists;
 import io.mangonel.planner.ir.Relation;
+import io.mangonel.planner.ir.Types;
 import io.mangonel.planner.stage.ScanDemand;
 import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.stage.TaskSql;
@@ -37,16 +38,25 @@ public final class ScanDemands {
   static final int LIST_VALUES_MAX = 1_000;
 
   private final String table;
+  private final boolean mayHideNan;
   private final SortedSet<String> columns = new TreeSet<>();
   private final List<List<WantedValues>> filters = new ArrayList<>();
   private boolean firstRows = true;
 
-  private ScanDemands(String table) {
+  private ScanDemands(String table, boolean mayHideNan) {
     this.table = table;
+    this.mayHideNan = mayHideNan;
   }
 
   public static ScanDemand of(Relation stage, String table) {
-    var found = new ScanDemands(table);
+    return of(stage, table, false);
+  }
+
+  /**
+   * @param mayHideNan whether DuckDB reads every row group for a condition that keeps NaN
+   */
+  public static ScanDemand of(Relation stage, String table, boolean mayHideNan) {
+    var found = new ScanDemands(table, mayHideNan);
     found.collect(stage, List.of(), false);
 
     return new ScanDemand(
@@ -63,7 +73,7 @@ public final class ScanDemands {
    * its WITH queries.
    */
   public static boolean isScannedOnceAsWritten(Relation statement, String table) {
-    var found = new ScanDemands(table);
+    var found = new ScanDemands(table, false);
     return of(statement, table).once()
         && !statement.has(
             each ->
@@ -129,11 +139,17 @@ public final class ScanDemands {
         filters.add(
             Stream.concat(above.stream(), scan.filters().stream())
                 .flatMap(filter -> wanted(filter, scan))
+                .filter(wanted -> !mayHideNan || !keepsNan(wanted, scan))
                 .toList());
         firstRows &= limited;
       }
       case Relation other -> other.inputs().forEach(input -> collect(input, List.of(), false));
     }
+  }
+
+  private static boolean keepsNan(WantedValues wanted, Relation.Scan scan) {
+    return scan.types().get(scan.columns().indexOf(wanted.column())).equals(Types.DOUBLE)
+        && wanted.intervals().stream().anyMatch(interval -> interval.to() == null);
   }
 
   /** Returns what a filter asks of single columns. What is not understood is left out. */

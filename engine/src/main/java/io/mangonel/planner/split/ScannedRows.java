@@ -23,16 +23,23 @@ public final class ScannedRows {
       Pattern.compile(
           "U?(TINYINT|SMALLINT|INTEGER|BIGINT)|FLOAT|DOUBLE|DECIMAL.*|DATE|TIMESTAMP.*|VARCHAR");
 
+  private static final List<String> FLOATS = List.of("FLOAT", "DOUBLE");
+
   private final RowGroupFilter filter;
   private final double firstRows;
   private final boolean onlyCounts;
   private final boolean onlyCountsAndExtremes;
+  private final boolean hasFloats;
 
   public ScannedRows(Relation statement) {
     this.filter = new RowGroupFilter(statement);
     this.firstRows = firstRows(statement);
     this.onlyCounts = onlyTotals(statement, (call, _) -> isCount(call));
     this.onlyCountsAndExtremes = onlyCountsAndExtremes(statement);
+    this.hasFloats =
+        onlyCountsAndExtremes
+            && statement.unprojected().types().stream()
+                .anyMatch(type -> FLOATS.contains(type.sql()));
   }
 
   /** Returns whether it only counts a whole table, and asks for extremes of its columns. */
@@ -48,7 +55,8 @@ public final class ScannedRows {
     }
     boolean local = table.files().stream().noneMatch(file -> file.pin().needsCopy());
     boolean parquet = table.function().equals(TaskSql.READ_PARQUET);
-    boolean inFooters = table.statistics().extremesInFooter() ? onlyCountsAndExtremes : onlyCounts;
+    boolean extremes = table.statistics().extremesInFooter() && !(hasFloats && table.mayHideNan());
+    boolean inFooters = extremes ? onlyCountsAndExtremes : onlyCounts;
     if (inFooters && local && parquet) {
       return 0;
     }
