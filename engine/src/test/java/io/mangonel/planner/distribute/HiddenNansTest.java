@@ -108,6 +108,7 @@ class HiddenNansTest {
   }
 
   private static void bound(ColumnMetaData chunk) {
+    chunk.getStatistics().unsetNan_count();
     chunk
         .getStatistics()
         .setMin_value(bytes(chunk.getType(), 1))
