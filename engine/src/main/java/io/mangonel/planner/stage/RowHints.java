@@ -1,5 +1,6 @@
 package io.mangonel.planner.stage;
 
+import io.mangonel.core.graph.EdgeKind;
 import io.mangonel.input.FilePin;
 import io.mangonel.planner.stage.StageInput.Column;
 import io.mangonel.planner.stage.StageInput.FileSlice;
@@ -35,6 +36,9 @@ public final class RowHints {
   /** A task does not know the length of lines. Only the order of magnitude matters. */
   private static final long LINE_BYTES = 100;
 
+  /** DuckDB's joins index an array by keys of up to this range. */
+  private static final long INDEXED_ROWS_MAX = 1 << 20;
+
   private RowHints() {}
 
   /**
@@ -65,6 +69,22 @@ public final class RowHints {
                   case StageInput.Exchange _ -> true;
                   case StageInput.Files _ -> false;
                 });
+  }
+
+  /**
+   * Returns whether DuckDB should read the footers of a broadcast output before it plans, as {@code
+   * union_by_name} makes it do. It then knows the rows and the bounds of the keys. Without those,
+   * version 2.0.0.1 takes keys that leave no gap for duplicates, and hashes them instead of
+   * indexing an array, which makes the join up to ten times as long.
+   */
+  static boolean needBounds(
+      StagePlan stage, StageInput.Exchange exchange, List<TaskSql.LocalFile> files) {
+    long rows = files.stream().mapToLong(TaskSql.LocalFile::rows).sum();
+    return exchange.kind() == EdgeKind.ALL
+        && files.size() > 1
+        && rows >= ROWS_MIN
+        && rows <= INDEXED_ROWS_MAX
+        && matterTo(stage);
   }
 
   /** Returns by how much a list's size exceeds what its first file suggests, or 0 if not by far. */

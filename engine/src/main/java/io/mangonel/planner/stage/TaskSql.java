@@ -239,7 +239,7 @@ public final class TaskSql {
               : new InputRows(
                   PositionFilters.inTable(stage, places.table(scan.name()), scan.columns()));
       case Exchange exchange ->
-          exchange(exchange, task, exchanged.getOrDefault(exchange.stage(), List.of()))
+          exchange(stage, exchange, task, exchanged.getOrDefault(exchange.stage(), List.of()))
               .hinted(stage, columns(exchange));
     };
   }
@@ -466,7 +466,8 @@ public final class TaskSql {
         .orElseGet(() -> scan.function() + "(" + list(files) + options + ")");
   }
 
-  private static InputRows exchange(Exchange exchange, int task, List<LocalFile> files) {
+  private static InputRows exchange(
+      StagePlan stage, Exchange exchange, int task, List<LocalFile> files) {
     List<LocalFile> exact = files.stream().filter(file -> !file.allPartitions()).toList();
     List<LocalFile> mixed = files.stream().filter(LocalFile::allPartitions).toList();
     if (exchange.kind() != EdgeKind.HASH) {
@@ -475,11 +476,11 @@ public final class TaskSql {
     }
     List<InputRows> parts = new ArrayList<>();
     if (!exact.isEmpty()) {
-      parts.add(readCarriers(exchange, exact));
+      parts.add(readCarriers(stage, exchange, exact));
     }
     if (!mixed.isEmpty()) {
       String partition = Objects.requireNonNull(exchange.partition(), "partition of a HASH input");
-      InputRows all = readCarriers(exchange, mixed);
+      InputRows all = readCarriers(stage, exchange, mixed);
       String from = all.table().isEmpty() ? "(" + all.select() + ")" : all.table();
       // With the statistics of a single file, DuckDB expects an equality to keep only one key.
       String is = mixed.size() == 1 ? " IS NOT DISTINCT FROM " : " = ";
@@ -489,10 +490,17 @@ public final class TaskSql {
     return parts.isEmpty() ? new InputRows(empty(columns(exchange))) : union(parts);
   }
 
-  private static InputRows readCarriers(Exchange exchange, List<LocalFile> files) {
+  private static InputRows readCarriers(StagePlan stage, Exchange exchange, List<LocalFile> files) {
     String paths = list(files.stream().map(LocalFile::path).toList());
-    String call = READ_PARQUET + "(" + paths + ", hive_partitioning = false)";
-    long overlooked = RowHints.overlooked(files, LocalFile::rows);
+    boolean bounded = RowHints.needBounds(stage, exchange, files);
+    String call =
+        READ_PARQUET
+            + "("
+            + paths
+            + ", hive_partitioning = false"
+            + (bounded ? Scan.UNITED : "")
+            + ")";
+    long overlooked = bounded ? 0 : RowHints.overlooked(files, LocalFile::rows);
     List<String> columns =
         IntStream.range(0, exchange.read().size())
             .mapToObj(i -> named(exchange.read().get(i), "c" + i))

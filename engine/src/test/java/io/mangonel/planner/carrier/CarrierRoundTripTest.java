@@ -114,6 +114,18 @@ class CarrierRoundTripTest {
         .as("round trip of %s", type.sql())
         .isEqualTo(expected);
     assertThat(answer(read(type, carrier, List.of()))).isEmpty();
+
+    // A large broadcast is read with the merged statistics of its files.
+    List<TaskSql.LocalFile> parts = new ArrayList<>();
+    for (String rows : List.of("LIMIT 1", "OFFSET 1")) {
+      String part = directory.resolve(parts.size() + ".parquet").toString();
+      execute(TaskSql.copyToFile(output, "SELECT c0 FROM original " + rows, part));
+      parts.add(new TaskSql.LocalFile(part, false, 50_000));
+    }
+    assertThat(read(type, carrier, parts)).contains("union_by_name");
+    assertThat(answer(read(type, carrier, parts)))
+        .as("united files of %s", type.sql())
+        .isEqualTo(expected);
   }
 
   private static String read(DataType type, ColumnCarrier carrier, List<TaskSql.LocalFile> files) {
@@ -133,7 +145,7 @@ class CarrierRoundTripTest {
             1,
             1,
             List.of(),
-            "SELECT c0 FROM s0",
+            "SELECT c0 FROM s0 WHERE EXISTS (SELECT 1)",
             List.of(input),
             new StageOutput.Result(),
             true,
