@@ -173,6 +173,13 @@ class ClusteredFiltersTest {
     assertThat(kept).hasSize(TASKS).allMatch(rows -> rows <= rowsMax);
   }
 
+  /** The sample has eight of them. Each of the tasks may have all groups. */
+  @Test
+  void theDaysOfDailyFilesAreCounted() {
+    var stages = plan("SELECT day, count(*) FROM 'daily/*.parquet' GROUP BY 1");
+    assertThat(stages.getFirst().estimatedRows()).isEqualTo(100.0 * TASKS);
+  }
+
   @Test
   void theFirstOfManyFilesDoesNotBoundTheKeysOfAll() {
     var stages =

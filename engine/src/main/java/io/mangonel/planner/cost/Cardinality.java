@@ -66,7 +66,9 @@ public final class Cardinality {
     return trust;
   }
 
-  /** Notes that these rows lose their duplicates, of which their estimate knows nothing. */
+  /**
+   * Notes rows without duplicates, which are fewer than this if their columns depend on each other.
+   */
   public void noteDistinct(Estimate rows) {
     doubtIf(rows.rows() > HARMLESS_VALUES_MAX, Trust.BOUNDED);
   }

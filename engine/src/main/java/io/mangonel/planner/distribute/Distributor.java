@@ -443,9 +443,18 @@ final class Distributor {
   private Located distinct(Relation.Distinct distinct, Located input) {
     List<Expression> keys = distinct.on().isEmpty() ? Columns.all(input.types()) : distinct.on();
     boolean nearlyUnique = aggregates.hasNearlyUniqueKey(keys, input);
-    if (!nearlyUnique) {
-      cardinality.noteDistinct(input.estimate());
+    Located rows = placedDistinct(distinct, input, nearlyUnique);
+    // The constants for short joins are fitted to set operations that count with all their rows.
+    if (!nearlyUnique && !(distinct.input() instanceof Relation.SetOperation)) {
+      rows = rows.withRows(cardinality.aggregate(keys, 0, input.estimate()).rows());
     }
+    if (!nearlyUnique) {
+      cardinality.noteDistinct(rows.estimate());
+    }
+    return rows;
+  }
+
+  private Located placedDistinct(Relation.Distinct distinct, Located input, boolean nearlyUnique) {
     if (!input.isPartitioned()) {
       return input.below(new Relation.Distinct(input.relation(), distinct.on(), distinct.order()));
     }
@@ -482,7 +491,9 @@ final class Distributor {
     if (!input.isPartitioned() || input.distribution() instanceof Distribution.Hash) {
       return own;
     }
-    Located once = nearlyUnique ? input : own;
+    Estimate inTasks =
+        cardinality.inEachTask(Columns.all(input.types()), 0, input.estimate(), tasks);
+    Located once = nearlyUnique ? input : own.withRows(inTasks.rows());
     Located together =
         exchanges.areFew(once)
             ? exchanges.gather(once)

@@ -43,7 +43,10 @@ public final class GroupRanges {
         byFirstRow.get(range.last() == RowRange.NO_END ? RowRange.NO_END : range.last() + 1);
     return first == null || next == null || next <= first
         ? range
-        : new RowRange(range.first(), range.last(), new RowGroups(first, next - 1));
+        : new RowRange(
+            range.first(),
+            range.last(),
+            new RowGroups(first, next - 1, next.equals(byFirstRow.get(RowRange.NO_END))));
   }
 
   /** The end of the file begins a further group. */

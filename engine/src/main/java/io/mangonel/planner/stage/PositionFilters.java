@@ -22,7 +22,7 @@ public final class PositionFilters {
   public static final String GROUP_NUMBER = "file_row_group_number";
 
   private static final String IN_ROWS = " WHERE " + ROW_NUMBER + " BETWEEN ";
-  private static final String IN_GROUPS = " WHERE " + GROUP_NUMBER + " BETWEEN ";
+  private static final String IN_GROUPS = " WHERE " + GROUP_NUMBER + " ";
   private static final String IN_MASK = " WHERE system.main.substring(";
 
   // A word that is only a part of a name or text costs some time, and changes no answer.
@@ -34,7 +34,17 @@ public final class PositionFilters {
   /** Returns the clause that selects some rows of a Parquet file. */
   public static String where(RowRange rows) {
     RowGroups groups = rows.groups();
-    return groups == null ? byRows(rows) : IN_GROUPS + groups.first() + " AND " + groups.last();
+    if (groups == null) {
+      return byRows(rows);
+    }
+    // A second comparison adds up to a quarter to a narrow scan.
+    if (groups.first() == 0) {
+      return IN_GROUPS + "<= " + groups.last();
+    }
+    return IN_GROUPS
+        + (groups.toEnd()
+            ? ">= " + groups.first()
+            : "BETWEEN " + groups.first() + " AND " + groups.last());
   }
 
   /** As above, in the form that is quickest for plain files in this stage: see {@link #inFiles}. */

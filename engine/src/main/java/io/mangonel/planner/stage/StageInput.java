@@ -283,8 +283,12 @@ public sealed interface StageInput {
    */
   record KeyCut(String column, KeyRanges ranges) {}
 
-  /** First and last number of a row group in its file, both inclusive, counted from 0. */
-  record RowGroups(int first, int last) {}
+  /**
+   * First and last number of a row group in its file, both inclusive, counted from 0.
+   *
+   * @param toEnd whether no row group follows
+   */
+  record RowGroups(int first, int last, boolean toEnd) {}
 
   /**
    * First and last row number, both inclusive, counted from 0.

@@ -16,6 +16,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The estimates over a star schema are near the true numbers of rows. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -93,6 +95,13 @@ class EstimatesTest {
                 WHERE cohort > 0 GROUP BY cohort
                 """))
         .isBetween(1_000.0, 4_000.0);
+  }
+
+  /** They would otherwise be shuffled with the facts, where a broadcast does. */
+  @ParameterizedTest
+  @ValueSource(strings = {"DISTINCT id", "DISTINCT ON (id) id, day"})
+  void distinctRowsAreAsManyAsTheirGroups(String columns) {
+    assertThat(rows("SELECT " + columns + " FROM 'sales.parquet'")).isBetween(500.0, 4_000.0);
   }
 
   /** Each of the two tasks has all 2,000 groups. */

@@ -89,10 +89,7 @@ class RowGroupRangesTest {
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
-      value = {
-        "a = 1 | file_row_group_number BETWEEN",
-        "note < 'f' AND " + DEALT + " | substring("
-      })
+      value = {"a = 1 | WHERE file_row_group_number", "note < 'f' AND " + DEALT + " | substring("})
   void aTaskScansOnlyItsRowGroups(String condition, String form) throws SQLException {
     StagePlan stage =
         planned

@@ -113,7 +113,7 @@ class StagePlanCodecTest {
   /** Older versions refuse a field that they do not know, but read only the first value. */
   @Test
   void theRowGroupsOfRangesFollowThePlan() {
-    var groups = new StageInput.RowGroups(3, 4);
+    var groups = new StageInput.RowGroups(3, 4, false);
     StagePlan named =
         ofOneFile("FROM \"t\" AS t0", new FileSlice("/x", new RowRange(5, 9, groups)));
     StagePlan plain = ofOneFile("FROM \"t\" AS t0", new FileSlice("/x", new RowRange(5, 9)));
