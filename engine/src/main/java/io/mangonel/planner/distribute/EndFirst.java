@@ -3,6 +3,7 @@ package io.mangonel.planner.distribute;
 import static io.mangonel.planner.ir.Types.BIGINT;
 import static io.mangonel.planner.ir.Types.BOOLEAN;
 
+import com.google.common.primitives.Ints;
 import io.mangonel.planner.cost.CallCost;
 import io.mangonel.planner.cost.CostModel;
 import io.mangonel.planner.cost.TableSource;
@@ -83,13 +84,18 @@ record EndFirst(Relation statement, long rows) {
         : key;
   }
 
-  /** Any value would be right, NULL included. */
+  /**
+   * Any value would be right, NULL included. The bound of a partition's column may be that of a
+   * stored column with the same name and another type.
+   */
   static Expression constant(long bound, DataType type) {
     String value =
         switch (type.sql()) {
-          case "DATE" -> LocalDate.ofEpochDay(bound).toString();
+          case "DATE" -> LocalDate.ofEpochDay(Ints.saturatedCast(bound)).toString();
           case String name when name.startsWith("TIMESTAMP") ->
-              Instant.ofEpochSecond(bound).toString();
+              Instant.ofEpochSecond(
+                      Math.clamp(bound, Instant.MIN.getEpochSecond(), Instant.MAX.getEpochSecond()))
+                  .toString();
           default -> Long.toString(bound);
         };
     return new Constant("TRY_CAST(" + Sql.literal(value) + " AS " + type.sql() + ")", type);

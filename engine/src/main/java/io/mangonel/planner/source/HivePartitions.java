@@ -98,14 +98,17 @@ public final class HivePartitions {
 
   private static SourceFile bounded(SourceFile file, List<Column> keys) {
     Map<String, String> values = values(file.path());
-    Map<String, List<KeyBounds>> coarse = new HashMap<>(file.coarse());
+    // The path's value hides a stored column of the same name.
+    SourceFile stored =
+        file.withoutKeys(keys.stream().map(Column::name).collect(Collectors.toSet()));
+    Map<String, List<KeyBounds>> coarse = new HashMap<>(stored.coarse());
     for (Column key : keys) {
       Long value = number(values.getOrDefault(key.name(), ""), key.type());
       if (value != null) {
         coarse.put(key.name(), List.of(new KeyBounds(value, value, 0)));
       }
     }
-    return new SourceFile(file.pin(), file.rowGroups(), file.keys(), coarse, file.division());
+    return new SourceFile(file.pin(), file.rowGroups(), stored.keys(), coarse, file.division());
   }
 
   private static @Nullable Long number(String value, String type) {

@@ -75,7 +75,7 @@ public final class RowHints {
    * Returns whether DuckDB should read the footers of a broadcast output before it plans, as {@code
    * union_by_name} makes it do. It then knows the rows and the bounds of the keys. Without those,
    * version 2.0.0.1 takes keys that leave no gap for duplicates, and hashes them instead of
-   * indexing an array, which makes the join up to ten times as long.
+   * indexing an array, which makes the join several times as long.
    */
   static boolean needBounds(
       StagePlan stage, StageInput.Exchange exchange, List<TaskSql.LocalFile> files) {

@@ -168,6 +168,20 @@ class ExtremesFirstTest {
     answered(sql, 2);
   }
 
+  @Test
+  void aPartitionMayHideAColumnOfAnotherType() throws SQLException, IOException {
+    for (int day = 1; day <= FILES; day++) {
+      Path folder = Files.createDirectories(directory.resolve("days/day=2026-01-0" + day));
+      duckDb.execute(
+          "COPY (SELECT 17e17::BIGINT + %s AS day FROM range(3000000)) TO '%s/0.parquet'"
+              .formatted(day, folder));
+    }
+
+    answered("SELECT max(day) FROM 'days/*/*.parquet'", 2);
+    answered("SELECT max(day) FROM read_parquet('days/*/*.parquet', hive_partitioning = true)", 2);
+    answered("FROM 'days/*/*.parquet' WHERE day > '2026-01-01' ORDER BY day DESC LIMIT 1", 2);
+  }
+
   private static QueryPlan answered(String sql, int executors) throws SQLException, IOException {
     QueryPlan plan = plan(sql, executors);
     assertThat(plan.fallback()).isNull();
