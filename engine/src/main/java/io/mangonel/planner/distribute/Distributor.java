@@ -192,11 +192,11 @@ final class Distributor {
   }
 
   private Optional<Located> extremes(Relation.Aggregate aggregate) {
-    return ExtremesFirst.of(aggregate, request, exchanges::newCommonId)
+    return ExtremesFirst.of(aggregate, request)
         .map(
             form ->
                 exchanges.alone(
-                    form.rows().get(),
+                    form.rows().apply(exchanges::newCommonId),
                     Cardinality.unknown(1, aggregate.types().size()),
                     form.ns()));
   }
@@ -444,13 +444,14 @@ final class Distributor {
     List<Expression> keys = distinct.on().isEmpty() ? Columns.all(input.types()) : distinct.on();
     boolean nearlyUnique = aggregates.hasNearlyUniqueKey(keys, input);
     Located rows = placedDistinct(distinct, input, nearlyUnique);
+    if (nearlyUnique) {
+      return rows;
+    }
     // The constants for short joins are fitted to set operations that count with all their rows.
-    if (!nearlyUnique && !(distinct.input() instanceof Relation.SetOperation)) {
+    if (!(distinct.input() instanceof Relation.SetOperation)) {
       rows = rows.withRows(cardinality.aggregate(keys, 0, input.estimate()).rows());
     }
-    if (!nearlyUnique) {
-      cardinality.noteDistinct(rows.estimate());
-    }
+    cardinality.noteDistinct(rows.estimate());
     return rows;
   }
 

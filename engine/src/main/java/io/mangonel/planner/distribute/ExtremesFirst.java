@@ -20,8 +20,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.IntSupplier;
-import java.util.function.Supplier;
 
 /**
  * Finds {@code min} and {@code max} of a whole table in one task, where the footers expect them. As
@@ -29,13 +29,12 @@ import java.util.function.Supplier;
  * depends on a footer. DuckDB itself takes extremes from the footer of a single file, and counts
  * from any number of them.
  *
- * @param rows gives the one row of the aggregate
+ * @param rows gives the one row of the aggregate, with new ids for its common relations
  * @param ns the time that one task needs for it
  */
-record ExtremesFirst(Supplier<Relation> rows, double ns) {
+record ExtremesFirst(Function<IntSupplier, Relation> rows, double ns) {
   /** Returns the form for an operator, if that is such an aggregate and takes much less time so. */
-  static Optional<ExtremesFirst> of(
-      Relation operator, DistributeRequest request, IntSupplier commonIds) {
+  static Optional<ExtremesFirst> of(Relation operator, DistributeRequest request) {
     if (!request.savesStages()
         || !(operator instanceof Aggregate aggregate)
         || !ScannedRows.onlyCountsAndExtremes(aggregate)
@@ -51,18 +50,7 @@ record ExtremesFirst(Supplier<Relation> rows, double ns) {
     double openNs = CostModel.open(table.fileCount()) + CostModel.footers(table);
     List<ExtremesFirst> parts = new ArrayList<>();
     for (AggregateCall call : aggregate.aggregates()) {
-      Optional<ExtremesFirst> part =
-          call.arguments().isEmpty()
-              ? Optional.of(
-                  new ExtremesFirst(() -> Aggregate.plain(scan, List.of(), List.of(call)), openNs))
-              : extreme(
-                  table,
-                  only(
-                      scan,
-                      (Column) EndFirst.inScan(call.arguments().getFirst(), aggregate.input())),
-                  call,
-                  openNs,
-                  commonIds);
+      Optional<ExtremesFirst> part = part(call, aggregate.input(), scan, table, openNs);
       if (part.isEmpty()) {
         return Optional.empty();
       }
@@ -70,7 +58,7 @@ record ExtremesFirst(Supplier<Relation> rows, double ns) {
     }
     double allNs = CostModel.scan(table, scan) + CostModel.footers(table);
     return (table.statistics().extremesInFooter()
-            ? Optional.of(new ExtremesFirst(() -> aggregate, openNs))
+            ? Optional.of(new ExtremesFirst(_ -> aggregate, openNs))
             : parts.stream().reduce(ExtremesFirst::beside))
         .filter(form -> CostModel.paysToReadPartAlone(form.ns, allNs, request.slots()));
   }
@@ -84,16 +72,16 @@ record ExtremesFirst(Supplier<Relation> rows, double ns) {
 
   private static Relation replaced(
       Relation relation, DistributeRequest request, IntSupplier commonIds) {
-    return of(relation, request, commonIds)
-        .map(form -> form.rows.get())
+    return of(relation, request)
+        .map(form -> form.rows.apply(commonIds))
         .orElseGet(() -> Inputs.replaced(relation, input -> replaced(input, request, commonIds)));
   }
 
   private ExtremesFirst beside(ExtremesFirst other) {
     return new ExtremesFirst(
-        () -> {
-          Relation left = rows.get();
-          Relation right = other.rows.get();
+        commonIds -> {
+          Relation left = rows.apply(commonIds);
+          Relation right = other.rows.apply(commonIds);
           return new Relation.Join(
               left,
               right,
@@ -106,27 +94,31 @@ record ExtremesFirst(Supplier<Relation> rows, double ns) {
         ns + other.ns);
   }
 
-  private static Scan only(Scan scan, Column key) {
-    return new Scan(
-        scan.table(),
-        scan.columns().subList(key.index(), key.index() + 1),
-        List.of(key.type()),
-        List.of());
-  }
-
-  private static Optional<ExtremesFirst> extreme(
-      TableSource table, Scan scan, AggregateCall call, double openNs, IntSupplier commonIds) {
+  /**
+   * @param input the projections of the scan, whose columns the call reads
+   */
+  private static Optional<ExtremesFirst> part(
+      AggregateCall call, Relation input, Scan scan, TableSource table, double openNs) {
+    if (call.arguments().isEmpty()) {
+      return Optional.of(
+          new ExtremesFirst(_ -> Aggregate.plain(scan, List.of(), List.of(call)), openNs));
+    }
+    var key = (Column) EndFirst.inScan(call.arguments().getFirst(), input);
+    String column = scan.columns().get(key.index());
+    if (column == null) {
+      return Optional.empty();
+    }
+    var keys = new Scan(scan.table(), List.of(column), List.of(key.type()), List.of());
     boolean greatest = call.name().equals("max");
-    return Optional.ofNullable(scan.columns().getFirst())
-        .flatMap(column -> TableExtreme.of(table, column, greatest))
+    return TableExtreme.of(table, column, greatest)
         .map(
             expected ->
                 new ExtremesFirst(
-                    () ->
+                    commonIds ->
                         atEndFirst(
-                            scan,
+                            keys,
                             call.name(),
-                            atEnd(scan, expected.value(), greatest),
+                            atEnd(keys, expected.value(), greatest),
                             commonIds.getAsInt()),
                     openNs + expected.share() * CostModel.scan(table.statistics().rows(), 1)));
   }

@@ -41,7 +41,7 @@ public final class QueryDistributor {
                           .map(end -> ofSmallTask(request, end.statement(), (double) end.rows())))
               .or(
                   () ->
-                      ExtremesFirst.of(request.relation().unprojected(), request, () -> 0)
+                      ExtremesFirst.of(request.relation().unprojected(), request)
                           .map(_ -> ofSmallTask(request, request.relation(), 1)));
       if (ofPart.isPresent()) {
         return new DistributeOutcome.Stages(ofPart.get());

@@ -75,7 +75,7 @@ final class RowEstimates {
       case Relation.Filter filter when filter.unfiltered() instanceof Relation.Scan ->
           of(filter).rows();
       case Relation.Values values -> values.rows().size();
-      case Relation.Series series -> (double) series.rows();
+      case Relation.Series series -> series.rows();
       case Relation other -> other.inputs().stream().mapToDouble(this::rowsOfAny).sum();
     };
   }
