@@ -82,7 +82,9 @@ public sealed interface Expression {
       implements Expression {
     /** Returns the same condition, turned around if its left side is a constant. */
     public Comparison constantLast() {
-      return left instanceof Constant ? new Comparison(operator.turned(), right, left, type) : this;
+      return left instanceof Constant
+          ? new Comparison(operator.turned(), /* left= */ right, /* right= */ left, type)
+          : this;
     }
   }
 
