@@ -3,7 +3,6 @@ package io.mangonel.planner.distribute;
 import static io.mangonel.planner.ir.Types.BIGINT;
 import static io.mangonel.planner.ir.Types.BOOLEAN;
 
-import com.google.common.primitives.Ints;
 import io.mangonel.planner.cost.CallCost;
 import io.mangonel.planner.cost.CostModel;
 import io.mangonel.planner.cost.TableSource;
@@ -36,6 +35,7 @@ import java.util.Set;
  * @param rows the most that the statement gives
  */
 record EndFirst(Relation statement, long rows) {
+  private static final long DAYS_MAX = Integer.MAX_VALUE;
 
   /** Returns the statement in that form, if it is then small. Only its key may have filters. */
   static Optional<EndFirst> of(DistributeRequest request) {
@@ -91,7 +91,7 @@ record EndFirst(Relation statement, long rows) {
   static Expression constant(long bound, DataType type) {
     String value =
         switch (type.sql()) {
-          case "DATE" -> LocalDate.ofEpochDay(Ints.saturatedCast(bound)).toString();
+          case "DATE" -> LocalDate.ofEpochDay(Math.clamp(bound, -DAYS_MAX, DAYS_MAX)).toString();
           case String name when name.startsWith("TIMESTAMP") ->
               Instant.ofEpochSecond(
                       Math.clamp(bound, Instant.MIN.getEpochSecond(), Instant.MAX.getEpochSecond()))
