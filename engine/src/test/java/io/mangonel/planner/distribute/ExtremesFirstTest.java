@@ -31,14 +31,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ExtremesFirstTest {
   private static final int FILES = 4;
   private static final int FILE_IDS = 3_000;
-  private static final String ROWS =
-      """
-      SELECT * EXCLUDE (copy) FROM (SELECT *, unnest(range(700)) AS copy FROM (
-      SELECT id, TIMESTAMP '2026-01-01 00:00:00.5' + to_minutes(id) AS ts,
-        ts::TIMESTAMPTZ AS tz, ts::DATE AS day, if(id < 9000, -id, NULL) AS ended, id %% 7 AS kind,
-        NULL::INT AS nothing, if(id = 5, 'infinity', day) AS due, id / 2 AS half
-      FROM range(%s, %s) r(id)))
-      """;
 
   @TempDir static Path directory;
   private static Database duckDb;
@@ -51,8 +43,14 @@ class ExtremesFirstTest {
     for (int file = 0; file < FILES; file++) {
       Path path = Files.createDirectories(directory.resolve("log/n=" + file)).resolve("0.parquet");
       duckDb.execute(
-          "COPY (%s) TO '%s'"
-              .formatted(ROWS.formatted(file * FILE_IDS, (file + 1) * FILE_IDS), path));
+          """
+          COPY (SELECT * EXCLUDE (copy) FROM (SELECT *, unnest(range(700)) AS copy FROM (
+            SELECT id, TIMESTAMP '2026-01-01 00:00:00.5' + to_minutes(id) AS ts, ts::TIMESTAMPTZ AS tz,
+              ts::DATE AS day, if(id < 9000, -id, NULL) AS ended, id %% 7 AS kind, NULL::INT AS nothing,
+              if(id = 5, 'infinity', day) AS due, id / 2 AS half
+            FROM range(%s, %s) r(id)))) TO '%s'
+          """
+              .formatted(file * FILE_IDS, (file + 1) * FILE_IDS, path));
       Files.copy(path, directory.resolve("wide" + file + ".parquet"));
     }
     duckDb.execute(

@@ -7,6 +7,7 @@ import io.mangonel.planner.ir.Expression.ComparisonOperator;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.ir.Relation.Join;
 import io.mangonel.planner.ir.Relation.JoinCondition;
+import io.mangonel.planner.ir.Types;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.Collections;
@@ -41,8 +42,8 @@ class ImpliedKeysTest {
                 column ->
                     new JoinCondition(
                         ComparisonOperator.EQUAL,
-                        new Column(column, Formulas.BIGINT),
-                        new Column(0, Formulas.BIGINT)))
+                        new Column(column, Types.BIGINT),
+                        new Column(0, Types.BIGINT)))
             .toList();
     var join =
         new Join(
@@ -52,7 +53,7 @@ class ImpliedKeysTest {
             both,
             0,
             null,
-            Collections.nCopies(3, Formulas.BIGINT));
+            Collections.nCopies(3, Types.BIGINT));
 
     assertThat(((Join) ImpliedKeys.droppedFrom(join)).conditions()).hasSize(keys);
     assertThat(
