@@ -59,13 +59,13 @@ class ExtremesFirstTest {
     Footers.change(
         directory.resolve("wide0.parquet"),
         footer ->
-            firstStatistics(footer.getRow_groups().getLast())
+            firstStatistics(Footers.groups(footer).getLast())
                 .setMin_value(bytes(-77))
                 .setMin(bytes(-77)));
     Footers.change(
         directory.resolve("wide1.parquet"),
         footer ->
-            firstStatistics(footer.getRow_groups().getFirst())
+            firstStatistics(Footers.groups(footer).getFirst())
                 .setMax_value(bytes(77_777))
                 .setMax(bytes(77_777)));
     planner = Planner.open(List.of(directory));
@@ -125,8 +125,10 @@ class ExtremesFirstTest {
   @ValueSource(
       strings = {
         "SELECT sum(kind) FROM 'log/*/*.parquet' WHERE day = (SELECT max(day) FROM 'log/*/*.parquet')",
-        "SELECT sum(kind) FROM 'log/*/*.parquet' WHERE ts > (SELECT max(ts) - INTERVAL 2 DAY FROM 'log/*/*.parquet')",
-        "SELECT sum(kind * id) FROM 'log/*/*.parquet', (SELECT min(id) a, max(id) b FROM 'log/*/*.parquet') WHERE id IN (a, b)",
+        "SELECT sum(kind) FROM 'log/*/*.parquet'"
+            + " WHERE ts > (SELECT max(ts) - INTERVAL 2 DAY FROM 'log/*/*.parquet')",
+        "SELECT sum(kind * id) FROM 'log/*/*.parquet',"
+            + " (SELECT min(id) a, max(id) b FROM 'log/*/*.parquet') WHERE id IN (a, b)",
         "SELECT sum(kind) FROM 'one.parquet' WHERE day = (SELECT max(day) FROM 'one.parquet')"
       })
   void aSubqueryNeedsNoDividedScan(String sql) throws SQLException, IOException {
@@ -198,7 +200,7 @@ class ExtremesFirstTest {
   }
 
   private static Statistics firstStatistics(RowGroup group) {
-    return group.getColumns().getFirst().getMeta_data().getStatistics();
+    return Footers.statistics(Footers.chunks(group).getFirst());
   }
 
   private static byte[] bytes(long value) {

@@ -1,5 +1,7 @@
 package io.mangonel.planner.distribute;
 
+import static java.util.Objects.requireNonNull;
+
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -7,8 +9,12 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.Consumer;
+import org.apache.parquet.format.ColumnMetaData;
 import org.apache.parquet.format.FileMetaData;
+import org.apache.parquet.format.RowGroup;
+import org.apache.parquet.format.Statistics;
 import org.apache.parquet.format.Util;
 
 /** Gives Parquet files the footers that other writers than DuckDB make. */
@@ -17,6 +23,20 @@ final class Footers {
   private static final int TRAILER_BYTES = 8;
 
   private Footers() {}
+
+  static List<RowGroup> groups(FileMetaData footer) {
+    return requireNonNull(footer.getRow_groups());
+  }
+
+  static List<ColumnMetaData> chunks(RowGroup group) {
+    return requireNonNull(group.getColumns()).stream()
+        .map(chunk -> requireNonNull(chunk.getMeta_data()))
+        .toList();
+  }
+
+  static Statistics statistics(ColumnMetaData chunk) {
+    return requireNonNull(chunk.getStatistics());
+  }
 
   static void change(Path file, Consumer<FileMetaData> change) throws IOException {
     byte[] old = Files.readAllBytes(file);

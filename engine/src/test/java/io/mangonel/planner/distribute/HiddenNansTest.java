@@ -32,7 +32,8 @@ class HiddenNansTest {
     planned
         .plain()
         .execute(
-            "CREATE TABLE stored AS SELECT x, x::FLOAT AS y, {a: x} AS s FROM unnest(['1', '2', 'nan', '3']::DOUBLE[]) t(x)");
+            "CREATE TABLE stored AS SELECT x, x::FLOAT AS y, {a: x} AS s"
+                + " FROM unnest(['1', '2', 'nan', '3']::DOUBLE[]) t(x)");
     for (String name : List.of("own", "arrow/0", "arrow/1", "parts/n=0/0", "parts/n=1/0")) {
       Path file = directory.resolve(name + ".parquet");
       Files.createDirectories(file.resolveSibling(""));
@@ -42,11 +43,7 @@ class HiddenNansTest {
             file,
             footer -> {
               footer.setCreated_by("parquet-cpp-arrow version 21.0.0");
-              footer
-                  .getRow_groups()
-                  .getFirst()
-                  .getColumns()
-                  .forEach(chunk -> bound(chunk.getMeta_data()));
+              Footers.chunks(Footers.groups(footer).getFirst()).forEach(HiddenNansTest::bound);
             });
       }
     }
@@ -108,17 +105,16 @@ class HiddenNansTest {
   }
 
   private static void bound(ColumnMetaData chunk) {
-    chunk.getStatistics().unsetNan_count();
-    chunk
-        .getStatistics()
-        .setMin_value(bytes(chunk.getType(), 1))
-        .setMax_value(bytes(chunk.getType(), 3))
+    Footers.statistics(chunk).unsetNan_count();
+    Footers.statistics(chunk)
+        .setMin_value(bytes(chunk, 1))
+        .setMax_value(bytes(chunk, 3))
         .setIs_min_value_exact(true)
         .setIs_max_value_exact(true);
   }
 
-  private static byte[] bytes(Type type, float value) {
-    return type == Type.FLOAT
+  private static byte[] bytes(ColumnMetaData chunk, float value) {
+    return chunk.getType() == Type.FLOAT
         ? ByteBuffer.allocate(Float.BYTES).order(ByteOrder.LITTLE_ENDIAN).putFloat(value).array()
         : ByteBuffer.allocate(Double.BYTES).order(ByteOrder.LITTLE_ENDIAN).putDouble(value).array();
   }

@@ -44,11 +44,9 @@ class RowGroupRangesTest {
         directory.resolve("gaps.parquet"),
         footer -> {
           for (int at : List.of(GROUPS, GROUPS / 2, GROUPS / 2, 7, 0)) {
-            RowGroup empty = footer.getRow_groups().getFirst().deepCopy().setNum_rows(0);
-            empty
-                .getColumns()
-                .forEach(chunk -> chunk.getMeta_data().setNum_values(0).unsetStatistics());
-            footer.getRow_groups().add(at, empty);
+            RowGroup empty = Footers.groups(footer).getFirst().deepCopy().setNum_rows(0);
+            Footers.chunks(empty).forEach(chunk -> chunk.setNum_values(0).unsetStatistics());
+            Footers.groups(footer).add(at, empty);
           }
         });
     copy("FROM (" + LOG.formatted("") + ") LIMIT 10", "small");
