@@ -2,6 +2,11 @@ package io.mangonel.planner.distribute;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mangonel.planner.ir.Expression;
+import io.mangonel.planner.ir.Expression.ComparisonOperator;
+import io.mangonel.planner.ir.Relation;
+import io.mangonel.planner.ir.Types;
+import io.mangonel.planner.split.ScanDemands;
 import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.stage.StageInput;
 import java.io.IOException;
@@ -18,6 +23,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Writers such as pyarrow leave NaN out of a footer's bounds, as the format asks them to. */
@@ -92,6 +98,26 @@ class HiddenNansTest {
             .getFirst();
 
     assertThat(((StageInput.Scan) scan).options()).doesNotContain("can_have_nan");
+  }
+
+  /** DuckDB would otherwise read the holes in an object's copy, and the task would begin again. */
+  @ParameterizedTest
+  @CsvSource({
+    "GREATER, true, false",
+    "GREATER, false, true",
+    "LESS, true, true",
+    "EQUAL, true, true"
+  })
+  void rowGroupsThatMayHaveANanAreFetched(
+      ComparisonOperator operator, boolean mayHideNan, boolean skips) {
+    Expression condition =
+        Formulas.compare(
+            new Expression.Column(0, Types.DOUBLE),
+            operator,
+            new Expression.Constant("CAST('5.0' AS DOUBLE)", Types.DOUBLE));
+    var scan = new Relation.Scan("t", List.of("x"), List.of(Types.DOUBLE), List.of(condition));
+
+    assertThat(ScanDemands.of(scan, "t", mayHideNan).filters().getFirst()).hasSize(skips ? 1 : 0);
   }
 
   private static void isAs(String sql, String overTable) throws SQLException, IOException {
