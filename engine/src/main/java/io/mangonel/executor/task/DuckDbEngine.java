@@ -306,6 +306,17 @@ public final class DuckDbEngine implements AutoCloseable {
       return on.connection;
     }
 
+    /** Gives the engine a new instance if an error has ended this session's. */
+    void replaceIfFatal(DuckDbError error) {
+      try {
+        if (error.isFatal()) {
+          replace(instance());
+        }
+      } catch (SQLException failed) {
+        LOG.error("DuckDB cannot be opened again: {}", failed.getMessage());
+      }
+    }
+
     /** Returns the settings that were asked for, unless the connection has them. */
     List<String> missingSettings() {
       return missing;

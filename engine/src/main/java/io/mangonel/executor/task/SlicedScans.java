@@ -1,11 +1,15 @@
 package io.mangonel.executor.task;
 
 import com.google.common.base.Throwables;
+import com.google.common.collect.Maps;
 import io.mangonel.planner.iceberg.SliceReader;
 import io.mangonel.planner.source.DataDirectories;
+import io.mangonel.planner.stage.DynamicFilters;
+import io.mangonel.planner.stage.DynamicFilters.FileSpans;
 import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.stage.StageInput.FileSlice;
 import io.mangonel.planner.stage.StagePlan;
+import io.mangonel.planner.stage.TableField;
 import io.mangonel.planner.stage.TableRead;
 import io.mangonel.planner.stage.TableSlices;
 import io.mangonel.planner.table.TableException;
@@ -29,24 +33,42 @@ record SlicedScans(DataDirectories directories, int task) {
   }
 
   private StageInput expand(StageInput.Scan scan) throws IOException {
-    TableSnapshot.Listing own = list(Objects.requireNonNull(scan.table()), scan.splits().get(task));
+    TableRead table = Objects.requireNonNull(scan.table());
+    List<String> keys = scan.dynamicFilters().map(DynamicFilters::keys).orElse(List.of());
+    TableSnapshot.Listing own =
+        list(
+            table,
+            scan.splits().get(task),
+            table.fields().stream().filter(field -> keys.contains(field.name())).toList());
     List<List<FileSlice>> splits =
         new ArrayList<>(Collections.nCopies(scan.splits().size(), List.of()));
     splits.set(task, own.files().stream().map(file -> new FileSlice(file.path(), null)).toList());
-    return new StageInput.Scan(
-        scan.name(),
-        scan.function(),
-        scan.options(),
-        scan.columns(),
-        splits,
-        own.files(),
-        scan.cut(),
-        scan.demand(),
-        own.read(),
-        null);
+    var listed =
+        new StageInput.Scan(
+            scan.name(),
+            scan.function(),
+            scan.options(),
+            scan.columns(),
+            splits,
+            own.files(),
+            scan.cut(),
+            scan.demand(),
+            own.read(),
+            null);
+    return scan.dynamicFilters()
+        .map(filters -> listed.withDynamicFilters(filters.withFiles(spans(own))))
+        .orElse(listed);
   }
 
-  private TableSnapshot.Listing list(TableRead table, List<FileSlice> split) throws IOException {
+  private static List<FileSpans> spans(TableSnapshot.Listing listing) {
+    return listing.files().stream()
+        .map(
+            file -> new FileSpans(List.of(), Maps.transformValues(listing.spansOf(file), List::of)))
+        .toList();
+  }
+
+  private TableSnapshot.Listing list(
+      TableRead table, List<FileSlice> split, List<TableField> ranged) throws IOException {
     TableSlices slices = Objects.requireNonNull(table.slices());
     // The planner has checked the user's right to each of these files.
     var storage =
@@ -59,7 +81,7 @@ record SlicedScans(DataDirectories directories, int task) {
             false);
     try {
       return SliceReader.list(
-          table, split.stream().map(each -> slices.slice(each.path())).toList(), storage);
+          table, split.stream().map(each -> slices.slice(each.path())).toList(), ranged, storage);
     } catch (IOException | RuntimeException failed) {
       // iceberg-core wraps the failures of the store, after which another attempt may succeed.
       for (Throwable cause : Throwables.getCausalChain(failed)) {

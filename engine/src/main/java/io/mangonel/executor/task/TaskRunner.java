@@ -1,7 +1,6 @@
 package io.mangonel.executor.task;
 
 import io.mangonel.core.task.Failure;
-import io.mangonel.core.task.OutputFile;
 import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.core.task.TaskLaunch;
 import io.mangonel.core.task.TaskOutcome;
@@ -17,14 +16,10 @@ import io.mangonel.input.CopyCache;
 import io.mangonel.memory.ProcessMemory;
 import io.mangonel.objectstore.ScopedKeys;
 import io.mangonel.planner.database.DuckDbError;
-import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.source.DataDirectories;
 import io.mangonel.planner.stage.FilePlaces;
-import io.mangonel.planner.stage.SecondScans;
 import io.mangonel.planner.stage.StageOutput;
 import io.mangonel.planner.stage.StagePlan;
-import io.mangonel.planner.stage.TaskSql;
-import io.mangonel.planner.stage.TaskSql.LocalFile;
 import io.mangonel.planner.stage.TaskTerms;
 import io.mangonel.planner.stage.WriteTarget;
 import io.mangonel.planner.table.TableCache;
@@ -39,8 +34,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -69,6 +62,7 @@ public final class TaskRunner {
   private final DecodedCache decoded;
   private final RepeatedScans repeated;
   private final TableCache tables = new TableCache();
+  private final FilterQueries filters;
   private final TaskWatch watch;
   private final long publishMs;
   private final FileThreads files = new FileThreads();
@@ -125,6 +119,7 @@ public final class TaskRunner {
     this.repeated = new RepeatedScans(work.shuffle());
     this.copies =
         new CopyCache(work.copies(), TaskLimits.copiesBytesMax(work.root()), directories.stores());
+    this.filters = new FilterQueries(engine, engines, copies, tables);
     this.reader = reader;
     this.outputs = new OutputWriter(work.shuffle(), allocator, limits);
     this.upload = new OutputUpload(reader.exchange(), work.shuffle());
@@ -275,20 +270,27 @@ public final class TaskRunner {
 
   private TaskOutcome runExpanded(Run run, StagePlan plan) throws IOException {
     TaskStop stop = run.stop;
-    StagePlan expanded = plan;
-    if (plan.readsSlices()) {
-      stop.waits();
-      try {
-        expanded = new SlicedScans(directories, run.id.partition()).expand(plan);
-      } catch (TableException unreadable) {
-        return failed(stop.reason().orElse(new Failure.UserError(unreadable.getMessage())));
-      } catch (IOException failed) {
-        return failed(stop.reason().orElse(FailureClassifier.ofInput(failed)));
-      } finally {
-        stop.waited();
-      }
+    StagePlan narrowed;
+    try {
+      narrowed = new FilteredScans(filters, run.id, run.inputs, stop).narrowed(expanded(run, plan));
+    } catch (TableException unreadable) {
+      return failed(stop.reason().orElse(new Failure.UserError(unreadable.getMessage())));
+    } catch (IOException failed) {
+      return failed(stop.reason().orElse(FailureClassifier.ofInput(failed)));
     }
-    return runWithNulls(run, expanded);
+    return runWithNulls(run, narrowed);
+  }
+
+  private StagePlan expanded(Run run, StagePlan plan) throws IOException {
+    if (!plan.readsSlices()) {
+      return plan;
+    }
+    run.stop.waits();
+    try {
+      return new SlicedScans(directories, run.id.partition()).expand(plan);
+    } finally {
+      run.stop.waited();
+    }
   }
 
   private TaskOutcome runWithNulls(Run run, StagePlan plan) throws IOException {
@@ -388,11 +390,13 @@ public final class TaskRunner {
       throws IOException {
     try (var loan = engines.borrow(run.id.job(), TaskTerms.of(plan), run.stop)) {
       boolean leavesNothing = Traces.areNone(plan, places);
+      var query = new TaskQuery(plan, run.id.partition(), run.inputs, places);
       var setup =
-          new IdleConnections.Setup(settings(plan), leavesNothing && PreparedLookUps.suits(plan));
+          new IdleConnections.Setup(
+              query.settings(engine), leavesNothing && PreparedLookUps.suits(plan));
       DuckDbEngine.Session session = loan.engine().connect(setup);
       try (session) {
-        TaskOutput output = execute(session, run, plan, places, writer, nullable);
+        TaskOutput output = execute(session, run, query, writer, nullable);
         session.markSucceeded();
         if (run.stop.reason().isEmpty() && leavesNothing) {
           session.markUnchanged();
@@ -402,9 +406,7 @@ public final class TaskRunner {
         return failed(new Failure.UserError(String.valueOf(refused.getMessage())));
       } catch (SQLException failed) {
         var error = DuckDbError.of(failed);
-        if (error.isFatal()) {
-          replaceEngine(loan.engine(), session);
-        }
+        session.replaceIfFatal(error);
         String executed = failed instanceof FailedStatement statement ? statement.sql() : "";
         String told =
             SectionErrors.located(
@@ -417,14 +419,6 @@ public final class TaskRunner {
               .reason()
               .orElse(new Failure.Io("cannot connect to DuckDB: " + failed.getMessage())));
     }
-  }
-
-  /** Returns the statements of the prelude that change the connection. */
-  private List<String> settings(StagePlan plan) {
-    return engine.withoutGiven(plan.prelude()).stream()
-        .filter(prelude -> !TaskTerms.areIn(prelude))
-        .map(SecondScans::statementFor)
-        .toList();
   }
 
   private Failure ofIo(IOException failed, StagePlan plan) {
@@ -444,38 +438,14 @@ public final class TaskRunner {
   }
 
   private TaskOutput execute(
-      DuckDbEngine.Session session,
-      Run run,
-      StagePlan plan,
-      FilePlaces places,
-      OutputWriter writer,
-      boolean nullable)
+      DuckDbEngine.Session session, Run run, TaskQuery query, OutputWriter writer, boolean nullable)
       throws SQLException, IOException, RefusedException {
     TaskAttemptId id = run.id;
     TaskStop stop = run.stop;
-    for (String setting : session.missingSettings()) {
-      stop.execute(session.connection(), setting);
-    }
-    Map<Integer, List<LocalFile>> exchanged = new HashMap<>();
-    long exchangedRows = 0;
-    for (LocalInput input : run.inputs) {
-      exchangedRows += input.file().rows();
-      exchanged
-          .computeIfAbsent(input.producer().stage(), _ -> new ArrayList<>())
-          .add(
-              new LocalFile(
-                  input.path().toString(),
-                  input.file().partition() == OutputFile.ALL_PARTITIONS,
-                  input.file().rows()));
-    }
-    new PlanningConnection(session.connection()).setBits(places.masks());
-    for (String view : places.views(plan)) {
-      stop.execute(session.connection(), view);
-    }
-    FilePlaces hinted = new UnevenFiles(session.connection(), plan, places, stop).hinted();
-    String rows = TaskSql.select(plan, id.partition(), exchanged, hinted);
+    StagePlan plan = query.plan();
+    String rows = query.prepare(session, stop);
     String select = nullable ? WrongNullCounts.nullable(rows) : rows;
-    var timing = new WriteTiming(session, plan, exchangedRows, stop);
+    var timing = new WriteTiming(session, plan, query.exchangedRows(), stop);
     try (TaskCatalog _ = TaskCatalog.make(session.connection(), plan, stop)) {
       return switch (plan.output()) {
         case StageOutput.Result _ ->
@@ -555,14 +525,6 @@ public final class TaskRunner {
     return failed instanceof IOException io
         ? ofIo(io, plan)
         : new Failure.UserError(String.valueOf(failed.getMessage()));
-  }
-
-  private static void replaceEngine(DuckDbEngine engine, DuckDbEngine.Session session) {
-    try {
-      engine.replace(session.instance());
-    } catch (SQLException failed) {
-      LOG.error("DuckDB cannot be opened again: {}", failed.getMessage());
-    }
   }
 
   private static TaskOutcome failed(Failure failure) {

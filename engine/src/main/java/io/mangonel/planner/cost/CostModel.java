@@ -71,6 +71,12 @@ public record CostModel(int tasks, double taskMemoryBytes) {
   /** Hashing a row and telling its partition. */
   private static final double PARTITION_ROW_NS = 60;
 
+  /** The query of a dynamic filter, without its rows. */
+  private static final double FILTER_QUERY_NS = 5e6;
+
+  /** What such a query may add to a scan of which it leaves out nothing. */
+  private static final double FILTER_SHARE_MAX = 0.05;
+
   /** One value of an input file. */
   private static final double SCAN_NS = 9;
 
@@ -372,6 +378,14 @@ public record CostModel(int tasks, double taskMemoryBytes) {
   /** Forming partial results, passing them on, and combining them. */
   public static double sendAgain(Estimate partial) {
     return partial.rows() * BUILD_NS + write(partial) + takeShuffled(partial);
+  }
+
+  /**
+   * Returns whether a task may read something twice, in order to leave out a part of a scan. The
+   * scan's time is without that to fetch it, because its objects may be cached.
+   */
+  public static boolean paysForDynamicFilter(double readNs, double scanNs) {
+    return readNs <= Math.max(FILTER_QUERY_NS, scanNs * FILTER_SHARE_MAX);
   }
 
   /** Reading the output of a stage. */

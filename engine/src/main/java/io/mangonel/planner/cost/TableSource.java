@@ -10,6 +10,7 @@ import io.mangonel.planner.stage.TableRead;
 import io.mangonel.planner.stage.TableSlices;
 import io.mangonel.planner.stage.TaskSql;
 import io.mangonel.planner.stage.TextDivision;
+import io.mangonel.planner.stage.ValueSpan;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -207,24 +208,27 @@ public record TableSource(
    *     formats
    * @param keys by column of integers, dates or timestamps what the footer proves of each row
    *     group, in order; only for columns by which the row groups are sorted, or nearly
-   * @param coarse the bounds of other such columns, which serve only estimates: those of each row
+   * @param coarse the bounds of other such columns, by which no table is cut: those of each row
    *     group, or one for the whole file
    * @param division how tasks can share a large text file, or null
+   * @param listed what its partition or its table's metadata says of some columns
    */
   public record SourceFile(
       FilePin pin,
       List<Long> rowGroups,
       SortedMap<String, List<KeyBounds>> keys,
       Map<String, List<KeyBounds>> coarse,
-      @Nullable TextDivision division) {
+      @Nullable TextDivision division,
+      Map<String, ValueSpan> listed) {
     public SourceFile {
       rowGroups = List.copyOf(rowGroups);
       keys = new TreeMap<>(keys);
       coarse = Map.copyOf(coarse);
+      listed = Map.copyOf(listed);
     }
 
     public SourceFile(FilePin pin, List<Long> rowGroups, SortedMap<String, List<KeyBounds>> keys) {
-      this(pin, rowGroups, keys, Map.of(), null);
+      this(pin, rowGroups, keys, Map.of(), null, Map.of());
     }
 
     /** A file of whose keys nothing is known. */
@@ -240,11 +244,16 @@ public record TableSource(
               rowGroups,
               Maps.filterKeys(keys, key -> !columns.contains(key)),
               Maps.filterKeys(coarse, key -> !columns.contains(key)),
-              division);
+              division,
+              listed);
     }
 
     public SourceFile divided(@Nullable TextDivision how) {
-      return new SourceFile(pin, rowGroups, keys, coarse, how);
+      return new SourceFile(pin, rowGroups, keys, coarse, how, listed);
+    }
+
+    public SourceFile withListed(Map<String, ValueSpan> spans) {
+      return spans.isEmpty() ? this : new SourceFile(pin, rowGroups, keys, coarse, division, spans);
     }
 
     /** Returns bounds that hold a row group's values, or null if none are known. */

@@ -1,6 +1,7 @@
 package io.mangonel.planner.delta;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mangonel.input.FilePin;
 import io.mangonel.planner.stage.TableField;
 import io.mangonel.planner.table.RowFilter;
 import io.mangonel.planner.table.TableValues;
@@ -37,15 +38,15 @@ record DeltaBounds(Map<Integer, @Nullable String> constants, JsonNode statistics
     };
   }
 
-  void addTo(ValueRanges ranges, TableField column) {
+  void addTo(ValueRanges ranges, FilePin file, TableField column) {
     List<TableField> path = List.of(column);
     String constant = constants.get(column.id());
     if (constant != null) {
-      Object value = TableValues.parse(column.type(), constant);
-      ranges.add(column, value, value);
+      ranges.addConstant(file, column, constant);
     } else if (!constants.containsKey(column.id())
+        && !column.type().equals("VARCHAR")
         && statistic("nullCount", path).asLong(0) != statistics.path("numRecords").asLong(-1)) {
-      ranges.add(column, bound("minValues", path), bound("maxValues", path));
+      ranges.add(file, column, widened("minValues", path, -1), widened("maxValues", path, 1));
     }
   }
 
@@ -67,13 +68,10 @@ record DeltaBounds(Map<Integer, @Nullable String> constants, JsonNode statistics
           || statistic("nullCount", check.path()).asLong(-1) != 0;
     }
     String type = check.path().getLast().type();
-    Object low = bound("minValues", check.path());
-    Object high = bound("maxValues", check.path());
+    Object low = widened("minValues", check.path(), -1);
+    Object high = widened("maxValues", check.path(), 1);
     if (low == null || high == null || INEXACT.matcher(type).matches()) {
       return true;
-    }
-    if (type.startsWith("TIMESTAMP")) {
-      return overlaps(check, (Long) low - TRUNCATED_MICROS, (Long) high + TRUNCATED_MICROS);
     }
     if (high instanceof String text) {
       // The largest text may be cut off, and may end with a mark that is not above every character.
@@ -86,6 +84,16 @@ record DeltaBounds(Map<Integer, @Nullable String> constants, JsonNode statistics
                   .repeat(check.value().toString().length() + 1));
     }
     return overlaps(check, low, high);
+  }
+
+  /**
+   * @param direction -1 for a lower bound, and 1 for an upper one
+   */
+  private @Nullable Object widened(String name, List<TableField> path, int direction) {
+    Object bound = bound(name, path);
+    return bound instanceof Long micros && path.getLast().type().startsWith("TIMESTAMP")
+        ? Long.valueOf(micros + direction * TRUNCATED_MICROS)
+        : bound;
   }
 
   private @Nullable Object bound(String name, List<TableField> path) {

@@ -204,7 +204,7 @@ public final class DeltaSnapshot implements TableSnapshot {
           throw TableException.unsupported(title, pin.path() + " twice");
         }
         pins.add(pin);
-        ranged.forEach(column -> bounds.addTo(ranges, column));
+        ranged.forEach(column -> bounds.addTo(ranges, pin, column));
         rows += rows(file, bounds.statistics());
       }
     } catch (IOException | RuntimeException failed) {
@@ -218,6 +218,7 @@ public final class DeltaSnapshot implements TableSnapshot {
         pruned || pins.size() == filesMax,
         new TableRead(title, identity(), fields, rules, List.of(), List.of(), null, null),
         ranges.distinctMax(),
+        ranges.spans(),
         null);
   }
 

@@ -23,6 +23,7 @@ import io.mangonel.planner.split.ReplicatedScans;
 import io.mangonel.planner.split.ScanDemands;
 import io.mangonel.planner.split.ScanSplits;
 import io.mangonel.planner.split.TextRanges;
+import io.mangonel.planner.stage.DynamicFilters;
 import io.mangonel.planner.stage.PositionFilters;
 import io.mangonel.planner.stage.SourceMap;
 import io.mangonel.planner.stage.StageInput;
@@ -146,11 +147,7 @@ final class StageWriter {
           if (source(table).division().isPresent()) {
             scan = TextRanges.of(scan, source(table), ScanDemands.of(rows.relation(), table));
           }
-          inputs.add(
-              scan.files().stream().anyMatch(FilePin::needsCopy)
-                  ? scan.withDemand(
-                      ScanDemands.of(rows.relation(), table, source(table).mayHideNan()))
-                  : scan);
+          inputs.add(demanded(scan, table, rows.relation(), stageTasks));
         });
     for (ReadOutput read : ReadOutput.in(rows.relation(), drafts)) {
       inputs.add(exchange(read.producer(), read.reading(), stageTasks));
@@ -174,6 +171,27 @@ final class StageWriter {
     SourceMap source = SourceMap.ofCasts(casts);
     casts.clear();
     return plan.withSource(source);
+  }
+
+  /** Adds to a table's scan what its tasks need in order to fetch and open little of it. */
+  private StageInput.Scan demanded(StageInput.Scan scan, String table, Relation stage, int tasks) {
+    TableSource source = source(table);
+    Optional<DynamicFilters> filters =
+        DynamicFilterWriter.mayPay(source)
+            ? new DynamicFilterWriter(
+                    request,
+                    stage,
+                    tasks,
+                    drafts,
+                    names,
+                    rows -> SqlPrinter.print(names.renamed(aroundFaults(rows))))
+                .of(table, scan)
+            : Optional.empty();
+    if (filters.isEmpty() && scan.files().stream().noneMatch(FilePin::needsCopy)) {
+      return scan;
+    }
+    StageInput.Scan demanded = scan.withDemand(ScanDemands.of(stage, table, source.mayHideNan()));
+    return filters.map(demanded::withDynamicFilters).orElse(demanded);
   }
 
   /** Returns the same rows, in a form that avoids the known faults of DuckDB's optimizers. */

@@ -6,7 +6,6 @@ import io.mangonel.planner.stage.TableField;
 import io.mangonel.planner.stage.TableRead;
 import io.mangonel.planner.table.TableException;
 import io.mangonel.planner.table.TableSnapshot;
-import io.mangonel.planner.table.TableValues;
 import io.mangonel.planner.table.ValueRanges;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -112,12 +111,13 @@ final class IcebergListing {
     }
     FilePin pin = pin(data);
     Map<Integer, @Nullable String> constants = constants(task);
-    measure(data, constants);
+    measure(data, pin, constants);
     boolean sampled = fileCount++ % SAMPLED_ONE_IN == 0;
     if (slicer != null) {
       slicer.addData(data, pin.path());
       if (fileCount == PlannerLimits.TABLE_FILES_MAX + 1) {
         files.clear();
+        ranges.dropSpans();
         rules.keySet().retainAll(sample.stream().map(FilePin::path).collect(Collectors.toSet()));
       }
       if (sampled) {
@@ -141,15 +141,15 @@ final class IcebergListing {
     files.add(pin);
   }
 
-  private void measure(DataFile data, Map<Integer, @Nullable String> constants) {
+  private void measure(DataFile data, FilePin pin, Map<Integer, @Nullable String> constants) {
     rows += (double) data.recordCount();
     for (TableField column : ranged) {
       String constant = constants.get(column.id());
       if (constant != null) {
-        Object value = TableValues.parse(column.type(), constant);
-        ranges.add(column, value, value);
+        ranges.addConstant(pin, column, constant);
       } else if (!constants.containsKey(column.id()) && !isAllNull(data, column)) {
-        ranges.add(column, bound(data.lowerBounds(), column), bound(data.upperBounds(), column));
+        ranges.add(
+            pin, column, bound(data.lowerBounds(), column), bound(data.upperBounds(), column));
       }
     }
   }
@@ -162,8 +162,9 @@ final class IcebergListing {
   private static @Nullable Long bound(
       @Nullable Map<Integer, ByteBuffer> bounds, TableField column) {
     ByteBuffer bytes = bounds == null ? null : bounds.get(column.id());
-    // The conversion to a long also takes the four bytes of an int or a date.
-    return bytes == null || bytes.remaining() < Integer.BYTES
+    // The conversion to a long also takes four bytes, which for a timestamp are a former date.
+    int width = column.type().startsWith("TIMESTAMP") ? Long.BYTES : Integer.BYTES;
+    return bytes == null || bytes.remaining() < width || column.type().equals("VARCHAR")
         ? null
         : Conversions.fromByteBuffer(Types.LongType.get(), bytes);
   }
@@ -281,6 +282,7 @@ final class IcebergListing {
         rows < snapshotRows,
         new TableRead(title, identity, columns, special, positions, byKey, vending, null),
         ranges.distinctMax(),
+        sliced == null ? ranges.spans() : Map.of(),
         sliced);
   }
 }

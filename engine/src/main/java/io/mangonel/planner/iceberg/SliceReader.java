@@ -1,5 +1,6 @@
 package io.mangonel.planner.iceberg;
 
+import io.mangonel.planner.stage.TableField;
 import io.mangonel.planner.stage.TableRead;
 import io.mangonel.planner.stage.TableSlices;
 import io.mangonel.planner.stage.TableSlices.Entries;
@@ -46,21 +47,26 @@ public final class SliceReader {
     this.slices = Objects.requireNonNull(planned.slices());
   }
 
-  /** Returns the files of some slices, as a plan would have named them. */
+  /**
+   * Returns the files of some slices, as a plan would have named them.
+   *
+   * @param ranged the columns whose spans are wanted
+   */
   public static TableSnapshot.Listing list(
-      TableRead planned, List<Entries> wanted, TableStorage storage) throws IOException {
-    return new SliceReader(planned).read(wanted, storage);
+      TableRead planned, List<Entries> wanted, List<TableField> ranged, TableStorage storage)
+      throws IOException {
+    return new SliceReader(planned).read(wanted, ranged, storage);
   }
 
-  private TableSnapshot.Listing read(List<Entries> wanted, TableStorage storage)
-      throws IOException {
+  private TableSnapshot.Listing read(
+      List<Entries> wanted, List<TableField> ranged, TableStorage storage) throws IOException {
     var table =
         new IcebergTable(
             planned.title(),
             TableMetadataParser.fromJson(slices.metadata()),
             new IcebergIo(storage, slices.locations().movedFrom()).watched(this::requireUnchanged),
             planned.vending());
-    var listing = new IcebergListing(planned.title(), table, List.of(), null);
+    var listing = new IcebergListing(planned.title(), table, ranged, null);
     var snapshot =
         new PartialSnapshot(
             manifests(wanted, ManifestContent.DATA),
@@ -69,7 +75,7 @@ public final class SliceReader {
     new ManifestScan(table.metadata, table.io, snapshot)
         .visit(
             RowFilter.everything(),
-            List.of(),
+            ranged,
             task -> {
               if (isKept(task.file())) {
                 task.deletes().forEach(this::requirePlanned);

@@ -334,7 +334,8 @@ public sealed interface Expression {
       return sql;
     }
 
-    private ComparisonOperator turned() {
+    /** Returns the operator for the same operands in the other order. */
+    public ComparisonOperator turned() {
       return switch (this) {
         case LESS -> GREATER;
         case GREATER -> LESS;

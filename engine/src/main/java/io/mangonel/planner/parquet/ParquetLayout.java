@@ -11,9 +11,12 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Semaphore;
 import org.apache.parquet.format.ColumnMetaData;
 import org.apache.parquet.format.EncryptionAlgorithm;
@@ -127,12 +130,16 @@ public record ParquetLayout(List<Group> groups, String writer, String signature)
       // This many elements still belong to the column of this name.
       long open = 0;
       String name = "";
+      // DuckDB renames a column whose name is taken, and may then have to rename later ones.
+      Set<String> taken = new HashSet<>();
+      boolean renamed = false;
       for (SchemaElement element : schema.subList(1, schema.size())) {
         boolean nested = open > 0;
         name = nested ? name : Objects.requireNonNull(element.getName());
+        renamed |= !nested && !taken.add(name.toLowerCase(Locale.ROOT));
         open += element.getNum_children() - (nested ? 1L : 0L);
         if (element.getNum_children() == 0) {
-          columns.add(ParquetColumn.of(name, nested, element));
+          columns.add(ParquetColumn.of(name, nested || renamed, element));
         }
       }
     }

@@ -2,7 +2,6 @@ package io.mangonel.planner.prune;
 
 import static io.mangonel.planner.ir.Types.BOOLEAN;
 
-import io.mangonel.planner.database.SessionSettings;
 import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.Column;
@@ -23,7 +22,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -34,30 +32,10 @@ import org.jspecify.annotations.Nullable;
  * conditions themselves stay, and decide about the rows near the bounds.
  */
 public final class ImpliedTimes {
-  private static final String DATE = "DATE";
-  private static final String ZONED = "TIMESTAMP WITH TIME ZONE";
-  private static final Set<String> TIMES = Set.of(DATE, "TIMESTAMP", ZONED);
-  private static final Set<String> UTC = Set.of("UTC", "Etc/UTC", "GMT");
-
-  /** No zone is or was this far from UTC. */
-  private static final Duration OFFSET_MAX = Duration.ofDays(1);
-
   /** Other years are rare, and have other spellings or calendars. */
   private static final Instant FIRST = Instant.parse("1800-01-01T00:00:00Z");
 
   private static final Instant LAST = Instant.parse("9000-01-01T00:00:00Z");
-
-  /**
-   * An expression that differs little from a column, if both are read as times of UTC.
-   *
-   * @param earlier by how much it may be earlier than the column
-   * @param later by how much it may be later
-   */
-  private record Near(Column column, Duration earlier, Duration later) {
-    Near shifted(Duration back, Duration forth) {
-      return new Near(column, earlier.plus(back), later.plus(forth));
-    }
-  }
 
   /**
    * One side of what a condition asks of a value.
@@ -84,12 +62,9 @@ public final class ImpliedTimes {
    * @param settings those of the session, by DuckDB's names
    */
   public static Relation addedTo(Relation statement, Map<String, String> settings) {
-    // Another calendar has other years.
-    if (!settings.getOrDefault("Calendar", "gregorian").equals("gregorian")) {
-      return statement;
-    }
-    boolean utc = UTC.contains(settings.getOrDefault(SessionSettings.TIME_ZONE, ""));
-    return new ImpliedTimes(utc ? Duration.ZERO : OFFSET_MAX).rewritten(statement);
+    return NearTime.offsetMax(settings)
+        .map(offset -> new ImpliedTimes(offset).rewritten(statement))
+        .orElse(statement);
   }
 
   private Relation rewritten(Relation relation) {
@@ -164,11 +139,14 @@ public final class ImpliedTimes {
   /** Returns a condition on the column that all rows within a limit meet. */
   private Optional<Expression> bound(Limit limit) {
     Expression ofYear = argumentOfYear(limit.value);
-    Near near = ofYear == null ? near(limit.value) : local(ofYear);
+    NearTime near =
+        ofYear == null
+            ? NearTime.of(limit.value, sessionOffsetMax)
+            : NearTime.onClock(ofYear, sessionOffsetMax);
     // The year of an instant has no era, so 2026 may also be one before Christ.
     if (near == null
         || limit.value instanceof Column
-        || (limit.lower && ofYear != null && isZoned(ofYear.type()))) {
+        || (limit.lower && ofYear != null && NearTime.isZoned(ofYear.type()))) {
       return Optional.empty();
     }
     return end(limit, ofYear != null)
@@ -176,14 +154,14 @@ public final class ImpliedTimes {
             end ->
                 limit.lower
                     ? compared(
-                        near.column, ComparisonOperator.GREATER_OR_EQUAL, end.minus(near.later))
+                        near.column(), ComparisonOperator.GREATER_OR_EQUAL, end.minus(near.later()))
                     : compared(
-                        near.column, ComparisonOperator.LESS_OR_EQUAL, end.plus(near.earlier)));
+                        near.column(), ComparisonOperator.LESS_OR_EQUAL, end.plus(near.earlier())));
   }
 
   /** Returns a condition on the column whose rows are all within a limit. */
   private Optional<Expression> sure(Limit limit) {
-    Near near = near(limit.value);
+    NearTime near = NearTime.of(limit.value, sessionOffsetMax);
     if (near == null || limit.value instanceof Column || !limit.keepsAll) {
       return Optional.empty();
     }
@@ -191,8 +169,8 @@ public final class ImpliedTimes {
         .map(
             end ->
                 limit.lower
-                    ? compared(near.column, ComparisonOperator.GREATER, end.plus(near.earlier))
-                    : compared(near.column, ComparisonOperator.LESS, end.minus(near.later)));
+                    ? compared(near.column(), ComparisonOperator.GREATER, end.plus(near.earlier()))
+                    : compared(near.column(), ComparisonOperator.LESS, end.minus(near.later())));
   }
 
   /** Returns the first time of a lower limit, or the last of an upper one. */
@@ -219,47 +197,6 @@ public final class ImpliedTimes {
         : null;
   }
 
-  /** As {@link #near}, for what the session's clock shows at a time. */
-  private @Nullable Near local(Expression time) {
-    Near near = near(time);
-    return near != null && isZoned(time.type())
-        ? near.shifted(sessionOffsetMax, sessionOffsetMax)
-        : near;
-  }
-
-  private @Nullable Near near(Expression value) {
-    if (!TIMES.contains(value.type().sql())) {
-      return null;
-    }
-    Near operand;
-    Duration offset;
-    switch (value) {
-      case Column column -> {
-        return new Near(column, Duration.ZERO, Duration.ZERO);
-      }
-      case Expression.Cast cast when !cast.tryCast() -> {
-        operand = near(cast.operand());
-        offset =
-            isZoned(cast.type()) == isZoned(cast.operand().type())
-                ? Duration.ZERO
-                : sessionOffsetMax;
-      }
-      case Expression.Call call
-          when call.name().equals("timezone")
-              && call.arguments().size() == 2
-              && call.arguments().getFirst() instanceof Constant(var _, var type)
-              && type.sql().equals("VARCHAR") -> {
-        operand = near(call.arguments().getLast());
-        offset = OFFSET_MAX;
-      }
-      default -> {
-        return null;
-      }
-    }
-    Duration cut = value.type().sql().equals(DATE) ? Duration.ofDays(1) : Duration.ZERO;
-    return operand == null ? null : operand.shifted(offset.plus(cut), offset);
-  }
-
   /** Returns a constant's time, which for a year is its beginning. */
   private static Optional<Instant> time(Expression constant, boolean isYear) {
     String text = constant instanceof Constant(String sql, var _) ? RowFilters.literal(sql) : null;
@@ -275,13 +212,13 @@ public final class ImpliedTimes {
   private static Expression compared(Column column, ComparisonOperator operator, Instant bound) {
     DataType type = column.type();
     String sql =
-        type.sql().equals(DATE)
+        type.sql().equals(NearTime.DATE)
             ? "DATE '" + TableValues.text(LocalDate.ofInstant(bound, ZoneOffset.UTC)) + "'"
-            : "CAST('" + TableValues.text(bound, isZoned(type)) + "' AS " + type.sql() + ")";
+            : "CAST('"
+                + TableValues.text(bound, NearTime.isZoned(type))
+                + "' AS "
+                + type.sql()
+                + ")";
     return new Expression.Comparison(operator, column, new Constant(sql, type), BOOLEAN);
-  }
-
-  private static boolean isZoned(DataType type) {
-    return type.sql().equals(ZONED);
   }
 }

@@ -9,6 +9,9 @@ import io.mangonel.planner.cost.TableSource.SourceFile;
 import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.stage.StageInput.Column;
+import io.mangonel.planner.stage.ValueSpan;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.time.LocalDate;
 import java.time.format.DateTimeParseException;
@@ -18,6 +21,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -108,7 +112,47 @@ public final class HivePartitions {
         coarse.put(key.name(), List.of(new KeyBounds(value, value, 0)));
       }
     }
-    return new SourceFile(file.pin(), file.rowGroups(), stored.keys(), coarse, file.division());
+    return new SourceFile(
+        file.pin(), file.rowGroups(), stored.keys(), coarse, file.division(), file.listed());
+  }
+
+  /**
+   * Adds the values in their paths to the objects of a table.
+   *
+   * @param keys the table's {@link #keys}
+   */
+  static TableSource withSpans(TableSource table, Set<String> keys) {
+    List<Column> ofPath =
+        table.columns().stream().filter(column -> keys.contains(column.name())).toList();
+    return table.withFiles(
+        file -> file.pin().needsCopy() ? file.withListed(spans(file.path(), ofPath)) : file);
+  }
+
+  private static Map<String, ValueSpan> spans(String path, List<Column> keys) {
+    Map<String, String> values = values(path);
+    Map<String, ValueSpan> spans = new HashMap<>();
+    for (Column key : keys) {
+      String value = values.getOrDefault(key.name(), "");
+      if (PLAIN.matcher(value).matches()) {
+        span(value, key.type()).ifPresent(span -> spans.put(key.name(), span));
+      }
+    }
+    return spans;
+  }
+
+  private static Optional<ValueSpan> span(String value, String type) {
+    if (!type.equals("VARCHAR")) {
+      return Optional.ofNullable(number(value, type))
+          .map(one -> type.equals("DATE") ? ValueSpan.ofDays(one, one) : ValueSpan.of(one, one));
+    }
+    try {
+      // Java puts a mark in place of bytes that are no UTF-8.
+      return Optional.of(URLDecoder.decode(value, StandardCharsets.UTF_8))
+          .filter(text -> text.indexOf('\uFFFD') < 0)
+          .map(ValueSpan::ofText);
+    } catch (IllegalArgumentException noEscape) {
+      return Optional.empty();
+    }
   }
 
   private static @Nullable Long number(String value, String type) {

@@ -72,7 +72,7 @@ public final class ParquetFooters {
         return new SourceFile(file, List.of());
       }
       return withBounds
-          ? new SourceFile(file, footer.rowGroups, footer.keys, footer.coarse, null)
+          ? new SourceFile(file, footer.rowGroups, footer.keys, footer.coarse, null, Map.of())
           : new SourceFile(file, footer.rowGroups);
     }
   }

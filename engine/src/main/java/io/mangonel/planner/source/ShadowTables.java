@@ -511,6 +511,11 @@ public final class ShadowTables {
   /** Returns a partitioned table with only these files, whose footers are read if they have any. */
   public TableSource narrowed(PlanningConnection connection, TableSource table, List<FilePin> kept)
       throws RejectedException, SQLException {
+    return HivePartitions.withSpans(opened(connection, table, kept), table.partitions());
+  }
+
+  private TableSource opened(PlanningConnection connection, TableSource table, List<FilePin> kept)
+      throws RejectedException, SQLException {
     if (FileFormats.isText(table.function()) || ManyFiles.are(table.function(), kept)) {
       double rows =
           table.statistics().rows()

@@ -17,6 +17,7 @@ import io.mangonel.planner.ir.Lists;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.source.ParquetFooters.Footer;
 import io.mangonel.planner.source.ShadowTables.Shadow;
+import io.mangonel.planner.split.KeyLimits;
 import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.stage.StageInput.Column;
 import io.mangonel.planner.stage.TableField;
@@ -57,6 +58,9 @@ public final class SnapshotShadows {
   private static final double LARGE_SHARE = 1.0 / 64;
   private static final long SAMPLED_BYTES_MAX = 32 << 20;
 
+  /** So many spans take about as much of the heap as a listed file. */
+  private static final int SPANS_PER_FILE = 4;
+
   private record Question(
       String snapshot,
       RowFilter filter,
@@ -71,6 +75,7 @@ public final class SnapshotShadows {
       return read.keys().stream().mapToLong(keys -> keys.files().size()).sum()
           + read.positions().size()
           + read.fields().size()
+          + listing.spans().values().stream().mapToLong(Map::size).sum() / SPANS_PER_FILE
           + (listing.sliced() == null ? 0 : listing.sliced().pins().size())
           + Math.max(listing.files().size(), foreign.size());
     }
@@ -164,20 +169,27 @@ public final class SnapshotShadows {
   }
 
   /**
-   * Returns the columns whose ranges matter for estimates. Manifests are read faster without any.
+   * Returns the columns whose ranges matter for estimates or dynamic filters. Manifests are read
+   * faster without any.
    */
   private static List<TableField> ranged(Shadow shadow, @Nullable Relation statement) {
-    if (statement == null || !statement.joinsOrGroups()) {
+    if (statement == null) {
       return List.of();
     }
-    Set<String> read = new HashSet<>();
-    statement.scans().stream()
-        .filter(scan -> scan.table().equals(shadow.source().name()))
-        .flatMap(scan -> scan.columns().stream())
-        .filter(Objects::nonNull)
-        .forEach(read::add);
+    Set<String> counted = new HashSet<>();
+    if (statement.joinsOrGroups()) {
+      statement.scans().stream()
+          .filter(scan -> scan.table().equals(shadow.source().name()))
+          .flatMap(scan -> scan.columns().stream())
+          .filter(Objects::nonNull)
+          .forEach(counted::add);
+    }
+    Set<String> limited = KeyLimits.in(statement).columnsOf(shadow.source().name());
     return snapshot(shadow).fields().stream()
-        .filter(field -> read.contains(field.name()) && ValueRanges.isCountable(field))
+        .filter(
+            field ->
+                limited.contains(field.name())
+                    || (counted.contains(field.name()) && ValueRanges.isCountable(field)))
         .toList();
   }
 
@@ -269,7 +281,7 @@ public final class SnapshotShadows {
     for (FilePin file : sliced == null ? listing.files() : sliced.pins()) {
       Footer footer = footers.get(file);
       // A table is cut by ranges of a key only if the bounds of all its files are known.
-      files.add(Footer.sourceFile(file, footer, all));
+      files.add(Footer.sourceFile(file, footer, all).withListed(listing.spansOf(file)));
     }
     TableSource source = shadow.source();
     var columns = new TreeMap<>(source.statistics().columns());

@@ -73,7 +73,12 @@ public final class PlanText {
               + (scan.table() == null ? "" : " of " + scan.table().title())
               + (isReplicated(scan)
                   ? ", all in each task"
-                  : scan.splits().size() > 1 ? " in " + splits(scan) : "");
+                  : scan.splits().size() > 1 ? " in " + splits(scan) : "")
+              + scan.dynamicFilters()
+                  .map(
+                      filters ->
+                          ", pruned by " + String.join(", ", filters.keys()) + " at run time")
+                  .orElse("");
       case Exchange exchange ->
           exchange.name()
               + ": "

@@ -10,6 +10,7 @@ import io.mangonel.planner.text.Tokens;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -78,7 +79,7 @@ public sealed interface StageInput {
    *     relation
    * @param files every file read, as the plan saw it
    * @param cut the key by whose ranges the rows are divided, or null when they are divided by bytes
-   * @param demand what is needed of objects and sections, or null for files
+   * @param demand what is needed of objects, sections and files with dynamic filters; else null
    * @param table the snapshot that the files belong to, or null
    * @param division how ranges of text files are read, which then count bytes and not rows; or null
    */
@@ -199,6 +200,24 @@ public sealed interface StageInput {
 
     public Scan withDemand(ScanDemand other) {
       return new Scan(name, function, options, columns, splits, files, cut, other, table, division);
+    }
+
+    public Optional<DynamicFilters> dynamicFilters() {
+      return Optional.ofNullable(demand).map(ScanDemand::dynamic);
+    }
+
+    /** Returns the same scan with dynamic filters. It must have a demand. */
+    public Scan withDynamicFilters(DynamicFilters filters) {
+      return withDemand(Objects.requireNonNull(demand).with(demand.columns(), filters));
+    }
+
+    /** Returns a scan of some of its columns. It must have a demand. */
+    public Scan withColumns(List<String> names) {
+      List<Column> some = columns.stream().filter(column -> names.contains(column.name())).toList();
+      ScanDemand less =
+          Objects.requireNonNull(demand)
+              .with(names.stream().map(each -> each.toLowerCase(Locale.ROOT)).toList(), null);
+      return new Scan(name, function, options, some, splits, files, cut, less, table, division);
     }
 
     public Scan withTable(@Nullable TableRead other) {

@@ -303,20 +303,28 @@ public final class StagePlanCodec {
 
   /** What a plan can do without. A reader ignores the fields that it does not know. */
   @JsonIgnoreProperties(ignoreUnknown = true)
-  private record Extras(List<StageLogs> logs, List<String> notices, List<StageGroups> groups) {
-    static final Extras NONE = new Extras(List.of(), List.of(), List.of());
+  private record Extras(
+      List<StageLogs> logs,
+      List<String> notices,
+      List<StageGroups> groups,
+      List<StageFilters> filters) {
+    static final Extras NONE = new Extras(List.of(), List.of(), List.of(), List.of());
 
     Extras {
-      groups = Objects.requireNonNullElse(groups, List.of()); // Older versions write none.
+      // Older versions write neither.
+      groups = Objects.requireNonNullElse(groups, List.of());
+      filters = Objects.requireNonNullElse(filters, List.of());
     }
 
     static Extras of(List<StagePlan> stages, List<String> notices) {
       List<StageLogs> logs = stages.stream().map(StageLogs::of).toList();
       List<StageGroups> groups = stages.stream().map(StageGroups::of).toList();
+      List<StageFilters> filters = stages.stream().map(StageFilters::of).toList();
       return new Extras(
           logs.stream().allMatch(stage -> stage.logs().isEmpty()) ? List.of() : logs,
           notices,
-          groups.stream().allMatch(StageGroups.NONE::equals) ? List.of() : groups);
+          groups.stream().allMatch(StageGroups.NONE::equals) ? List.of() : groups,
+          filters.stream().allMatch(StageFilters.NONE::equals) ? List.of() : filters);
     }
   }
 
@@ -325,7 +333,8 @@ public final class StagePlanCodec {
     StagePlan addTo(StagePlan stage, int index) {
       StagePlan mapped = stage.withSource(sources.get(index));
       StagePlan logged = extras.logs.isEmpty() ? mapped : extras.logs.get(index).addTo(mapped);
-      return extras.groups.isEmpty() ? logged : extras.groups.get(index).addTo(logged);
+      StagePlan grouped = extras.groups.isEmpty() ? logged : extras.groups.get(index).addTo(logged);
+      return extras.filters.isEmpty() ? grouped : extras.filters.get(index).addTo(grouped);
     }
   }
 

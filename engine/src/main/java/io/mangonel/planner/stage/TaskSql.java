@@ -352,11 +352,14 @@ public final class TaskSql {
 
   /** Returns the clause that selects a slice's rows of its file. */
   private static String condition(StagePlan stage, Scan scan, FileSlice slice, int task) {
+    RowRange range = slice.range();
     if (slice.cut()) {
       KeyCut by = Objects.requireNonNull(scan.cut(), "key of a slice that is cut");
-      return " WHERE " + by.ranges().condition(Sql.identifier(by.column()), task);
+      String ofKey = by.ranges().condition(Sql.identifier(by.column()), task);
+      return range == null
+          ? " WHERE " + ofKey
+          : PositionFilters.where(stage, range) + " AND (" + ofKey + ")";
     }
-    RowRange range = slice.range();
     if (range == null || scan.isInSections(slice)) {
       return "";
     }

@@ -4,6 +4,7 @@ import io.mangonel.input.FilePin;
 import io.mangonel.planner.stage.TableField;
 import io.mangonel.planner.stage.TableRead;
 import io.mangonel.planner.stage.TableSlices;
+import io.mangonel.planner.stage.ValueSpan;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,7 @@ public interface TableSnapshot {
    * @param rows of the files, with the deleted ones
    * @param pruned whether the table has more files
    * @param distinctMax see {@link ValueRanges#distinctMax}
+   * @param spans see {@link ValueRanges#spans}
    * @param sliced if it is not null, {@code files} is only a sample
    */
   record Listing(
@@ -24,7 +26,12 @@ public interface TableSnapshot {
       boolean pruned,
       TableRead read,
       Map<String, Double> distinctMax,
-      @Nullable Sliced sliced) {}
+      Map<String, Map<String, ValueSpan>> spans,
+      @Nullable Sliced sliced) {
+    public Map<String, ValueSpan> spansOf(FilePin file) {
+      return spans.getOrDefault(file.path(), Map.of());
+    }
+  }
 
   /** The slices of manifests, and a pin for each with the size of its data files. */
   record Sliced(List<FilePin> pins, TableSlices slices) {}

@@ -1,22 +1,29 @@
 package io.mangonel.planner.table;
 
+import io.mangonel.input.FilePin;
 import io.mangonel.planner.stage.TableField;
+import io.mangonel.planner.stage.ValueSpan;
 import java.util.HashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Joins the bounds that a table's metadata has for each file. They serve only for estimates. */
+/** Collects the bounds that a table's metadata has for each file. */
 public final class ValueRanges {
   private static final Set<String> COUNTABLE =
       Set.of("TINYINT", "SMALLINT", "INTEGER", "BIGINT", "DATE");
 
   private final Map<String, LongSummaryStatistics> ranges = new HashMap<>();
+  private final Map<String, Map<String, ValueSpan>> spans = new HashMap<>();
+  private boolean keepsSpans = true;
 
   public ValueRanges(List<TableField> columns) {
-    columns.forEach(column -> ranges.put(column.name(), new LongSummaryStatistics()));
+    columns.stream()
+        .filter(ValueRanges::isCountable)
+        .forEach(column -> ranges.put(column.name(), new LongSummaryStatistics()));
   }
 
   /** Returns whether a column's bounds limit the number of its values. */
@@ -24,8 +31,12 @@ public final class ValueRanges {
     return COUNTABLE.contains(column.type());
   }
 
-  /** Adds a file that has values in a column. If it lacks a bound, the column has no range. */
-  public void add(TableField column, @Nullable Object low, @Nullable Object high) {
+  /**
+   * Adds a file that has values in a column. If it lacks a bound, the column has no range.
+   *
+   * @param low as {@link TableValues#parse} gives it, and so is {@code high}
+   */
+  public void add(FilePin file, TableField column, @Nullable Object low, @Nullable Object high) {
     LongSummaryStatistics range = ranges.get(column.name());
     if (range != null && low instanceof Number smallest && high instanceof Number largest) {
       range.accept(smallest.longValue());
@@ -33,6 +44,50 @@ public final class ValueRanges {
     } else {
       ranges.remove(column.name());
     }
+    if (keepsSpans) {
+      span(column.type(), low, high)
+          .ifPresent(
+              span ->
+                  spans
+                      .computeIfAbsent(file.path(), _ -> HashMap.newHashMap(1))
+                      .put(column.name(), span));
+    }
+  }
+
+  /** Adds a file of one partition. */
+  public void addConstant(FilePin file, TableField column, String text) {
+    Object value = TableValues.parse(column.type(), text);
+    add(file, column, value, value);
+  }
+
+  private static Optional<ValueSpan> span(
+      String type, @Nullable Object low, @Nullable Object high) {
+    if (low instanceof String text && text.equals(high)) {
+      return Optional.of(ValueSpan.ofText(text));
+    }
+    if (!(low instanceof Long least && high instanceof Long greatest)) {
+      return Optional.empty();
+    }
+    return ValueSpan.Kind.of(type)
+        .map(
+            _ ->
+                switch (type) {
+                  case "DATE" -> ValueSpan.ofDays(least, greatest);
+                  case "TIMESTAMP_NS" ->
+                      ValueSpan.of(Math.floorDiv(least, 1_000), Math.ceilDiv(greatest, 1_000));
+                  default -> ValueSpan.of(least, greatest);
+                });
+  }
+
+  /** Stops keeping the spans of single files, for a table that has too many. */
+  public void dropSpans() {
+    keepsSpans = false;
+    spans.clear();
+  }
+
+  /** Returns the spans of the columns, by the paths of their files. */
+  public Map<String, Map<String, ValueSpan>> spans() {
+    return spans;
   }
 
   /** Returns how many distinct values fit into the range of each column that has one. */

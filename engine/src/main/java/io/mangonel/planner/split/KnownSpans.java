@@ -1,0 +1,107 @@
+package io.mangonel.planner.split;
+
+import io.mangonel.planner.cost.TableSource;
+import io.mangonel.planner.cost.TableSource.KeyBounds;
+import io.mangonel.planner.cost.TableSource.SourceFile;
+import io.mangonel.planner.stage.DynamicFilters.FileSpans;
+import io.mangonel.planner.stage.PositionFilters;
+import io.mangonel.planner.stage.ValueSpan;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/** The spans of a table's columns, as partitions, a table's metadata and footers tell them. */
+public record KnownSpans(TableSource table) {
+  /** A plan has the spans of so many row groups. Of a larger table it has those of the files. */
+  private static final int ROW_GROUPS_MAX = 100_000;
+
+  private static final ValueSpan ANY = ValueSpan.of(Long.MIN_VALUE, Long.MAX_VALUE);
+
+  /** Returns whether two files or row groups have no value in common. */
+  public boolean areApart(ScanKey key) {
+    List<ValueSpan> all = all(key);
+    return all.stream().map(ValueSpan::text).distinct().count() > 1
+        || all.stream().mapToLong(ValueSpan::greatest).min().orElse(0)
+            < all.stream().mapToLong(ValueSpan::least).max().orElse(0);
+  }
+
+  /** Returns whether the files or row groups differ at all. */
+  public boolean differ(ScanKey key) {
+    return all(key).stream().distinct().count() > 1;
+  }
+
+  private List<ValueSpan> all(ScanKey key) {
+    return table.files().stream().flatMap(file -> of(file, key).stream()).toList();
+  }
+
+  /** Returns the number of files and row groups that a task can leave out. */
+  public int pieces() {
+    return table.slices() == null
+        ? table.files().stream().mapToInt(file -> Math.max(1, file.rowGroups().size())).sum()
+        : table.fileCount();
+  }
+
+  /** Returns the spans of some keys, by the paths of the files. */
+  public Map<String, FileSpans> of(List<ScanKey> keys) {
+    boolean byGroups =
+        pieces() <= ROW_GROUPS_MAX
+            && GroupRanges.arePossible(table)
+            && !table.hasStoredColumn(PositionFilters.ROW_NUMBER);
+    Map<String, FileSpans> files = new TreeMap<>();
+    for (SourceFile file : table.files()) {
+      Map<String, List<ValueSpan>> columns = new TreeMap<>();
+      for (ScanKey key : keys) {
+        List<ValueSpan> spans = of(file, key);
+        if (!spans.isEmpty()) {
+          columns.put(
+              key.column(),
+              byGroups ? spans : List.of(spans.stream().reduce(ValueSpan::and).orElseThrow()));
+        }
+      }
+      boolean divided = columns.values().stream().anyMatch(spans -> spans.size() > 1);
+      files.put(file.path(), new FileSpans(divided ? file.rowGroups() : List.of(), columns));
+    }
+    return files;
+  }
+
+  /** Returns one span for the file, one for each of its row groups, or none. */
+  private List<ValueSpan> of(SourceFile file, ScanKey key) {
+    String column = key.column();
+    ValueSpan listed = file.listed().get(column);
+    boolean stored =
+        !file.rowGroups().isEmpty()
+            && file.boundsOf(column, 0) != null
+            && !table.irregular().contains(column)
+            && !mayBeInPath(file, column);
+    if (!stored) {
+      return listed == null ? List.of() : List.of(listed);
+    }
+    List<ValueSpan> spans =
+        IntStream.range(0, file.rowGroups().size())
+            .mapToObj(group -> span(file.boundsOf(column, group), key.type().sql()))
+            .toList();
+    return spans.stream().distinct().count() == 1 ? spans.subList(0, 1) : spans;
+  }
+
+  /** The value in a path hides a stored column of the same name. */
+  private boolean mayBeInPath(SourceFile file, String column) {
+    return table.table() == null
+        && file.path()
+            .toLowerCase(Locale.ROOT)
+            .contains("/" + column.toLowerCase(Locale.ROOT) + "=");
+  }
+
+  private static ValueSpan span(KeyBounds bounds, String type) {
+    if (bounds.isAllNull()) {
+      return ANY;
+    }
+    return switch (type) {
+      case "DATE" -> ValueSpan.ofDays(bounds.smallest(), bounds.largest());
+      case String time when time.startsWith("TIMESTAMP") ->
+          ValueSpan.ofSeconds(bounds.smallest(), bounds.largest());
+      default -> ValueSpan.of(bounds.smallest(), bounds.largest());
+    };
+  }
+}

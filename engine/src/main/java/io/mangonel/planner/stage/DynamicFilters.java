@@ -1,0 +1,72 @@
+package io.mangonel.planner.stage;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The small queries by which a task finds the files and row groups of a scan that cannot matter to
+ * its stage. DuckDB skips such rows by itself, but only once they are fetched and opened.
+ *
+ * <p>A query has the SQL of a stage, and gives intervals of a column as two values of {@link
+ * ValueSpan}'s units, with NULL for an open end.
+ *
+ * @param joins each gives intervals outside of which no row has a partner
+ * @param ends if there are any, a row matters only if it is in the interval of one of them
+ * @param files an entry for each file of the scan, in the same order
+ */
+@JsonIgnoreProperties(ignoreUnknown = true)
+public record DynamicFilters(List<Query> joins, List<End> ends, List<FileSpans> files) {
+  /**
+   * @param inputs the names of the stage's inputs that it reads
+   */
+  @JsonIgnoreProperties(ignoreUnknown = true)
+  public record Query(String column, String sql, List<String> inputs) {}
+
+  /**
+   * A query that runs over a few pieces of the scan itself. It gives no row if those are too few.
+   *
+   * @param greatest whether the stage keeps the greatest values, or else the least
+   * @param columns those that it reads of the scan
+   */
+  @JsonIgnoreProperties(ignoreUnknown = true)
+  public record End(Query query, boolean greatest, List<String> columns) {}
+
+  /**
+   * What is known of one file.
+   *
+   * @param rowGroups the rows of each, if they may be read alone
+   * @param columns one span for the file, or one for each row group
+   */
+  @JsonIgnoreProperties(ignoreUnknown = true)
+  public record FileSpans(List<Long> rowGroups, Map<String, List<ValueSpan>> columns) {
+    public static final FileSpans UNKNOWN = new FileSpans(List.of(), Map.of());
+
+    /**
+     * Returns null if nothing is known.
+     *
+     * @param groups null for the whole file
+     */
+    public @Nullable ValueSpan of(String column, StageInput.@Nullable RowGroups groups) {
+      List<ValueSpan> spans = columns.getOrDefault(column, List.of());
+      return (groups == null || spans.size() <= 1
+              ? spans
+              : spans.subList(groups.first(), groups.last() + 1))
+          .stream().reduce(ValueSpan::and).orElse(null);
+    }
+  }
+
+  /** Returns the columns by which anything is left out. */
+  public List<String> keys() {
+    return Stream.concat(joins.stream(), ends.stream().map(End::query))
+        .map(Query::column)
+        .distinct()
+        .toList();
+  }
+
+  public DynamicFilters withFiles(List<FileSpans> others) {
+    return new DynamicFilters(joins, ends, others);
+  }
+}
