@@ -13,6 +13,8 @@ import io.mangonel.planner.stage.StageOutput;
 import io.mangonel.planner.stage.StagePlan;
 import io.mangonel.shuffle.ShuffleReader.LocalInput;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,21 +30,28 @@ record FilteredScans(
   private static final double KEPT_SHARE_MAX = 0.75;
 
   /** Each round for an end reads this many times the pieces, up to a share of all. */
-  private static final int GROWTH = 8;
+  private static final int GROWTH = 4;
 
   private static final double END_SHARE_MAX = 0.25;
 
   StagePlan narrowed(StagePlan plan) throws IOException {
-    StagePlan narrowed = plan;
+    List<Scan> scans = new ArrayList<>();
     for (StageInput input : plan.inputs()) {
       if (input instanceof Scan scan && scan.dynamicFilters().isPresent()) {
-        narrowed = narrowed(narrowed, scan, scan.dynamicFilters().get());
+        scans.add(scan);
       }
+    }
+    // A scan for a maximum may give the keys for another.
+    scans.sort(Comparator.comparing(scan -> scan.dynamicFilters().orElseThrow().ends().isEmpty()));
+    StagePlan narrowed = plan;
+    for (Scan scan : scans) {
+      narrowed = narrowed(narrowed, scan);
     }
     return narrowed;
   }
 
-  private StagePlan narrowed(StagePlan plan, Scan scan, DynamicFilters filters) throws IOException {
+  private StagePlan narrowed(StagePlan plan, Scan scan) throws IOException {
+    DynamicFilters filters = scan.dynamicFilters().orElseThrow();
     ScanPieces all = ScanPieces.of(scan, id.partition(), filters.files());
     ScanPieces kept = all;
     for (Query join : filters.joins()) {

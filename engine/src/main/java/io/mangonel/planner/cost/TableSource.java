@@ -12,6 +12,7 @@ import io.mangonel.planner.stage.TaskSql;
 import io.mangonel.planner.stage.TextDivision;
 import io.mangonel.planner.stage.ValueSpan;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -268,6 +269,11 @@ public record TableSource(
      */
     public List<Long> units() {
       return division == null ? rowGroups : division.blocks(bytes());
+    }
+
+    /** Returns whether a directory may give a column's value, which then hides a stored one. */
+    public boolean mayHaveInPath(String column) {
+      return path().toLowerCase(Locale.ROOT).contains("/" + column.toLowerCase(Locale.ROOT) + "=");
     }
 
     public String path() {

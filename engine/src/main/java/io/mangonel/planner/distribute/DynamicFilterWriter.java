@@ -3,9 +3,11 @@ package io.mangonel.planner.distribute;
 import io.mangonel.input.FilePin;
 import io.mangonel.planner.cost.CostModel;
 import io.mangonel.planner.cost.TableSource;
+import io.mangonel.planner.database.PlannerLimits;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Inputs;
 import io.mangonel.planner.ir.Relation;
+import io.mangonel.planner.ir.TableNames;
 import io.mangonel.planner.prune.ColumnPruning;
 import io.mangonel.planner.prune.NearTime;
 import io.mangonel.planner.split.KeyLimits;
@@ -19,11 +21,15 @@ import io.mangonel.planner.stage.DynamicFilters.Query;
 import io.mangonel.planner.stage.StageInput;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -48,6 +54,7 @@ final class DynamicFilterWriter {
   private final List<StageDraft> drafts;
   private final ScanNames names;
   private final Function<Relation, String> printer;
+  private final KeyLimits limits;
   private final Optional<Duration> offsetMax;
 
   /**
@@ -66,6 +73,7 @@ final class DynamicFilterWriter {
     this.drafts = drafts;
     this.names = names;
     this.printer = printer;
+    this.limits = KeyLimits.in(stage);
     this.offsetMax = NearTime.offsetMax(request.prelude());
   }
 
@@ -76,15 +84,43 @@ final class DynamicFilterWriter {
         : table.table() != null && table.fileCount() >= LOCAL_FILES_MIN;
   }
 
+  /**
+   * Returns a stage in which the scans of such a table have an input each, because filters are for
+   * a whole input. One scan often finds the latest day for another.
+   *
+   * @param readWhole tells whether each task reads all of a table that is not marked as replicated
+   */
+  static Relation withOwnInputs(
+      Relation stage, Function<String, TableSource> sources, Predicate<String> readWhole) {
+    List<String> scans = stage.scans().stream().map(Relation.Scan::table).toList();
+    Set<String> shared = new HashSet<>();
+    for (String table : Set.copyOf(scans)) {
+      int count = Collections.frequency(scans, table);
+      if (count > 1
+          && (ReplicatedScans.isReplicated(table) || readWhole.test(table))
+          && (long) count * sources.apply(table).fileCount() <= PlannerLimits.TABLE_FILES_MAX
+          && mayPay(sources.apply(table))
+          && !KeyLimits.in(stage).columnsOf(table).isEmpty()) {
+        shared.add(table);
+      }
+    }
+    var numbers = new AtomicInteger();
+    return shared.isEmpty()
+        ? stage
+        : TableNames.replaced(
+            stage,
+            table ->
+                shared.contains(table)
+                    ? ReplicatedScans.numbered(table, numbers.incrementAndGet())
+                    : table);
+  }
+
   /** Returns the filters for the input that has a table's rows, if there are any. */
   Optional<DynamicFilters> of(String table, StageInput.Scan input) {
     if (stage.scans().stream().filter(scan -> scan.table().equals(table)).count() > 1) {
       return Optional.empty();
     }
-    KeyLimits limits = KeyLimits.in(stage);
     var spans = new KnownSpans(source(table));
-    // Only its tasks know the files of a sliced table.
-    boolean sliced = input.slices() != null;
     Predicate<ScanKey> usable =
         key -> key.scan().table().equals(table) && key.slack(offsetMax).isPresent();
     List<ScanKey> keys = new ArrayList<>();
@@ -93,7 +129,7 @@ final class DynamicFilterWriter {
     for (KeyLimits.Joined join : limits.joins()) {
       if (joins.size() < JOINS_MAX
           && join.bounds().stream().map(Bound::key).allMatch(usable)
-          && (sliced || spans.areApart(join.key()))) {
+          && (input.slices() != null || spans.areApart(join.key().column(), join.key().type()))) {
         query(join)
             .ifPresent(
                 query -> {
@@ -107,7 +143,7 @@ final class DynamicFilterWriter {
     for (List<KeyLimits.End> ofOperator : limits.ends()) {
       List<DynamicFilters.End> all =
           ofOperator.stream()
-              .filter(end -> usable.test(end.key()) && (sliced || spans.differ(end.key())))
+              .filter(end -> usable.test(end.key()) && mayDiffer(source(table), end.key()))
               .limit(ENDS_MAX)
               .flatMap(end -> query(end).stream())
               .toList();
@@ -207,7 +243,7 @@ final class DynamicFilterWriter {
     double readNs =
         pruned.scans().stream()
                 .filter(scan -> !scan.table().equals(key.scan().table()))
-                .mapToDouble(this::scanNs)
+                .mapToDouble(scan -> isCutToItsEnds(scan) ? 0 : scanNs(scan))
                 .sum()
             + ReadOutput.in(pruned, drafts).stream()
                 .mapToDouble(
@@ -215,6 +251,21 @@ final class DynamicFilterWriter {
                 .sum();
     return Optional.of(pruned)
         .filter(_ -> CostModel.paysForDynamicFilter(readNs, scanNs(key.scan())));
+  }
+
+  /** Returns whether a scan is expected to read only a few pieces, such as that for a maximum. */
+  private boolean isCutToItsEnds(Relation.Scan scan) {
+    TableSource table = source(scan.table());
+    return mayPay(table)
+        && limits.ends().stream()
+            .flatMap(List::stream)
+            .map(KeyLimits.End::key)
+            .anyMatch(key -> key.scan().table().equals(scan.table()) && mayDiffer(table, key));
+  }
+
+  /** Only its tasks know the files of a sliced table. */
+  private static boolean mayDiffer(TableSource table, ScanKey key) {
+    return table.slices() != null || new KnownSpans(table).differ(key);
   }
 
   private static boolean reads(Relation rows, ScanKey key) {

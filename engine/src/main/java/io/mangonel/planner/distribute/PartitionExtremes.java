@@ -57,7 +57,7 @@ final class PartitionExtremes {
     return column != null
         && table.table() == null
         && !table.files().isEmpty()
-        && table.files().getFirst().path().contains("/" + column + "=");
+        && table.files().getFirst().mayHaveInPath(column);
   }
 
   private static Expression throughList(Expression value) {

@@ -49,7 +49,9 @@ final class ScanNames {
     if (name == null) {
       throw new Undistributable("table " + ReplicatedScans.table(table) + " has no files");
     }
-    return ReplicatedScans.isReplicated(table) ? name + REPLICATED : name;
+    return ReplicatedScans.isReplicated(table)
+        ? name + REPLICATED + ReplicatedScans.suffix(table)
+        : name;
   }
 
   /** The last word of a path that is no pattern; the table's name itself when it is a word. */

@@ -122,7 +122,13 @@ final class StageWriter {
     return stage(0, rows, output, 1, (_, _) -> List.of(slices));
   }
 
-  private StagePlan stage(int id, Located rows, StageOutput output) {
+  private StagePlan stage(int id, Located shared, StageOutput output) {
+    Located rows =
+        shared.below(
+            DynamicFilterWriter.withOwnInputs(
+                shared.relation(),
+                this::source,
+                table -> !shared.isPartitioned() && colocation.of(table).isEmpty()));
     return stage(
         id,
         rows,

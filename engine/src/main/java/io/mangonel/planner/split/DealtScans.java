@@ -138,7 +138,8 @@ public final class DealtScans {
   private boolean isClusteredWithoutSpan(KeyColumn key) {
     return key.table().equals(table.name())
         && joined.span(key).equals(KeySpan.ALL)
-        && (table.isClusteredBy(key.column()) || JoinedKeys.isClustered(table, key.column()));
+        && (table.isClusteredBy(key.column())
+            || new KnownSpans(table).areApart(key.column(), key.type()));
   }
 
   /** A whole dimension has a row for each key, and leaves all facts. */

@@ -9,7 +9,6 @@ import io.mangonel.planner.stage.StageInput.FileSlice;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
@@ -71,11 +70,7 @@ final class KeyedTable {
     boolean proven =
         source.files().stream()
             .allMatch(file -> file.rowGroups().isEmpty() || file.keys().containsKey(key.column()));
-    // Values of partition columns are taken from the path instead of the file.
-    String inPath = "/" + key.column().toLowerCase(Locale.ROOT) + "=";
-    boolean partition =
-        source.files().stream()
-            .anyMatch(file -> file.path().toLowerCase(Locale.ROOT).contains(inPath));
+    boolean partition = source.files().stream().anyMatch(file -> file.mayHaveInPath(key.column()));
     boolean parquet = source.files().stream().anyMatch(file -> !file.rowGroups().isEmpty());
     return provable && proven && parquet && !partition
         ? Optional.of(new KeyedTable(key, source, filter))

@@ -3,11 +3,11 @@ package io.mangonel.planner.split;
 import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.cost.TableSource.KeyBounds;
 import io.mangonel.planner.cost.TableSource.SourceFile;
+import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.stage.DynamicFilters.FileSpans;
 import io.mangonel.planner.stage.PositionFilters;
 import io.mangonel.planner.stage.ValueSpan;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -20,8 +20,8 @@ public record KnownSpans(TableSource table) {
   private static final ValueSpan ANY = ValueSpan.of(Long.MIN_VALUE, Long.MAX_VALUE);
 
   /** Returns whether two files or row groups have no value in common. */
-  public boolean areApart(ScanKey key) {
-    List<ValueSpan> all = all(key);
+  public boolean areApart(String column, DataType type) {
+    List<ValueSpan> all = all(column, type);
     return all.stream().map(ValueSpan::text).distinct().count() > 1
         || all.stream().mapToLong(ValueSpan::greatest).min().orElse(0)
             < all.stream().mapToLong(ValueSpan::least).max().orElse(0);
@@ -29,11 +29,11 @@ public record KnownSpans(TableSource table) {
 
   /** Returns whether the files or row groups differ at all. */
   public boolean differ(ScanKey key) {
-    return all(key).stream().distinct().count() > 1;
+    return all(key.column(), key.type()).stream().distinct().count() > 1;
   }
 
-  private List<ValueSpan> all(ScanKey key) {
-    return table.files().stream().flatMap(file -> of(file, key).stream()).toList();
+  private List<ValueSpan> all(String column, DataType type) {
+    return table.files().stream().flatMap(file -> of(file, column, type).stream()).toList();
   }
 
   /** Returns the number of files and row groups that a task can leave out. */
@@ -53,7 +53,7 @@ public record KnownSpans(TableSource table) {
     for (SourceFile file : table.files()) {
       Map<String, List<ValueSpan>> columns = new TreeMap<>();
       for (ScanKey key : keys) {
-        List<ValueSpan> spans = of(file, key);
+        List<ValueSpan> spans = of(file, key.column(), key.type());
         if (!spans.isEmpty()) {
           columns.put(
               key.column(),
@@ -67,30 +67,21 @@ public record KnownSpans(TableSource table) {
   }
 
   /** Returns one span for the file, one for each of its row groups, or none. */
-  private List<ValueSpan> of(SourceFile file, ScanKey key) {
-    String column = key.column();
+  private List<ValueSpan> of(SourceFile file, String column, DataType type) {
     ValueSpan listed = file.listed().get(column);
     boolean stored =
         !file.rowGroups().isEmpty()
             && file.boundsOf(column, 0) != null
             && !table.irregular().contains(column)
-            && !mayBeInPath(file, column);
+            && (table.table() != null || !file.mayHaveInPath(column));
     if (!stored) {
       return listed == null ? List.of() : List.of(listed);
     }
     List<ValueSpan> spans =
         IntStream.range(0, file.rowGroups().size())
-            .mapToObj(group -> span(file.boundsOf(column, group), key.type().sql()))
+            .mapToObj(group -> span(file.boundsOf(column, group), type.sql()))
             .toList();
     return spans.stream().distinct().count() == 1 ? spans.subList(0, 1) : spans;
-  }
-
-  /** The value in a path hides a stored column of the same name. */
-  private boolean mayBeInPath(SourceFile file, String column) {
-    return table.table() == null
-        && file.path()
-            .toLowerCase(Locale.ROOT)
-            .contains("/" + column.toLowerCase(Locale.ROOT) + "=");
   }
 
   private static ValueSpan span(KeyBounds bounds, String type) {

@@ -17,11 +17,21 @@ public final class ReplicatedScans {
   }
 
   public static boolean isReplicated(String table) {
-    return table.endsWith(MARK);
+    return table.contains(MARK);
+  }
+
+  /** Returns the name for a replicated scan that shares its input with no other. */
+  public static String numbered(String table, int number) {
+    return table(table) + MARK + "#" + number;
+  }
+
+  /** Returns what follows the mark of a replicated scan: its number, or nothing. */
+  public static String suffix(String name) {
+    return name.substring(name.indexOf(MARK) + MARK.length());
   }
 
   public static String table(String name) {
-    return isReplicated(name) ? name.substring(0, name.length() - MARK.length()) : name;
+    return isReplicated(name) ? name.substring(0, name.indexOf(MARK)) : name;
   }
 
   /** Returns the table of each scan of which a task reads only a part. */

@@ -1,0 +1,315 @@
+package io.mangonel.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mangonel.cluster.DailyLog.Form;
+import io.mangonel.planner.database.SessionSettings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tasks leave out the files and row groups that a join or a sort cannot use, and no others. */
+class DynamicFiltersTest {
+  private static final String PRUNED = "at run time";
+  private static final String TOTALS = "SELECT count(*), sum(t.id), max(t.note) FROM ";
+  private static final List<String> JOIN_MODES = List.of("auto", "broadcast");
+
+  @TempDir static Path directory;
+  private static TableCluster lake;
+  private static DailyLog log;
+
+  /** The picks are rows of the log at the ends of days and row groups, and one of NULLs. */
+  @BeforeAll
+  static void start() throws Exception {
+    lake = new TableCluster(directory);
+    log = new DailyLog(lake);
+    lake.duckDb.execute(
+        """
+        COPY (
+          SELECT (row_number() OVER (ORDER BY id))::INT AS n, id, batch, day, ts, zoned, label FROM log
+          WHERE id IN (0, 4095, 4096, 30719, 30720, 81919, 81920, 86015, 120000, 163829)
+          UNION ALL BY NAME SELECT 11 AS n
+        ) TO '%s'"""
+            .formatted(lake.data.resolve("picks.parquet")));
+  }
+
+  @AfterAll
+  static void stop() throws SQLException {
+    lake.close();
+  }
+
+  private static String over(String query, String table) {
+    return query.replace("$t", table).replace("$p", "'" + lake.data.resolve("picks.parquet") + "'");
+  }
+
+  private static String explained(String sql) {
+    var request =
+        lake.cluster.request("EXPLAIN " + sql, Map.of(SessionSettings.JOIN_MODE, "broadcast"));
+    return lake.cluster.queries().submit(request).toString();
+  }
+
+  private static void assertAnswer(String query, Form form, String joinMode)
+      throws IOException, SQLException {
+    String sql = over(query, log.table(form));
+    assertThat(lake.rows(sql, joinMode)).as(sql).isEqualTo(lake.plain(over(query, "log")));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          BY_DAY         | auto      | $t t WHERE day = (SELECT max(day) FROM $t)
+          BY_DAY         | broadcast | $t t WHERE day > (SELECT max(day) - INTERVAL 2 DAY FROM $t)
+          BY_DAY         | auto      | $t t JOIN $p p ON t.ts::DATE = p.day WHERE n IN (2, 9)
+          BY_DAY         | broadcast | (FROM $t ORDER BY ts DESC LIMIT 5000) t
+          BY_LABEL       | auto      | $t t WHERE label = (SELECT max(label) FROM $t)
+          BY_LABEL       | auto      | $p p LEFT JOIN $t t USING (label) WHERE n = 4
+          ONE_OBJECT     | auto      | $t t WHERE id IN (SELECT id FROM $p)
+          ONE_OBJECT     | broadcast | $t t JOIN $p p ON t.ts >= p.ts AND t.ts < p.ts + INTERVAL 5 HOUR WHERE n > 7
+          ONE_OBJECT     | auto      | $t t JOIN $p p ON t.zoned::DATE = p.day WHERE n = 9
+          ONE_OBJECT     | broadcast | $t t WHERE id IN (SELECT id FROM $p WHERE n = 11)
+          CSV            | broadcast | $t t JOIN $p p USING (day) WHERE n = 4
+          ICEBERG        | broadcast | $t t WHERE zoned > (SELECT max(zoned) - INTERVAL 1 DAY FROM $t)
+          ICEBERG        | auto      | $t t WHERE label IN (SELECT label FROM $p WHERE n = 4)
+          ICEBERG_SLICES | broadcast | $t t JOIN $p p ON date_trunc('day', t.ts) = p.day WHERE n = 9
+          ICEBERG_SLICES | auto      | (FROM $t ORDER BY id DESC LIMIT 20) t
+          """)
+  void littleIsFetched(Form form, String mode, String from) throws Exception {
+    assertAnswer(TOTALS + from, form, mode);
+    // The scheduler keeps its footers and samples, and the executors lose their copies.
+    lake.cluster.restartExecutor("e0");
+    lake.cluster.restartExecutor("e1");
+    long before = lake.bucket.relay().responseBytes();
+
+    assertAnswer(TOTALS + from, form, mode);
+
+    assertThat(lake.bucket.relay().responseBytes() - before).isLessThan(log.bytes(form) / 3);
+  }
+
+  @Test
+  void theOtherFilesOfALocalTableAreNotOpened() throws Exception {
+    String query = TOTALS + "$t t WHERE ts > (SELECT max(ts) - INTERVAL 30 HOUR FROM $t)";
+    assertAnswer(query, Form.DELTA, "auto");
+    Path file = log.deltaFile(11);
+    byte[] content = Files.readAllBytes(file);
+    // The scheduler has its footer, and only a reader of its rows notices.
+    byte[] damaged = content.clone();
+    Arrays.fill(damaged, 0, content.length / 2, (byte) 0);
+    Files.write(file, damaged);
+    try {
+      assertAnswer(query, Form.DELTA, "auto");
+      assertThatThrownBy(
+              () -> assertAnswer(TOTALS + "$t t WHERE ts IS NOT NULL", Form.DELTA, "auto"))
+          .hasMessageContaining("TProtocolException");
+    } finally {
+      Files.write(file, content);
+    }
+  }
+
+  /** Each needs rows that have no partner, or lie far from the ends. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        TOTALS + "$t t LEFT JOIN $p p USING (day)",
+        TOTALS + "$t t FULL JOIN $p p USING (day)",
+        TOTALS + "$t t ANTI JOIN $p p USING (day)",
+        TOTALS + "$t t JOIN $p p ON t.day <> p.day AND n = 1",
+        TOTALS + "$t t JOIN $p p ON t.ts IS NOT DISTINCT FROM p.ts",
+        TOTALS + "$t t JOIN $p p ON t.id // 2 = p.id",
+        TOTALS + "$p p ASOF JOIN $t t ON p.ts - INTERVAL 50 DAY < t.ts",
+        "SELECT n, p.ts - INTERVAL 1 HOUR IN (SELECT ts FROM $t) FROM $p p",
+        "SELECT count(*), sum(place) FROM (SELECT day, rank() OVER (ORDER BY id) AS place FROM $t) JOIN $p USING (day)",
+        "SELECT count(*), sum(c) FROM (SELECT max(day) AS day, count(*) AS c FROM $t GROUP BY v) JOIN $p USING (day)",
+        "SELECT n, c FROM (SELECT day, count(*) AS c FROM $t GROUP BY ROLLUP (day)) t JOIN $p p ON coalesce(t.day, p.day) = p.day",
+        TOTALS + "(FROM $t ORDER BY v, id LIMIT 900) t JOIN $p p USING (day)",
+        "SELECT ts FROM $t ORDER BY ts DESC NULLS FIRST LIMIT 170",
+        "SELECT max(id), count(*) FROM $t",
+        "SELECT max(id) FILTER (v = 7 AND batch < 800), max(day) FROM $t",
+        "SELECT max(id, 9000)[9000] FROM $t"
+      })
+  void rowsThatMatterStay(String query) throws Exception {
+    assertAnswer(query, Form.BY_DAY, "broadcast");
+    assertAnswer(query, Form.ONE_OBJECT, "auto");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "SELECT min(ts), max(id), min(label), max(day) FROM $t",
+        "SELECT max(id), min(zoned) FROM $t WHERE v = 3 AND id % 7 = 0",
+        "SELECT max(id) FROM $t WHERE v < 0",
+        "SELECT id FROM $t ORDER BY day DESC, v, id LIMIT 10 OFFSET 4090",
+        "SELECT id FROM $t ORDER BY ts::DATE, v DESC, id LIMIT 9",
+        "SELECT t.id FROM $t t JOIN $p p ON t.v = p.n ORDER BY t.id DESC LIMIT 100",
+        "SELECT id FROM $t WHERE ts IS NULL OR id > 163820 ORDER BY ts DESC, id LIMIT 30",
+        "SELECT n FROM $p p ANTI JOIN $t t ON t.ts = p.ts + INTERVAL (n % 2) SECOND",
+        "SELECT n, c FROM (SELECT day, count(*) AS c FROM $t GROUP BY day) JOIN $p USING (day)",
+        TOTALS
+            + "(SELECT id, day, note FROM $t UNION ALL SELECT id, day, label FROM $p) t JOIN $p USING (day)",
+        "WITH w AS MATERIALIZED (FROM $p WHERE n > 8) "
+            + TOTALS
+            + "$t t JOIN w USING (day), w again",
+        TOTALS + "$t t WHERE id IN (SELECT range * 3 + 100000 FROM range(9000))",
+        TOTALS + "$t t JOIN $p p ON t.id < p.id::HUGEINT * 100000000000000000000 WHERE n = 2",
+        TOTALS + "$t t JOIN $p p ON t.day < if(n = 1, DATE 'infinity', p.day) WHERE n < 3",
+        TOTALS + "$t t JOIN $p p ON t.label <= p.label || repeat('x', 2000) WHERE n = 3",
+        "SELECT count(*), max(a.note) FROM $t a JOIN $t b USING (id) JOIN $p p ON a.day = p.day AND n = 9"
+      })
+  void answersAreRight(String query) throws Exception {
+    for (Form form : List.of(Form.BY_LABEL, Form.ONE_OBJECT, Form.ICEBERG_SLICES, Form.DELTA)) {
+      assertAnswer(query, form, JOIN_MODES.get(form.ordinal() % JOIN_MODES.size()));
+    }
+  }
+
+  static IntStream seeds() {
+    return IntStream.range(0, Integer.getInteger("mangonel.filters.seeds", 48));
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void generatedJoinsAreRight(int seed) throws Exception {
+    var random = new Random(seed * 1_000_003L);
+    String condition =
+        condition(random) + (random.nextInt(3) == 0 ? " AND " + condition(random) : "");
+    String picks =
+        "(FROM $p WHERE n IN (%s, %s)) p".formatted(1 + random.nextInt(11), 1 + random.nextInt(11));
+    String query =
+        oneOf(
+                random,
+                TOTALS + "$t t JOIN %s ON %s",
+                TOTALS + "$t t SEMI JOIN %s ON %s",
+                TOTALS + "%s LEFT JOIN $t t ON %s",
+                "SELECT n FROM %s WHERE NOT EXISTS (FROM $t t WHERE %s)")
+            .formatted(picks, condition);
+
+    List<Form> forms = Stream.of(Form.values()).filter(form -> form != Form.CSV).toList();
+    assertAnswer(query, forms.get(seed % forms.size()), JOIN_MODES.get(random.nextInt(2)));
+  }
+
+  private static String condition(Random random) {
+    String operator = oneOf(random, " = ", " = ", " < ", " <= ", " > ", " >= ");
+    return switch (random.nextInt(6)) {
+      case 0 ->
+          oneOf(random, "t.id", "t.batch")
+              + operator
+              + oneOf(random, "p.id", "p.batch", "p.id - 1");
+      case 1 -> "t.label" + operator + "p.label";
+      default -> time(random, "t") + operator + time(random, "p");
+    };
+  }
+
+  private static String time(Random random, String table) {
+    return oneOf(
+            random,
+            "#.day",
+            "#.ts",
+            "#.zoned",
+            "#.ts::DATE",
+            "#.zoned::DATE",
+            "#.zoned AT TIME ZONE 'America/Lima'",
+            "date_trunc('hour', #.ts)",
+            "date_trunc('week', #.zoned)",
+            "date_trunc('month', #.ts)")
+        .replace("#", table);
+  }
+
+  private static String oneOf(Random random, String... choices) {
+    return choices[random.nextInt(choices.length)];
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"TIMESTAMP_NS", "TIMESTAMP_MS", "UINTEGER", "UBIGINT"})
+  void otherTypesAreRight(String type) throws Exception {
+    String value =
+        type.startsWith("U")
+            ? "(4294967295 - id)::" + type
+            : "make_timestamp_ns((id - 81920) * 244140625 + 999999999)::" + type;
+    Path file = lake.data.resolve(type + ".parquet");
+    lake.duckDb.execute(
+        "COPY (SELECT id, %s AS k FROM log) TO '%s' (ROW_GROUP_SIZE 2048)".formatted(value, file));
+    String object = "'" + lake.bucket.put(type + ".parquet", file) + "'";
+    String query = "SELECT id FROM $t WHERE k IN (SELECT " + value + " FROM $p)";
+
+    assertThat(explained(over(query, object))).contains(PRUNED);
+    assertThat(lake.rows(over(query, object), "broadcast"))
+        .isEqualTo(lake.plain(over(query, "'" + file + "'")))
+        .hasSize(10);
+  }
+
+  @Test
+  void aPartitionHidesTheBoundsOfAStoredColumn() throws Exception {
+    for (int k = 0; k < 12; k++) {
+      Path file = Files.createDirectories(lake.data.resolve("hidden/k=" + k)).resolve("a.parquet");
+      lake.duckDb.execute(
+          "COPY (SELECT %s + range AS k, range AS id FROM range(9000)) TO '%s' (ROW_GROUP_SIZE 2048)"
+              .formatted(10_000 * (k + 1), file));
+    }
+    String url = lake.bucket.put("hidden", lake.data.resolve("hidden"));
+    for (String options : List.of("", ", hive_types = {'k': 'BIGINT'}")) {
+      for (String query :
+          List.of(
+              "SELECT k, count(*) FROM $t JOIN $p ON k = n AND n < 3 GROUP BY k",
+              "SELECT k, count(DISTINCT id), median(id) FROM $t GROUP BY k",
+              "SELECT count(*) FROM $t a JOIN (SELECT DISTINCT k FROM $t) b USING (k)")) {
+        String table = "read_parquet('%s/*/*.parquet'" + options + ")";
+        assertThat(lake.rows(over(query, table.formatted(url)), "broadcast"))
+            .as(query)
+            .isEqualTo(lake.plain(over(query, table.formatted(lake.data.resolve("hidden")))));
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          $t t JOIN $p p USING (day)                                 | true
+          $t t JOIN $p p ON t.v = p.n                                | false
+          $t t ANTI JOIN $p p USING (day)                            | false
+          """)
+  void explainShowsTheFiltersThatMayPay(String from, boolean shown) {
+    assertThat(explained(over(TOTALS + from, log.table(Form.BY_DAY))).contains(PRUNED))
+        .isEqualTo(shown);
+  }
+
+  @Test
+  void anotherCalendarGetsNoBoundsForAConversion() throws Exception {
+    String query = TOTALS + "$t t JOIN $p p ON t.ts::TIMESTAMPTZ = p.ts::TIMESTAMPTZ";
+
+    assertThat(
+            lake.cluster
+                .rows(over(query, log.table(Form.ONE_OBJECT)), Map.of("Calendar", "buddhist"))
+                .values()
+                .getFirst()
+                .getFirst())
+        .hasToString("10");
+  }
+
+  @Test
+  void anErrorIsThatOfTheStatement() {
+    String query = TOTALS + "$t t JOIN $p p ON t.day = p.label::DATE";
+
+    assertThatThrownBy(() -> lake.rows(over(query, log.table(Form.BY_DAY)), "broadcast"))
+        .hasMessageContaining("Conversion Error")
+        .hasMessageNotContaining("ntile");
+  }
+}
