@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 public final class CopyCache {
   private static final Logger LOG = LoggerFactory.getLogger(CopyCache.class);
 
-  private static final int REQUESTS_MAX = 32;
+  static final int REQUESTS_MAX = 32;
 
   private static final int ID_BYTES = 16;
 

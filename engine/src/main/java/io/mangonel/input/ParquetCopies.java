@@ -48,6 +48,10 @@ public final class ParquetCopies {
   private static final long REQUEST_BYTES_MAX = 8 << 20;
   private static final int BUFFER_BYTES = 128 << 10;
   private static final int REQUESTS_PER_FILE = 8;
+
+  /** A small file takes one request, whose time is nearly all waiting. */
+  public static final int FILES_AT_ONCE = CopyCache.REQUESTS_MAX;
+
   private static final int SERVED_MAX = 64;
 
   /** The bytes from {@code start} up to, but without, {@code end}. */
@@ -81,7 +85,7 @@ public final class ParquetCopies {
         missing.add(entry);
       }
     }
-    ParallelCalls.each(missing, REQUESTS_PER_FILE, this::fetchFooter);
+    ParallelCalls.each(missing, FILES_AT_ONCE, this::fetchFooter);
     return paths;
   }
 

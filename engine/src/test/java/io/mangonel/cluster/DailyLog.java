@@ -122,7 +122,8 @@ final class DailyLog {
     Path log = Files.createDirectories(lake.data.resolve("delta/_delta_log"));
     List<String> actions = new ArrayList<>();
     actions.add(
-        "{'protocol':{'minReaderVersion':3,'minWriterVersion':7,'readerFeatures':['timestampNtz'],'writerFeatures':['timestampNtz']}}");
+        "{'protocol':{'minReaderVersion':3,'minWriterVersion':7,"
+            + "'readerFeatures':['timestampNtz'],'writerFeatures':['timestampNtz']}}");
     List<String> fields = new ArrayList<>();
     for (String column :
         "id long,batch integer,day date,ts timestamp_ntz,zoned timestamp,label string,v integer,note string"
@@ -132,7 +133,8 @@ final class DailyLog {
               .formatted(column.replace(" ", "`,`type`:`")));
     }
     actions.add(
-        "{'metaData':{'id':'t','format':{'provider':'parquet','options':{}},'partitionColumns':['day'],'configuration':{},"
+        "{'metaData':{'id':'t','format':{'provider':'parquet','options':{}},"
+            + "'partitionColumns':['day'],'configuration':{},"
             + "'schemaString':'{`type`:`struct`,`fields`:["
             + String.join(",", fields)
             + "]}'}}");
@@ -140,8 +142,9 @@ final class DailyLog {
       lake.duckDb.execute(
           "COPY (SELECT * EXCLUDE day %s) TO '%s'".formatted(ofDay("log", day), deltaFile(day)));
       actions.add(
-          "{'add':{'path':'%s.parquet','size':%s,'modificationTime':1,'dataChange':true,'partitionValues':{'day':'%s'},"
-                  .formatted(day, Files.size(deltaFile(day)), value("min(day)", day))
+          "{'add':{'path':'%s.parquet','size':%s,".formatted(day, Files.size(deltaFile(day)))
+              + "'modificationTime':1,'dataChange':true,"
+              + "'partitionValues':{'day':'%s'},".formatted(value("min(day)", day))
               + "'stats':'{`minValues`:%s,`maxValues`:%s}'}}"
                   .formatted(bounds("min", day), bounds("max", day)));
     }

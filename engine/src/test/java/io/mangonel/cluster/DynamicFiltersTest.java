@@ -83,13 +83,14 @@ class DynamicFiltersTest {
           BY_LABEL       | auto      | $t t WHERE label = (SELECT max(label) FROM $t)
           BY_LABEL       | auto      | $p p LEFT JOIN $t t USING (label) WHERE n = 4
           ONE_OBJECT     | auto      | $t t WHERE id IN (SELECT id FROM $p)
-          ONE_OBJECT     | broadcast | $t t JOIN $p p ON t.ts >= p.ts AND t.ts < p.ts + INTERVAL 5 HOUR WHERE n > 7
+          ONE_OBJECT     | broadcast | $t t JOIN $p p ON t.ts >= p.ts AND t.ts < p.day + 1 WHERE n > 7
           ONE_OBJECT     | auto      | $t t JOIN $p p ON t.zoned::DATE = p.day WHERE n = 9
           ONE_OBJECT     | broadcast | $t t WHERE id IN (SELECT id FROM $p WHERE n = 11)
           CSV            | broadcast | $t t JOIN $p p USING (day) WHERE n = 4
           ICEBERG        | broadcast | $t t WHERE zoned > (SELECT max(zoned) - INTERVAL 1 DAY FROM $t)
           ICEBERG        | auto      | $t t WHERE label IN (SELECT label FROM $p WHERE n = 4)
           ICEBERG_SLICES | broadcast | $t t JOIN $p p ON date_trunc('day', t.ts) = p.day WHERE n = 9
+          ICEBERG_SLICES | broadcast | (FROM $t WHERE v > 3 LIMIT 20 OFFSET 7) t
           ICEBERG_SLICES | auto      | (FROM $t ORDER BY id DESC LIMIT 20) t
           """)
   void littleIsFetched(Form form, String mode, String from) throws Exception {
@@ -136,9 +137,12 @@ class DynamicFiltersTest {
         TOTALS + "$t t JOIN $p p ON t.id // 2 = p.id",
         TOTALS + "$p p ASOF JOIN $t t ON p.ts - INTERVAL 50 DAY < t.ts",
         "SELECT n, p.ts - INTERVAL 1 HOUR IN (SELECT ts FROM $t) FROM $p p",
-        "SELECT count(*), sum(place) FROM (SELECT day, rank() OVER (ORDER BY id) AS place FROM $t) JOIN $p USING (day)",
-        "SELECT count(*), sum(c) FROM (SELECT max(day) AS day, count(*) AS c FROM $t GROUP BY v) JOIN $p USING (day)",
-        "SELECT n, c FROM (SELECT day, count(*) AS c FROM $t GROUP BY ROLLUP (day)) t JOIN $p p ON coalesce(t.day, p.day) = p.day",
+        "SELECT count(*), sum(place) FROM (SELECT day, rank() OVER (ORDER BY id) AS place FROM $t)"
+            + " JOIN $p USING (day)",
+        "SELECT count(*), sum(c) FROM (SELECT max(day) AS day, count(*) AS c FROM $t GROUP BY v)"
+            + " JOIN $p USING (day)",
+        "SELECT n, c FROM (SELECT day, count(*) AS c FROM $t GROUP BY ROLLUP (day)) t"
+            + " JOIN $p p ON coalesce(t.day, p.day) = p.day",
         TOTALS + "(FROM $t ORDER BY v, id LIMIT 900) t JOIN $p p USING (day)",
         "SELECT ts FROM $t ORDER BY ts DESC NULLS FIRST LIMIT 170",
         "SELECT max(id), count(*) FROM $t",
@@ -156,6 +160,7 @@ class DynamicFiltersTest {
         "SELECT min(ts), max(id), min(label), max(day) FROM $t",
         "SELECT max(id), min(zoned) FROM $t WHERE v = 3 AND id % 7 = 0",
         "SELECT max(id) FROM $t WHERE v < 0",
+        "SELECT count(*) FROM (FROM $t WHERE v = 5 LIMIT 30)",
         "SELECT id FROM $t ORDER BY day DESC, v, id LIMIT 10 OFFSET 4090",
         "SELECT id FROM $t ORDER BY ts::DATE, v DESC, id LIMIT 9",
         "SELECT t.id FROM $t t JOIN $p p ON t.v = p.n ORDER BY t.id DESC LIMIT 100",
@@ -174,9 +179,10 @@ class DynamicFiltersTest {
         "SELECT count(*), max(a.note) FROM $t a JOIN $t b USING (id) JOIN $p p ON a.day = p.day AND n = 9"
       })
   void answersAreRight(String query) throws Exception {
-    for (Form form : List.of(Form.BY_LABEL, Form.ONE_OBJECT, Form.ICEBERG_SLICES, Form.DELTA)) {
-      assertAnswer(query, form, JOIN_MODES.get(form.ordinal() % JOIN_MODES.size()));
-    }
+    assertAnswer(query, Form.BY_LABEL, "broadcast");
+    assertAnswer(query, Form.ONE_OBJECT, "auto");
+    assertAnswer(query, Form.ICEBERG_SLICES, "broadcast");
+    assertAnswer(query, Form.DELTA, "auto");
   }
 
   static IntStream seeds() {

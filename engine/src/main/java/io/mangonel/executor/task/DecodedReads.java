@@ -103,9 +103,7 @@ final class DecodedReads implements AutoCloseable {
       return scan;
     }
     runs.put(scan.name(), all);
-    List<List<FileSlice>> splits = new ArrayList<>(scan.splits());
-    splits.set(task, slices);
-    return scan.withSplits(splits, scan.division());
+    return scan.withSplit(task, slices);
   }
 
   private Optional<String> rowsIn(DecodedTable table, List<TextPart> parts) {

@@ -3,14 +3,17 @@ package io.mangonel.executor.task;
 import com.google.common.collect.RangeSet;
 import com.google.common.collect.TreeRangeSet;
 import io.mangonel.core.task.TaskAttemptId;
+import io.mangonel.planner.source.TextOptions;
 import io.mangonel.planner.stage.DynamicFilters;
 import io.mangonel.planner.stage.DynamicFilters.End;
+import io.mangonel.planner.stage.DynamicFilters.Join;
 import io.mangonel.planner.stage.DynamicFilters.Query;
 import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.stage.StageInput.Named;
 import io.mangonel.planner.stage.StageInput.Scan;
 import io.mangonel.planner.stage.StageOutput;
 import io.mangonel.planner.stage.StagePlan;
+import io.mangonel.planner.stage.TaskSql;
 import io.mangonel.shuffle.ShuffleReader.LocalInput;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -19,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.IntFunction;
 
 /**
  * Leaves out of a task's scans what their {@link DynamicFilters} show to be of no use. Each step
@@ -29,10 +33,13 @@ record FilteredScans(
   /** Other slices are another call to DuckDB, for which the decoded table is missing. */
   private static final double KEPT_SHARE_MAX = 0.75;
 
-  /** Each round for an end reads this many times the pieces, up to a share of all. */
+  /** Each search for first rows reads this many times the pieces, up to a share of all. */
   private static final int GROWTH = 4;
 
-  private static final double END_SHARE_MAX = 0.25;
+  private static final double SEARCHED_SHARE_MAX = 0.25;
+
+  /** Pieces that have enough first rows, and the values from the last of those to the end. */
+  private record Found(ScanPieces pieces, RangeSet<FilterValue> values) {}
 
   StagePlan narrowed(StagePlan plan) throws IOException {
     List<Scan> scans = new ArrayList<>();
@@ -45,78 +52,126 @@ record FilteredScans(
     scans.sort(Comparator.comparing(scan -> scan.dynamicFilters().orElseThrow().ends().isEmpty()));
     StagePlan narrowed = plan;
     for (Scan scan : scans) {
-      narrowed = narrowed(narrowed, scan);
+      narrowed = new OneScan(narrowed, scan).narrowed();
     }
     return narrowed;
   }
 
-  private StagePlan narrowed(StagePlan plan, Scan scan) throws IOException {
-    DynamicFilters filters = scan.dynamicFilters().orElseThrow();
-    ScanPieces all = ScanPieces.of(scan, id.partition(), filters.files());
-    ScanPieces kept = all;
-    for (Query join : filters.joins()) {
-      Optional<RangeSet<FilterValue>> partners =
-          kept.knows(join.column()) ? run(plan, join) : Optional.empty();
-      if (partners.isPresent()) {
-        kept = kept.meeting(Map.of(join.column(), partners.get()));
+  private final class OneScan {
+    private final StagePlan plan;
+    private final Scan scan;
+    private final DynamicFilters filters;
+    private final Optional<UnopenedObjects> unopened;
+    private ScanPieces kept;
+    private boolean hasFooters;
+
+    OneScan(StagePlan plan, Scan scan) {
+      this.plan = plan;
+      this.scan = scan;
+      this.filters = scan.dynamicFilters().orElseThrow();
+      this.unopened = UnopenedObjects.of(scan, id.partition(), queries.copies(), stop);
+      this.kept = ScanPieces.of(scan, id.partition(), filters.files());
+    }
+
+    StagePlan narrowed() throws IOException {
+      double allBytes = kept.bytes();
+      // Partitions come first, so that the footers of fewer files are fetched.
+      List<Join> joins = new ArrayList<>(filters.joins());
+      joins.sort(Comparator.comparing(join -> !kept.knows(join.column())));
+      for (Join join : joins) {
+        if (hasBounds(join.column())) {
+          run(plan, join.query())
+              .ifPresent(partners -> kept = kept.meeting(Map.of(join.column(), partners)));
+        }
+      }
+      keepEnds();
+      if (filters.head() != null) {
+        search(filters.head(), count -> kept.head(count)).ifPresent(head -> kept = head.pieces);
+      }
+      return kept.bytes() <= allBytes * KEPT_SHARE_MAX ? with(scanOf(kept)) : plan;
+    }
+
+    /** Reads the footers if only they may have the bounds of a column. */
+    private boolean hasBounds(String column) throws IOException {
+      if (!kept.knows(column) && !hasFooters && unopened.isPresent()) {
+        hasFooters = true;
+        Scan part = kept.scan();
+        kept =
+            ScanPieces.of(
+                part,
+                id.partition(),
+                unopened.get().withFooters(filters.files(), part, filters.keys()));
+      }
+      return kept.knows(column);
+    }
+
+    /** The first rows of some pieces reach at least as far from their end as those of all do. */
+    private void keepEnds() throws IOException {
+      Map<String, RangeSet<FilterValue>> wanted = new HashMap<>();
+      for (End end : filters.ends()) {
+        Optional<Found> found =
+            hasBounds(end.column())
+                ? search(end.query(), count -> kept.atEnd(end.column(), end.greatest(), count))
+                : Optional.empty();
+        if (found.isEmpty()) {
+          return;
+        }
+        wanted.computeIfAbsent(end.column(), _ -> TreeRangeSet.create()).addAll(found.get().values);
+      }
+      if (!wanted.isEmpty()) {
+        kept = kept.meeting(wanted);
       }
     }
-    kept = atEnds(plan, kept, filters.ends());
-    return kept.bytes() <= all.bytes() * KEPT_SHARE_MAX ? with(plan, kept.scan()) : plan;
-  }
 
-  private ScanPieces atEnds(StagePlan plan, ScanPieces pieces, List<End> ends) throws IOException {
-    Map<String, RangeSet<FilterValue>> wanted = new HashMap<>();
-    for (End end : ends) {
-      Optional<RangeSet<FilterValue>> first = firstValues(plan, pieces, end);
-      if (first.isEmpty()) {
-        return pieces;
+    /** Runs a query over more and more pieces, until it gives a row. */
+    private Optional<Found> search(Query query, IntFunction<ScanPieces> pieces) throws IOException {
+      double countMax = kept.size() < 2 ? 0 : Math.max(1, kept.size() * SEARCHED_SHARE_MAX);
+      for (int count = 1; count <= countMax; count *= GROWTH) {
+        ScanPieces some = pieces.apply(count);
+        Optional<RangeSet<FilterValue>> values =
+            run(with(scanOf(some).withColumns(query.columns())), query);
+        if (values.isEmpty() || !values.get().isEmpty()) {
+          return values.map(found -> new Found(some, found));
+        }
       }
-      wanted.computeIfAbsent(end.query().column(), _ -> TreeRangeSet.create()).addAll(first.get());
-    }
-    return ends.isEmpty() ? pieces : pieces.meeting(wanted);
-  }
-
-  /** The first rows of some pieces reach at least as far from the end as those of all do. */
-  private Optional<RangeSet<FilterValue>> firstValues(StagePlan plan, ScanPieces pieces, End end)
-      throws IOException {
-    String column = end.query().column();
-    if (pieces.size() < 2 || !pieces.knows(column)) {
       return Optional.empty();
     }
-    for (int count = 1; count == 1 || count <= pieces.size() * END_SHARE_MAX; count *= GROWTH) {
-      Scan some = pieces.atEnd(column, end.greatest(), count).scan().withColumns(end.columns());
-      Optional<RangeSet<FilterValue>> values = run(with(plan, some), end.query());
-      if (values.isEmpty() || !values.get().isEmpty()) {
-        return values;
-      }
+
+    private Scan scanOf(ScanPieces pieces) throws IOException {
+      return unopened.isPresent() ? unopened.get().begunAlike(pieces.scan()) : pieces.scan();
     }
-    return Optional.empty();
+
+    private StagePlan with(Scan other) {
+      return plan.withInputs(
+          plan.inputs().stream()
+              .map(
+                  input ->
+                      input instanceof Scan old && old.name().equals(scan.name()) ? other : input)
+              .toList());
+    }
   }
 
   private Optional<RangeSet<FilterValue>> run(StagePlan plan, Query query) throws IOException {
+    List<StageInput> inputs =
+        plan.inputs().stream()
+            .filter(input -> input instanceof Named one && query.inputs().contains(one.name()))
+            .toList();
+    if (!inputs.stream().allMatch(FilteredScans::hasSameRowsForAnyQuery)) {
+      return Optional.empty();
+    }
+    var result = new StageOutput.Result();
     return queries.run(
         new StagePlan(
-            plan.id(),
-            plan.tasks(),
-            plan.prelude(),
-            query.sql(),
-            plan.inputs().stream()
-                .filter(input -> input instanceof Named one && query.inputs().contains(one.name()))
-                .toList(),
-            new StageOutput.Result(),
-            true,
-            0),
+            plan.id(), plan.tasks(), plan.prelude(), query.sql(), inputs, result, true, 0),
         id,
         exchanged,
         stop);
   }
 
-  private static StagePlan with(StagePlan plan, Scan scan) {
-    return plan.withInputs(
-        plan.inputs().stream()
-            .map(
-                input -> input instanceof Scan old && old.name().equals(scan.name()) ? scan : input)
-            .toList());
+  private static boolean hasSameRowsForAnyQuery(StageInput input) {
+    return !(input instanceof Scan scan)
+        || (scan.function().equals(TaskSql.READ_PARQUET)
+            ? !scan.callsInOptions()
+            : TextOptions.giveSameRows(scan));
   }
 }

@@ -130,6 +130,11 @@ final class ScanPieces {
         scan, task, places.stream().limit(count).sorted().map(pieces::get).toList());
   }
 
+  /** Returns so many of the first pieces. */
+  ScanPieces head(int count) {
+    return new ScanPieces(scan, task, pieces.subList(0, count));
+  }
+
   private ScanPieces only(Predicate<Piece> kept) {
     return new ScanPieces(scan, task, pieces.stream().filter(kept).toList());
   }
@@ -154,9 +159,7 @@ final class ScanPieces {
             .forEach(run -> slices.add(new FileSlice(whole.slice.path(), run, whole.slice.cut())));
       }
     }
-    List<List<FileSlice>> splits = new ArrayList<>(scan.splits());
-    splits.set(task, slices);
-    return scan.withSplits(splits, scan.division());
+    return scan.withSplit(task, slices);
   }
 
   private static List<RowRange> runs(List<Piece> kept, boolean oneRun) {

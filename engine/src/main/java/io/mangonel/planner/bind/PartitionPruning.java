@@ -74,9 +74,9 @@ public record PartitionPruning(
       for (StagePlan stage : plan.stages()) {
         for (StageInput input : stage.inputs()) {
           if (input instanceof StageInput.Scan scan
-              && ManyFiles.are(scan.function(), scan.files())
-              && !scan.unitesFiles()
-              && !binder.with((_, connection) -> ManyFiles.beginAlike(connection, scan))) {
+              && ManyFiles.areReadByFirst(scan)
+              && !binder.with(
+                  (here, connection) -> ManyFiles.beginAlike(connection, scan, here.copies))) {
             return false;
           }
         }

@@ -60,6 +60,11 @@ final class DynamicFilterSql {
     return "SELECT " + intervals(row, 1, lower, upper);
   }
 
+  /** Returns an interval of all values if there is a row. */
+  static String ofHead(String row) {
+    return ofEnd(row, null, null);
+  }
+
   private static String intervals(
       String rows, int values, @Nullable String lower, @Nullable String upper) {
     return "%s AS lo, %s AS hi FROM (\n%s\n) WHERE c0 IS NOT NULL AND c%s IS NOT NULL"

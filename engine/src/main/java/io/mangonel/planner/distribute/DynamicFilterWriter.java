@@ -1,6 +1,5 @@
 package io.mangonel.planner.distribute;
 
-import io.mangonel.input.FilePin;
 import io.mangonel.planner.cost.CostModel;
 import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.database.PlannerLimits;
@@ -8,8 +7,10 @@ import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Inputs;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.ir.TableNames;
+import io.mangonel.planner.ir.Types;
 import io.mangonel.planner.prune.ColumnPruning;
 import io.mangonel.planner.prune.NearTime;
+import io.mangonel.planner.source.ManyFiles;
 import io.mangonel.planner.split.KeyLimits;
 import io.mangonel.planner.split.KeyLimits.Bound;
 import io.mangonel.planner.split.KnownSpans;
@@ -32,6 +33,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -42,8 +44,10 @@ final class DynamicFilterWriter {
   /** A filter's query takes about as long as fetching one file or row group. */
   private static final int FETCHED_PIECES_MIN = 8;
 
-  /** DuckDB skips the row groups of a local snapshot by itself, but it opens all files. */
-  private static final int LOCAL_FILES_MIN = 32;
+  /**
+   * Opening so many files takes longer, even if they are local or none of their rows is fetched.
+   */
+  private static final int OPENED_FILES_MIN = 32;
 
   private static final int JOINS_MAX = 8;
   private static final int ENDS_MAX = 4;
@@ -81,7 +85,7 @@ final class DynamicFilterWriter {
   static boolean mayPay(TableSource table) {
     return table.files().stream().anyMatch(file -> file.pin().needsCopy())
         ? new KnownSpans(table).pieces() >= FETCHED_PIECES_MIN
-        : table.table() != null && table.fileCount() >= LOCAL_FILES_MIN;
+        : table.table() != null && table.fileCount() >= OPENED_FILES_MIN;
   }
 
   /**
@@ -125,15 +129,15 @@ final class DynamicFilterWriter {
         key -> key.scan().table().equals(table) && key.slack(offsetMax).isPresent();
     List<ScanKey> keys = new ArrayList<>();
 
-    List<Query> joins = new ArrayList<>();
+    List<DynamicFilters.Join> joins = new ArrayList<>();
     for (KeyLimits.Joined join : limits.joins()) {
       if (joins.size() < JOINS_MAX
           && join.bounds().stream().map(Bound::key).allMatch(usable)
-          && (input.slices() != null || spans.areApart(join.key().column(), join.key().type()))) {
-        query(join)
+          && mayBeApart(join.key())) {
+        ofPartners(join)
             .ifPresent(
                 query -> {
-                  joins.add(query);
+                  joins.add(new DynamicFilters.Join(join.key().column(), query));
                   keys.add(join.key());
                 });
       }
@@ -143,16 +147,23 @@ final class DynamicFilterWriter {
     for (List<KeyLimits.End> ofOperator : limits.ends()) {
       List<DynamicFilters.End> all =
           ofOperator.stream()
-              .filter(end -> usable.test(end.key()) && mayDiffer(source(table), end.key()))
+              .filter(end -> usable.test(end.key()) && mayDiffer(end.key()))
               .limit(ENDS_MAX)
-              .flatMap(end -> query(end).stream())
+              .flatMap(end -> ofEnd(end).stream())
               .toList();
       if (all.size() == ofOperator.size()) {
         ends.addAll(all);
         ofOperator.forEach(end -> keys.add(end.key()));
       }
     }
-    if (keys.isEmpty()) {
+
+    Optional<Query> head =
+        limits.heads().stream()
+            .filter(limit -> limit.scans().getFirst().table().equals(table))
+            .filter(_ -> input.fileCount() >= OPENED_FILES_MIN)
+            .findFirst()
+            .flatMap(this::ofHead);
+    if (keys.isEmpty() && head.isEmpty()) {
       return Optional.empty();
     }
     Map<String, FileSpans> known = spans.of(keys);
@@ -160,13 +171,35 @@ final class DynamicFilterWriter {
         new DynamicFilters(
             joins,
             ends,
+            head.orElse(null),
             input.files().stream()
-                .map(FilePin::path)
-                .map(path -> known.getOrDefault(path, FileSpans.UNKNOWN))
+                .map(file -> known.getOrDefault(file.path(), FileSpans.UNKNOWN))
                 .toList()));
   }
 
-  private Optional<Query> query(KeyLimits.Joined join) {
+  /** The sample of a table with partitions is of one file, and tells nothing of the others. */
+  private boolean mayBeApart(ScanKey key) {
+    TableSource table = source(key.scan().table());
+    return new KnownSpans(table).areApart(key.column(), key.type())
+        || (areKnownToTasks(table, key)
+            && (table.slices() != null
+                || !table.statistics().columns().containsKey(key.column())
+                || table.files().getFirst().path().contains("=")
+                || table.isClusteredBy(key.column())));
+  }
+
+  private boolean mayDiffer(ScanKey key) {
+    TableSource table = source(key.scan().table());
+    return areKnownToTasks(table, key) || new KnownSpans(table).differ(key);
+  }
+
+  /** Returns whether tasks find bounds of a key that the planner has not seen. */
+  private static boolean areKnownToTasks(TableSource table, ScanKey key) {
+    return table.slices() != null
+        || (!key.type().equals(Types.VARCHAR) && ManyFiles.are(table.function(), table.pins()));
+  }
+
+  private Optional<Query> ofPartners(KeyLimits.Joined join) {
     Optional<Bound> lower = join.bounds().stream().filter(Bound::isLower).findFirst();
     Optional<Bound> upper = join.bounds().stream().filter(Bound::isUpper).findFirst();
     List<Expression> values =
@@ -177,63 +210,59 @@ final class DynamicFilterWriter {
         upper
             .map(bound -> DynamicFilterSql.upper("c" + (values.size() - 1), bound.key(), offsetMax))
             .orElse(null);
-    return repeatable(new Relation.Project(join.partners(), values), join.key())
-        .filter(rows -> !reads(rows, join.key()))
+    Relation.Scan scan = join.key().scan();
+    return repeatable(new Relation.Project(join.partners(), values), scan)
+        .filter(rows -> rows.scans().stream().noneMatch(read -> read.table().equals(scan.table())))
         .map(
             rows ->
                 query(
-                    join.key(),
-                    rows,
-                    DynamicFilterSql.ofPartners(printer.apply(rows), values.size(), from, to)));
+                    rows, scan, sql -> DynamicFilterSql.ofPartners(sql, values.size(), from, to)));
   }
 
-  private Optional<DynamicFilters.End> query(KeyLimits.End end) {
+  private Optional<DynamicFilters.End> ofEnd(KeyLimits.End end) {
     ScanKey key = end.key();
     Expression value = end.order().expression();
     boolean greatest = end.order().descending();
     var order = new Expression.SortKey(new Expression.Column(0, value.type()), greatest, false);
-    return repeatable(new Relation.Project(end.input(), List.of(value)), key)
+    String from = greatest ? DynamicFilterSql.lower("c0", key, offsetMax) : null;
+    String to = greatest ? null : DynamicFilterSql.upper("c0", key, offsetMax);
+    return repeatable(new Relation.Project(end.input(), List.of(value)), key.scan())
         .map(values -> new Relation.TopN(values, List.of(order), 1, end.rows() - 1))
-        .map(
-            last ->
-                new DynamicFilters.End(
-                    query(
-                        key,
-                        last,
-                        greatest
-                            ? DynamicFilterSql.ofEnd(
-                                printer.apply(last),
-                                DynamicFilterSql.lower("c0", key, offsetMax),
-                                null)
-                            : DynamicFilterSql.ofEnd(
-                                printer.apply(last),
-                                null,
-                                DynamicFilterSql.upper("c0", key, offsetMax))),
-                    greatest,
-                    last.scans().stream()
-                        .filter(scan -> scan.table().equals(key.scan().table()))
-                        .flatMap(scan -> scan.columns().stream())
-                        .filter(Objects::nonNull)
-                        .toList()));
+        .map(last -> query(last, key.scan(), sql -> DynamicFilterSql.ofEnd(sql, from, to)))
+        .map(query -> new DynamicFilters.End(key.column(), greatest, query));
   }
 
-  private Query query(ScanKey key, Relation rows, String sql) {
+  private Optional<Query> ofHead(Relation.Limit limit) {
+    Relation.Scan scan = limit.scans().getFirst();
+    String skipped = Long.toString(limit.needed().orElseThrow() - 1);
+    return repeatable(new Relation.Project(limit.input(), List.of(Formulas.number(1))), scan)
+        .map(rows -> query(new Relation.Limit(rows, "1", skipped), scan, DynamicFilterSql::ofHead));
+  }
+
+  /**
+   * @param around makes the query of the SQL for the rows
+   */
+  private Query query(Relation rows, Relation.Scan filtered, UnaryOperator<String> around) {
     return new Query(
-        key.column(),
-        sql,
+        around.apply(printer.apply(rows)),
         Stream.concat(
                 rows.scans().stream().map(scan -> names.name(scan.table())),
                 ReadOutput.in(rows, drafts).stream()
                     .map(read -> read.producer().name(read.reading())))
             .distinct()
+            .toList(),
+        rows.scans().stream()
+            .filter(scan -> scan.table().equals(filtered.table()))
+            .flatMap(scan -> scan.columns().stream())
+            .filter(Objects::nonNull)
             .toList());
   }
 
   /**
    * Returns some rows of the stage as a query of their own, if that is sure to give the same rows,
-   * and is quick beside the key's scan.
+   * and is quick beside the filtered scan.
    */
-  private Optional<Relation> repeatable(Relation rows, ScanKey key) {
+  private Optional<Relation> repeatable(Relation rows, Relation.Scan filtered) {
     Relation alone = rows.has(Relation.CommonReference.class::isInstance) ? inlined(rows) : rows;
     if (alone.has(Relation.CommonReference.class::isInstance)
         || !Determinism.isDeterministic(alone)) {
@@ -242,7 +271,7 @@ final class DynamicFilterWriter {
     Relation pruned = ColumnPruning.prune(alone);
     double readNs =
         pruned.scans().stream()
-                .filter(scan -> !scan.table().equals(key.scan().table()))
+                .filter(scan -> !scan.table().equals(filtered.table()))
                 .mapToDouble(scan -> isCutToItsEnds(scan) ? 0 : scanNs(scan))
                 .sum()
             + ReadOutput.in(pruned, drafts).stream()
@@ -250,7 +279,7 @@ final class DynamicFilterWriter {
                     read -> CostModel.read(read.estimate()) / (read.isDivided() ? tasks : 1))
                 .sum();
     return Optional.of(pruned)
-        .filter(_ -> CostModel.paysForDynamicFilter(readNs, scanNs(key.scan())));
+        .filter(_ -> CostModel.paysForDynamicFilter(readNs, scanNs(filtered)));
   }
 
   /** Returns whether a scan is expected to read only a few pieces, such as that for a maximum. */
@@ -260,16 +289,7 @@ final class DynamicFilterWriter {
         && limits.ends().stream()
             .flatMap(List::stream)
             .map(KeyLimits.End::key)
-            .anyMatch(key -> key.scan().table().equals(scan.table()) && mayDiffer(table, key));
-  }
-
-  /** Only its tasks know the files of a sliced table. */
-  private static boolean mayDiffer(TableSource table, ScanKey key) {
-    return table.slices() != null || new KnownSpans(table).differ(key);
-  }
-
-  private static boolean reads(Relation rows, ScanKey key) {
-    return rows.scans().stream().anyMatch(scan -> scan.table().equals(key.scan().table()));
+            .anyMatch(key -> key.scan().table().equals(scan.table()) && mayDiffer(key));
   }
 
   /** Replaces the references to common relations once, so that the query stays small. */

@@ -106,26 +106,30 @@ record EndFirst(Relation statement, long rows) {
     var found = new Relation.CommonReference(1, top.types());
     var elsewhere =
         new Comparison(ComparisonOperator.DISTINCT, atEnd, new Constant("true", BOOLEAN), BOOLEAN);
-    var others =
-        new Relation.Join(
-            new Relation.Filter(scan, List.of(elsewhere)),
-            rowIfFewer(found, needed),
-            JoinType.SEMI,
-            List.of(),
-            0,
-            null,
-            scan.types());
-    var both =
-        new Relation.SetOperation(
-            Relation.SetKind.UNION,
-            true,
-            List.of(found, Inputs.underProjections(top.input(), others)),
-            top.types());
+    Relation others =
+        Inputs.underProjections(top.input(), new Relation.Filter(scan, List.of(elsewhere)));
+    Relation both = orOthers(found, rowIfFewer(found, needed), others);
     Relation end = Inputs.underProjections(top.input(), new Relation.Filter(scan, List.of(atEnd)));
     return new Relation.Common(
         found.id(),
         new TopN(end, top.keys(), needed, 0),
         new TopN(both, top.keys(), top.limit(), top.offset()));
+  }
+
+  /**
+   * Returns the rows that were found, and the others only if those do not suffice.
+   *
+   * @param lacking has a row in that case
+   * @param others a scan, below projections that give it the columns of {@code found}
+   */
+  static Relation orOthers(Relation found, Relation lacking, Relation others) {
+    Relation scan = others.unprojected();
+    var needed = new Relation.Join(scan, lacking, JoinType.SEMI, List.of(), 0, null, scan.types());
+    return new Relation.SetOperation(
+        Relation.SetKind.UNION,
+        true,
+        List.of(found, Inputs.underProjections(others, needed)),
+        found.types());
   }
 
   private static Relation rowIfFewer(Relation rows, long needed) {

@@ -65,7 +65,9 @@ record ExtremesFirst(Function<IntSupplier, Relation> rows, double ns) {
 
   /** Returns a statement of one task with each such aggregate in that form. */
   static Relation in(Relation statement, DistributeRequest request) {
-    return statement.has(Aggregate.class::isInstance)
+    return statement.has(
+            operator ->
+                operator instanceof Aggregate totals && ScannedRows.onlyCountsAndExtremes(totals))
         ? replaced(statement, request, new AtomicInteger(statement.lastCommonId())::incrementAndGet)
         : statement;
   }
@@ -138,18 +140,7 @@ record ExtremesFirst(Function<IntSupplier, Relation> rows, double ns) {
     List<AggregateCall> call = List.of(Formulas.aggregate(function, List.of(value), value.type()));
     var found = new Relation.CommonReference(id, scan.types());
     var isNull = new Expression.Operation(Expression.Operator.IS_NULL, List.of(value), BOOLEAN);
-    var others =
-        new Relation.Join(
-            scan,
-            new Relation.Filter(found, List.of(isNull)),
-            JoinType.SEMI,
-            List.of(),
-            0,
-            null,
-            scan.types());
-    var both =
-        new Relation.SetOperation(
-            Relation.SetKind.UNION, true, List.of(found, others), scan.types());
+    Relation both = EndFirst.orOthers(found, new Relation.Filter(found, List.of(isNull)), scan);
     return new Relation.Common(
         id,
         Aggregate.plain(new Relation.Filter(scan, List.of(atEnd)), List.of(), call),

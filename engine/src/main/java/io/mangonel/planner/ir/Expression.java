@@ -334,8 +334,7 @@ public sealed interface Expression {
       return sql;
     }
 
-    /** Returns the operator for the same operands in the other order. */
-    public ComparisonOperator turned() {
+    ComparisonOperator turned() {
       return switch (this) {
         case LESS -> GREATER;
         case GREATER -> LESS;

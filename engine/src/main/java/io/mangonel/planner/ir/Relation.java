@@ -172,7 +172,12 @@ public sealed interface Relation {
    * @param left an expression over the left columns; {@code right} is over the right columns,
    *     counted from 0
    */
-  record JoinCondition(ComparisonOperator operator, Expression left, Expression right) {}
+  record JoinCondition(ComparisonOperator operator, Expression left, Expression right) {
+    /** Returns the same condition for a join whose sides have changed places. */
+    public JoinCondition turned() {
+      return new JoinCondition(operator.turned(), /* left= */ right, /* right= */ left);
+    }
+  }
 
   enum JoinType {
     INNER,

@@ -70,6 +70,7 @@ public final class ColumnChunks {
     }
     ParallelCalls.each(
         open,
+        ParquetCopies.FILES_AT_ONCE,
         demand -> {
           var layout = ParquetLayout.read(Path.of(Objects.requireNonNull(sparse.get(demand.file))));
           if (layout.isEmpty()) {

@@ -1,13 +1,19 @@
 package io.mangonel.planner.source;
 
+import io.mangonel.input.Copies;
+import io.mangonel.input.CopyCache;
 import io.mangonel.input.FilePin;
+import io.mangonel.input.ParquetCopies;
 import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.stage.StagePlan;
+import java.io.IOException;
 import java.sql.SQLException;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 
 /**
  * Tables of so many Parquet files that reading all footers would take longer than the statement.
@@ -23,22 +29,41 @@ public final class ManyFiles {
 
   private static final double LARGE_SHARE = 1.0 / 64;
 
+  /**
+   * Larger objects take so long to scan that their footers pay, by the tables that they let be cut
+   * by a key ...
+   */
+  private static final long OBJECT_MEAN_BYTES_MAX = 16L << 20;
+
+  /** ... up to this number, whose footers fill a third of the scheduler's cache. */
+  private static final int OPENED_OBJECTS_MAX = 10_000;
+
   private ManyFiles() {}
 
   public static boolean are(String function, List<FilePin> files) {
     if (files.size() < FILES_MIN || !function.equals(FileFormats.PARQUET)) {
       return false;
     }
+    boolean objects = files.getFirst() instanceof FilePin.Remote;
     double all = 0;
     long largest = 0;
     for (FilePin file : files) {
-      if (!(file instanceof FilePin.Fixed fixed) || FileFormats.isGlob(fixed.path())) {
+      if (!(objects ? file instanceof FilePin.Remote : file instanceof FilePin.Fixed)
+          || FileFormats.isGlob(file.path())) {
         return false;
       }
-      all += (double) fixed.bytes();
-      largest = Math.max(largest, fixed.bytes());
+      all += (double) file.bytes();
+      largest = Math.max(largest, file.bytes());
     }
-    return largest <= LARGE_BYTES || (double) largest <= all * LARGE_SHARE;
+    return (largest <= LARGE_BYTES || (double) largest <= all * LARGE_SHARE)
+        && (!objects
+            || files.size() > OPENED_OBJECTS_MAX
+            || all / files.size() <= OBJECT_MEAN_BYTES_MAX);
+  }
+
+  /** Returns whether a scan is of such files, and each task's first one decides their types. */
+  public static boolean areReadByFirst(StageInput.Scan scan) {
+    return are(scan.function(), scan.files()) && !scan.unitesFiles();
   }
 
   public static boolean areReadBy(StagePlan stage) {
@@ -54,21 +79,29 @@ public final class ManyFiles {
    * all files of a call by the first one, so each task then converts or refuses a file exactly as a
    * single DuckDB would.
    */
-  public static boolean beginAlike(PlanningConnection connection, StageInput.Scan scan)
-      throws SQLException {
-    List<String> firsts =
+  public static boolean beginAlike(
+      PlanningConnection connection, StageInput.Scan scan, CopyCache cache) throws SQLException {
+    Map<String, FilePin> pins = scan.pinsByPath();
+    List<FilePin> firsts =
         scan.splits().stream()
             .filter(split -> !split.isEmpty())
-            .map(split -> split.getFirst().path())
+            .map(split -> Objects.requireNonNull(pins.get(split.getFirst().path())))
             .distinct()
             .toList();
-    for (String first : firsts) {
-      var columns =
-          connection.describe("FROM read_parquet(" + Sql.literal(first) + scan.options() + ")");
-      if (!new HashSet<>(columns).containsAll(scan.columns())) {
-        return false;
+    try (var copies = new Copies(cache)) {
+      Map<FilePin, String> paths =
+          new ParquetCopies(copies)
+              .withFooters(firsts.stream().filter(FilePin::needsCopy).toList());
+      for (FilePin first : firsts) {
+        String path = Sql.literal(paths.getOrDefault(first, first.path()));
+        var columns = connection.describe("FROM read_parquet(" + path + scan.options() + ")");
+        if (!new HashSet<>(columns).containsAll(scan.columns())) {
+          return false;
+        }
       }
+      return true;
+    } catch (IOException failed) {
+      throw new SQLException("IO Error: " + failed.getMessage(), failed);
     }
-    return true;
   }
 }

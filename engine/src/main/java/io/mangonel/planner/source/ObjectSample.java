@@ -4,6 +4,7 @@ import io.mangonel.input.Copies;
 import io.mangonel.input.FilePin;
 import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.database.PlannerLimits;
+import io.mangonel.planner.ir.Lists;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.source.ColumnChunks.Demand;
 import io.mangonel.planner.stage.StageInput;
@@ -79,6 +80,14 @@ final class ObjectSample {
   }
 
   private static List<Demand> demands(TableSource source, Set<String> columns, long rowsMax) {
+    if (ManyFiles.are(source.function(), source.pins())) {
+      // A statement may need few of the partitions, so the others stay closed.
+      int places = source.partitions().isEmpty() ? PlannerLimits.SAMPLE_CHUNKS : 1;
+      var head = new StageInput.RowRange(0, rowsMax / places - 1);
+      return Lists.spread(source.pins(), places).stream()
+          .map(file -> new Demand(file, columns, head))
+          .toList();
+    }
     List<Group> groups = new ArrayList<>();
     for (TableSource.SourceFile file : source.files()) {
       long first = 0;

@@ -67,7 +67,7 @@ public final class ParquetFooters {
      *
      * @param footer null if it was not read
      */
-    static SourceFile sourceFile(FilePin file, @Nullable Footer footer, boolean withBounds) {
+    public static SourceFile sourceFile(FilePin file, @Nullable Footer footer, boolean withBounds) {
       if (footer == null) {
         return new SourceFile(file, List.of());
       }

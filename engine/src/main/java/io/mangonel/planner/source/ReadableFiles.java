@@ -43,6 +43,13 @@ record ReadableFiles(FileCall call, List<Stamp> stamps) {
   static ReadableFiles of(FileCall call, List<FilePin> files, boolean listed, Copies copies)
       throws IOException {
     boolean partitioned = !HivePartitions.keys(call, files).isEmpty();
+    boolean many =
+        !partitioned
+            && ManyFiles.are(call.function(), files)
+            && files.stream().noneMatch(file -> file.path().contains("="));
+    if (many && files.getFirst().needsCopy() && !sniffsAllFiles(call)) {
+      return ofManyObjects(call, files, copies);
+    }
     List<FilePin> opened = partitioned ? HivePartitions.first(call.function(), files) : files;
     List<FilePin> named = partitioned ? HivePartitions.examples(call.function(), files) : files;
     Map<FilePin, String> paths =
@@ -64,10 +71,7 @@ record ReadableFiles(FileCall call, List<Stamp> stamps) {
                         file.bytes(),
                         file.frozen() instanceof FilePin.Fixed fixed ? fixed.modifiedMs() : 0))
             .toList();
-    if (!partitioned
-        && call.options().isEmpty()
-        && ManyFiles.are(call.function(), files)
-        && files.stream().noneMatch(file -> file.path().contains("="))) {
+    if (many && call.options().isEmpty()) {
       // The first file gives the columns, and DuckDB need not list the others again.
       List<String> first = files.stream().limit(SNIFFED_FILES).map(FilePin::path).toList();
       return new ReadableFiles(new FileCall(call.function(), first, ""), stamps);
@@ -78,6 +82,17 @@ record ReadableFiles(FileCall call, List<Stamp> stamps) {
     List<String> patterns =
         stamps.stream().map(stamp -> FilePlaces.withoutWildcards(stamp.path())).toList();
     return new ReadableFiles(new FileCall(call.function(), patterns, call.options()), stamps);
+  }
+
+  /** Only the first object has a copy, which gives the columns. The others keep their URLs. */
+  private static ReadableFiles ofManyObjects(FileCall call, List<FilePin> files, Copies copies)
+      throws IOException {
+    Map<FilePin, String> first = new ParquetCopies(copies).withFooters(files.subList(0, 1));
+    return new ReadableFiles(
+        new FileCall(call.function(), List.copyOf(first.values()), call.options()),
+        files.stream()
+            .map(file -> new Stamp(first.getOrDefault(file, file.path()), file.bytes(), 0))
+            .toList());
   }
 
   static boolean sniffsAllFiles(FileCall call) {

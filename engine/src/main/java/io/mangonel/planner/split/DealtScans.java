@@ -14,6 +14,7 @@ import io.mangonel.planner.stage.TaskSql;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -62,18 +63,15 @@ public final class DealtScans {
     double wholeBytesMax = ofTask / FILES_PER_TASK_MIN;
     // A task would need a scan for each run of a snapshot's file.
     boolean cuts = table.table() == null && GroupRanges.arePossible(table);
-    return table.files().stream()
-            .allMatch(
-                file -> file.bytes() <= wholeBytesMax || (cuts && file.rowGroups().size() > 1))
-        ? Optional.of(
-            ScanSplits.dealt(
-                table,
-                tasks,
-                file ->
-                    file.bytes() <= wholeBytesMax
-                        ? 1
-                        : (int) Math.ceil(file.bytes() * RUNS_PER_TASK / ofTask)))
-        : Optional.empty();
+    Predicate<SourceFile> small = file -> file.bytes() <= wholeBytesMax;
+    if (!table.files().stream().allMatch(small.or(file -> cuts && file.rowGroups().size() > 1))) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        ScanSplits.dealt(
+            table,
+            tasks,
+            file -> small.test(file) ? 1 : (int) Math.ceil(file.bytes() * RUNS_PER_TASK / ofTask)));
   }
 
   /** A snapshot lists only the files that its filters may need. */

@@ -20,9 +20,10 @@ import java.util.stream.Stream;
  * constant tells.
  *
  * @param ends those of one operator are together. A row matters if it does to any of them
+ * @param heads the limits over single scans, of which only the first rows matter
  */
-public record KeyLimits(List<Joined> joins, List<List<End>> ends) {
-  /** For more first rows, finding the last of them takes about as long as the sort itself. */
+public record KeyLimits(List<Joined> joins, List<List<End>> ends, List<Relation.Limit> heads) {
+  /** For more first rows, finding the last of them takes about as long as the stage itself. */
   private static final long FIRST_ROWS_MAX = 100_000;
 
   /**
@@ -58,7 +59,7 @@ public record KeyLimits(List<Joined> joins, List<List<End>> ends) {
   public record End(ScanKey key, Relation input, SortKey order, long rows) {}
 
   public static KeyLimits in(Relation relation) {
-    var limits = new KeyLimits(new ArrayList<>(), new ArrayList<>());
+    var limits = new KeyLimits(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
     limits.collect(relation);
     return limits;
   }
@@ -81,6 +82,11 @@ public record KeyLimits(List<Joined> joins, List<List<End>> ends) {
               && top.limit() <= FIRST_ROWS_MAX - top.offset() ->
           end(top.input(), top.keys().getFirst(), top.limit() + top.offset())
               .ifPresent(end -> ends.add(List.of(end)));
+      case Relation.Limit limit
+          when limit.needed().orElse(0) > 0
+              && limit.needed().orElse(0) <= FIRST_ROWS_MAX
+              && limit.input().source() instanceof Relation.Scan ->
+          heads.add(limit);
       case Relation.Aggregate totals when totals.groups().isEmpty() -> add(totals);
       case Relation _ -> {}
     }
@@ -104,12 +110,7 @@ public record KeyLimits(List<Joined> joins, List<List<End>> ends) {
   }
 
   private void addRight(Relation.Join join) {
-    add(
-        join.right(),
-        join.left(),
-        join.conditions().stream()
-            .map(each -> new JoinCondition(each.operator().turned(), each.right(), each.left()))
-            .toList());
+    add(join.right(), join.left(), join.conditions().stream().map(JoinCondition::turned).toList());
   }
 
   private void add(Relation rows, Relation partners, List<JoinCondition> conditions) {

@@ -7,10 +7,11 @@ import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.stage.DynamicFilters.FileSpans;
 import io.mangonel.planner.stage.PositionFilters;
 import io.mangonel.planner.stage.ValueSpan;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
 
 /** The spans of a table's columns, as partitions, a table's metadata and footers tell them. */
 public record KnownSpans(TableSource table) {
@@ -68,20 +69,28 @@ public record KnownSpans(TableSource table) {
 
   /** Returns one span for the file, one for each of its row groups, or none. */
   private List<ValueSpan> of(SourceFile file, String column, DataType type) {
-    ValueSpan listed = file.listed().get(column);
-    boolean stored =
-        !file.rowGroups().isEmpty()
-            && file.boundsOf(column, 0) != null
-            && !table.irregular().contains(column)
+    boolean trusted =
+        !table.irregular().contains(column)
             && (table.table() != null || !file.mayHaveInPath(column));
-    if (!stored) {
-      return listed == null ? List.of() : List.of(listed);
+    List<ValueSpan> stored = trusted ? stored(file, column, type.sql()) : List.of();
+    return stored.isEmpty()
+        ? Optional.ofNullable(file.listed().get(column)).stream().toList()
+        : stored;
+  }
+
+  /**
+   * Returns the same, as far as the file's footer tells. The column must be stored with this type.
+   */
+  public static List<ValueSpan> stored(SourceFile file, String column, String type) {
+    List<ValueSpan> spans = new ArrayList<>();
+    for (int group = 0; group < file.rowGroups().size(); group++) {
+      KeyBounds bounds = file.boundsOf(column, group);
+      if (bounds == null || type.equals("VARCHAR")) {
+        return List.of();
+      }
+      spans.add(span(bounds, type));
     }
-    List<ValueSpan> spans =
-        IntStream.range(0, file.rowGroups().size())
-            .mapToObj(group -> span(file.boundsOf(column, group), type.sql()))
-            .toList();
-    return spans.stream().distinct().count() == 1 ? spans.subList(0, 1) : spans;
+    return spans.stream().distinct().count() == 1 ? List.of(spans.getFirst()) : spans;
   }
 
   private static ValueSpan span(KeyBounds bounds, String type) {

@@ -39,9 +39,8 @@ public final class TextRanges {
                             slice -> settled(slice, files.get(slice.path()), demand, wholeObjects))
                         .toList())
             .toList();
-    return splits.stream().flatMap(List::stream).anyMatch(slice -> slice.range() != null)
-        ? scan.withSplits(splits, division).withDemand(demand)
-        : scan.withSplits(splits, null);
+    Scan whole = scan.withSplits(splits, null);
+    return whole.hasRanges() ? scan.withSplits(splits, division).withDemand(demand) : whole;
   }
 
   /**

@@ -13,26 +13,33 @@ import org.jspecify.annotations.Nullable;
  * <p>A query has the SQL of a stage, and gives intervals of a column as two values of {@link
  * ValueSpan}'s units, with NULL for an open end.
  *
- * @param joins each gives intervals outside of which no row has a partner
  * @param ends if there are any, a row matters only if it is in the interval of one of them
+ * @param head runs over the first pieces of the scan, and gives a row if they have all that a LIMIT
+ *     keeps; or null
  * @param files an entry for each file of the scan, in the same order
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
-public record DynamicFilters(List<Query> joins, List<End> ends, List<FileSpans> files) {
+public record DynamicFilters(
+    List<Join> joins, List<End> ends, @Nullable Query head, List<FileSpans> files) {
   /**
    * @param inputs the names of the stage's inputs that it reads
+   * @param columns those that it reads of the filtered scan
    */
   @JsonIgnoreProperties(ignoreUnknown = true)
-  public record Query(String column, String sql, List<String> inputs) {}
+  public record Query(String sql, List<String> inputs, List<String> columns) {}
 
   /**
-   * A query that runs over a few pieces of the scan itself. It gives no row if those are too few.
-   *
-   * @param greatest whether the stage keeps the greatest values, or else the least
-   * @param columns those that it reads of the scan
+   * @param query gives intervals outside of which no row has a partner
    */
   @JsonIgnoreProperties(ignoreUnknown = true)
-  public record End(Query query, boolean greatest, List<String> columns) {}
+  public record Join(String column, Query query) {}
+
+  /**
+   * @param greatest whether the stage keeps the greatest values, or else the least
+   * @param query runs over a few pieces of the scan itself, and gives no row if those are too few
+   */
+  @JsonIgnoreProperties(ignoreUnknown = true)
+  public record End(String column, boolean greatest, Query query) {}
 
   /**
    * What is known of one file.
@@ -60,13 +67,12 @@ public record DynamicFilters(List<Query> joins, List<End> ends, List<FileSpans> 
 
   /** Returns the columns by which anything is left out. */
   public List<String> keys() {
-    return Stream.concat(joins.stream(), ends.stream().map(End::query))
-        .map(Query::column)
+    return Stream.concat(joins.stream().map(Join::column), ends.stream().map(End::column))
         .distinct()
         .toList();
   }
 
   public DynamicFilters withFiles(List<FileSpans> others) {
-    return new DynamicFilters(joins, ends, others);
+    return new DynamicFilters(joins, ends, head, others);
   }
 }

@@ -1,5 +1,6 @@
 package io.mangonel.planner.stage;
 
+import io.mangonel.planner.ir.Lists;
 import io.mangonel.planner.stage.StageInput.Column;
 import io.mangonel.planner.stage.StageInput.Exchange;
 import io.mangonel.planner.stage.StageInput.FileSlice;
@@ -74,11 +75,7 @@ public final class PlanText {
               + (isReplicated(scan)
                   ? ", all in each task"
                   : scan.splits().size() > 1 ? " in " + splits(scan) : "")
-              + scan.dynamicFilters()
-                  .map(
-                      filters ->
-                          ", pruned by " + String.join(", ", filters.keys()) + " at run time")
-                  .orElse("");
+              + scan.dynamicFilters().map(PlanText::filters).orElse("");
       case Exchange exchange ->
           exchange.name()
               + ": "
@@ -91,6 +88,12 @@ public final class PlanText {
               + count(plan.stages().get(exchange.stage()).tasks(), "task")
               + ")";
     };
+  }
+
+  private static String filters(DynamicFilters filters) {
+    List<String> by =
+        Lists.concat(filters.keys(), filters.head() == null ? List.of() : List.of("its limit"));
+    return ", pruned by " + String.join(", ", by) + " at run time";
   }
 
   private static String splits(Scan scan) {

@@ -2,6 +2,7 @@ package io.mangonel.planner.stage;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +34,13 @@ public record ScanDemand(
     this(columns, filters, firstRows, once, null);
   }
 
-  ScanDemand with(List<String> otherColumns, @Nullable DynamicFilters others) {
-    return new ScanDemand(otherColumns, filters, firstRows, once, others);
+  ScanDemand with(DynamicFilters others) {
+    return new ScanDemand(columns, filters, firstRows, once, others);
+  }
+
+  /** Returns the demand for all of some columns in the row groups that the filters leave. */
+  ScanDemand only(List<String> names) {
+    return new ScanDemand(
+        names.stream().map(name -> name.toLowerCase(Locale.ROOT)).toList(), filters, false, once);
   }
 }

@@ -10,7 +10,6 @@ import io.mangonel.planner.text.Tokens;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -208,16 +207,30 @@ public sealed interface StageInput {
 
     /** Returns the same scan with dynamic filters. It must have a demand. */
     public Scan withDynamicFilters(DynamicFilters filters) {
-      return withDemand(Objects.requireNonNull(demand).with(demand.columns(), filters));
+      return withDemand(Objects.requireNonNull(demand).with(filters));
     }
 
     /** Returns a scan of some of its columns. It must have a demand. */
     public Scan withColumns(List<String> names) {
       List<Column> some = columns.stream().filter(column -> names.contains(column.name())).toList();
-      ScanDemand less =
-          Objects.requireNonNull(demand)
-              .with(names.stream().map(each -> each.toLowerCase(Locale.ROOT)).toList(), null);
-      return new Scan(name, function, options, some, splits, files, cut, less, table, division);
+      return new Scan(
+          name,
+          function,
+          options,
+          some.isEmpty() ? columns.subList(0, 1) : some,
+          splits,
+          files,
+          cut,
+          Objects.requireNonNull(demand).only(names),
+          table,
+          division);
+    }
+
+    /** Returns the scan in which one task reads other slices. */
+    public Scan withSplit(int task, List<FileSlice> slices) {
+      List<List<FileSlice>> others = new ArrayList<>(splits);
+      others.set(task, slices);
+      return withSplits(others, division);
     }
 
     public Scan withTable(@Nullable TableRead other) {

@@ -1,0 +1,125 @@
+package io.mangonel.executor.task;
+
+import io.mangonel.input.Copies;
+import io.mangonel.input.CopyCache;
+import io.mangonel.input.FilePin;
+import io.mangonel.input.ParquetCopies;
+import io.mangonel.planner.cost.TableSource.SourceFile;
+import io.mangonel.planner.ir.Lists;
+import io.mangonel.planner.parquet.ParquetLayout;
+import io.mangonel.planner.source.ManyFiles;
+import io.mangonel.planner.source.ParquetFooters;
+import io.mangonel.planner.source.ParquetFooters.Footer;
+import io.mangonel.planner.split.KnownSpans;
+import io.mangonel.planner.stage.DynamicFilters.FileSpans;
+import io.mangonel.planner.stage.StageInput.Column;
+import io.mangonel.planner.stage.StageInput.FileSlice;
+import io.mangonel.planner.stage.StageInput.Scan;
+import io.mangonel.planner.stage.ValueSpan;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+
+/**
+ * A task's share of {@link ManyFiles} in an object store. The planner has opened only its first
+ * file, by which DuckDB reads all others. What holds for that file holds for those that are like
+ * it.
+ */
+final class UnopenedObjects {
+  private final Scan scan;
+  private final int task;
+  private final CopyCache cache;
+  private final TaskStop stop;
+  private final Map<String, FilePin> pins;
+  private final FileSlice first;
+
+  private UnopenedObjects(Scan scan, int task, CopyCache cache, TaskStop stop) {
+    this.scan = scan;
+    this.task = task;
+    this.cache = cache;
+    this.stop = stop;
+    this.pins = scan.pinsByPath();
+    this.first = scan.splits().get(task).getFirst();
+  }
+
+  static Optional<UnopenedObjects> of(Scan scan, int task, CopyCache cache, TaskStop stop) {
+    return ManyFiles.areReadByFirst(scan) && !scan.splits().get(task).isEmpty()
+        ? Optional.of(new UnopenedObjects(scan, task, cache, stop))
+        : Optional.empty();
+  }
+
+  /** Returns a part of the scan, with the first file ahead of it unless it begins like that. */
+  Scan begunAlike(Scan part) throws IOException {
+    List<FileSlice> slices = part.splits().get(task);
+    if (slices.isEmpty() || slices.getFirst().equals(first)) {
+      return part;
+    }
+    List<FilePin> alike = new ArrayList<>();
+    forEachAlike(slices.subList(0, 1), (file, _) -> alike.add(file));
+    return alike.isEmpty() ? part.withSplit(task, Lists.concat(List.of(first), slices)) : part;
+  }
+
+  /**
+   * Returns the spans of the scan's files, with those that the footers of a part of it tell.
+   *
+   * @param known an entry for each file
+   */
+  List<FileSpans> withFooters(List<FileSpans> known, Scan part, List<String> keys)
+      throws IOException {
+    List<Column> columns =
+        scan.columns().stream().filter(column -> keys.contains(column.name())).toList();
+    Map<FilePin, Map<String, List<ValueSpan>>> stored = new HashMap<>();
+    forEachAlike(
+        part.splits().get(task),
+        (file, footer) -> stored.put(file, spans(Footer.sourceFile(file, footer, true), columns)));
+    List<FileSpans> all = new ArrayList<>();
+    for (int i = 0; i < known.size(); i++) {
+      var spans = new HashMap<>(stored.getOrDefault(scan.files().get(i), Map.of()));
+      spans.putAll(known.get(i).columns());
+      all.add(new FileSpans(List.of(), spans));
+    }
+    return all;
+  }
+
+  private static Map<String, List<ValueSpan>> spans(SourceFile file, List<Column> columns) {
+    Map<String, List<ValueSpan>> spans = new HashMap<>();
+    for (Column column : columns) {
+      if (!file.mayHaveInPath(column.name())) {
+        spans.put(column.name(), KnownSpans.stored(file, column.name(), column.type()));
+      }
+    }
+    return spans;
+  }
+
+  /** Fetches the footers of some files, and shows those that are like the first one. */
+  private void forEachAlike(List<FileSlice> slices, BiConsumer<FilePin, Footer> action)
+      throws IOException {
+    List<FilePin> files =
+        Lists.concat(List.of(first), slices).stream()
+            .map(slice -> Objects.requireNonNull(pins.get(slice.path())))
+            .toList();
+    stop.waits();
+    try (var copies = new Copies(cache)) {
+      Map<FilePin, String> paths = new ParquetCopies(copies).withFooters(files);
+      Optional<String> wanted = layout(paths, files.getFirst()).map(ParquetLayout::signature);
+      for (FilePin file : files.subList(1, files.size())) {
+        layout(paths, file)
+            .filter(layout -> wanted.equals(Optional.of(layout.signature())))
+            .ifPresent(layout -> action.accept(file, ParquetFooters.of(layout)));
+      }
+    } finally {
+      stop.waited();
+    }
+  }
+
+  private static Optional<ParquetLayout> layout(Map<FilePin, String> paths, FilePin file)
+      throws IOException {
+    return ParquetLayout.read(Path.of(Objects.requireNonNull(paths.get(file))));
+  }
+}

@@ -1,0 +1,163 @@
+package io.mangonel.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mangonel.objectstore.ParallelCalls;
+import io.mangonel.objectstore.Relay;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Of a thousand objects, the scheduler opens few, and tasks only those that they need. The counts
+ * of requests come first, while no cache has the objects.
+ */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class ManyObjectsTest {
+  private static final int FILES = 1_000;
+
+  /** This file has its prices as integers. DuckDB would round those of the files behind it. */
+  private static final int OF_INTEGERS = 700;
+
+  /** Only the footer of this one can be read, and only in the table without partitions. */
+  private static final int DAMAGED = 400;
+
+  private static final String PARTITIONED = "'{d}/by/*/*.parquet'";
+  private static final String FLAT = "'{d}/flat/*.parquet'";
+
+  @TempDir static Path directory;
+  private static TableCluster lake;
+
+  @BeforeAll
+  static void start() throws Exception {
+    lake = new TableCluster(directory);
+    String rows =
+        "SELECT range AS id, range / 4 AS price, range // 10 + 1000 AS k FROM range(10000)";
+    lake.duckDb.execute(
+        "COPY (%s) TO '%s' (FORMAT parquet, PARTITION_BY k)"
+            .formatted(rows, lake.data.resolve("by")));
+    lake.duckDb.execute(
+        "COPY (SELECT id, price::INT AS price FROM (%s) WHERE k = 1000 + %s) TO '%s'"
+            .formatted(rows, OF_INTEGERS, lake.data.resolve(partition(OF_INTEGERS))));
+    Files.createDirectory(lake.data.resolve("flat"));
+    ParallelCalls.each(IntStream.range(0, FILES).boxed().toList(), ManyObjectsTest::upload);
+  }
+
+  private static String partition(int file) {
+    return "by/k=" + (1_000 + file) + "/data_0.parquet";
+  }
+
+  private static void upload(int file) throws IOException {
+    byte[] content = Files.readAllBytes(lake.data.resolve(partition(file)));
+    lake.bucket.put(partition(file), content);
+    String flat = "flat/" + (1_000 + file) + ".parquet";
+    Files.write(lake.data.resolve(flat), content);
+    if (file == DAMAGED) {
+      Arrays.fill(content, 4, 40, (byte) 0xff);
+    }
+    lake.bucket.put(flat, content);
+  }
+
+  @AfterAll
+  static void stop() throws SQLException {
+    lake.close();
+  }
+
+  private static String inStore(String sql) {
+    return sql.replace("{d}/", lake.bucket.url(""));
+  }
+
+  private static void assertAnswer(String sql) throws IOException, SQLException {
+    assertThat(lake.rows(inStore(sql), "auto"))
+        .as(sql)
+        .isEqualTo(lake.plain(sql.replace("{d}", lake.data.toString())));
+  }
+
+  private static long reads() {
+    return lake.bucket.relay().requests().stream().filter(Relay.Request::readsRange).count();
+  }
+
+  @Order(1)
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "FROM " + FLAT + " LIMIT 10",
+        "FROM " + PARTITIONED + " LIMIT 5 OFFSET 18",
+        "FROM " + FLAT + " WHERE id % 10 = 3 LIMIT 3",
+        "FROM " + PARTITIONED + " WHERE k = (SELECT max(k) FROM " + PARTITIONED + ")",
+        "SELECT sum(price) FROM " + PARTITIONED + " WHERE k IN (SELECT 1500 + range FROM range(3))",
+        "FROM " + PARTITIONED + " ORDER BY k DESC, id LIMIT 15"
+      })
+  void fewAreOpened(String sql) throws Exception {
+    long before = reads();
+
+    assertAnswer(sql);
+
+    assertThat(reads() - before).isLessThan(FILES / 10);
+  }
+
+  @Test
+  void aTaskThatWouldBeginWithAnotherTypeKeepsItsFirstFile() throws Exception {
+    assertAnswer(
+        "FROM %s WHERE k IN (SELECT %s + range FROM range(3))"
+            .formatted(PARTITIONED, 1_000 + OF_INTEGERS));
+    assertAnswer(
+        "FROM %s WHERE id IN (SELECT %s + range FROM range(30))".formatted(FLAT, 10 * OF_INTEGERS));
+  }
+
+  @Test
+  void tasksFindTheBoundsOfStoredColumns() throws Exception {
+    assertAnswer("SELECT min(id), max(id) FROM " + FLAT);
+    assertAnswer("FROM " + FLAT + " ORDER BY id DESC LIMIT 25");
+    assertThatThrownBy(() -> assertAnswer("SELECT sum(id) FROM " + FLAT))
+        .hasMessageContaining("Invalid Error");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "SELECT k % 7, count(*), sum(price) FROM $t GROUP BY 1",
+        "FROM $t WHERE id % 2500 = 2499 LIMIT 3",
+        "FROM $t LIMIT 20 OFFSET 9990",
+        "SELECT count(*), sum(a.price) FROM $t a JOIN $t b USING (id)"
+      })
+  void answersAreRight(String sql) throws Exception {
+    assertAnswer(sql.replace("$t", PARTITIONED));
+  }
+
+  @Test
+  void optionsAreKept() throws Exception {
+    for (String option : List.of("union_by_name = true", "file_row_number = true")) {
+      assertAnswer("FROM read_parquet(" + FLAT + ", " + option + ") WHERE id > 6995 AND id < 7015");
+    }
+  }
+
+  /** Its rows depend on the columns that are read, so the first file seems to have enough. */
+  @Test
+  void textThatIgnoresErrorsIsNotCutShort() throws Exception {
+    Path texts = Files.createDirectory(lake.data.resolve("texts"));
+    for (int file = 10; file < 50; file++) {
+      Files.writeString(texts.resolve(file + ".csv"), "a,b\n" + "1,x\n".repeat(9) + file + ",2\n");
+    }
+    lake.bucket.put("texts", texts);
+    String sql =
+        "FROM read_csv('{d}/texts/*.csv', ignore_errors = true, types = {'b': 'INT'}) WHERE a > 0 LIMIT 3";
+
+    assertThat(lake.cluster.rows(inStore(sql), Map.of()).values()).hasSize(3);
+  }
+}
