@@ -24,7 +24,6 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -183,8 +182,10 @@ final class LakeBenchmark {
             .formatted(
                 Sql.literal(data.directory() + "/*/*.parquet"),
                 words.stream().map(Sql::literal).collect(Collectors.joining(", ")));
-    return (Double)
-        Objects.requireNonNull(answer(plain, sql).answer().rows().getFirst().getFirst());
+    if (answer(plain, sql).answer().rows().getFirst().getFirst() instanceof Double bytes) {
+      return bytes;
+    }
+    throw CommandFailure.usage("a query names no column of TPC-H, so its bytes are not known");
   }
 
   /** Objects with new names are in nobody's cache, while the processes stay warm. */

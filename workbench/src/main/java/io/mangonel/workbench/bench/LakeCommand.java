@@ -16,6 +16,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -57,9 +58,15 @@ final class LakeCommand implements Callable<Integer> {
       names = "--queries",
       split = ",",
       paramLabel = "N",
-      defaultValue = "1,3,6",
-      description = "Numbers from 1 to 22. Default: ${DEFAULT-VALUE}.")
+      description = "Numbers from 1 to 22, or within --file. Default: 1,3,6, or all of --file.")
   private List<Integer> queries = List.of();
+
+  @Option(
+      names = "--file",
+      paramLabel = "FILE",
+      description =
+          "Run the queries of this file over TPC-H's tables. They must name their columns.")
+  private @Nullable Path file;
 
   @Option(names = "--json", paramLabel = "FILE", description = "Where to write the figures, too.")
   private @Nullable Path json;
@@ -78,7 +85,13 @@ final class LakeCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    queries.forEach(query -> ClusterOptions.between("--queries", query, TpchQueries.COUNT));
+    List<String> texts =
+        file == null
+            ? numbers(TpchQueries.COUNT).stream().map(TpchQueries::text).toList()
+            : QueryFile.read(file);
+    List<Integer> usual = file == null ? List.of(1, 3, 6) : numbers(texts.size());
+    List<Integer> chosen = queries.isEmpty() ? usual : queries;
+    chosen.forEach(query -> ClusterOptions.between("--queries", query, texts.size()));
     ClusterOptions.between("--runs", runs, BenchLimits.RUNS_MAX);
     TpchData data =
         TpchData.at(cluster.root().resolve("tpch-sf" + scaleFactor), scaleFactor, System.out);
@@ -88,12 +101,12 @@ final class LakeCommand implements Callable<Integer> {
           iceberg
               ? new TableBenchmark(data, cluster, resources)::run
               : new LakeBenchmark(data, cluster, resources)::run;
-      for (int query : queries) {
-        benchmark.run(TpchQueries.text(query));
+      for (int query : chosen) {
+        benchmark.run(texts.get(query - 1));
       }
       print("", measure -> measure.name().replace('_', ' '));
-      for (int query : queries) {
-        Map<Measure, Double> medians = medians(benchmark, TpchQueries.text(query));
+      for (int query : chosen) {
+        Map<Measure, Double> medians = medians(benchmark, texts.get(query - 1));
         table.put("q" + query, medians);
         print("q" + query, measure -> String.format(Locale.ROOT, "%.1f", medians.get(measure)));
       }
@@ -123,6 +136,10 @@ final class LakeCommand implements Callable<Integer> {
       JsonFile.write(json, new ObjectMapper().valueToTree(table));
     }
     return 0;
+  }
+
+  private static List<Integer> numbers(int count) {
+    return IntStream.rangeClosed(1, count).boxed().toList();
   }
 
   private Map<Measure, Double> medians(Round benchmark, String sql) throws IOException {

@@ -3,8 +3,6 @@ package io.mangonel.workbench.bench;
 import io.mangonel.cli.options.CommandFailure;
 import io.mangonel.cli.options.ExchangeOptions;
 import io.mangonel.cli.options.StoreOptions;
-import io.mangonel.cli.script.Fragments;
-import io.mangonel.files.FileProblem;
 import io.mangonel.objectstore.StoreSettings;
 import io.mangonel.planner.distribute.JoinMode;
 import io.mangonel.tpch.TpchGenerator;
@@ -12,9 +10,7 @@ import io.mangonel.tpch.TpchQueries;
 import io.mangonel.workbench.contest.Resources;
 import io.mangonel.workbench.verify.Suite;
 import io.mangonel.workbench.verify.TpcdsSuite;
-import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -127,7 +123,7 @@ final class TpchBenchCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     PrintStream out = System.out;
-    Optional<List<String>> own = Optional.ofNullable(file).map(TpchBenchCommand::queriesIn);
+    Optional<List<String>> own = Optional.ofNullable(file).map(QueryFile::read);
     int count = own.map(List::size).orElse(tpcds ? TpcdsSuite.QUERIES : TpchQueries.COUNT);
     List<Integer> chosen =
         queries.isEmpty() ? IntStream.rangeClosed(1, count).boxed().toList() : queries;
@@ -180,18 +176,5 @@ final class TpchBenchCommand implements Callable<Integer> {
       throw CommandFailure.failed("not every query was answered as by plain DuckDB");
     }
     return 0;
-  }
-
-  private static List<String> queriesIn(Path file) {
-    try {
-      List<String> found = Fragments.statements(Files.readString(file));
-      if (found.isEmpty()) {
-        throw CommandFailure.usage("--file " + file + " has no query");
-      }
-      return found;
-    } catch (IOException unreadable) {
-      throw CommandFailure.usage(
-          "cannot read --file " + file + " as UTF-8: " + FileProblem.reason(file, unreadable));
-    }
   }
 }

@@ -37,6 +37,7 @@ class BenchFlagsTest {
   void aFileOfQueriesIsCheckedAtOnce(@TempDir Path other) throws IOException {
     Path file = other.resolve("q.sql");
     assertRefused("cannot read --file", "tpch", "--file=" + file);
+    assertRefused("cannot read --file", "lake", "--file=" + file);
     Files.writeString(file, "-- nothing\n");
     assertRefused("has no query", "tpch", "--file=" + file);
     Files.writeString(file, "SELECT ';'; SELECT 2");

@@ -1,0 +1,16 @@
+-- Queries that need a small part of a sorted table, which no constant tells:
+-- mangonel bench lake --file workbench/lake.sql
+-- 1: the latest rows
+SELECT l_orderkey, l_linenumber, l_shipdate, l_comment
+FROM lineitem ORDER BY l_orderkey DESC, l_linenumber LIMIT 100;
+-- 2: the rows behind a maximum
+SELECT l_shipmode, sum(l_extendedprice), max(l_comment) FROM lineitem
+WHERE l_orderkey > (SELECT max(l_orderkey) - 100000 FROM lineitem) GROUP BY ALL ORDER BY ALL;
+-- 3: the rows of a few orders
+SELECT l_orderkey, l_linenumber, l_extendedprice, l_comment FROM lineitem
+WHERE l_orderkey IN (SELECT o_orderkey FROM orders ORDER BY o_totalprice DESC, o_orderkey LIMIT 3)
+ORDER BY ALL;
+-- 4: a join with ranges
+SELECT n_name, sum(l_extendedprice), max(l_comment)
+FROM lineitem JOIN nation ON l_orderkey BETWEEN n_nationkey * 200000 AND n_nationkey * 200000 + 50000
+WHERE n_name IN ('FRANCE', 'JAPAN') GROUP BY ALL ORDER BY ALL;
