@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mangonel.cluster.DailyLog.Form;
+import io.mangonel.executor.task.SmallDisk;
 import io.mangonel.planner.database.SessionSettings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -261,6 +262,48 @@ class DynamicFiltersTest {
   }
 
   @Test
+  void infinityInNanosecondsIsLaterThanTheirLastYear() throws Exception {
+    Path file = lake.data.resolve("open.parquet");
+    lake.duckDb.execute(
+        "COPY (SELECT id, if(id = 7, 'infinity', ts)::TIMESTAMP_NS AS k FROM log)"
+            + " TO '%s' (ROW_GROUP_SIZE 2048)".formatted(file));
+    String query =
+        "SELECT t.id FROM $t t JOIN $p p ON k::TIMESTAMP > p.day + INTERVAL 900 YEAR WHERE n = 1";
+
+    assertThat(
+            lake.rows(over(query, "'" + lake.bucket.put("open.parquet", file) + "'"), "broadcast"))
+        .containsExactly("[7]");
+  }
+
+  @Test
+  void textIsNotReadTwiceInOneQuery() {
+    String picks = "'" + lake.bucket.put("picks.csv", "a,b\n1,2\n") + "'";
+    String query =
+        "WITH w AS MATERIALIZED (FROM %s) %s $t t JOIN (SELECT a FROM w UNION ALL SELECT b FROM w) ON id = a"
+            .formatted(picks, TOTALS);
+    var request = lake.cluster.request(over("EXPLAIN " + query, log.table(Form.BY_DAY)), Map.of());
+
+    assertThat(lake.cluster.queries().submit(request).toString())
+        .contains("1 stage")
+        .doesNotContain(PRUNED);
+  }
+
+  @Test
+  void aFullDiskIsEmptiedForTheFiltersToo() throws Exception {
+    try (var disk = SmallDisk.mount(directory.resolve("disk"), 64);
+        var small =
+            TestCluster.withoutDecoding(disk.path(), lake.data, 1, lake.bucket.settings())) {
+      small.rows(over(TOTALS + "$t t", log.table(Form.ONE_OBJECT)), Map.of());
+      Files.write(
+          disk.path().resolve("stranger"),
+          new byte[(int) disk.path().toFile().getUsableSpace() - (16 << 10)]);
+
+      assertThat(small.rows("SELECT max(id) FROM " + log.table(Form.BY_DAY), Map.of()).values())
+          .hasToString("[[163829]]");
+    }
+  }
+
+  @Test
   void aPartitionHidesTheBoundsOfAStoredColumn() throws Exception {
     for (int k = 0; k < 12; k++) {
       Path file = Files.createDirectories(lake.data.resolve("hidden/k=" + k)).resolve("a.parquet");
@@ -290,6 +333,7 @@ class DynamicFiltersTest {
           """
           $t t JOIN $p p USING (day)                                 | true
           $t t JOIN $p p ON t.v = p.n                                | false
+          (SELECT __internal_barrier(COLUMNS(*)) FROM $t) t JOIN $p p USING (day) | true
           $t t ANTI JOIN $p p USING (day)                            | false
           """)
   void explainShowsTheFiltersThatMayPay(String from, boolean shown) {

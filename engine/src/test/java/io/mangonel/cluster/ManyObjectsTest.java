@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mangonel.objectstore.ParallelCalls;
 import io.mangonel.objectstore.Relay;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -37,6 +38,7 @@ class ManyObjectsTest {
   /** Only the footer of this one can be read, and only in the table without partitions. */
   private static final int DAMAGED = 400;
 
+  private static final String IDS = "FIELD_IDS {id: 1, price: 2}";
   private static final String PARTITIONED = "'{d}/by/*/*.parquet'";
   private static final String FLAT = "'{d}/flat/*.parquet'";
 
@@ -49,11 +51,11 @@ class ManyObjectsTest {
     String rows =
         "SELECT range AS id, range / 4 AS price, range // 10 + 1000 AS k FROM range(10000)";
     lake.duckDb.execute(
-        "COPY (%s) TO '%s' (FORMAT parquet, PARTITION_BY k)"
-            .formatted(rows, lake.data.resolve("by")));
+        "COPY (%s) TO '%s' (FORMAT parquet, PARTITION_BY k, %s)"
+            .formatted(rows, lake.data.resolve("by"), IDS));
     lake.duckDb.execute(
-        "COPY (SELECT id, price::INT AS price FROM (%s) WHERE k = 1000 + %s) TO '%s'"
-            .formatted(rows, OF_INTEGERS, lake.data.resolve(partition(OF_INTEGERS))));
+        "COPY (SELECT id, price::INT AS price FROM (%s) WHERE k = 1000 + %s) TO '%s' (%s)"
+            .formatted(rows, OF_INTEGERS, lake.data.resolve(partition(OF_INTEGERS)), IDS));
     Files.createDirectory(lake.data.resolve("flat"));
     ParallelCalls.each(IntStream.range(0, FILES).boxed().toList(), ManyObjectsTest::upload);
   }
@@ -145,6 +147,38 @@ class ManyObjectsTest {
     for (String option : List.of("union_by_name = true", "file_row_number = true")) {
       assertAnswer("FROM read_parquet(" + FLAT + ", " + option + ") WHERE id > 6995 AND id < 7015");
     }
+  }
+
+  @Test
+  void theBoundsOfARenamedColumnAreNotUsed() throws Exception {
+    assertAnswer(
+        """
+        FROM read_parquet(%s, schema = MAP {2: {name: 'id', type: 'BIGINT', default_value: NULL}})
+        WHERE id IN (SELECT 2000 + range FROM range(2))"""
+            .formatted(FLAT));
+  }
+
+  /** The table's first file has another writer, and the one that is left has the wrong count. */
+  @Test
+  void theNullCountsOfAnOldArrowInALaterPartitionDecideNothing() throws Exception {
+    Path file = lake.data.resolve("old.parquet");
+    lake.duckDb.execute(
+        "COPY (SELECT if(n < 2, 'xyz', NULL) AS c FROM range(5) t(n)) TO '" + file + "'");
+    String right = Files.readString(file, StandardCharsets.ISO_8859_1);
+    String arrow = "parquet-cpp-arrow version 4.0.1";
+    String wrong =
+        right
+            .replace("xyz\u0016\u0006", "xyz\u0016\0")
+            .replaceFirst("(?=DuckDB version).{" + arrow.length() + "}", arrow);
+    for (int k = 0; k < 9; k++) {
+      lake.bucket.put(
+          "old/k=" + k + "/a.parquet",
+          (k == 0 ? right : wrong).getBytes(StandardCharsets.ISO_8859_1));
+    }
+    String sql =
+        "SELECT count(*) FROM '{d}/old/*/*.parquet' WHERE c IS NULL AND k IN (SELECT 5 + range FROM range(1))";
+
+    assertThat(lake.rows(inStore(sql), "auto")).containsExactly("[3]");
   }
 
   /** Its rows depend on the columns that are read, so the first file seems to have enough. */

@@ -50,7 +50,7 @@ record FilterQueries(
       }
       return Optional.of(intervals(new TaskQuery(query, id.partition(), inputs, places), id, stop))
           // A stop ends a pipe, which DuckDB takes for the end of its file.
-          .filter(_ -> stop.reason().or(pinned::changed).isEmpty());
+          .filter(_ -> stop.reason().or(pinned::changed).isEmpty() && !pinned.grewInPlace());
     } catch (SQLException | TableException failed) {
       LOG.debug("a dynamic filter of task {} failed, so its scan stays whole", id, failed);
       return Optional.empty();

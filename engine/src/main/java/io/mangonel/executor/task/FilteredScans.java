@@ -74,6 +74,9 @@ record FilteredScans(
     }
 
     StagePlan narrowed() throws IOException {
+      if (unopened.isPresent() && !unopened.get().mayBeReadAlone()) {
+        return plan;
+      }
       double allBytes = kept.bytes();
       // Partitions come first, so that the footers of fewer files are fetched.
       List<Join> joins = new ArrayList<>(filters.joins());

@@ -284,7 +284,7 @@ final class PinnedInputs implements AutoCloseable {
   }
 
   /** Returns whether DuckDB may have read lines that were appended after the plan was made. */
-  private boolean grewInPlace() {
+  boolean grewInPlace() {
     return placed
         && files.stream().anyMatch(file -> !paths.containsKey(file) && LocalPins.hasGrown(file));
   }

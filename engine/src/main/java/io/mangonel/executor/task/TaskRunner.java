@@ -176,8 +176,7 @@ public final class TaskRunner {
       removeQuietly(launch.id(), task.plan());
       if (FailureClassifier.isFullDisk(failure)) {
         // This makes room for the next attempt.
-        var _ = copies.clear();
-        var _ = decoded.clear();
+        emptyCaches();
       }
     }
     return outcome;
@@ -272,13 +271,32 @@ public final class TaskRunner {
     TaskStop stop = run.stop;
     StagePlan narrowed;
     try {
-      narrowed = new FilteredScans(filters, run.id, run.inputs, stop).narrowed(expanded(run, plan));
+      narrowed = filtered(run, expanded(run, plan));
     } catch (TableException unreadable) {
       return failed(stop.reason().orElse(new Failure.UserError(unreadable.getMessage())));
     } catch (IOException failed) {
       return failed(stop.reason().orElse(FailureClassifier.ofInput(failed)));
     }
     return runWithNulls(run, narrowed);
+  }
+
+  private StagePlan filtered(Run run, StagePlan plan) throws IOException {
+    var scans = new FilteredScans(filters, run.id, run.inputs, run.stop);
+    try {
+      return scans.narrowed(plan);
+    } catch (IOException failed) {
+      if (!FailureClassifier.isFullDisk(FailureClassifier.ofInput(failed))) {
+        throw failed;
+      }
+      // Without its filters the task would need more room, and not less.
+      emptyCaches();
+      return scans.narrowed(plan);
+    }
+  }
+
+  private void emptyCaches() {
+    var _ = copies.clear();
+    var _ = decoded.clear();
   }
 
   private StagePlan expanded(Run run, StagePlan plan) throws IOException {

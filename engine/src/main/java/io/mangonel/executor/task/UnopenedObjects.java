@@ -8,6 +8,7 @@ import io.mangonel.planner.cost.TableSource.SourceFile;
 import io.mangonel.planner.ir.Lists;
 import io.mangonel.planner.parquet.ParquetLayout;
 import io.mangonel.planner.source.ManyFiles;
+import io.mangonel.planner.source.OldWriters;
 import io.mangonel.planner.source.ParquetFooters;
 import io.mangonel.planner.source.ParquetFooters.Footer;
 import io.mangonel.planner.split.KnownSpans;
@@ -54,6 +55,13 @@ final class UnopenedObjects {
         : Optional.empty();
   }
 
+  /** Returns false if DuckDB would believe wrong counts of NULLs in a call of a single file. */
+  boolean mayBeReadAlone() throws IOException {
+    List<Footer> own = new ArrayList<>();
+    forEachAlike(List.of(first), (_, footer) -> own.add(footer));
+    return !OldWriters.wroteAny(own);
+  }
+
   /** Returns a part of the scan, with the first file ahead of it unless it begins like that. */
   Scan begunAlike(Scan part) throws IOException {
     List<FileSlice> slices = part.splits().get(task);
@@ -74,6 +82,9 @@ final class UnopenedObjects {
       throws IOException {
     List<Column> columns =
         scan.columns().stream().filter(column -> keys.contains(column.name())).toList();
+    if (!ParquetFooters.boundColumnsUnder(scan.options())) {
+      return known;
+    }
     Map<FilePin, Map<String, List<ValueSpan>>> stored = new HashMap<>();
     forEachAlike(
         part.splits().get(task),

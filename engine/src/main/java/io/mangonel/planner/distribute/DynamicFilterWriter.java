@@ -20,6 +20,7 @@ import io.mangonel.planner.stage.DynamicFilters;
 import io.mangonel.planner.stage.DynamicFilters.FileSpans;
 import io.mangonel.planner.stage.DynamicFilters.Query;
 import io.mangonel.planner.stage.StageInput;
+import io.mangonel.planner.stage.TaskSql;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -269,6 +270,15 @@ final class DynamicFilterWriter {
       return Optional.empty();
     }
     Relation pruned = ColumnPruning.prune(alone);
+    // Text that the stage scans once may come through a pipe.
+    List<String> texts =
+        pruned.scans().stream()
+            .map(Relation.Scan::table)
+            .filter(table -> !source(table).function().equals(TaskSql.READ_PARQUET))
+            .toList();
+    if (Set.copyOf(texts).size() < texts.size()) {
+      return Optional.empty();
+    }
     double readNs =
         pruned.scans().stream()
                 .filter(scan -> !scan.table().equals(filtered.table()))

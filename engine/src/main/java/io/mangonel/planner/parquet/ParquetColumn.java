@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 public record ParquetColumn(String name, Kind kind, int width, int scale) {
   private static final long DAY_SECONDS = 86_400;
 
+  private static final BigDecimal INFINITE_NANOS = BigDecimal.valueOf(Long.MAX_VALUE, 9);
+
   /** How the bounds are read. */
   public enum Kind {
     SIGNED,
@@ -107,10 +109,15 @@ public record ParquetColumn(String name, Kind kind, int width, int scale) {
     return isKey ? value : null;
   }
 
-  /** Returns the second since 1970 in which a bound of timestamps lies; null for any other. */
+  /**
+   * Returns the second since 1970 in which a bound of timestamps lies; null for any other, and for
+   * infinity in nanoseconds, which would seem a time of 1677 or 2262.
+   */
   public @Nullable Long second(@Nullable String bound) {
     BigDecimal seconds = bound == null || kind != Kind.TIMESTAMP ? null : number(bound);
-    return seconds == null ? null : seconds.setScale(0, RoundingMode.FLOOR).longValue();
+    return seconds == null || seconds.abs().compareTo(INFINITE_NANOS) == 0
+        ? null
+        : seconds.setScale(0, RoundingMode.FLOOR).longValue();
   }
 
   /** Compares a bound with a value of {@link WantedValues}. Returns null if they have no order. */

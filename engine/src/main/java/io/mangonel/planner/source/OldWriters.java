@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
  * Arrow's Parquet writer stored a NULL count of 0 for dictionary columns, as in version 4. DuckDB
  * optimises by that count when a call has one file, as that of a task may.
  */
-final class OldWriters {
+public final class OldWriters {
 
   private static final Pattern OLD = Pattern.compile(TableFiles.OLD_ARROW);
 
@@ -47,7 +47,8 @@ final class OldWriters {
     return wroteAny(footers) ? ", column_statistics = MAP {" + unknown + "}" : "";
   }
 
-  static boolean wroteAny(List<ParquetFooters.Footer> footers) {
+  /** Returns whether any of these files has such a writer. */
+  public static boolean wroteAny(List<ParquetFooters.Footer> footers) {
     return footers.stream().anyMatch(footer -> OLD.matcher(footer.writer()).find());
   }
 }

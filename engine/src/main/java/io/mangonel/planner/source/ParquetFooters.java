@@ -203,6 +203,14 @@ public final class ParquetFooters {
         name);
   }
 
+  /**
+   * Returns whether bounds are those of the columns that are read with some options. The option
+   * {@code schema} gives columns other names and types than they are stored with.
+   */
+  public static boolean boundColumnsUnder(String options) {
+    return !new FileCall(FileFormats.PARQUET, List.of(), options).hasOption("schema");
+  }
+
   /** Returns what the planner keeps of a footer. */
   public static Footer of(ParquetLayout layout) {
     Map<String, Range> ranges = new HashMap<>();

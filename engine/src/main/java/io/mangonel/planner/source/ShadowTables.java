@@ -555,14 +555,16 @@ public final class ShadowTables {
       List<Footer> read = footers.read(connection, stamps.subList(0, kept.size()));
       var statistics =
           table.statistics().ofSomeFiles(read.stream().mapToDouble(Footer::rows).sum());
+      UnlikeColumns irregular = schemas.irregular(connection, stamps, table.columns(), false);
+      var call = new FileCall(table.function(), List.of(), table.options());
       return new TableSource(
           table.name(),
           table.function(),
-          table.options(),
+          table.options() + OldWriters.option(call, stamps, read, table.columns(), irregular),
           table.columns(),
           sourceFiles(kept, read, table.options()),
           statistics,
-          schemas.irregular(connection, stamps, table.columns(), false),
+          OldWriters.wroteAny(read) ? new UnlikeColumns(irregular.all(), Set.of()) : irregular,
           Set.of(),
           null,
           List.of());
@@ -576,12 +578,10 @@ public final class ShadowTables {
    */
   private static List<SourceFile> sourceFiles(
       List<FilePin> pins, List<Footer> read, String options) {
-    // The option schema names columns by their field ids, while a footer's bounds go by stored
-    // names.
-    boolean renamed = new FileCall(FileFormats.PARQUET, List.of(), options).hasOption("schema");
+    boolean withBounds = ParquetFooters.boundColumnsUnder(options);
     return IntStream.range(0, pins.size())
         .mapToObj(
-            i -> Footer.sourceFile(pins.get(i), i < read.size() ? read.get(i) : null, !renamed))
+            i -> Footer.sourceFile(pins.get(i), i < read.size() ? read.get(i) : null, withBounds))
         .toList();
   }
 

@@ -1,5 +1,6 @@
 package io.mangonel.planner.split;
 
+import io.mangonel.planner.ir.Barrier;
 import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
@@ -68,7 +69,7 @@ public record ScanKey(Relation.Scan scan, Expression value, boolean byRows) {
               : Stream.of(new ScanKey(scan, value, byRows));
       case Relation.Filter filter -> of(filter.input(), value, byRows);
       case Relation.Project(var input, var outputs) ->
-          of(input, Columns.replace(value, _ -> outputs.get(index)), byRows);
+          of(input, Columns.replace(value, _ -> unbarred(outputs.get(index))), byRows);
       case Relation.Unnest unnest when index < unnest.input().types().size() ->
           of(unnest.input(), value, byRows);
       case Relation.Join join -> ofJoin(join, value, index, byRows);
@@ -84,6 +85,16 @@ public record ScanKey(Relation.Scan scan, Expression value, boolean byRows) {
               .flatMap(input -> of(input, value, false));
       case Relation _ -> Stream.empty();
     };
+  }
+
+  /**
+   * A barrier guards a row policy's hidden rows from expressions. A file that is left out meets
+   * none.
+   */
+  private static Expression unbarred(Expression value) {
+    return value instanceof Expression.Call call && call.name().equals(Barrier.FUNCTION)
+        ? unbarred(call.arguments().getFirst())
+        : value;
   }
 
   /** Only sides count whose rows decide nothing about the rows of the other. */

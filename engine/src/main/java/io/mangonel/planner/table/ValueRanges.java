@@ -68,15 +68,14 @@ public final class ValueRanges {
     if (!(low instanceof Long least && high instanceof Long greatest)) {
       return Optional.empty();
     }
-    return ValueSpan.Kind.of(type)
-        .map(
-            _ ->
-                switch (type) {
-                  case "DATE" -> ValueSpan.ofDays(least, greatest);
-                  case "TIMESTAMP_NS" ->
-                      ValueSpan.of(Math.floorDiv(least, 1_000), Math.ceilDiv(greatest, 1_000));
-                  default -> ValueSpan.of(least, greatest);
-                });
+    return switch (type) {
+      case "DATE" -> Optional.of(ValueSpan.ofDays(least, greatest));
+      // DuckDB takes the last nanoseconds for infinity.
+      case "TIMESTAMP_NS" ->
+          Optional.of(ValueSpan.of(Math.floorDiv(least, 1_000), Math.ceilDiv(greatest, 1_000)))
+              .filter(_ -> least > -Long.MAX_VALUE && greatest < Long.MAX_VALUE);
+      default -> ValueSpan.Kind.of(type).map(_ -> ValueSpan.of(least, greatest));
+    };
   }
 
   /** Stops keeping the spans of single files, for a table that has too many. */
