@@ -87,6 +87,7 @@ class DynamicFiltersTest {
           ONE_OBJECT     | broadcast | $t t JOIN $p p ON t.ts >= p.ts AND t.ts < p.day + 1 WHERE n > 7
           ONE_OBJECT     | auto      | $t t JOIN $p p ON t.zoned::DATE = p.day WHERE n = 9
           ONE_OBJECT     | broadcast | $t t WHERE id IN (SELECT id FROM $p WHERE n = 11)
+          ONE_OBJECT     | auto      | (FROM $t WHERE batch < 1200 ORDER BY ts DESC LIMIT 9) t
           CSV            | broadcast | $t t JOIN $p p USING (day) WHERE n = 4
           ICEBERG        | broadcast | $t t WHERE zoned > (SELECT max(zoned) - INTERVAL 1 DAY FROM $t)
           ICEBERG        | auto      | $t t WHERE label IN (SELECT label FROM $p WHERE n = 4)

@@ -176,9 +176,10 @@ class ManyObjectsTest {
           (k == 0 ? right : wrong).getBytes(StandardCharsets.ISO_8859_1));
     }
     String sql =
-        "SELECT count(*) FROM '{d}/old/*/*.parquet' WHERE c IS NULL AND k IN (SELECT 5 + range FROM range(1))";
+        "SELECT count(c), min(coalesce(c, 'none')) FROM '{d}/old/*/*.parquet'"
+            + " WHERE k IN (SELECT 5 + range FROM range(1))";
 
-    assertThat(lake.rows(inStore(sql), "auto")).containsExactly("[3]");
+    assertThat(lake.rows(inStore(sql), "auto")).containsExactly("[2, none]");
   }
 
   /** Its rows depend on the columns that are read, so the first file seems to have enough. */

@@ -33,6 +33,9 @@ record FilteredScans(
   /** Other slices are another call to DuckDB, for which the decoded table is missing. */
   private static final double KEPT_SHARE_MAX = 0.75;
 
+  /** For plain local files there is no fetching or opening to make up for that. */
+  private static final double LOCAL_KEPT_SHARE_MAX = 0.3;
+
   /** Each search for first rows reads this many times the pieces, up to a share of all. */
   private static final int GROWTH = 4;
 
@@ -74,10 +77,10 @@ record FilteredScans(
     }
 
     StagePlan narrowed() throws IOException {
-      if (unopened.isPresent() && !unopened.get().mayBeReadAlone()) {
+      double allBytes = kept.read().bytes();
+      if (allBytes == 0 || (unopened.isPresent() && !unopened.get().mayBeReadAlone())) {
         return plan;
       }
-      double allBytes = kept.bytes();
       // Partitions come first, so that the footers of fewer files are fetched.
       List<Join> joins = new ArrayList<>(filters.joins());
       joins.sort(Comparator.comparing(join -> !kept.knows(join.column())));
@@ -89,9 +92,13 @@ record FilteredScans(
       }
       keepEnds();
       if (filters.head() != null) {
-        search(filters.head(), count -> kept.head(count)).ifPresent(head -> kept = head.pieces);
+        search(filters.head(), kept.size(), count -> kept.head(count))
+            .ifPresent(head -> kept = head.pieces);
       }
-      return kept.bytes() <= allBytes * KEPT_SHARE_MAX ? with(scanOf(kept)) : plan;
+      boolean local = scan.table() == null && !scan.files().getFirst().needsCopy();
+      return kept.read().bytes() <= allBytes * (local ? LOCAL_KEPT_SHARE_MAX : KEPT_SHARE_MAX)
+          ? with(scanOf(kept))
+          : plan;
     }
 
     /** Reads the footers if only they may have the bounds of a column. */
@@ -114,7 +121,10 @@ record FilteredScans(
       for (End end : filters.ends()) {
         Optional<Found> found =
             hasBounds(end.column())
-                ? search(end.query(), count -> kept.atEnd(end.column(), end.greatest(), count))
+                ? search(
+                    end.query(),
+                    kept.read().size(),
+                    count -> kept.read().atEnd(end.column(), end.greatest(), count))
                 : Optional.empty();
         if (found.isEmpty()) {
           return;
@@ -126,9 +136,10 @@ record FilteredScans(
       }
     }
 
-    /** Runs a query over more and more pieces, until it gives a row. */
-    private Optional<Found> search(Query query, IntFunction<ScanPieces> pieces) throws IOException {
-      double countMax = kept.size() < 2 ? 0 : Math.max(1, kept.size() * SEARCHED_SHARE_MAX);
+    /** Runs a query over more and more of all pieces, until it gives a row. */
+    private Optional<Found> search(Query query, int all, IntFunction<ScanPieces> pieces)
+        throws IOException {
+      double countMax = all < 2 ? 0 : Math.max(1, all * SEARCHED_SHARE_MAX);
       for (int count = 1; count <= countMax; count *= GROWTH) {
         ScanPieces some = pieces.apply(count);
         Optional<RangeSet<FilterValue>> values =

@@ -36,6 +36,10 @@ final class ScanPieces {
       ValueSpan span = whole.spans.of(column, rows == null ? null : rows.groups());
       return span == null ? Range.all() : FilterValue.within(span);
     }
+
+    boolean isRead() {
+      return !whole.spans.isSkipped(rows == null ? null : rows.groups());
+    }
   }
 
   private final Scan scan;
@@ -90,6 +94,11 @@ final class ScanPieces {
       first = next;
     }
     return groups;
+  }
+
+  /** Returns those that DuckDB is not expected to skip by itself. */
+  ScanPieces read() {
+    return only(Piece::isRead);
   }
 
   int size() {

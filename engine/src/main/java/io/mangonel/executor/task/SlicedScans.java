@@ -62,8 +62,7 @@ record SlicedScans(DataDirectories directories, int task) {
 
   private static List<FileSpans> spans(TableSnapshot.Listing listing) {
     return listing.files().stream()
-        .map(
-            file -> new FileSpans(List.of(), Maps.transformValues(listing.spansOf(file), List::of)))
+        .map(file -> FileSpans.ofWholeFile(Maps.transformValues(listing.spansOf(file), List::of)))
         .toList();
   }
 

@@ -93,7 +93,7 @@ final class UnopenedObjects {
     for (int i = 0; i < known.size(); i++) {
       var spans = new HashMap<>(stored.getOrDefault(scan.files().get(i), Map.of()));
       spans.putAll(known.get(i).columns());
-      all.add(new FileSpans(List.of(), spans));
+      all.add(FileSpans.ofWholeFile(spans));
     }
     return all;
   }

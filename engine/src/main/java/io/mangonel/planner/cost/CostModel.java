@@ -388,6 +388,11 @@ public record CostModel(int tasks, double taskMemoryBytes) {
     return readNs <= Math.max(FILTER_QUERY_NS, scanNs * FILTER_SHARE_MAX);
   }
 
+  /** Returns whether a task's scan of local files is long beside a query that may shorten it. */
+  public static boolean isWorthDynamicFilter(double scanNs) {
+    return scanNs * FILTER_SHARE_MAX >= FILTER_QUERY_NS / 2;
+  }
+
   /** Reading the output of a stage. */
   public static double read(Estimate estimate) {
     return OPEN_NS + estimate.rows() * columns(estimate) * READ_NS;

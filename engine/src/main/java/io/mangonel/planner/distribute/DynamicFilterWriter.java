@@ -7,10 +7,10 @@ import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Inputs;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.ir.TableNames;
-import io.mangonel.planner.ir.Types;
 import io.mangonel.planner.prune.ColumnPruning;
 import io.mangonel.planner.prune.NearTime;
 import io.mangonel.planner.source.ManyFiles;
+import io.mangonel.planner.split.FilterChances;
 import io.mangonel.planner.split.KeyLimits;
 import io.mangonel.planner.split.KeyLimits.Bound;
 import io.mangonel.planner.split.KnownSpans;
@@ -42,14 +42,6 @@ import java.util.stream.Stream;
  * theirs.
  */
 final class DynamicFilterWriter {
-  /** A filter's query takes about as long as fetching one file or row group. */
-  private static final int FETCHED_PIECES_MIN = 8;
-
-  /**
-   * Opening so many files takes longer, even if they are local or none of their rows is fetched.
-   */
-  private static final int OPENED_FILES_MIN = 32;
-
   private static final int JOINS_MAX = 8;
   private static final int ENDS_MAX = 4;
 
@@ -82,16 +74,9 @@ final class DynamicFilterWriter {
     this.offsetMax = NearTime.offsetMax(request.prelude());
   }
 
-  /** Returns whether leaving out some of a table may save more than a filter costs. */
-  static boolean mayPay(TableSource table) {
-    return table.files().stream().anyMatch(file -> file.pin().needsCopy())
-        ? new KnownSpans(table).pieces() >= FETCHED_PIECES_MIN
-        : table.table() != null && table.fileCount() >= OPENED_FILES_MIN;
-  }
-
   /**
-   * Returns a stage in which the scans of such a table have an input each, because filters are for
-   * a whole input. One scan often finds the latest day for another.
+   * Returns a stage in which the scans of a table that may get filters have an input each, because
+   * filters are for a whole input. One scan often finds the latest day for another.
    *
    * @param readWhole tells whether each task reads all of a table that is not marked as replicated
    */
@@ -104,8 +89,7 @@ final class DynamicFilterWriter {
       if (count > 1
           && (ReplicatedScans.isReplicated(table) || readWhole.test(table))
           && (long) count * sources.apply(table).fileCount() <= PlannerLimits.TABLE_FILES_MAX
-          && mayPay(sources.apply(table))
-          && !KeyLimits.in(stage).columnsOf(table).isEmpty()) {
+          && hasChances(stage, table, sources.apply(table))) {
         shared.add(table);
       }
     }
@@ -120,12 +104,25 @@ final class DynamicFilterWriter {
                     : table);
   }
 
+  /** The ends of a local table are left to {@link EndFirst}, whose scans share an input. */
+  private static boolean hasChances(Relation stage, String table, TableSource source) {
+    if (!FilterChances.exist(source, stage, table, 1)) {
+      return false;
+    }
+    KeyLimits limits = KeyLimits.in(stage);
+    return FilterChances.costsAhead(source)
+        ? !limits.columnsOf(table).isEmpty()
+        : limits.joins().stream()
+            .anyMatch(
+                join -> join.key().scan().table().equals(table) && chances(source).ofJoin(join));
+  }
+
   /** Returns the filters for the input that has a table's rows, if there are any. */
   Optional<DynamicFilters> of(String table, StageInput.Scan input) {
     if (stage.scans().stream().filter(scan -> scan.table().equals(table)).count() > 1) {
       return Optional.empty();
     }
-    var spans = new KnownSpans(source(table));
+    FilterChances chances = chances(source(table));
     Predicate<ScanKey> usable =
         key -> key.scan().table().equals(table) && key.slack(offsetMax).isPresent();
     List<ScanKey> keys = new ArrayList<>();
@@ -134,7 +131,7 @@ final class DynamicFilterWriter {
     for (KeyLimits.Joined join : limits.joins()) {
       if (joins.size() < JOINS_MAX
           && join.bounds().stream().map(Bound::key).allMatch(usable)
-          && mayBeApart(join.key())) {
+          && chances.ofJoin(join)) {
         ofPartners(join)
             .ifPresent(
                 query -> {
@@ -148,7 +145,7 @@ final class DynamicFilterWriter {
     for (List<KeyLimits.End> ofOperator : limits.ends()) {
       List<DynamicFilters.End> all =
           ofOperator.stream()
-              .filter(end -> usable.test(end.key()) && mayDiffer(end.key()))
+              .filter(end -> usable.test(end.key()) && chances.ofEnd(end))
               .limit(ENDS_MAX)
               .flatMap(end -> ofEnd(end).stream())
               .toList();
@@ -161,13 +158,13 @@ final class DynamicFilterWriter {
     Optional<Query> head =
         limits.heads().stream()
             .filter(limit -> limit.scans().getFirst().table().equals(table))
-            .filter(_ -> input.fileCount() >= OPENED_FILES_MIN)
+            .filter(_ -> chances.ofHead())
             .findFirst()
             .flatMap(this::ofHead);
     if (keys.isEmpty() && head.isEmpty()) {
       return Optional.empty();
     }
-    Map<String, FileSpans> known = spans.of(keys);
+    Map<String, FileSpans> known = new KnownSpans(source(table)).of(keys, stage, table);
     return Optional.of(
         new DynamicFilters(
             joins,
@@ -178,26 +175,8 @@ final class DynamicFilterWriter {
                 .toList()));
   }
 
-  /** The sample of a table with partitions is of one file, and tells nothing of the others. */
-  private boolean mayBeApart(ScanKey key) {
-    TableSource table = source(key.scan().table());
-    return new KnownSpans(table).areApart(key.column(), key.type())
-        || (areKnownToTasks(table, key)
-            && (table.slices() != null
-                || !table.statistics().columns().containsKey(key.column())
-                || table.files().getFirst().path().contains("=")
-                || table.isClusteredBy(key.column())));
-  }
-
-  private boolean mayDiffer(ScanKey key) {
-    TableSource table = source(key.scan().table());
-    return areKnownToTasks(table, key) || new KnownSpans(table).differ(key);
-  }
-
-  /** Returns whether tasks find bounds of a key that the planner has not seen. */
-  private static boolean areKnownToTasks(TableSource table, ScanKey key) {
-    return table.slices() != null
-        || (!key.type().equals(Types.VARCHAR) && ManyFiles.are(table.function(), table.pins()));
+  private static FilterChances chances(TableSource source) {
+    return new FilterChances(source, ManyFiles.are(source.function(), source.pins()));
   }
 
   private Optional<Query> ofPartners(KeyLimits.Joined join) {
@@ -280,26 +259,31 @@ final class DynamicFilterWriter {
       return Optional.empty();
     }
     double readNs =
-        pruned.scans().stream()
-                .filter(scan -> !scan.table().equals(filtered.table()))
-                .mapToDouble(scan -> isCutToItsEnds(scan) ? 0 : scanNs(scan))
-                .sum()
+        otherScansNs(pruned, filtered)
             + ReadOutput.in(pruned, drafts).stream()
                 .mapToDouble(
                     read -> CostModel.read(read.estimate()) / (read.isDivided() ? tasks : 1))
                 .sum();
     return Optional.of(pruned)
-        .filter(_ -> CostModel.paysForDynamicFilter(readNs, scanNs(filtered)));
+        .filter(_ -> CostModel.paysForDynamicFilter(readNs, scanNs(filtered, stage)));
+  }
+
+  private double otherScansNs(Relation rows, Relation.Scan filtered) {
+    if (rows.unfiltered() instanceof Relation.Scan scan) {
+      return scan.table().equals(filtered.table()) || isCutToItsEnds(scan) ? 0 : scanNs(scan, rows);
+    }
+    List<Relation> read = EndFirst.isLastResort(rows) ? rows.inputs().subList(1, 2) : rows.inputs();
+    return read.stream().mapToDouble(input -> otherScansNs(input, filtered)).sum();
   }
 
   /** Returns whether a scan is expected to read only a few pieces, such as that for a maximum. */
   private boolean isCutToItsEnds(Relation.Scan scan) {
     TableSource table = source(scan.table());
-    return mayPay(table)
+    return FilterChances.costsAhead(table)
         && limits.ends().stream()
             .flatMap(List::stream)
-            .map(KeyLimits.End::key)
-            .anyMatch(key -> key.scan().table().equals(scan.table()) && mayDiffer(key));
+            .anyMatch(
+                end -> end.key().scan().table().equals(scan.table()) && chances(table).ofEnd(end));
   }
 
   /** Replaces the references to common relations once, so that the query stays small. */
@@ -330,8 +314,8 @@ final class DynamicFilterWriter {
   }
 
   /** Returns the time of a scan in one task. */
-  private double scanNs(Relation.Scan scan) {
-    return CostModel.scan(source(scan.table()), scan)
+  private double scanNs(Relation.Scan scan, Relation above) {
+    return FilterChances.scanNs(source(scan.table()), scan, above)
         / (ReplicatedScans.isReplicated(scan.table()) ? 1 : tasks);
   }
 

@@ -132,6 +132,14 @@ record EndFirst(Relation statement, long rows) {
         found.types());
   }
 
+  /** Returns whether an operator is a join of {@link #orOthers}, whose left side is seldom read. */
+  static boolean isLastResort(Relation operator) {
+    return operator instanceof Relation.Join join
+        && join.joinType() == JoinType.SEMI
+        && join.conditions().isEmpty()
+        && join.residual() == null;
+  }
+
   private static Relation rowIfFewer(Relation rows, long needed) {
     var count =
         new AggregateCall(

@@ -16,6 +16,7 @@ import io.mangonel.planner.print.SqlPrinter;
 import io.mangonel.planner.split.Colocation;
 import io.mangonel.planner.split.DealtScans;
 import io.mangonel.planner.split.EvenRuns;
+import io.mangonel.planner.split.FilterChances;
 import io.mangonel.planner.split.GroupRanges;
 import io.mangonel.planner.split.GrowingParts;
 import io.mangonel.planner.split.RangeSplit;
@@ -183,7 +184,7 @@ final class StageWriter {
   private StageInput.Scan demanded(StageInput.Scan scan, String table, Relation stage, int tasks) {
     TableSource source = source(table);
     Optional<DynamicFilters> filters =
-        DynamicFilterWriter.mayPay(source)
+        FilterChances.exist(source, stage, table, ReplicatedScans.isReplicated(table) ? 1 : tasks)
             ? new DynamicFilterWriter(
                     request,
                     stage,

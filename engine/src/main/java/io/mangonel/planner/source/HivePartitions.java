@@ -113,7 +113,12 @@ public final class HivePartitions {
       }
     }
     return new SourceFile(
-        file.pin(), file.rowGroups(), stored.keys(), coarse, file.division(), file.listed());
+        file.pin(),
+        file.rowGroups(),
+        stored.keys(),
+        coarse,
+        file.division(),
+        spans(file.path(), keys));
   }
 
   /**

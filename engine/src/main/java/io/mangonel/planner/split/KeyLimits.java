@@ -55,8 +55,9 @@ public record KeyLimits(List<Joined> joins, List<List<End>> ends, List<Relation.
    * Only so many first rows in some order matter, and those that tie with them.
    *
    * @param order over {@code input}, with NULL last
+   * @param ofSort whether the operator is a sort, and no aggregate
    */
-  public record End(ScanKey key, Relation input, SortKey order, long rows) {}
+  public record End(ScanKey key, Relation input, SortKey order, long rows, boolean ofSort) {}
 
   public static KeyLimits in(Relation relation) {
     var limits = new KeyLimits(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
@@ -80,7 +81,7 @@ public record KeyLimits(List<Joined> joins, List<List<End>> ends, List<Relation.
           when !top.keys().isEmpty()
               && top.limit() > 0
               && top.limit() <= FIRST_ROWS_MAX - top.offset() ->
-          end(top.input(), top.keys().getFirst(), top.limit() + top.offset())
+          end(top.input(), top.keys().getFirst(), top.limit() + top.offset(), true)
               .ifPresent(end -> ends.add(List.of(end)));
       case Relation.Limit limit
           when limit.needed().orElse(0) > 0
@@ -145,7 +146,7 @@ public record KeyLimits(List<Joined> joins, List<List<End>> ends, List<Relation.
           && call.arguments().size() == 1
           && call.filter() == null) {
         var order = new SortKey(call.arguments().getFirst(), call.name().equals("max"), false);
-        end(totals.input(), order, 1).ifPresent(all::add);
+        end(totals.input(), order, 1, false).ifPresent(all::add);
       }
     }
     if (all.size() == totals.aggregates().size()
@@ -154,10 +155,10 @@ public record KeyLimits(List<Joined> joins, List<List<End>> ends, List<Relation.
     }
   }
 
-  private static Optional<End> end(Relation input, SortKey order, long rows) {
+  private static Optional<End> end(Relation input, SortKey order, long rows, boolean ofSort) {
     return ScanKey.of(input, order.expression())
         .filter(key -> !order.nullsFirst() && key.byRows())
         .findFirst()
-        .map(key -> new End(key, input, order, rows));
+        .map(key -> new End(key, input, order, rows, ofSort));
   }
 }

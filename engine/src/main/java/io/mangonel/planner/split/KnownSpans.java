@@ -4,6 +4,7 @@ import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.cost.TableSource.KeyBounds;
 import io.mangonel.planner.cost.TableSource.SourceFile;
 import io.mangonel.planner.ir.DataType;
+import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.stage.DynamicFilters.FileSpans;
 import io.mangonel.planner.stage.PositionFilters;
 import io.mangonel.planner.stage.ValueSpan;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /** The spans of a table's columns, as partitions, a table's metadata and footers tell them. */
 public record KnownSpans(TableSource table) {
@@ -44,8 +46,13 @@ public record KnownSpans(TableSource table) {
         : table.fileCount();
   }
 
-  /** Returns the spans of some keys, by the paths of the files. */
-  public Map<String, FileSpans> of(List<ScanKey> keys) {
+  /**
+   * Returns the spans of some keys, by the paths of the files.
+   *
+   * @param scanned the name by which the stage reads the table
+   */
+  public Map<String, FileSpans> of(List<ScanKey> keys, Relation stage, String scanned) {
+    var constants = new RowGroupFilter(stage);
     boolean byGroups =
         pieces() <= ROW_GROUPS_MAX
             && GroupRanges.arePossible(table)
@@ -62,7 +69,17 @@ public record KnownSpans(TableSource table) {
         }
       }
       boolean divided = columns.values().stream().anyMatch(spans -> spans.size() > 1);
-      files.put(file.path(), new FileSpans(divided ? file.rowGroups() : List.of(), columns));
+      List<Integer> skipped =
+          IntStream.range(0, file.rowGroups().size())
+              .filter(group -> !constants.reads(scanned, file, group))
+              .boxed()
+              .toList();
+      boolean all = !skipped.isEmpty() && skipped.size() == file.rowGroups().size();
+      files.put(
+          file.path(),
+          divided
+              ? new FileSpans(file.rowGroups(), columns, skipped)
+              : new FileSpans(List.of(), columns, all ? List.of(0) : List.of()));
     }
     return files;
   }

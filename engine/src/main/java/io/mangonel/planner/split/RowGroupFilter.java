@@ -34,10 +34,17 @@ final class RowGroupFilter {
 
   /** Returns the share of a table's bytes that lies in the row groups that are read. */
   double share(TableSource table) {
-    if (scans.getOrDefault(table.name(), List.of()).contains(List.<KeptKeys>of())) {
+    return share(table.name(), table);
+  }
+
+  /**
+   * @param scanned the name by which the statement's scans read it
+   */
+  double share(String scanned, TableSource table) {
+    if (scans.getOrDefault(scanned, List.of()).contains(List.<KeptKeys>of())) {
       return 1;
     }
-    return share(table, (file, group) -> reads(table.name(), file, group));
+    return share(table, (file, group) -> reads(scanned, file, group));
   }
 
   /** Returns the share of a table's bytes that lies in some of its row groups. */

@@ -1,6 +1,7 @@
 package io.mangonel.planner.stage;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -46,10 +47,26 @@ public record DynamicFilters(
    *
    * @param rowGroups the rows of each, if they may be read alone
    * @param columns one span for the file, or one for each row group
+   * @param skipped in order, the row groups that DuckDB is expected to skip for the stage's
+   *     constants. A file without {@code rowGroups} counts as one
    */
   @JsonIgnoreProperties(ignoreUnknown = true)
-  public record FileSpans(List<Long> rowGroups, Map<String, List<ValueSpan>> columns) {
-    public static final FileSpans UNKNOWN = new FileSpans(List.of(), Map.of());
+  public record FileSpans(
+      List<Long> rowGroups, Map<String, List<ValueSpan>> columns, List<Integer> skipped) {
+    public static final FileSpans UNKNOWN = ofWholeFile(Map.of());
+
+    public static FileSpans ofWholeFile(Map<String, List<ValueSpan>> columns) {
+      return new FileSpans(List.of(), columns, List.of());
+    }
+
+    /**
+     * @param groups one row group, or null for the whole file
+     */
+    public boolean isSkipped(StageInput.@Nullable RowGroups groups) {
+      return groups == null
+          ? skipped.size() == Math.max(1, rowGroups.size())
+          : Collections.binarySearch(skipped, groups.first()) >= 0;
+    }
 
     /**
      * Returns null if nothing is known.
