@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mangonel.cluster.DailyLog.Form;
+import io.mangonel.core.task.JobId;
 import io.mangonel.executor.task.SmallDisk;
 import io.mangonel.planner.database.SessionSettings;
+import io.mangonel.scheduler.query.JobState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -299,8 +301,11 @@ class DynamicFiltersTest {
           disk.path().resolve("stranger"),
           new byte[(int) disk.path().toFile().getUsableSpace() - (16 << 10)]);
 
-      assertThat(small.rows("SELECT max(id) FROM " + log.table(Form.BY_DAY), Map.of()).values())
-          .hasToString("[[163829]]");
+      JobId job = small.submit("SELECT max(id) FROM " + log.table(Form.BY_DAY), Map.of());
+
+      assertThat(small.rows(job).values()).hasToString("[[163829]]");
+      assertThat(TestCluster.awaitState(small.queries(), job, JobState.COMPLETED).stages())
+          .allMatch(stage -> stage.failedAttempts() == 0);
     }
   }
 

@@ -116,10 +116,10 @@ class ManyObjectsTest {
   @Test
   void aTaskThatWouldBeginWithAnotherTypeKeepsItsFirstFile() throws Exception {
     assertAnswer(
-        "FROM %s WHERE k IN (SELECT %s + range FROM range(3))"
+        "FROM %s WHERE k IN (SELECT %s + range FROM range(9))"
             .formatted(PARTITIONED, 1_000 + OF_INTEGERS));
     assertAnswer(
-        "FROM %s WHERE id IN (SELECT %s + range FROM range(30))".formatted(FLAT, 10 * OF_INTEGERS));
+        "FROM %s WHERE id IN (SELECT %s + range FROM range(90))".formatted(FLAT, 10 * OF_INTEGERS));
   }
 
   @Test
@@ -154,7 +154,7 @@ class ManyObjectsTest {
     assertAnswer(
         """
         FROM read_parquet(%s, schema = MAP {2: {name: 'id', type: 'BIGINT', default_value: NULL}})
-        WHERE id IN (SELECT 2000 + range FROM range(2))"""
+        WHERE id >= 20 ORDER BY id LIMIT 3"""
             .formatted(FLAT));
   }
 
