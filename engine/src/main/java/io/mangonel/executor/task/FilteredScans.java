@@ -41,6 +41,9 @@ record FilteredScans(
 
   private static final double SEARCHED_SHARE_MAX = 0.25;
 
+  /** What a search has fetched serves the stage, but one of local files is lost if it fails. */
+  private static final double LOCAL_SEARCHED_SHARE_MAX = 1.0 / 16;
+
   /** Pieces that have enough first rows, and the values from the last of those to the end. */
   private record Found(ScanPieces pieces, RangeSet<FilterValue> values) {}
 
@@ -65,6 +68,7 @@ record FilteredScans(
     private final Scan scan;
     private final DynamicFilters filters;
     private final Optional<UnopenedObjects> unopened;
+    private final boolean local;
     private ScanPieces kept;
     private boolean hasFooters;
 
@@ -73,6 +77,7 @@ record FilteredScans(
       this.scan = scan;
       this.filters = scan.dynamicFilters().orElseThrow();
       this.unopened = UnopenedObjects.of(scan, id.partition(), queries.copies(), stop);
+      this.local = scan.table() == null && !scan.files().getFirst().needsCopy();
       this.kept = ScanPieces.of(scan, id.partition(), filters.files());
     }
 
@@ -95,7 +100,6 @@ record FilteredScans(
         search(filters.head(), kept.size(), count -> kept.head(count))
             .ifPresent(head -> kept = head.pieces);
       }
-      boolean local = scan.table() == null && !scan.files().getFirst().needsCopy();
       return kept.read().bytes() <= allBytes * (local ? LOCAL_KEPT_SHARE_MAX : KEPT_SHARE_MAX)
           ? with(scanOf(kept))
           : plan;
@@ -139,7 +143,8 @@ record FilteredScans(
     /** Runs a query over more and more of all pieces, until it gives a row. */
     private Optional<Found> search(Query query, int all, IntFunction<ScanPieces> pieces)
         throws IOException {
-      double countMax = all < 2 ? 0 : Math.max(1, all * SEARCHED_SHARE_MAX);
+      double share = local ? LOCAL_SEARCHED_SHARE_MAX : SEARCHED_SHARE_MAX;
+      double countMax = all < 2 ? 0 : Math.max(1, all * share);
       for (int count = 1; count <= countMax; count *= GROWTH) {
         ScanPieces some = pieces.apply(count);
         Optional<RangeSet<FilterValue>> values =
