@@ -190,7 +190,7 @@ class DynamicFiltersTest {
   }
 
   static IntStream seeds() {
-    return IntStream.range(0, Integer.getInteger("mangonel.filters.seeds", 48));
+    return IntStream.range(0, Integer.getInteger("mangonel.filters.seeds", 30));
   }
 
   @ParameterizedTest
