@@ -1,6 +1,7 @@
 package io.mangonel.planner.split;
 
 import io.mangonel.planner.cost.TableSource;
+import io.mangonel.planner.cost.TableSource.SourceFile;
 import io.mangonel.planner.stage.PositionFilters;
 import io.mangonel.planner.stage.StageInput.RowGroups;
 import io.mangonel.planner.stage.StageInput.RowRange;
@@ -8,7 +9,6 @@ import io.mangonel.planner.stage.StageInput.Scan;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 
 /**
  * Names the row groups of the ranges that consist of whole ones. DuckDB tests a row's number for
@@ -27,20 +27,14 @@ public final class GroupRanges {
     if (!scan.hasRanges() || !arePossible(table)) {
       return scan;
     }
-    Map<String, List<Long>> rowGroups = new HashMap<>();
-    // A footer that only DuckDB understands counts as one row group, whatever it has.
-    table.files().stream()
-        .filter(file -> file.rowGroups().size() > 1)
-        .forEach(file -> rowGroups.put(file.path(), file.rowGroups()));
     Map<String, Map<Long, Integer>> numbers = new HashMap<>();
-    return scan.withRanges(
-        (path, range) ->
-            rowGroups.containsKey(path)
-                ? named(
-                    range,
-                    numbers.computeIfAbsent(
-                        path, _ -> byFirstRow(Objects.requireNonNull(rowGroups.get(path)))))
-                : range);
+    for (SourceFile file : table.files()) {
+      // A footer that only DuckDB understands counts as one row group, whatever it has.
+      if (file.rowGroups().size() > 1) {
+        numbers.put(file.path(), byFirstRow(file.rowGroups()));
+      }
+    }
+    return scan.withRanges((path, range) -> named(range, numbers.getOrDefault(path, Map.of())));
   }
 
   private static RowRange named(RowRange range, Map<Long, Integer> byFirstRow) {
