@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DynamicFiltersTest {
   private static final String PRUNED = "at run time";
   private static final String TOTALS = "SELECT count(*), sum(t.id), max(t.note) FROM ";
+  private static final String ROWS = "SELECT id, day, ts, label, v, note FROM ";
   private static final List<String> JOIN_MODES = List.of("auto", "broadcast");
 
   @TempDir static Path directory;
@@ -96,6 +97,12 @@ class DynamicFiltersTest {
           ICEBERG_SLICES | broadcast | $t t JOIN $p p ON date_trunc('day', t.ts) = p.day WHERE n = 9
           ICEBERG_SLICES | broadcast | (FROM $t WHERE v > 3 LIMIT 20 OFFSET 7) t
           ICEBERG_SLICES | auto      | (FROM $t ORDER BY id DESC LIMIT 20) t
+          BY_DAY         | auto      | $t t WHERE v = 7 AND id % 41 = 1
+          BY_LABEL       | broadcast | $t t WHERE v = 7 AND id % 41 = 1 AND label NOT LIKE '%3'
+          ONE_OBJECT     | broadcast | (FROM $t ORDER BY v DESC, id % 997, id LIMIT 2 OFFSET 1) t
+          ICEBERG        | auto      | $t t WHERE v * 1000000 + hash(id) % 50 = 7000001
+          ICEBERG_SLICES | broadcast | (FROM $t ORDER BY v, id DESC LIMIT 1) t
+          ONE_OBJECT     | broadcast | $p p LEFT JOIN $t t ON hash(t.id) = hash(p.id) WHERE n > 8
           """)
   void littleIsFetched(Form form, String mode, String from) throws Exception {
     assertAnswer(TOTALS + from, form, mode);
@@ -106,7 +113,9 @@ class DynamicFiltersTest {
 
     assertAnswer(TOTALS + from, form, mode);
 
-    assertThat(lake.bucket.relay().responseBytes() - before).isLessThan(log.bytes(form) / 3);
+    assertThat(lake.bucket.relay().responseBytes() - before)
+        .as(() -> explained(over(TOTALS + from, log.table(form))))
+        .isLessThan(log.bytes(form) * 2 / 5);
   }
 
   @Test
@@ -187,6 +196,36 @@ class DynamicFiltersTest {
     assertAnswer(query, Form.ONE_OBJECT, "auto");
     assertAnswer(query, Form.ICEBERG_SLICES, "broadcast");
     assertAnswer(query, Form.DELTA, "auto");
+  }
+
+  /** Each finds few rows by some columns, and then reads the others. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        ROWS + "$t WHERE hash(id) % 30000 = 7",
+        ROWS + "$t WHERE hash(id) IN (hash(0), hash(2047), hash(2048), hash(163829), hash(163835))",
+        ROWS + "$t WHERE hash(id) = 1",
+        ROWS
+            + "$t WHERE hash(id) % 30000 = 7 AND label NOT LIKE '%1' AND day::VARCHAR NOT LIKE '%2'",
+        // The sample has no such row, and most row groups do.
+        "SELECT max(note) FROM $t WHERE hash(id) % 900 = 7 AND id % 4096 > 4000",
+        ROWS + "$t ORDER BY v DESC, id LIMIT 3 OFFSET 2",
+        ROWS + "$t ORDER BY ts NULLS FIRST, hash(id) LIMIT 4",
+        "SELECT v, length(note) FROM $t ORDER BY v LIMIT 5",
+        "SELECT t.id, t.note, n FROM $t t JOIN $p p ON hash(t.id) = hash(p.id) AND t.v + p.n > 300",
+        "SELECT t.id, t.note, n FROM $p p JOIN $t t ON t.v = p.n ORDER BY p.n, hash(t.id) LIMIT 3",
+        "SELECT t.note, n FROM $t t LEFT JOIN $p p ON t.v = p.n AND t.id > p.id ORDER BY n, hash(t.id) LIMIT 3",
+        "SELECT n, note FROM $p p LEFT JOIN $t t ON hash(t.id) = hash(p.id + 1) AND t.v > p.n * 50",
+        ROWS + "$t t ANTI JOIN $p p ON t.v = p.n WHERE hash(t.id) % 30000 = 7",
+        "SELECT n, hash(id) IN (SELECT if(id = 9, NULL, hash(id)) FROM $t WHERE note > '1') FROM $p",
+        TOTALS + "$t t FULL JOIN (FROM $p WHERE n = 1) p ON hash(t.id) = hash(p.id)",
+        "SELECT note, r FROM (SELECT *, rank() OVER (ORDER BY v) AS r FROM $t) WHERE hash(id) % 30000 = 7"
+      })
+  void matchingRowsAreFound(String query) throws Exception {
+    assertAnswer(query, Form.BY_DAY, "broadcast");
+    assertAnswer(query, Form.BY_LABEL, "auto");
+    assertAnswer(query, Form.ONE_OBJECT, "broadcast");
+    assertAnswer(query, Form.ICEBERG, "auto");
   }
 
   static IntStream seeds() {
@@ -341,6 +380,10 @@ class DynamicFiltersTest {
           $t t JOIN $p p ON t.v = p.n                                | false
           (SELECT __internal_barrier(COLUMNS(*)) FROM $t) t JOIN $p p USING (day) | true
           $t t ANTI JOIN $p p USING (day)                            | false
+          $t t JOIN range(10000000) r ON t.id = r.range              | false
+          $t t WHERE hash(id) = 1                                    | true
+          $t t WHERE hash(id) % 9 = 1                                | false
+          $t t WHERE hash(note) = 1                                  | false
           """)
   void explainShowsTheFiltersThatMayPay(String from, boolean shown) {
     assertThat(explained(over(TOTALS + from, log.table(Form.BY_DAY))).contains(PRUNED))

@@ -158,18 +158,42 @@ class ManyObjectsTest {
             .formatted(FLAT));
   }
 
+  /** Returns a file of five rows, with one character for each byte. Three rows are NULL. */
+  private static String withNulls(String further) throws IOException, SQLException {
+    Path file = lake.data.resolve("old.parquet");
+    lake.duckDb.execute(
+        "COPY (SELECT if(n < 2, 'xyz', NULL) AS c, %s AS d FROM range(5) t(n)) TO '%s'"
+            .formatted(further, file));
+    return Files.readString(file, StandardCharsets.ISO_8859_1);
+  }
+
+  private static String ofOldArrow(String file) {
+    String arrow = "parquet-cpp-arrow version 4.0.1";
+    return file.replace("xyz\u0016\u0006", "xyz\u0016\0")
+        .replaceFirst("(?=DuckDB version).{" + arrow.length() + "}", arrow);
+  }
+
+  /** The large file is all that one task reads. Local files are planned as objects are. */
+  @Test
+  void theNullCountsOfAnOldArrowAmongManyFilesDecideNothing() throws Exception {
+    Path files = Files.createDirectory(lake.data.resolve("mixed"));
+    String small = withNulls("[hash(n)]");
+    for (int file = 0; file < FILES; file++) {
+      Files.writeString(files.resolve(file + ".parquet"), small, StandardCharsets.ISO_8859_1);
+    }
+    String large = ofOldArrow(withNulls("[hash(n, i) FOR i IN range(60000)]"));
+    Files.writeString(files.resolve("z.parquet"), large, StandardCharsets.ISO_8859_1);
+
+    assertThat(
+            lake.rows("SELECT count(c), min(coalesce(c, 'none')) FROM '" + files + "/*.parquet'"))
+        .containsExactly("[2002, none]");
+  }
+
   /** The table's first file has another writer, and the one that is left has the wrong count. */
   @Test
   void theNullCountsOfAnOldArrowInALaterPartitionDecideNothing() throws Exception {
-    Path file = lake.data.resolve("old.parquet");
-    lake.duckDb.execute(
-        "COPY (SELECT if(n < 2, 'xyz', NULL) AS c FROM range(5) t(n)) TO '" + file + "'");
-    String right = Files.readString(file, StandardCharsets.ISO_8859_1);
-    String arrow = "parquet-cpp-arrow version 4.0.1";
-    String wrong =
-        right
-            .replace("xyz\u0016\u0006", "xyz\u0016\0")
-            .replaceFirst("(?=DuckDB version).{" + arrow.length() + "}", arrow);
+    String right = withNulls("n");
+    String wrong = ofOldArrow(right);
     for (int k = 0; k < 9; k++) {
       lake.bucket.put(
           "old/k=" + k + "/a.parquet",

@@ -53,6 +53,13 @@ public record TaskOutput(
     return !files.isEmpty() && !inExchange();
   }
 
+  /** Adds to its usage, if that is known. */
+  public TaskOutput alsoUsing(TaskUsage more) {
+    return usage == null
+        ? this
+        : new TaskOutput(files, inline, rows, bytes, spilledBytes, usage.plus(more));
+  }
+
   public TaskOutput withoutInline() {
     return new TaskOutput(files, Bytes.EMPTY, rows, bytes, spilledBytes, usage);
   }

@@ -1,8 +1,7 @@
 package io.mangonel.executor.task;
 
-import com.google.common.collect.RangeSet;
-import com.google.common.collect.TreeRangeSet;
 import io.mangonel.core.task.TaskAttemptId;
+import io.mangonel.core.task.TaskUsage;
 import io.mangonel.input.CopyCache;
 import io.mangonel.planner.database.DuckDbError;
 import io.mangonel.planner.stage.FilePlaces;
@@ -15,40 +14,91 @@ import java.io.IOException;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongUnaryOperator;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the queries of dynamic filters, each with inputs of its own. Such a query may meet an error
- * that its stage does not, so only the stage's errors are reported.
+ * Runs the queries of one attempt's dynamic filters, each with inputs of its own. Such a query may
+ * meet an error that its stage does not, so only the stage's errors are reported.
  */
-record FilterQueries(
-    DuckDbEngine engine, LimitedEngines engines, CopyCache copies, TableCache tables) {
+final class FilterQueries {
   private static final Logger LOG = LoggerFactory.getLogger(FilterQueries.class);
 
+  /** What all attempts of an executor share. */
+  record Means(
+      DuckDbEngine engine,
+      LimitedEngines engines,
+      CopyCache copies,
+      TableCache tables,
+      DecodedCache decoded) {}
+
+  /** Reads the current row of an answer. */
+  @FunctionalInterface
+  interface RowReader<T> {
+    T read(ResultSet row) throws SQLException;
+  }
+
+  private final Means means;
+  private final TaskAttemptId id;
+  private final List<LocalInput> exchanged;
+  private final TaskStop stop;
+  private TaskUsage usage = new TaskUsage(0, 0, 0);
+
+  FilterQueries(Means means, TaskAttemptId id, List<LocalInput> exchanged, TaskStop stop) {
+    this.means = means;
+    this.id = id;
+    this.exchanged = exchanged;
+    this.stop = stop;
+  }
+
+  /** Returns what all queries so far have used. */
+  TaskUsage usage() {
+    return usage;
+  }
+
   /**
-   * Returns the values in a query's intervals, or nothing if it has failed.
+   * Returns the rows of a query, or nothing if it has failed.
    *
    * @throws IOException if an input cannot be fetched, for which the stage would wait again
    */
-  Optional<RangeSet<FilterValue>> run(
-      StagePlan query, TaskAttemptId id, List<LocalInput> inputs, TaskStop stop)
+  <T> Optional<List<T>> run(StagePlan query, RowReader<T> reader) throws IOException {
+    return run(query, reader, UnaryOperator.identity(), _ -> 0);
+  }
+
+  /** As above, for a query of Parquet that reads so much that decoded tables pay for it. */
+  <T> Optional<List<T>> runLong(StagePlan query, RowReader<T> reader) throws IOException {
+    var asker = new TextDemand.Reader(id.job(), System.nanoTime(), means.copies, List.of());
+    try (var reads = new DecodedReads(means.decoded, query, asker)) {
+      Optional<List<T>> rows = run(query, reader, reads::into, reads::fileBytes);
+      rows.ifPresent(_ -> reads.succeeded());
+      return rows;
+    }
+  }
+
+  private <T> Optional<List<T>> run(
+      StagePlan query,
+      RowReader<T> reader,
+      UnaryOperator<FilePlaces> decoded,
+      LongUnaryOperator decodedBytes)
       throws IOException {
-    try (var pinned = new PinnedInputs(query, id.partition(), copies, tables)) {
+    try (var pinned = new PinnedInputs(query, id.partition(), means.copies, means.tables)) {
       if (pinned.changed().isPresent()) {
         return Optional.empty();
       }
       FilePlaces places;
       stop.waits();
       try {
-        places = pinned.place(engine, stop, UnaryOperator.identity());
+        places = pinned.place(means.engine, stop, decoded);
       } finally {
         stop.waited();
       }
-      return Optional.of(intervals(new TaskQuery(query, id.partition(), inputs, places), id, stop))
+      var placed = new TaskQuery(query, id.partition(), exchanged, places);
+      return Optional.of(rows(placed, reader, decodedBytes))
           // A stop ends a pipe, which DuckDB takes for the end of its file.
           .filter(_ -> stop.reason().or(pinned::changed).isEmpty() && !pinned.grewInPlace());
     } catch (SQLException | TableException failed) {
@@ -57,30 +107,30 @@ record FilterQueries(
     }
   }
 
-  private RangeSet<FilterValue> intervals(TaskQuery query, TaskAttemptId id, TaskStop stop)
+  private <T> List<T> rows(TaskQuery query, RowReader<T> reader, LongUnaryOperator decodedBytes)
       throws SQLException, IOException {
-    RangeSet<FilterValue> values = TreeRangeSet.create();
-    try (var loan = engines.borrow(id.job(), TaskTerms.of(query.plan()), stop)) {
-      var session = loan.engine().connect(new IdleConnections.Setup(query.settings(engine), false));
+    List<T> all = new ArrayList<>();
+    try (var loan = means.engines.borrow(id.job(), TaskTerms.of(query.plan()), stop)) {
+      var session =
+          loan.engine().connect(new IdleConnections.Setup(query.settings(means.engine), false));
       try (session) {
         String select = query.prepare(session, stop);
         try (Statement statement = stop.statement(session.connection());
             ResultSet rows = statement.executeQuery(select)) {
           while (rows.next()) {
-            FilterValue.between(rows.getObject(1), rows.getObject(2)).ifPresent(values::add);
+            all.add(reader.read(rows));
           }
         } finally {
           stop.runs(null);
         }
-        session.markSucceeded();
-        if (stop.reason().isEmpty() && Traces.areNone(query.plan(), query.places())) {
-          session.markUnchanged();
-        }
+        Optional.ofNullable(Profile.of(session.connection(), decodedBytes).usage())
+            .ifPresent(used -> usage = usage.plus(used));
+        query.succeededIn(session, stop);
       } catch (SQLException failed) {
         session.replaceIfFatal(DuckDbError.of(failed));
         throw failed;
       }
     }
-    return values;
+    return all;
   }
 }

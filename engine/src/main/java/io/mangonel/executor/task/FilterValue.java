@@ -4,9 +4,10 @@ import com.google.common.collect.Range;
 import io.mangonel.planner.stage.ValueSpan;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
+import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.util.Comparator;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A value of a dynamic filter or of a span, in DuckDB's order. It is a number or a text.
@@ -27,8 +28,10 @@ record FilterValue(long number, String bytes) implements Comparable<FilterValue>
         : Range.closed(new FilterValue(span.least(), ""), new FilterValue(span.greatest(), ""));
   }
 
-  /** Returns the values between the ends that a query has given, if there are any. */
-  static Optional<Range<FilterValue>> between(@Nullable Object lower, @Nullable Object upper) {
+  /** Returns the values between the ends in a row of a filter's query, if there are any. */
+  static Optional<Range<FilterValue>> between(ResultSet row) throws SQLException {
+    Object lower = row.getObject(1);
+    Object upper = row.getObject(2);
     Range<FilterValue> from = lower == null ? Range.all() : Range.atLeast(of(lower));
     Range<FilterValue> to = upper == null ? Range.all() : Range.atMost(of(upper));
     return from.isConnected(to) ? Optional.of(from.intersection(to)) : Optional.empty();

@@ -2,19 +2,22 @@ package io.mangonel.executor.task;
 
 import com.google.common.collect.RangeSet;
 import com.google.common.collect.TreeRangeSet;
-import io.mangonel.core.task.TaskAttemptId;
+import io.mangonel.input.CopyCache;
+import io.mangonel.planner.ir.Lists;
 import io.mangonel.planner.source.TextOptions;
 import io.mangonel.planner.stage.DynamicFilters;
 import io.mangonel.planner.stage.DynamicFilters.End;
 import io.mangonel.planner.stage.DynamicFilters.Join;
+import io.mangonel.planner.stage.DynamicFilters.Matches;
 import io.mangonel.planner.stage.DynamicFilters.Query;
+import io.mangonel.planner.stage.RowPlaces;
+import io.mangonel.planner.stage.SecondScans;
 import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.stage.StageInput.Named;
 import io.mangonel.planner.stage.StageInput.Scan;
 import io.mangonel.planner.stage.StageOutput;
 import io.mangonel.planner.stage.StagePlan;
 import io.mangonel.planner.stage.TaskSql;
-import io.mangonel.shuffle.ShuffleReader.LocalInput;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,14 +25,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.IntFunction;
 
 /**
  * Leaves out of a task's scans what their {@link DynamicFilters} show to be of no use. Each step
  * keeps the rows of the stage, so a later query may read what an earlier one has left.
  */
-record FilteredScans(
-    FilterQueries queries, TaskAttemptId id, List<LocalInput> exchanged, TaskStop stop) {
+record FilteredScans(FilterQueries queries, CopyCache copies, int task, TaskStop stop) {
   /** Other slices are another call to DuckDB, for which the decoded table is missing. */
   private static final double KEPT_SHARE_MAX = 0.75;
 
@@ -43,6 +46,14 @@ record FilteredScans(
 
   /** What a search has fetched serves the stage, but one of local files is lost if it fails. */
   private static final double LOCAL_SEARCHED_SHARE_MAX = 1.0 / 16;
+
+  /** Among fewer pieces, looking for the matching rows takes longer than it saves. */
+  private static final int MATCHED_PIECES_MIN = 8;
+
+  /** One of so many pieces is tried ahead of the others, and at least a few. */
+  private static final int TRIED_PART = 8;
+
+  private static final int TRIED_PIECES_MIN = 3;
 
   /** Pieces that have enough first rows, and the values from the last of those to the end. */
   private record Found(ScanPieces pieces, RangeSet<FilterValue> values) {}
@@ -72,13 +83,13 @@ record FilteredScans(
     private ScanPieces kept;
     private boolean hasFooters;
 
-    OneScan(StagePlan plan, Scan scan) {
+    OneScan(StagePlan plan, Scan scan) throws IOException {
       this.plan = plan;
       this.scan = scan;
       this.filters = scan.dynamicFilters().orElseThrow();
-      this.unopened = UnopenedObjects.of(scan, id.partition(), queries.copies(), stop);
+      this.unopened = UnopenedObjects.of(scan, task, copies, stop);
       this.local = scan.table() == null && !scan.files().getFirst().needsCopy();
-      this.kept = ScanPieces.of(scan, id.partition(), filters.files());
+      this.kept = ScanPieces.of(scan, task, filters.files());
     }
 
     StagePlan narrowed() throws IOException {
@@ -100,6 +111,9 @@ record FilteredScans(
         search(filters.head(), kept.size(), count -> kept.head(count))
             .ifPresent(head -> kept = head.pieces);
       }
+      if (filters.matches() != null) {
+        keepMatches(filters.matches());
+      }
       return kept.read().bytes() <= allBytes * (local ? LOCAL_KEPT_SHARE_MAX : KEPT_SHARE_MAX)
           ? with(scanOf(kept))
           : plan;
@@ -112,9 +126,7 @@ record FilteredScans(
         Scan part = kept.scan();
         kept =
             ScanPieces.of(
-                part,
-                id.partition(),
-                unopened.get().withFooters(filters.files(), part, filters.keys()));
+                part, task, unopened.get().withFooters(filters.files(), part, filters.keys()));
       }
       return kept.knows(column);
     }
@@ -156,6 +168,38 @@ record FilteredScans(
       return Optional.empty();
     }
 
+    /** The estimate may be wrong, so a few pieces show first whether most have no match. */
+    private void keepMatches(Matches matches) throws IOException {
+      int pieces = kept.read().size();
+      if (pieces < Math.max(MATCHED_PIECES_MIN, 2 * matches.first())
+          || (unopened.isPresent() && unopened.get().storesAny(RowPlaces.NAMES))) {
+        return;
+      }
+      int tried = matches.first() > 0 ? 0 : Math.max(TRIED_PIECES_MIN, pieces / TRIED_PART);
+      ScanPieces head = kept.throughRead(tried);
+      Optional<List<MatchedRows>> ofHead =
+          tried == 0 ? Optional.of(List.of()) : matched(head, matches);
+      if (ofHead.isEmpty() || head.having(ofHead.get()).size() > tried * KEPT_SHARE_MAX) {
+        return;
+      }
+      matched(kept.tail(head.size()), matches)
+          .ifPresent(ofTail -> kept = kept.having(Lists.concat(ofHead.get(), ofTail)));
+    }
+
+    private Optional<List<MatchedRows>> matched(ScanPieces pieces, Matches matches)
+        throws IOException {
+      Scan placed = scanOf(pieces).withColumns(matches.query().columns()).withPlaces();
+      // A second scan would look for the sorted rows by their places, which may be fatal.
+      List<String> settings = matches.first() > 0 ? List.of(SecondScans.NONE) : List.of();
+      Optional<StagePlan> query = alone(with(placed), matches.query(), settings);
+      Set<String> paths = scan.pinsByPath().keySet();
+      return query.isEmpty()
+          ? Optional.empty()
+          : queries
+              .runLong(query.get(), MatchedRows::of)
+              .filter(all -> all.stream().allMatch(rows -> paths.contains(rows.path())));
+    }
+
     private Scan scanOf(ScanPieces pieces) throws IOException {
       return unopened.isPresent() ? unopened.get().begunAlike(pieces.scan()) : pieces.scan();
     }
@@ -170,7 +214,18 @@ record FilteredScans(
     }
   }
 
+  /** Returns the values in a query's intervals, or nothing if they are not known. */
   private Optional<RangeSet<FilterValue>> run(StagePlan plan, Query query) throws IOException {
+    Optional<StagePlan> alone = alone(plan, query, List.of());
+    return alone.isEmpty()
+        ? Optional.empty()
+        : queries
+            .run(alone.get(), FilterValue::between)
+            .map(rows -> TreeRangeSet.create(rows.stream().flatMap(Optional::stream).toList()));
+  }
+
+  /** Returns a query as a stage, unless its inputs might have other rows for it. */
+  private static Optional<StagePlan> alone(StagePlan plan, Query query, List<String> settings) {
     List<StageInput> inputs =
         plan.inputs().stream()
             .filter(input -> input instanceof Named one && query.inputs().contains(one.name()))
@@ -179,12 +234,9 @@ record FilteredScans(
       return Optional.empty();
     }
     var result = new StageOutput.Result();
-    return queries.run(
-        new StagePlan(
-            plan.id(), plan.tasks(), plan.prelude(), query.sql(), inputs, result, true, 0),
-        id,
-        exchanged,
-        stop);
+    List<String> prelude = Lists.concat(plan.prelude(), settings);
+    return Optional.of(
+        new StagePlan(plan.id(), plan.tasks(), prelude, query.sql(), inputs, result, true, 0));
   }
 
   private static boolean hasSameRowsForAnyQuery(StageInput input) {

@@ -2,6 +2,7 @@ package io.mangonel.executor.task;
 
 import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
+import com.google.common.collect.TreeRangeSet;
 import io.mangonel.input.FilePin;
 import io.mangonel.planner.stage.DynamicFilters.FileSpans;
 import io.mangonel.planner.stage.StageInput.FileSlice;
@@ -142,6 +143,35 @@ final class ScanPieces {
   /** Returns so many of the first pieces. */
   ScanPieces head(int count) {
     return new ScanPieces(scan, task, pieces.subList(0, count));
+  }
+
+  /** Returns the first pieces, up to so many that are read. */
+  ScanPieces throughRead(int count) {
+    int end = 0;
+    for (int read = 0; read < count; end++) {
+      read += pieces.get(end).isRead() ? 1 : 0;
+    }
+    return head(end);
+  }
+
+  /** Returns all but so many first pieces. */
+  ScanPieces tail(int count) {
+    return new ScanPieces(scan, task, pieces.subList(count, pieces.size()));
+  }
+
+  /** Returns the pieces that have any of these rows. */
+  ScanPieces having(List<MatchedRows> matches) {
+    Map<String, RangeSet<Long>> byFile = new HashMap<>();
+    for (MatchedRows rows : matches) {
+      byFile.computeIfAbsent(rows.path(), _ -> TreeRangeSet.create()).add(rows.numbers());
+    }
+    return only(
+        piece -> {
+          RangeSet<Long> numbers = byFile.get(piece.whole.slice.path());
+          return numbers != null
+              && (piece.rows == null
+                  || numbers.intersects(Range.closed(piece.rows.first(), piece.rows.last())));
+        });
   }
 
   private ScanPieces only(Predicate<Piece> kept) {

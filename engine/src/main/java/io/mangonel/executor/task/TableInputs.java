@@ -47,6 +47,10 @@ final class TableInputs {
       List<TableField> fields,
       List<TableSql.Piece> pieces,
       StageInput source) {
+    boolean hasPlaces() {
+      return source instanceof StageInput.Scan scan && scan.hasPlaces();
+    }
+
     List<FilePin> files() {
       return pieces.stream().map(TableSql.Piece::file).distinct().toList();
     }
@@ -126,7 +130,8 @@ final class TableInputs {
         try {
           files.open(input.files());
           fetch(input, demands.of(input.source), files, copies);
-          selects.put(input.name, sql.select(input.table, input.fields, input.pieces));
+          selects.put(
+              input.name, sql.select(input.table, input.fields, input.hasPlaces(), input.pieces));
         } catch (IOException failed) {
           throw explained(input.table, failed);
         }

@@ -48,6 +48,18 @@ record TaskQuery(StagePlan plan, int task, List<LocalInput> inputs, FilePlaces p
     return TaskSql.select(plan, task, exchanged, hinted);
   }
 
+  boolean leavesNothing() {
+    return Traces.areNone(plan, places);
+  }
+
+  /** Lets another task have the connection, if the query has left nothing on it. */
+  void succeededIn(DuckDbEngine.Session session, TaskStop stop) {
+    session.markSucceeded();
+    if (stop.reason().isEmpty() && leavesNothing()) {
+      session.markUnchanged();
+    }
+  }
+
   long exchangedRows() {
     return inputs.stream().mapToLong(input -> input.file().rows()).sum();
   }

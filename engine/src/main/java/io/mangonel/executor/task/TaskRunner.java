@@ -62,7 +62,7 @@ public final class TaskRunner {
   private final DecodedCache decoded;
   private final RepeatedScans repeated;
   private final TableCache tables = new TableCache();
-  private final FilterQueries filters;
+  private final FilterQueries.Means filters;
   private final TaskWatch watch;
   private final long publishMs;
   private final FileThreads files = new FileThreads();
@@ -119,7 +119,7 @@ public final class TaskRunner {
     this.repeated = new RepeatedScans(work.shuffle());
     this.copies =
         new CopyCache(work.copies(), TaskLimits.copiesBytesMax(work.root()), directories.stores());
-    this.filters = new FilterQueries(engine, engines, copies, tables);
+    this.filters = new FilterQueries.Means(engine, engines, copies, tables, decoded);
     this.reader = reader;
     this.outputs = new OutputWriter(work.shuffle(), allocator, limits);
     this.upload = new OutputUpload(reader.exchange(), work.shuffle());
@@ -269,19 +269,24 @@ public final class TaskRunner {
 
   private TaskOutcome runExpanded(Run run, StagePlan plan) throws IOException {
     TaskStop stop = run.stop;
+    var queries = new FilterQueries(filters, run.id, run.inputs, stop);
     StagePlan narrowed;
     try {
-      narrowed = filtered(run, expanded(run, plan));
+      narrowed =
+          filtered(
+              new FilteredScans(queries, copies, run.id.partition(), stop), expanded(run, plan));
     } catch (TableException unreadable) {
       return failed(stop.reason().orElse(new Failure.UserError(unreadable.getMessage())));
     } catch (IOException failed) {
       return failed(stop.reason().orElse(FailureClassifier.ofInput(failed)));
     }
-    return runWithNulls(run, narrowed);
+    TaskOutcome outcome = runWithNulls(run, narrowed);
+    return outcome instanceof TaskOutcome.Succeeded(var output)
+        ? new TaskOutcome.Succeeded(output.alsoUsing(queries.usage()))
+        : outcome;
   }
 
-  private StagePlan filtered(Run run, StagePlan plan) throws IOException {
-    var scans = new FilteredScans(filters, run.id, run.inputs, run.stop);
+  private StagePlan filtered(FilteredScans scans, StagePlan plan) throws IOException {
     try {
       return scans.narrowed(plan);
     } catch (IOException failed) {
@@ -407,18 +412,14 @@ public final class TaskRunner {
       Run run, StagePlan plan, FilePlaces places, OutputWriter writer, boolean nullable)
       throws IOException {
     try (var loan = engines.borrow(run.id.job(), TaskTerms.of(plan), run.stop)) {
-      boolean leavesNothing = Traces.areNone(plan, places);
       var query = new TaskQuery(plan, run.id.partition(), run.inputs, places);
       var setup =
           new IdleConnections.Setup(
-              query.settings(engine), leavesNothing && PreparedLookUps.suits(plan));
+              query.settings(engine), PreparedLookUps.suits(plan) && query.leavesNothing());
       DuckDbEngine.Session session = loan.engine().connect(setup);
       try (session) {
         TaskOutput output = execute(session, run, query, writer, nullable);
-        session.markSucceeded();
-        if (run.stop.reason().isEmpty() && leavesNothing) {
-          session.markUnchanged();
-        }
+        query.succeededIn(session, run.stop);
         return new TaskOutcome.Succeeded(output);
       } catch (RefusedException refused) {
         return failed(new Failure.UserError(String.valueOf(refused.getMessage())));

@@ -39,6 +39,7 @@ final class UnopenedObjects {
   private final TaskStop stop;
   private final Map<String, FilePin> pins;
   private final FileSlice first;
+  private Optional<ParquetLayout> firstLayout = Optional.empty();
 
   private UnopenedObjects(Scan scan, int task, CopyCache cache, TaskStop stop) {
     this.scan = scan;
@@ -49,17 +50,30 @@ final class UnopenedObjects {
     this.first = scan.splits().get(task).getFirst();
   }
 
-  static Optional<UnopenedObjects> of(Scan scan, int task, CopyCache cache, TaskStop stop) {
-    return ManyFiles.areReadByFirst(scan) && !scan.splits().get(task).isEmpty()
-        ? Optional.of(new UnopenedObjects(scan, task, cache, stop))
-        : Optional.empty();
+  static Optional<UnopenedObjects> of(Scan scan, int task, CopyCache cache, TaskStop stop)
+      throws IOException {
+    if (!ManyFiles.areReadByFirst(scan) || scan.splits().get(task).isEmpty()) {
+      return Optional.empty();
+    }
+    var objects = new UnopenedObjects(scan, task, cache, stop);
+    objects.forEachLayout(
+        List.of(objects.first), (_, layout) -> objects.firstLayout = Optional.of(layout));
+    return Optional.of(objects);
   }
 
   /** Returns false if DuckDB would believe wrong counts of NULLs in a call of a single file. */
-  boolean mayBeReadAlone() throws IOException {
-    List<Footer> own = new ArrayList<>();
-    forEachAlike(List.of(first), (_, footer) -> own.add(footer));
-    return !OldWriters.wroteAny(own);
+  boolean mayBeReadAlone() {
+    return !OldWriters.mayMislead(scan) || firstLayout.filter(OldWriters::wrote).isEmpty();
+  }
+
+  /**
+   * Returns whether the files may have a column that the planner has not seen in its own first one.
+   */
+  boolean storesAny(List<String> names) {
+    return firstLayout.isEmpty()
+        || firstLayout.get().groups().isEmpty()
+        || firstLayout.get().groups().getFirst().chunks().stream()
+            .anyMatch(chunk -> names.stream().anyMatch(chunk.column().name()::equalsIgnoreCase));
   }
 
   /** Returns a part of the scan, with the first file ahead of it unless it begins like that. */
@@ -108,29 +122,33 @@ final class UnopenedObjects {
     return spans;
   }
 
-  /** Fetches the footers of some files, and shows those that are like the first one. */
+  /** Shows the footers of those files that are like the first one. */
   private void forEachAlike(List<FileSlice> slices, BiConsumer<FilePin, Footer> action)
       throws IOException {
+    Optional<String> wanted = firstLayout.map(ParquetLayout::signature);
+    forEachLayout(
+        slices,
+        (file, layout) -> {
+          if (wanted.equals(Optional.of(layout.signature()))) {
+            action.accept(file, ParquetFooters.of(layout));
+          }
+        });
+  }
+
+  /** Fetches the footers of some files, and shows those that are understood. */
+  private void forEachLayout(List<FileSlice> slices, BiConsumer<FilePin, ParquetLayout> action)
+      throws IOException {
     List<FilePin> files =
-        Lists.concat(List.of(first), slices).stream()
-            .map(slice -> Objects.requireNonNull(pins.get(slice.path())))
-            .toList();
+        slices.stream().map(slice -> Objects.requireNonNull(pins.get(slice.path()))).toList();
     stop.waits();
     try (var copies = new Copies(cache)) {
       Map<FilePin, String> paths = new ParquetCopies(copies).withFooters(files);
-      Optional<String> wanted = layout(paths, files.getFirst()).map(ParquetLayout::signature);
-      for (FilePin file : files.subList(1, files.size())) {
-        layout(paths, file)
-            .filter(layout -> wanted.equals(Optional.of(layout.signature())))
-            .ifPresent(layout -> action.accept(file, ParquetFooters.of(layout)));
+      for (FilePin file : files) {
+        ParquetLayout.read(Path.of(Objects.requireNonNull(paths.get(file))))
+            .ifPresent(layout -> action.accept(file, layout));
       }
     } finally {
       stop.waited();
     }
-  }
-
-  private static Optional<ParquetLayout> layout(Map<FilePin, String> paths, FilePin file)
-      throws IOException {
-    return ParquetLayout.read(Path.of(Objects.requireNonNull(paths.get(file))));
   }
 }

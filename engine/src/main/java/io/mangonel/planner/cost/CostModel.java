@@ -388,6 +388,11 @@ public record CostModel(int tasks, double taskMemoryBytes) {
     return readNs <= Math.max(FILTER_QUERY_NS, scanNs * FILTER_SHARE_MAX);
   }
 
+  /** Making rows that are read from nowhere, and sorting out their different values. */
+  public static double madeForDynamicFilter(double rows) {
+    return rows * (BUILD_NS + PARTITION_SORT_NS);
+  }
+
   /** Returns whether a task's scan of local files is long beside a query that may shorten it. */
   public static boolean isWorthDynamicFilter(double scanNs) {
     return scanNs * FILTER_SHARE_MAX >= FILTER_QUERY_NS / 2;

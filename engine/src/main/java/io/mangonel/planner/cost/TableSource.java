@@ -55,6 +55,11 @@ public record TableSource(
   /** The option for Parquet files whose bounds may leave out a NaN. */
   public static final String MAY_HAVE_NAN = ", can_have_nan = true";
 
+  private static final Set<String> LONG_TYPES = Set.of("VARCHAR", "BLOB", "JSON", "VARIANT");
+
+  /** The guess for a value of those types, or for a nested one. */
+  private static final double UNMEASURED_BYTES = 32;
+
   /** A table whose files all have the same columns. */
   public TableSource(
       String name,
@@ -161,6 +166,25 @@ public record TableSource(
     return new ColumnStatistics(
         statistics.fewValues().getOrDefault(column, Estimate.UNKNOWN.distinct()),
         Math.max(Estimate.UNKNOWN.bytes(), width == null ? 0 : width));
+  }
+
+  /** Estimates the bytes that a scan reads of each row, without compression. */
+  public double rowBytes(Relation.Scan scan) {
+    double bytes = 0;
+    for (int i = 0; i < scan.columns().size(); i++) {
+      String column = scan.columns().get(i);
+      if (columns.stream().anyMatch(stored -> stored.name().equals(column))) {
+        bytes += valueBytes(Objects.requireNonNull(column), scan.types().get(i));
+      }
+    }
+    return bytes;
+  }
+
+  private double valueBytes(String column, DataType type) {
+    boolean varies = !type.isScalar() || LONG_TYPES.contains(type.sql());
+    boolean measured =
+        statistics.columns().containsKey(column) || statistics.textWidths().containsKey(column);
+    return Math.max(estimateOf(column, type).bytes(), varies && !measured ? UNMEASURED_BYTES : 0);
   }
 
   /**

@@ -65,6 +65,11 @@ final class DynamicFilterSql {
     return ofEnd(row, null, null);
   }
 
+  /** Returns runs of rows, each of which is much shorter than a usual row group. */
+  static String ofMatches(String places) {
+    return "SELECT c0, min(c1), max(c1) FROM (\n%s\n) GROUP BY c0, c1 >> 14".formatted(places);
+  }
+
   private static String intervals(
       String rows, int values, @Nullable String lower, @Nullable String upper) {
     return "%s AS lo, %s AS hi FROM (\n%s\n) WHERE c0 IS NOT NULL AND c%s IS NOT NULL"

@@ -35,6 +35,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 
 /**
@@ -161,15 +162,18 @@ final class DynamicFilterWriter {
             .filter(_ -> chances.ofHead())
             .findFirst()
             .flatMap(this::ofHead);
-    if (keys.isEmpty() && head.isEmpty()) {
+    Optional<DynamicFilters.Matches> matches = ofMatches(table, chances);
+    if (keys.isEmpty() && head.isEmpty() && matches.isEmpty()) {
       return Optional.empty();
     }
-    Map<String, FileSpans> known = new KnownSpans(source(table)).of(keys, stage, table);
+    Map<String, FileSpans> known =
+        new KnownSpans(source(table)).of(keys, stage, table, matches.isPresent());
     return Optional.of(
         new DynamicFilters(
             joins,
             ends,
             head.orElse(null),
+            matches.orElse(null),
             input.files().stream()
                 .map(file -> known.getOrDefault(file.path(), FileSpans.UNKNOWN))
                 .toList()));
@@ -219,6 +223,33 @@ final class DynamicFilterWriter {
         .map(rows -> query(new Relation.Limit(rows, "1", skipped), scan, DynamicFilterSql::ofHead));
   }
 
+  private Optional<DynamicFilters.Matches> ofMatches(String table, FilterChances chances) {
+    double rowsMax = chances.matchesMax(stage, table);
+    if (rowsMax == 0) {
+      return Optional.empty();
+    }
+    Relation.Scan scan = scanOf(table, stage);
+    int sharing = ReplicatedScans.isReplicated(table) ? 1 : tasks;
+    var estimates = new RowEstimates(stage, request.tables(), drafts);
+    Predicate<Relation> areFew =
+        rows ->
+            !rows.isWholeTable()
+                && (estimates.of(rows).rows() <= rowsMax || chances.areSearched(rows));
+    return MatchingRows.of(stage, scan, areFew)
+        .flatMap(
+            found ->
+                repeatable(found.rows(), scan)
+                    .filter(
+                        rows ->
+                            chances.ofMatches(scan, scanOf(table, rows), found.first(), sharing))
+                    .map(rows -> query(found.among(rows), scan, DynamicFilterSql::ofMatches))
+                    .map(query -> new DynamicFilters.Matches(query, found.first())));
+  }
+
+  private static Relation.Scan scanOf(String table, Relation rows) {
+    return rows.scans().stream().filter(scan -> scan.table().equals(table)).findAny().orElseThrow();
+  }
+
   /**
    * @param around makes the query of the SQL for the rows
    */
@@ -260,12 +291,24 @@ final class DynamicFilterWriter {
     }
     double readNs =
         otherScansNs(pruned, filtered)
+            + CostModel.madeForDynamicFilter(madeRows(pruned))
             + ReadOutput.in(pruned, drafts).stream()
                 .mapToDouble(
                     read -> CostModel.read(read.estimate()) / (read.isDivided() ? tasks : 1))
                 .sum();
     return Optional.of(pruned)
         .filter(_ -> CostModel.paysForDynamicFilter(readNs, scanNs(filtered, stage)));
+  }
+
+  /** Returns the most rows that series may give, which joins can multiply. */
+  private static double madeRows(Relation rows) {
+    if (rows instanceof Relation.Series series) {
+      return Math.max(1, series.rows());
+    }
+    DoubleStream each = rows.inputs().stream().mapToDouble(DynamicFilterWriter::madeRows);
+    return rows instanceof Relation.Join
+        ? each.reduce(1, (some, more) -> some * more)
+        : Math.max(1, each.sum());
   }
 
   private double otherScansNs(Relation rows, Relation.Scan filtered) {

@@ -9,11 +9,14 @@ import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.stage.StagePlan;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Tables of so many Parquet files that reading all footers would take longer than the statement.
@@ -77,7 +80,7 @@ public final class ManyFiles {
   /**
    * Returns whether every task's first file has the scan's columns with their types. DuckDB reads
    * all files of a call by the first one, so each task then converts or refuses a file exactly as a
-   * single DuckDB would.
+   * single DuckDB would. A file that is read alone must not be of one of the {@link OldWriters}.
    */
   public static boolean beginAlike(
       PlanningConnection connection, StageInput.Scan scan, CopyCache cache) throws SQLException {
@@ -88,14 +91,21 @@ public final class ManyFiles {
             .map(split -> Objects.requireNonNull(pins.get(split.getFirst().path())))
             .distinct()
             .toList();
+    Set<String> alone =
+        scan.splits().stream()
+            .filter(split -> split.size() == 1)
+            .map(split -> split.getFirst().path())
+            .collect(Collectors.toSet());
     try (var copies = new Copies(cache)) {
       Map<FilePin, String> paths =
           new ParquetCopies(copies)
               .withFooters(firsts.stream().filter(FilePin::needsCopy).toList());
       for (FilePin first : firsts) {
-        String path = Sql.literal(paths.getOrDefault(first, first.path()));
-        var columns = connection.describe("FROM read_parquet(" + path + scan.options() + ")");
-        if (!new HashSet<>(columns).containsAll(scan.columns())) {
+        String path = paths.getOrDefault(first, first.path());
+        var columns =
+            connection.describe("FROM read_parquet(" + Sql.literal(path) + scan.options() + ")");
+        if (!new HashSet<>(columns).containsAll(scan.columns())
+            || (alone.contains(first.path()) && OldWriters.mislead(scan, Path.of(path)))) {
           return false;
         }
       }

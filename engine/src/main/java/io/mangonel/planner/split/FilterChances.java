@@ -1,14 +1,21 @@
 package io.mangonel.planner.split;
 
+import io.mangonel.input.FilePin;
 import io.mangonel.planner.cost.CostModel;
 import io.mangonel.planner.cost.TableSource;
+import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.ComparisonOperator;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.ir.Types;
 import io.mangonel.planner.split.KeyLimits.Bound;
+import io.mangonel.planner.stage.FilePlaces;
+import io.mangonel.planner.stage.RowPlaces;
+import io.mangonel.planner.stage.TaskSql;
 import io.mangonel.planner.stage.ValueSpan.Kind;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Tells which {@link KeyLimits} of a table may save more than the query of a dynamic filter costs.
@@ -24,6 +31,18 @@ public record FilterChances(TableSource table, boolean unopened) {
 
   /** Local rows are left out only if a small part remains, which takes many pieces. */
   private static final int LOCAL_PIECES_MIN = 32;
+
+  /** A sample has at most a few such rows, so there may be far fewer. */
+  private static final double RARE_SHARE = 5e-5;
+
+  /** The columns that tell the matching rows have at most this share of a scan's bytes ... */
+  private static final double MATCHED_SHARE_MAX = 0.6;
+
+  /** ... and a task's other columns take at least as long to fetch as a query takes. */
+  private static final double SPARED_BYTES_MIN = 1 << 20;
+
+  private static final Set<String> SEARCHES =
+      Set.of("contains", "list_contains", "prefix", "suffix", "~~", "~~*", "regexp_matches");
 
   /** Returns whether a task spends time on the table's files before DuckDB can skip any. */
   public static boolean costsAhead(TableSource table) {
@@ -92,6 +111,81 @@ public record FilterChances(TableSource table, boolean unopened) {
 
   public boolean ofHead() {
     return costsAhead(table) && table.fileCount() >= OPENED_FILES_MIN;
+  }
+
+  /**
+   * Returns how many rows may match for most files and row groups to have none, or 0 if a task
+   * could not use that. DuckDB itself reads the other columns of local files only for the rows that
+   * match.
+   */
+  public double matchesMax(Relation stage, String scanned) {
+    boolean ownPath =
+        RowPlaces.PATH.equals(FilePlaces.nameColumn(table.options(), table.columns()));
+    if (!table.function().equals(TaskSql.READ_PARQUET)
+        || !table.pins().stream().allMatch(FilePin::needsCopy)
+        || RowPlaces.NAMES.stream()
+            .anyMatch(
+                name -> table.hasStoredColumn(name) && !(ownPath && name.equals(RowPlaces.PATH)))) {
+      return 0;
+    }
+    double share = new RowGroupFilter(stage).share(scanned, table);
+    double pieces = new KnownSpans(table).pieces() * share;
+    return pieces < FETCHED_PIECES_MIN
+        ? 0
+        : Math.max(pieces, table.statistics().rows() * share * RARE_SHARE);
+  }
+
+  /** Returns whether rows have a filter that looks like a search, and that no sample has judged. */
+  public boolean areSearched(Relation rows) {
+    if (!(rows.unfiltered() instanceof Relation.Scan scan)) {
+      return false;
+    }
+    List<Expression> conditions = new ArrayList<>(scan.filters());
+    for (Relation at = rows; at instanceof Relation.Filter filter; at = filter.input()) {
+      conditions.addAll(filter.conditions());
+    }
+    return conditions.stream()
+        .filter(FilterChances::searches)
+        .flatMap(condition -> Columns.read(condition).stream())
+        .map(scan.columns()::get)
+        .anyMatch(
+            column ->
+                column != null
+                    && !table.statistics().columns().containsKey(column)
+                    && !table.statistics().fewValues().containsKey(column)
+                    && !isPartition(column));
+  }
+
+  private boolean isPartition(String column) {
+    return table.files().stream()
+        .map(file -> file.listed().get(column))
+        .allMatch(span -> span != null && span.least() == span.greatest());
+  }
+
+  private static boolean searches(Expression condition) {
+    return switch (condition) {
+      case Expression.Comparison comparison -> comparison.operator() == ComparisonOperator.EQUAL;
+      case Expression.Operation operation -> operation.operator() == Expression.Operator.IN;
+      case Expression.Conjunction(boolean and, var operands, var _) ->
+          and
+              ? operands.stream().anyMatch(FilterChances::searches)
+              : operands.stream().allMatch(FilterChances::searches);
+      case Expression.Call call -> SEARCHES.contains(call.name());
+      default -> false;
+    };
+  }
+
+  /**
+   * Returns whether it pays to read some columns of a scan first.
+   *
+   * @param first how many first rows of a sort they find in each task, or 0
+   */
+  public boolean ofMatches(Relation.Scan scan, Relation.Scan narrow, long first, int tasks) {
+    double rowBytes = table.rowBytes(scan);
+    double spared = rowBytes - table.rowBytes(narrow);
+    return spared >= rowBytes * (1 - MATCHED_SHARE_MAX)
+        && spared * table.statistics().rows() / tasks >= SPARED_BYTES_MIN
+        && (double) first * tasks <= new KnownSpans(table).pieces() / 2.0;
   }
 
   private boolean areApart(ScanKey key) {

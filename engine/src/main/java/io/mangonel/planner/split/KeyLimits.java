@@ -95,23 +95,15 @@ public record KeyLimits(List<Joined> joins, List<List<End>> ends, List<Relation.
   }
 
   private void add(Relation.Join join) {
-    switch (join.joinType()) {
-      case INNER, SEMI, RIGHT_SEMI -> {
-        addLeft(join);
-        addRight(join);
-      }
-      case LEFT, SINGLE, ANTI -> addRight(join);
-      case RIGHT, RIGHT_ANTI -> addLeft(join);
-      case FULL, MARK, ASOF, ASOF_LEFT, POSITIONAL -> {}
+    if (ScanKey.needsPartner(join.joinType(), true)) {
+      add(join.left(), join.right(), join.conditions());
     }
-  }
-
-  private void addLeft(Relation.Join join) {
-    add(join.left(), join.right(), join.conditions());
-  }
-
-  private void addRight(Relation.Join join) {
-    add(join.right(), join.left(), join.conditions().stream().map(JoinCondition::turned).toList());
+    if (ScanKey.needsPartner(join.joinType(), false)) {
+      add(
+          join.right(),
+          join.left(),
+          join.conditions().stream().map(JoinCondition::turned).toList());
+    }
   }
 
   private void add(Relation rows, Relation partners, List<JoinCondition> conditions) {

@@ -50,8 +50,10 @@ public record KnownSpans(TableSource table) {
    * Returns the spans of some keys, by the paths of the files.
    *
    * @param scanned the name by which the stage reads the table
+   * @param matched whether row groups may be left out, too, whose keys do not differ
    */
-  public Map<String, FileSpans> of(List<ScanKey> keys, Relation stage, String scanned) {
+  public Map<String, FileSpans> of(
+      List<ScanKey> keys, Relation stage, String scanned, boolean matched) {
     var constants = new RowGroupFilter(stage);
     boolean byGroups =
         pieces() <= ROW_GROUPS_MAX
@@ -68,7 +70,9 @@ public record KnownSpans(TableSource table) {
               byGroups ? spans : List.of(spans.stream().reduce(ValueSpan::and).orElseThrow()));
         }
       }
-      boolean divided = columns.values().stream().anyMatch(spans -> spans.size() > 1);
+      boolean divided =
+          (matched && byGroups && file.rowGroups().size() > 1)
+              || columns.values().stream().anyMatch(spans -> spans.size() > 1);
       List<Integer> skipped =
           IntStream.range(0, file.rowGroups().size())
               .filter(group -> !constants.reads(scanned, file, group))

@@ -97,19 +97,33 @@ public record ScanKey(Relation.Scan scan, Expression value, boolean byRows) {
         : value;
   }
 
-  /** Only sides count whose rows decide nothing about the rows of the other. */
+  /**
+   * Returns whether each row of a join's side gives rows of its own, and decides about no others.
+   */
+  public static boolean follows(JoinType type, boolean left) {
+    return switch (type) {
+      case INNER -> true;
+      case LEFT, SINGLE, SEMI, ANTI, MARK, ASOF, ASOF_LEFT -> left;
+      case RIGHT, RIGHT_SEMI, RIGHT_ANTI -> !left;
+      case FULL, POSITIONAL -> false;
+    };
+  }
+
+  /** Returns whether a join gives the same without those rows of a side that have no partner. */
+  public static boolean needsPartner(JoinType type, boolean left) {
+    return switch (type) {
+      case INNER, SEMI, RIGHT_SEMI -> true;
+      case LEFT, SINGLE, ANTI -> !left;
+      case RIGHT, RIGHT_ANTI -> left;
+      case FULL, MARK, ASOF, ASOF_LEFT, POSITIONAL -> false;
+    };
+  }
+
   private static Stream<ScanKey> ofJoin(
       Relation.Join join, Expression value, int index, boolean byRows) {
     JoinType type = join.joinType();
     int left = type.keepsLeft() ? join.left().types().size() : 0;
-    boolean follows =
-        switch (type) {
-          case INNER -> true;
-          case LEFT, SINGLE, SEMI, ANTI, MARK, ASOF, ASOF_LEFT -> index < left;
-          case RIGHT, RIGHT_SEMI, RIGHT_ANTI -> index >= left;
-          case FULL, POSITIONAL -> false;
-        };
-    if (!follows) {
+    if (!follows(type, index < left)) {
       return Stream.empty();
     }
     return index < left

@@ -17,11 +17,16 @@ import org.jspecify.annotations.Nullable;
  * @param ends if there are any, a row matters only if it is in the interval of one of them
  * @param head runs over the first pieces of the scan, and gives a row if they have all that a LIMIT
  *     keeps; or null
+ * @param matches null unless few rows matter, and a few columns tell which
  * @param files an entry for each file of the scan, in the same order
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record DynamicFilters(
-    List<Join> joins, List<End> ends, @Nullable Query head, List<FileSpans> files) {
+    List<Join> joins,
+    List<End> ends,
+    @Nullable Query head,
+    @Nullable Matches matches,
+    List<FileSpans> files) {
   /**
    * @param inputs the names of the stage's inputs that it reads
    * @param columns those that it reads of the filtered scan
@@ -41,6 +46,15 @@ public record DynamicFilters(
    */
   @JsonIgnoreProperties(ignoreUnknown = true)
   public record End(String column, boolean greatest, Query query) {}
+
+  /**
+   * @param query reads some columns of the scan itself with its {@link RowPlaces}. It gives no
+   *     intervals, but runs of rows outside of which none matters: a path, a first and a last
+   *     number
+   * @param first how many first rows of a sort it finds, or 0 if each row matches by itself
+   */
+  @JsonIgnoreProperties(ignoreUnknown = true)
+  public record Matches(Query query, long first) {}
 
   /**
    * What is known of one file.
@@ -90,6 +104,6 @@ public record DynamicFilters(
   }
 
   public DynamicFilters withFiles(List<FileSpans> others) {
-    return new DynamicFilters(joins, ends, head, others);
+    return new DynamicFilters(joins, ends, head, matches, others);
   }
 }

@@ -1,12 +1,12 @@
 package io.mangonel.planner.stage;
 
-import io.mangonel.planner.ir.Lists;
 import io.mangonel.planner.stage.StageInput.Column;
 import io.mangonel.planner.stage.StageInput.Exchange;
 import io.mangonel.planner.stage.StageInput.FileSlice;
 import io.mangonel.planner.stage.StageInput.Named;
 import io.mangonel.planner.stage.StageInput.Scan;
 import io.mangonel.planner.stage.StageOutput.Partitioning;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
@@ -91,8 +91,13 @@ public final class PlanText {
   }
 
   private static String filters(DynamicFilters filters) {
-    List<String> by =
-        Lists.concat(filters.keys(), filters.head() == null ? List.of() : List.of("its limit"));
+    List<String> by = new ArrayList<>(filters.keys());
+    if (filters.head() != null) {
+      by.add("its limit");
+    }
+    if (filters.matches() != null) {
+      by.add("its matching rows");
+    }
     return ", pruned by " + String.join(", ", by) + " at run time";
   }
 

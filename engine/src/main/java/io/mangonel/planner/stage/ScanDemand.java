@@ -14,13 +14,15 @@ import org.jspecify.annotations.Nullable;
  * @param firstRows whether a LIMIT may end the scan early
  * @param once whether DuckDB has one reader for it, so that it can come through a pipe
  * @param dynamic null for none. See {@link StageFilters}
+ * @param places whether the last columns of the scan are {@link RowPlaces}. No plan has such a scan
  */
 public record ScanDemand(
     List<String> columns,
     List<List<WantedValues>> filters,
     boolean firstRows,
     boolean once,
-    @JsonIgnore @Nullable DynamicFilters dynamic) {
+    @JsonIgnore @Nullable DynamicFilters dynamic,
+    @JsonIgnore boolean places) {
   /** The filters of one scan that reads every row group. */
   public static final List<List<WantedValues>> UNFILTERED = List.of(List.of());
 
@@ -31,11 +33,15 @@ public record ScanDemand(
 
   public ScanDemand(
       List<String> columns, List<List<WantedValues>> filters, boolean firstRows, boolean once) {
-    this(columns, filters, firstRows, once, null);
+    this(columns, filters, firstRows, once, null, false);
   }
 
   ScanDemand with(DynamicFilters others) {
-    return new ScanDemand(columns, filters, firstRows, once, others);
+    return new ScanDemand(columns, filters, firstRows, once, others, places);
+  }
+
+  ScanDemand withPlaces() {
+    return new ScanDemand(columns, filters, firstRows, once, dynamic, true);
   }
 
   /** Returns the demand for all of some columns in the row groups that the filters leave. */

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.mangonel.core.graph.EdgeKind;
 import io.mangonel.input.FilePin;
 import io.mangonel.input.TextSection;
+import io.mangonel.planner.ir.Lists;
 import io.mangonel.planner.text.Token;
 import io.mangonel.planner.text.Tokens;
 import java.util.ArrayList;
@@ -224,6 +225,22 @@ public sealed interface StageInput {
           Objects.requireNonNull(demand).only(names),
           table,
           division);
+    }
+
+    /** Returns the same scan with the further columns of {@link RowPlaces}. */
+    public Scan withPlaces() {
+      List<Column> all = Lists.concat(columns, RowPlaces.COLUMNS);
+      ScanDemand placed = Objects.requireNonNull(demand).withPlaces();
+      return new Scan(name, function, options, all, splits, files, cut, placed, table, division);
+    }
+
+    public boolean hasPlaces() {
+      return demand != null && demand.places();
+    }
+
+    /** Returns the columns that come from the files. */
+    List<Column> storedColumns() {
+      return hasPlaces() ? columns.subList(0, columns.size() - RowPlaces.COLUMNS.size()) : columns;
     }
 
     /** Returns the scan in which one task reads other slices. */

@@ -262,6 +262,7 @@ public final class TaskSql {
         scan,
         table,
         condition(stage, scan, run.slices().getFirst(), task),
+        "",
         FilePlaces.IN_PLACE);
   }
 
@@ -280,7 +281,15 @@ public final class TaskSql {
       if (end == selected.size() || !shareCall(scan, first, selected.get(end))) {
         List<FileSlice> ofCall =
             selected.subList(start, end).stream().map(Selection::slice).toList();
-        parts.add(read(stage, scan, source(scan, ofCall, task, pins, places), first.where, places));
+        ParquetCall.Source source = source(scan, ofCall, task, pins, places);
+        String placed = "";
+        if (scan.hasPlaces()) {
+          placed =
+              source.sql().startsWith(READ_PARQUET)
+                  ? RowPlaces.byPath(places)
+                  : RowPlaces.byIndex(pinsOf(ofCall, pins));
+        }
+        parts.add(read(stage, scan, source, first.where, placed, places));
         start = end;
       }
     }
@@ -370,17 +379,32 @@ public final class TaskSql {
     return limit + " OFFSET " + range.first();
   }
 
+  /**
+   * @param placed the end of a select list for {@link RowPlaces}, or empty
+   */
   private static InputRows read(
-      StagePlan stage, Scan scan, ParquetCall.Source source, String where, FilePlaces places) {
+      StagePlan stage,
+      Scan scan,
+      ParquetCall.Source source,
+      String where,
+      String placed,
+      FilePlaces places) {
     if (scan.unitesFiles()) {
       // The empty rows bring the columns that none of these files has.
-      String stored = PositionFilters.inFiles(stage, scan, "SELECT * FROM " + source.sql(), where);
+      String stored =
+          PositionFilters.inFiles(
+              stage, scan, "SELECT *" + placed + " FROM " + source.sql(), where);
       return new InputRows(
           "SELECT %s FROM (%s UNION ALL BY NAME %s)"
               .formatted(values(scan, false, places), stored, empty(scan.columns())));
     }
-    boolean typed = hasFileTypes(scan) || source.typed().containsAll(scan.columns());
-    String all = "SELECT " + values(scan, typed, places) + " FROM " + source.sql();
+    boolean typed = hasFileTypes(scan) || source.typed().containsAll(scan.storedColumns());
+    String all =
+        "SELECT "
+            + values(scan, scan.storedColumns(), typed, places)
+            + placed
+            + " FROM "
+            + source.sql();
     String select =
         source.sql().startsWith(READ_PARQUET)
             ? PositionFilters.inFiles(stage, scan, all, where)
@@ -388,7 +412,7 @@ public final class TaskSql {
     if (where.isEmpty()) {
       return new InputRows(
           select,
-          typed && copiedName(scan, places) == null ? source.sql() : "",
+          typed && placed.isEmpty() && copiedName(scan, places) == null ? source.sql() : "",
           source.overlookedRows());
     }
     // Without parentheses a LIMIT would apply to all of a UNION.
@@ -411,8 +435,12 @@ public final class TaskSql {
    * @param typed whether they need no casts
    */
   public static String values(Scan scan, boolean typed, FilePlaces places) {
+    return values(scan, scan.columns(), typed, places);
+  }
+
+  private static String values(Scan scan, List<Column> columns, boolean typed, FilePlaces places) {
     String nameColumn = copiedName(scan, places);
-    return scan.columns().stream()
+    return columns.stream()
         .map(
             column -> {
               String name = Sql.identifier(column.name());
@@ -438,18 +466,21 @@ public final class TaskSql {
       List<String> paths = scan.sections(task, slices).stream().map(places::path).toList();
       return new ParquetCall.Source(call(scan, scan.sectionOptions(), paths, places), Set.of());
     }
-    List<FilePin> files =
-        slices.stream().map(slice -> Objects.requireNonNull(pins.get(slice.path()))).toList();
+    List<FilePin> files = pinsOf(slices, pins);
     String call = call(scan, scan.options(), files.stream().map(places::path).toList(), places);
     if (!mayBeDecoded(scan)) {
       return new ParquetCall.Source(call, Set.of());
     }
     Set<String> columns = new HashSet<>();
-    scan.columns().forEach(column -> columns.add(column.name()));
+    scan.storedColumns().forEach(column -> columns.add(column.name()));
     if (scan.cut() != null) {
       columns.add(scan.cut().column());
     }
     return places.parquet().apply(new ParquetCall(call, files, columns));
+  }
+
+  private static List<FilePin> pinsOf(List<FileSlice> slices, Map<String, FilePin> pins) {
+    return slices.stream().map(slice -> Objects.requireNonNull(pins.get(slice.path()))).toList();
   }
 
   /**

@@ -1,10 +1,12 @@
 package io.mangonel.planner.table;
 
 import io.mangonel.input.FilePin;
+import io.mangonel.planner.ir.Lists;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.stage.ParquetCall;
 import io.mangonel.planner.stage.PositionFilters;
 import io.mangonel.planner.stage.RowHints;
+import io.mangonel.planner.stage.RowPlaces;
 import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.stage.TableField;
 import io.mangonel.planner.stage.TableRead;
@@ -34,6 +36,13 @@ public final class TableSql {
 
   private record Branch(
       Object kind, StageInput.@Nullable RowRange rows, String condition, long mask) {}
+
+  private record Outputs(List<TableField> fields, boolean placed) {
+    List<StageInput.Column> columns() {
+      return Lists.concat(
+          fields.stream().map(TableField::column).toList(), placed ? RowPlaces.COLUMNS : List.of());
+    }
+  }
 
   private record Call(String select, long overlookedRows) {}
 
@@ -65,22 +74,32 @@ public final class TableSql {
   /** Returns the query for some columns of the rows that are not deleted. */
   public String select(TableRead table, List<TableField> fields, List<Piece> pieces)
       throws IOException, SQLException {
+    return select(table, fields, false, pieces);
+  }
+
+  /**
+   * Returns the same query, which may have further columns.
+   *
+   * @param placed whether {@link RowPlaces} follow the fields
+   */
+  public String select(TableRead table, List<TableField> fields, boolean placed, List<Piece> pieces)
+      throws IOException, SQLException {
     return select(
         table,
-        fields,
+        new Outputs(fields, placed),
         pieces,
         new DeletedRows(files, table).of(pieces.stream().map(Piece::file).toList()));
   }
 
   /** Returns a query that includes deleted rows, which is enough for estimates. */
   public String sample(TableRead table, List<TableField> fields, List<Piece> pieces) {
-    return select(table, fields, pieces, Map.of());
+    return select(table, new Outputs(fields, false), pieces, Map.of());
   }
 
   private String select(
-      TableRead table, List<TableField> fields, List<Piece> pieces, Map<FilePin, Deleted> deleted) {
+      TableRead table, Outputs outputs, List<Piece> pieces, Map<FilePin, Deleted> deleted) {
     if (pieces.isEmpty()) {
-      return empty(fields);
+      return empty(outputs.fields);
     }
     Map<Branch, List<FilePin>> branches = new LinkedHashMap<>();
     long masked = 0;
@@ -101,19 +120,20 @@ public final class TableSql {
     branches.forEach(
         (branch, alike) ->
             TableFiles.calls(alike)
-                .forEach(call -> calls.add(call(table, fields, branch, call, deleted))));
+                .forEach(call -> calls.add(call(table, outputs, branch, call, deleted))));
     return RowHints.ahead(
         calls.stream().map(Call::select).collect(Collectors.joining("\n  UNION ALL ")),
         hinted ? calls.stream().mapToLong(Call::overlookedRows).sum() : 0,
-        fields.stream().map(TableField::column).toList());
+        outputs.columns());
   }
 
   private Call call(
       TableRead table,
-      List<TableField> fields,
+      Outputs outputs,
       Branch branch,
       List<FilePin> alike,
       Map<FilePin, Deleted> deleted) {
+    List<TableField> fields = outputs.fields;
     FieldMapping mapping = files.mapping(table, alike);
     mapping.requireIdentified(table.fields(), mapping.layout());
     var call = new ParquetCall(files.from(alike), alike, mapping.aliases(fields));
@@ -125,16 +145,17 @@ public final class TableSql {
     if (branch.mask >= 0) {
       List<Deleted> ofFiles =
           alike.stream().map(file -> Objects.requireNonNull(deleted.get(file))).toList();
-      rows = masked(masks.isDeleted(ofFiles, branch.rows), rows);
+      rows = masked(masks.isDeleted(ofFiles, branch.rows), rows, outputs.placed);
     }
     // The table's names are given outside, where they cannot be taken for the file's columns.
     String select =
         "FROM (SELECT %s FROM %s) AS r(%s)%s"
             .formatted(
-                fields.stream().map(mapping::column).collect(Collectors.joining(", ")),
+                fields.stream().map(mapping::column).collect(Collectors.joining(", "))
+                    + (outputs.placed ? RowPlaces.byIndex(alike) : ""),
                 rows,
-                fields.stream()
-                    .map(field -> Sql.identifier(field.name()))
+                outputs.columns().stream()
+                    .map(column -> Sql.identifier(column.name()))
                     .collect(Collectors.joining(", ")),
                 branch.condition.isEmpty() ? "" : " WHERE " + branch.condition);
     return new Call(select, overlooked);
@@ -153,11 +174,11 @@ public final class TableSql {
    * printed. The volatile barrier keeps the statement's conditions that can fail above the filter,
    * away from deleted rows.
    */
-  private static String masked(String isDeleted, String rows) {
+  private static String masked(String isDeleted, String rows, boolean placed) {
     return """
       (SELECT *, coalesce(gone, system.main.error('no mask')) AS barrier
-      FROM (SELECT *, file_index, %s AS gone FROM %s)
+      FROM (SELECT *, file_index%s, %s AS gone FROM %s)
       WHERE gone = 0)"""
-        .formatted(isDeleted, rows);
+        .formatted(placed ? ", " + PositionFilters.ROW_NUMBER : "", isDeleted, rows);
   }
 }

@@ -23,6 +23,7 @@ class StageFiltersTest {
           List.of(new DynamicFilters.Join("label", QUERY)),
           List.of(new DynamicFilters.End("day", true, QUERY)),
           null,
+          new DynamicFilters.Matches(QUERY, 10),
           List.of(
               new FileSpans(
                   List.of(5L, 7L),
