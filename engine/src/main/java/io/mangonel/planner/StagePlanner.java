@@ -2,6 +2,7 @@ package io.mangonel.planner;
 
 import com.google.common.base.Suppliers;
 import io.mangonel.planner.bind.Binding.Bound;
+import io.mangonel.planner.bind.ConstantQueries;
 import io.mangonel.planner.bind.PartitionPruning;
 import io.mangonel.planner.bind.Sampling;
 import io.mangonel.planner.bind.StatementBinder;
@@ -16,6 +17,7 @@ import io.mangonel.planner.database.RejectedException;
 import io.mangonel.planner.database.SessionSettings;
 import io.mangonel.planner.distribute.DistributeOutcome;
 import io.mangonel.planner.distribute.DistributeRequest;
+import io.mangonel.planner.distribute.ImpliedDays;
 import io.mangonel.planner.distribute.JoinMode;
 import io.mangonel.planner.distribute.PartitionFilter;
 import io.mangonel.planner.distribute.QueryDistributor;
@@ -26,6 +28,7 @@ import io.mangonel.planner.ir.TypeText;
 import io.mangonel.planner.print.SqlPrinter;
 import io.mangonel.planner.prune.ColumnPruning;
 import io.mangonel.planner.prune.ImpliedTimes;
+import io.mangonel.planner.prune.NearTime;
 import io.mangonel.planner.read.FunctionStability;
 import io.mangonel.planner.read.PlanReader;
 import io.mangonel.planner.read.ReadOutcome;
@@ -65,10 +68,12 @@ final class StagePlanner {
 
   private final StatementBinder binder;
   private final PlanReader reader;
+  private final ConstantQueries days;
   private final StageCache cache = new StageCache();
 
   StagePlanner(StatementBinder binder) {
     this.binder = binder;
+    this.days = new ConstantQueries(binder);
     this.reader =
         new PlanReader(new FunctionStability(new HashSet<>(binder.ask(FunctionStability.QUERY))));
   }
@@ -98,8 +103,7 @@ final class StagePlanner {
     try {
       return switch (reader.read(bound.planJson())) {
         case ReadOutcome.Plan plan -> {
-          Relation relation =
-              ImpliedTimes.addedTo(ColumnPruning.prune(plan.relation()), request.settings());
+          Relation relation = withBounds(ColumnPruning.prune(plan.relation()), request, bound);
           Optional<Bound> better =
               sampled
                       || !QueryDistributor.needsSamples(
@@ -125,6 +129,19 @@ final class StagePlanner {
       LOG.debug("that statement is: {}", request.sql());
       return whole(request, bound, "a defect of the planner: " + e, root);
     }
+  }
+
+  /** Adds to its scans the bounds that their conditions on times imply. */
+  private Relation withBounds(Relation statement, PlanRequest request, Bound bound) {
+    Relation withDays =
+        NearTime.offsetMax(request.settings())
+            .map(
+                offset ->
+                    new ImpliedDays(
+                        bound.tables(), offset, sql -> days.of(sql, request.settings())))
+            .map(implied -> implied.addedTo(statement))
+            .orElse(statement);
+    return ImpliedTimes.addedTo(withDays, request.settings());
   }
 
   /**
@@ -239,8 +256,7 @@ final class StagePlanner {
         bound.columns().stream().map(column -> TypeText.parse(column.type())).toList();
 
     var relation =
-        Suppliers.memoize(
-            () -> relation(bound).map(all -> ImpliedTimes.addedTo(all, request.settings())));
+        Suppliers.memoize(() -> relation(bound).map(all -> withBounds(all, request, bound)));
     return WholeStatement.plan(
             new WholeStatement.Text(bound.executable().edited(), prelude, catalog),
             names,

@@ -97,6 +97,10 @@ class DynamicFiltersTest {
           ICEBERG_SLICES | broadcast | $t t JOIN $p p ON date_trunc('day', t.ts) = p.day WHERE n = 9
           ICEBERG_SLICES | broadcast | (FROM $t WHERE v > 3 LIMIT 20 OFFSET 7) t
           ICEBERG_SLICES | auto      | (FROM $t ORDER BY id DESC LIMIT 20) t
+          ONE_OBJECT     | auto      | $t t WHERE id < 9000 OR id BETWEEN 90000 AND 99000
+          ONE_OBJECT     | auto      | $t t WHERE ts < '1969-12-14' OR ts >= '1970-01-19'
+          ONE_OBJECT     | auto      | $t t WHERE strftime(zoned, '%Y%j') = '1970009' AND id > 82000
+          ICEBERG        | broadcast | $t t WHERE year(ts) = 1970 AND dayofyear(ts) = 3 AND id > 82000
           BY_DAY         | auto      | $t t WHERE v = 7 AND id % 41 = 1
           BY_LABEL       | broadcast | $t t WHERE v = 7 AND id % 41 = 1 AND label NOT LIKE '%3'
           ONE_OBJECT     | broadcast | (FROM $t ORDER BY v DESC, id % 997, id LIMIT 2 OFFSET 1) t

@@ -3,6 +3,7 @@ package io.mangonel.planner.bind;
 import io.mangonel.input.FilePin;
 import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.database.RejectedException;
+import io.mangonel.planner.database.SessionSettings;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.source.HivePartitions;
 import io.mangonel.planner.source.ManyFiles;
@@ -134,7 +135,7 @@ public record PartitionPruning(
     try {
       return binder.with(
           (_, connection) -> {
-            connection.apply(settings);
+            connection.apply(SessionSettings.ofPrintedSql(settings));
             return HivePartitions.matching(connection, table, conditions.apply(table), withFirst);
           });
     } catch (RejectedException failedForSomeValue) {

@@ -135,9 +135,14 @@ public final class SessionSettings {
 
   /** Returns the statements for SQL that is printed from a plan, whose divisions are decided. */
   public static List<String> forPrintedSql(SortedMap<String, String> settings) {
+    return statements(ofPrintedSql(settings));
+  }
+
+  /** Returns the settings of {@link #forPrintedSql}. */
+  public static SortedMap<String, String> ofPrintedSql(SortedMap<String, String> settings) {
     var rest = new TreeMap<>(settings);
     rest.remove(EngineSettings.INTEGER_DIVISION);
-    return statements(rest);
+    return rest;
   }
 
   public static SortedMap<String, String> ofDuckDb(SortedMap<String, String> settings) {

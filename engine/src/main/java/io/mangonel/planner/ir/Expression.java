@@ -4,6 +4,7 @@ import static io.mangonel.planner.ir.Types.BOOLEAN;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,6 +76,13 @@ public sealed interface Expression {
   record Conjunction(boolean and, List<Expression> operands, DataType type) implements Expression {
     public Conjunction {
       operands = List.copyOf(operands);
+    }
+
+    /** Returns the parts of a condition that must all hold. */
+    public static Stream<Expression> conjuncts(Expression condition) {
+      return condition instanceof Conjunction all && all.and
+          ? all.operands.stream().flatMap(Conjunction::conjuncts)
+          : Stream.of(condition);
     }
   }
 

@@ -2,7 +2,6 @@ package io.mangonel.planner.prune;
 
 import static io.mangonel.planner.ir.Types.BOOLEAN;
 
-import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.Column;
 import io.mangonel.planner.ir.Expression.ComparisonOperator;
@@ -15,7 +14,6 @@ import io.mangonel.planner.table.TableValues;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -153,10 +151,8 @@ public final class ImpliedTimes {
         .map(
             end ->
                 limit.lower
-                    ? compared(
-                        near.column(), ComparisonOperator.GREATER_OR_EQUAL, end.minus(near.later()))
-                    : compared(
-                        near.column(), ComparisonOperator.LESS_OR_EQUAL, end.plus(near.earlier())));
+                    ? near.compared(ComparisonOperator.GREATER_OR_EQUAL, end.minus(near.later()))
+                    : near.compared(ComparisonOperator.LESS_OR_EQUAL, end.plus(near.earlier())));
   }
 
   /** Returns a condition on the column whose rows are all within a limit. */
@@ -169,8 +165,8 @@ public final class ImpliedTimes {
         .map(
             end ->
                 limit.lower
-                    ? compared(near.column(), ComparisonOperator.GREATER, end.plus(near.earlier()))
-                    : compared(near.column(), ComparisonOperator.LESS, end.minus(near.later())));
+                    ? near.compared(ComparisonOperator.GREATER, end.plus(near.earlier()))
+                    : near.compared(ComparisonOperator.LESS, end.minus(near.later())));
   }
 
   /** Returns the first time of a lower limit, or the last of an upper one. */
@@ -207,18 +203,5 @@ public final class ImpliedTimes {
     } catch (DateTimeException otherForm) {
       return Optional.empty();
     }
-  }
-
-  private static Expression compared(Column column, ComparisonOperator operator, Instant bound) {
-    DataType type = column.type();
-    String sql =
-        type.sql().equals(NearTime.DATE)
-            ? "DATE '" + TableValues.text(LocalDate.ofInstant(bound, ZoneOffset.UTC)) + "'"
-            : "CAST('"
-                + TableValues.text(bound, NearTime.isZoned(type))
-                + "' AS "
-                + type.sql()
-                + ")";
-    return new Expression.Comparison(operator, column, new Constant(sql, type), BOOLEAN);
   }
 }

@@ -4,9 +4,14 @@ import io.mangonel.planner.database.SessionSettings;
 import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.Column;
+import io.mangonel.planner.ir.Expression.ComparisonOperator;
 import io.mangonel.planner.ir.Expression.Constant;
+import io.mangonel.planner.ir.Types;
 import io.mangonel.planner.table.TableValues;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param later by how much it may be later
  */
 public record NearTime(Column column, Duration earlier, Duration later) {
-  static final String DATE = "DATE";
+  private static final String DATE = "DATE";
 
   private static final Set<String> TIMES = Set.of(DATE, "TIMESTAMP", TableValues.ZONED);
   private static final Set<String> UTC = Set.of("UTC", "Etc/UTC", "GMT");
@@ -37,7 +42,7 @@ public record NearTime(Column column, Duration earlier, Duration later) {
    *
    * @param settings by DuckDB's names
    */
-  static Optional<Duration> offsetMax(Map<String, String> settings) {
+  public static Optional<Duration> offsetMax(Map<String, String> settings) {
     return offsetMax(
         settings.getOrDefault(CALENDAR, GREGORIAN).equals(GREGORIAN),
         UTC.contains(settings.getOrDefault(SessionSettings.TIME_ZONE, "")));
@@ -59,7 +64,7 @@ public record NearTime(Column column, Duration earlier, Duration later) {
 
   /** Returns null unless the value is a column of dates or times, or is converted from one. */
   public static @Nullable NearTime of(Expression value, Duration sessionOffsetMax) {
-    if (!TIMES.contains(value.type().sql())) {
+    if (!isTime(value.type())) {
       return null;
     }
     NearTime operand;
@@ -87,7 +92,7 @@ public record NearTime(Column column, Duration earlier, Duration later) {
         return null;
       }
     }
-    Duration cut = value.type().sql().equals(DATE) ? Duration.ofDays(1) : Duration.ZERO;
+    Duration cut = isDate(value.type()) ? Duration.ofDays(1) : Duration.ZERO;
     return operand == null ? null : operand.shifted(offset.plus(cut), offset);
   }
 
@@ -101,6 +106,24 @@ public record NearTime(Column column, Duration earlier, Duration later) {
 
   public NearTime shifted(Duration back, Duration forth) {
     return new NearTime(column, earlier.plus(back), later.plus(forth));
+  }
+
+  /** Returns a comparison of the column with a time. */
+  public Expression compared(ComparisonOperator operator, Instant bound) {
+    DataType type = column.type();
+    String sql =
+        isDate(type)
+            ? "DATE '" + TableValues.text(LocalDate.ofInstant(bound, ZoneOffset.UTC)) + "'"
+            : "CAST('" + TableValues.text(bound, isZoned(type)) + "' AS " + type.sql() + ")";
+    return new Expression.Comparison(operator, column, new Constant(sql, type), Types.BOOLEAN);
+  }
+
+  static boolean isTime(DataType type) {
+    return TIMES.contains(type.sql());
+  }
+
+  public static boolean isDate(DataType type) {
+    return type.sql().equals(DATE);
   }
 
   static boolean isZoned(DataType type) {

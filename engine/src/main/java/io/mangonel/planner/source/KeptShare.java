@@ -201,14 +201,9 @@ public record KeptShare(
 
   private static Stream<Expression> conditions(Relation rows) {
     return rows instanceof Relation.Filter(var input, var above)
-        ? Stream.concat(conditions(input), above.stream().flatMap(KeptShare::conjuncts))
-        : ((Relation.Scan) rows).filters().stream().flatMap(KeptShare::conjuncts);
-  }
-
-  private static Stream<Expression> conjuncts(Expression condition) {
-    return condition instanceof Expression.Conjunction(boolean and, var operands, var _) && and
-        ? operands.stream().flatMap(KeptShare::conjuncts)
-        : Stream.of(condition);
+        ? Stream.concat(
+            conditions(input), above.stream().flatMap(Expression.Conjunction::conjuncts))
+        : ((Relation.Scan) rows).filters().stream().flatMap(Expression.Conjunction::conjuncts);
   }
 
   private static boolean readsOnly(

@@ -4,6 +4,7 @@ import io.mangonel.input.FilePin;
 import io.mangonel.planner.cost.CostModel;
 import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.ir.Columns;
+import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.ComparisonOperator;
 import io.mangonel.planner.ir.Relation;
@@ -107,6 +108,23 @@ public record FilterChances(TableSource table, boolean unopened) {
     return costsAhead(table)
         ? table.slices() != null || areInUnreadFooters(key) || new KnownSpans(table).differ(key)
         : (end.order().descending() || !end.ofSort()) && areApart(key);
+  }
+
+  /**
+   * Returns whether bounds on a column may rule out files or row groups. Those of a snapshot are
+   * not listed yet, and partitions are ruled out by any condition.
+   */
+  public boolean ofConstants(String column, DataType type) {
+    if (table.files().isEmpty()) {
+      return true;
+    }
+    if (!table.function().equals(TaskSql.READ_PARQUET) || table.partitions().contains(column)) {
+      return false;
+    }
+    var spans = new KnownSpans(table);
+    return unopened
+        || !table.partitions().isEmpty()
+        || (spans.pieces() >= FETCHED_PIECES_MIN && spans.areApart(column, type));
   }
 
   public boolean ofHead() {

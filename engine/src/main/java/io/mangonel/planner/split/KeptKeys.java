@@ -2,6 +2,7 @@ package io.mangonel.planner.split;
 
 import io.mangonel.planner.cost.KeySpan;
 import io.mangonel.planner.cost.TableSource.KeyBounds;
+import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.Between;
@@ -27,16 +28,26 @@ import org.jspecify.annotations.Nullable;
  * The values of a column that a condition keeps, in the unit of {@link KeyBounds}. They serve only
  * estimates: a fraction of a second is lost.
  */
-record KeptKeys(String column, List<KeySpan> spans) {
+public record KeptKeys(String column, List<KeySpan> spans) {
   private static final Pattern DATE = Pattern.compile("(?<![0-9])([0-9]{4}-[0-9]{2}-[0-9]{2})'");
   private static final Pattern INTEGER = Pattern.compile("-?[0-9]{1,18}");
   private static final Pattern QUOTED_INTEGER = Pattern.compile("CAST\\('(-?[0-9]{1,18})' AS .*");
+
+  /** Returns a span of about all values of a column that some conditions keep. */
+  public static KeySpan spanOf(String column, List<Expression> conditions, Relation.Scan scan) {
+    return conditions.stream()
+        .flatMap(condition -> of(condition, scan))
+        .filter(kept -> kept.column.equals(column))
+        .flatMap(kept -> kept.spans.stream().reduce(KeySpan::or).stream())
+        .reduce(KeySpan.ALL, KeySpan::and);
+  }
 
   /** Returns what the parts of a condition keep that compare a column with constants. */
   static Stream<KeptKeys> of(Expression condition, Relation.Scan scan) {
     return switch (condition) {
       case Conjunction(boolean and, var operands, var _) when and ->
           operands.stream().flatMap(operand -> of(operand, scan));
+      case Conjunction any when Columns.read(any).size() == 1 -> ofAny(any.operands(), scan);
       case Between between ->
           of(
               column(between.operand(), scan),
@@ -63,6 +74,14 @@ record KeptKeys(String column, List<KeySpan> spans) {
     return column == null || spans.contains(KeySpan.ALL)
         ? Stream.empty()
         : Stream.of(new KeptKeys(column, spans));
+  }
+
+  private static Stream<KeptKeys> ofAny(List<Expression> alternatives, Relation.Scan scan) {
+    List<KeptKeys> each =
+        alternatives.stream().flatMap(one -> of(one, scan).reduce(KeptKeys::and).stream()).toList();
+    return each.size() < alternatives.size()
+        ? Stream.empty()
+        : of(each.getFirst().column, each.stream().flatMap(one -> one.spans.stream()).toList());
   }
 
   /** Returns the values of this column that another condition keeps, too. */

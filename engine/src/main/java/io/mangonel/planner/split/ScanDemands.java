@@ -1,6 +1,7 @@
 package io.mangonel.planner.split;
 
 import io.mangonel.planner.cost.TableSource;
+import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.ComparisonOperator;
 import io.mangonel.planner.ir.Lists;
@@ -157,6 +158,8 @@ public final class ScanDemands {
     return switch (filter) {
       case Expression.Conjunction(boolean and, var operands, var _) when and ->
           operands.stream().flatMap(operand -> wanted(operand, scan));
+      case Expression.Conjunction any when Columns.read(any).size() == 1 ->
+          ofAny(any.operands(), scan);
       case Expression.Between range ->
           ofColumn(
               range.operand(),
@@ -178,6 +181,38 @@ public final class ScanDemands {
               operands.stream().skip(1).map(value -> kept(ComparisonOperator.EQUAL, value)));
       case Expression _ -> Stream.empty();
     };
+  }
+
+  private static Stream<WantedValues> ofAny(List<Expression> alternatives, Relation.Scan scan) {
+    List<WantedValues> each =
+        alternatives.stream()
+            .flatMap(one -> wanted(one, scan).reduce(ScanDemands::both).stream())
+            .toList();
+    if (each.size() < alternatives.size()) {
+      return Stream.empty();
+    }
+    List<Between> intervals = each.stream().flatMap(one -> one.intervals().stream()).toList();
+    // DuckDB reads each row group with a NULL, unless the alternatives are single comparisons.
+    boolean nulls = !alternatives.stream().allMatch(Expression.Comparison.class::isInstance);
+    return Stream.of(
+        new WantedValues(each.getFirst().column(), each.getFirst().text(), intervals, nulls));
+  }
+
+  /** Returns the values that one filter keeps, whose open ends are closed by another. */
+  private static WantedValues both(WantedValues one, WantedValues other) {
+    if (other.intervals().size() > 1) {
+      return one;
+    }
+    Between ends = other.intervals().getFirst();
+    List<Between> closed =
+        one.intervals().stream()
+            .map(
+                own ->
+                    new Between(
+                        own.from() == null ? ends.from() : own.from(),
+                        own.to() == null ? ends.to() : own.to()))
+            .toList();
+    return new WantedValues(one.column(), one.text(), closed, false);
   }
 
   private static Stream<WantedValues> ofColumn(
