@@ -15,6 +15,7 @@ import io.mangonel.planner.cost.Tables;
 import io.mangonel.planner.database.PlanningDatabase;
 import io.mangonel.planner.database.RejectedException;
 import io.mangonel.planner.database.SessionSettings;
+import io.mangonel.planner.distribute.CountedPartitions;
 import io.mangonel.planner.distribute.DistributeOutcome;
 import io.mangonel.planner.distribute.DistributeRequest;
 import io.mangonel.planner.distribute.ImpliedDays;
@@ -34,6 +35,8 @@ import io.mangonel.planner.read.PlanReader;
 import io.mangonel.planner.read.ReadOutcome;
 import io.mangonel.planner.source.KeptShare;
 import io.mangonel.planner.source.LargeTextFiles;
+import io.mangonel.planner.source.ShadowTables.Shadow;
+import io.mangonel.planner.source.SnapshotShadows;
 import io.mangonel.planner.split.ScanDemands;
 import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.stage.SecondScans;
@@ -68,12 +71,12 @@ final class StagePlanner {
 
   private final StatementBinder binder;
   private final PlanReader reader;
-  private final ConstantQueries days;
+  private final ConstantQueries constants;
   private final StageCache cache = new StageCache();
 
   StagePlanner(StatementBinder binder) {
     this.binder = binder;
-    this.days = new ConstantQueries(binder);
+    this.constants = new ConstantQueries(binder);
     this.reader =
         new PlanReader(new FunctionStability(new HashSet<>(binder.ask(FunctionStability.QUERY))));
   }
@@ -103,7 +106,9 @@ final class StagePlanner {
     try {
       return switch (reader.read(bound.planJson())) {
         case ReadOutcome.Plan plan -> {
-          Relation relation = withBounds(ColumnPruning.prune(plan.relation()), request, bound);
+          Relation relation =
+              counted(
+                  withBounds(ColumnPruning.prune(plan.relation()), request, bound), request, bound);
           Optional<Bound> better =
               sampled
                       || !QueryDistributor.needsSamples(
@@ -131,6 +136,25 @@ final class StagePlanner {
     }
   }
 
+  /** Takes what it can from the metadata of tables, unless a join mode is forced. */
+  private Relation counted(Relation statement, PlanRequest request, Bound bound) {
+    Relation counted = statement;
+    for (Shadow table : bound.shadows()) {
+      if (table.reading().snapshot() != null && joinMode(request) == JoinMode.AUTO) {
+        String name = table.source().name();
+        SnapshotShadows snapshots = binder.opener().shadows();
+        counted =
+            new CountedPartitions(
+                    name, Suppliers.memoize(() -> snapshots.partitions(table, statement, true)))
+                .in(counted);
+        if (statement.reads(name) && !counted.reads(name)) {
+          snapshots.requireAccess(table, statement);
+        }
+      }
+    }
+    return counted;
+  }
+
   /** Adds to its scans the bounds that their conditions on times imply. */
   private Relation withBounds(Relation statement, PlanRequest request, Bound bound) {
     Relation withDays =
@@ -138,7 +162,7 @@ final class StagePlanner {
             .map(
                 offset ->
                     new ImpliedDays(
-                        bound.tables(), offset, sql -> days.of(sql, request.settings())))
+                        bound.tables(), offset, sql -> constants.of(sql, request.settings())))
             .map(implied -> implied.addedTo(statement))
             .orElse(statement);
     return ImpliedTimes.addedTo(withDays, request.settings());
@@ -166,6 +190,7 @@ final class StagePlanner {
       tables =
           new PartitionPruning(
                   binder,
+                  constants,
                   request.settings(),
                   table -> PartitionFilter.of(relation, table),
                   () -> Optional.of(relation))
@@ -216,18 +241,20 @@ final class StagePlanner {
                 : stage.source().in(bound.planned(), bound.plannedStartBytes()));
   }
 
+  private static JoinMode joinMode(PlanRequest request) {
+    return switch (request.settings().getOrDefault(SessionSettings.JOIN_MODE, "auto")) {
+      case "hash" -> JoinMode.HASH;
+      case "broadcast" -> JoinMode.BROADCAST;
+      default -> JoinMode.AUTO;
+    };
+  }
+
   private DistributeRequest wanted(
       PlanRequest request,
       Bound bound,
       Relation relation,
       StageOutput root,
       Map<String, TableSource> tables) {
-    JoinMode mode =
-        switch (request.settings().getOrDefault(SessionSettings.JOIN_MODE, "auto")) {
-          case "hash" -> JoinMode.HASH;
-          case "broadcast" -> JoinMode.BROADCAST;
-          default -> JoinMode.AUTO;
-        };
     return new DistributeRequest(
         relation,
         bound.columns().stream().map(Column::name).toList(),
@@ -238,7 +265,7 @@ final class StagePlanner {
             keys -> isQuick(request, keys) ? keySpan(bound, keys) : KeySpan.ALL),
         SessionSettings.forPrintedSql(request.settings()),
         request.slots(),
-        mode,
+        joinMode(request),
         request.isDivided() ? 0 : CostModel.oneStageBelowMs(request.slots(), request.executors()),
         root,
         request.parted() ? DistributeRequest.PARTS_FROM_ROWS : Double.POSITIVE_INFINITY,
@@ -263,6 +290,7 @@ final class StagePlanner {
             types,
             new PartitionPruning(
                     binder,
+                    constants,
                     request.settings(),
                     table -> relation.get().map(all -> PartitionFilter.of(all, table)).orElse(""),
                     relation)

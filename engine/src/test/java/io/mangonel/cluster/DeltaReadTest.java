@@ -187,6 +187,10 @@ class DeltaReadTest {
           "delta_scan('" + path + "')",
           expected);
     }
+    // Only the log's entry for the second file has the number of its rows.
+    String all = "SELECT count(*) FROM delta_scan('" + log.root + "')";
+    assertThat(lake.rows(all, "auto")).containsExactly("[17996]");
+    assertThat(lake.rows(all + " WHERE t IS NULL", "auto")).containsExactly("[8998]");
     String count = "SELECT count(a) FROM delta_scan('" + log.root + "', %s)";
     assertThat(lake.rows(count.formatted("version = 0"))).containsExactly("[18000]");
     assertThat(lake.rows(count.formatted("timestamp = '1970-01-03 12:00:00'")))

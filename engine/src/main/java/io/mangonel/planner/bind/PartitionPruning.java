@@ -1,5 +1,6 @@
 package io.mangonel.planner.bind;
 
+import com.google.common.base.Suppliers;
 import io.mangonel.input.FilePin;
 import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.database.RejectedException;
@@ -36,6 +37,7 @@ import java.util.function.UnaryOperator;
  */
 public record PartitionPruning(
     StatementBinder binder,
+    ConstantQueries constants,
     SortedMap<String, String> settings,
     Function<TableSource, String> conditions,
     Supplier<Optional<Relation>> statement) {
@@ -60,13 +62,27 @@ public record PartitionPruning(
   private Map<String, TableSource> withSnapshots(Binding.Bound bound, boolean divided) {
     Map<String, TableSource> tables = new TreeMap<>(bound.tables());
     for (ShadowTables.Shadow shadow : bound.shadows()) {
-      if (shadow.reading().snapshot() != null) {
-        tables.put(
-            shadow.source().name(),
-            binder.opener().shadows.listed(shadow, statement.get().orElse(null), divided));
+      if (shadow.reading().snapshot() == null) {
+        continue;
+      }
+      String name = shadow.source().name();
+      Optional<Relation> all = statement.get();
+      if (divided && !all.orElseThrow().reads(name)) {
+        tables.remove(name);
+      } else {
+        Relation listed = all.map(known -> withPartitions(known, shadow, divided)).orElse(null);
+        tables.put(name, binder.opener().shadows.listed(shadow, listed, divided));
       }
     }
     return tables;
+  }
+
+  private Relation withPartitions(Relation all, ShadowTables.Shadow table, boolean divided) {
+    return new MatchingPartitions(
+            table.source().name(),
+            Suppliers.memoize(() -> binder.opener().shadows.partitions(table, all, divided)),
+            sql -> constants.of(sql, settings))
+        .addedTo(all);
   }
 
   /** Returns whether the plan's tasks read files whose footers are unknown as one DuckDB would. */

@@ -48,6 +48,10 @@ public final class TableOpener {
     this.shadows = new SnapshotShadows(here.tables, here.database, here.copies);
   }
 
+  public SnapshotShadows shadows() {
+    return shadows;
+  }
+
   public RestCatalogs catalogs() {
     return catalogs;
   }

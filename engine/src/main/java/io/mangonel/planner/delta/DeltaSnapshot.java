@@ -19,6 +19,7 @@ import io.mangonel.input.FilePin;
 import io.mangonel.objectstore.StoredObject;
 import io.mangonel.planner.stage.TableField;
 import io.mangonel.planner.stage.TableRead;
+import io.mangonel.planner.table.PartitionRows;
 import io.mangonel.planner.table.RowFilter;
 import io.mangonel.planner.table.TableException;
 import io.mangonel.planner.table.TableSnapshot;
@@ -179,6 +180,7 @@ public final class DeltaSnapshot implements TableSnapshot {
     var ranges = new ValueRanges(ranged);
     List<FilePin> pins = new ArrayList<>();
     Map<String, TableRead.Rules> rules = new HashMap<>();
+    var counts = new PartitionRows();
     double rows = 0;
     boolean pruned = false;
     try (var batches = snapshot.getScanBuilder().build().getScanFiles(engine, true)) {
@@ -187,8 +189,8 @@ public final class DeltaSnapshot implements TableSnapshot {
         var bounds = new DeltaBounds(constants(file), statistics(file));
         long deleted =
             file.getDeletionVector().map(DeletionVectorDescriptor::getCardinality).orElse(0L);
-        if (!bounds.mayMatch(filter)
-            || deleted == bounds.statistics().path("numRecords").asLong(-1)) {
+        long stored = bounds.statistics().path("numRecords").asLong(-1);
+        if (!bounds.mayMatch(filter) || deleted == stored) {
           pruned = true;
           continue;
         }
@@ -204,6 +206,7 @@ public final class DeltaSnapshot implements TableSnapshot {
           throw TableException.unsupported(title, pin.path() + " twice");
         }
         pins.add(pin);
+        counts.add(bounds.constants(), stored - deleted);
         ranged.forEach(column -> bounds.addTo(ranges, pin, column));
         rows += rows(file, bounds.statistics());
       }
@@ -219,6 +222,7 @@ public final class DeltaSnapshot implements TableSnapshot {
         new TableRead(title, identity(), fields, rules, List.of(), List.of(), null, null),
         ranges.distinctMax(),
         ranges.spans(),
+        counts,
         null);
   }
 

@@ -4,6 +4,7 @@ import io.mangonel.input.FilePin;
 import io.mangonel.planner.database.PlannerLimits;
 import io.mangonel.planner.stage.TableField;
 import io.mangonel.planner.stage.TableRead;
+import io.mangonel.planner.table.PartitionRows;
 import io.mangonel.planner.table.TableException;
 import io.mangonel.planner.table.TableSnapshot;
 import io.mangonel.planner.table.ValueRanges;
@@ -61,6 +62,7 @@ final class IcebergListing {
   private final List<TableField> ranged;
   private final ValueRanges ranges;
   private final List<FilePin> sample = new ArrayList<>();
+  private final PartitionRows counts = new PartitionRows();
   private int fileCount;
   private int partitionCount;
   private double rows;
@@ -112,6 +114,11 @@ final class IcebergListing {
     FilePin pin = pin(data);
     Map<Integer, @Nullable String> constants = constants(task);
     measure(data, pin, constants);
+    counts.add(
+        constants,
+        byKey || !location.isEmpty()
+            ? -1
+            : data.recordCount() - (vector == null ? 0 : vector.rows()));
     boolean sampled = fileCount++ % SAMPLED_ONE_IN == 0;
     if (slicer != null) {
       slicer.addData(data, pin.path());
@@ -283,6 +290,7 @@ final class IcebergListing {
         new TableRead(title, identity, columns, special, positions, byKey, vending, null),
         ranges.distinctMax(),
         sliced == null ? ranges.spans() : Map.of(),
+        counts,
         sliced);
   }
 }

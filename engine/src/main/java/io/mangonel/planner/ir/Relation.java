@@ -385,6 +385,11 @@ public sealed interface Relation {
     return scans;
   }
 
+  /** Returns whether it has a scan of a table. */
+  default boolean reads(String table) {
+    return has(operator -> operator instanceof Scan scan && scan.table().equals(table));
+  }
+
   private static void collectScans(Relation relation, List<Scan> scans) {
     if (relation instanceof Scan scan) {
       scans.add(scan);

@@ -75,6 +75,7 @@ public final class SnapshotShadows {
       return read.keys().stream().mapToLong(keys -> keys.files().size()).sum()
           + read.positions().size()
           + read.fields().size()
+          + listing.partitions().size() / SPANS_PER_FILE
           + listing.spans().values().stream().mapToLong(Map::size).sum() / SPANS_PER_FILE
           + (listing.sliced() == null ? 0 : listing.sliced().pins().size())
           + Math.max(listing.files().size(), foreign.size());
@@ -246,6 +247,22 @@ public final class SnapshotShadows {
   private static void probe(Shadow shadow, Listing listing) throws IOException {
     if (!listing.files().isEmpty() && listing.files().getFirst().needsCopy()) {
       snapshot(shadow).storage().require(listing.files().getFirst().path());
+    }
+  }
+
+  /** Returns the partitions that {@link #listed} would give the files of, and opens none. */
+  public ListedPartitions partitions(Shadow shadow, Relation statement, boolean divided) {
+    return new ListedPartitions(
+        snapshot(shadow).fields(), listing(shadow, statement, divided).partitions());
+  }
+
+  /** Fails if the store refuses the table's files to a statement that needs only its metadata. */
+  public void requireAccess(Shadow shadow, Relation statement) {
+    Listing listing = listing(shadow, statement, true);
+    try {
+      probe(shadow, listing);
+    } catch (IOException failed) {
+      throw unreadable(listing, failed);
     }
   }
 

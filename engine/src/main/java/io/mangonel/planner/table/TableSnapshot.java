@@ -27,6 +27,7 @@ public interface TableSnapshot {
       TableRead read,
       Map<String, Double> distinctMax,
       Map<String, Map<String, ValueSpan>> spans,
+      PartitionRows partitions,
       @Nullable Sliced sliced) {
     public Map<String, ValueSpan> spansOf(FilePin file) {
       return spans.getOrDefault(file.path(), Map.of());
