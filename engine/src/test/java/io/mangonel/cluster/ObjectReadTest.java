@@ -58,6 +58,11 @@ class ObjectReadTest {
         FROM range(1000000) r(i);
       COPY t TO '{d}/big.parquet';
       COPY (SELECT id, s, f, {x: n.x, y: id} AS n FROM t WHERE k = 0 LIMIT 9000) TO '{d}/fields.parquet';
+      COPY (SELECT r::INT AS i, (r + 3e9)::UINTEGER AS u, -r AS b, (r / 8)::DECIMAL(12, 3) AS m,
+          DATE '1969-01-01' + r::INT AS d, make_timestamp(r * 1001) AS ts, 'ü' || r AS s,
+          if(id % 9 = 0, NULL, r) AS n
+        FROM (SELECT id, (hash(id % 20000, id // 122880) % 1000000)::BIGINT AS r FROM t))
+        TO '{d}/blooms.parquet';
       COPY (FROM t LIMIT 30000) TO '{d}/hive' (FORMAT parquet, PARTITION_BY k);
       COPY (SELECT id, k, d FROM t LIMIT 90) TO '{d}/csv' (FORMAT csv, PARTITION_BY k);
       COPY (SELECT id, k, d, n FROM t LIMIT 90) TO '{d}/json'
@@ -112,6 +117,30 @@ class ObjectReadTest {
     Rows rows = cluster.rows(sql.replace("{d}", url), Map.of("mangonel_join_mode", mode));
     assertThat(rows.toString().replace(url, local))
         .isEqualTo(Rows.ofPlainDuckDb(sql.replace("{d}", local)).toString());
+  }
+
+  /** Each row group has values from end to end, so only its Bloom filter rules it out. */
+  @ParameterizedTest
+  @ValueSource(strings = {"i", "u", "b", "m", "d", "ts", "s", "n"})
+  void rowGroupsThatABloomFilterRulesOutAreNotFetched(String column) throws Exception {
+    String file = "'" + data.resolve("blooms.parquet") + "'";
+    List<List<Object>> some =
+        Rows.ofPlainDuckDb(
+                "SELECT %s::VARCHAR FROM %s LIMIT 2 OFFSET 300001".formatted(column, file))
+            .values();
+    String name = "blooms" + copies++;
+    bucket.put(name + "/blooms.parquet", data.resolve("blooms.parquet"));
+    long before = bucket.relay().responseBytes();
+
+    assertAnswer(
+        "SELECT count(*) FROM '{d}/blooms.parquet' WHERE %s IN ('%s', '%s')"
+            .formatted(column, some.getFirst().getFirst(), some.getLast().getFirst()),
+        data.toString(),
+        bucket.url(name),
+        "auto");
+
+    assertThat(bucket.relay().responseBytes() - before)
+        .isLessThan(Files.size(data.resolve("blooms.parquet")) / 8 / 2);
   }
 
   /** The second object is large enough for a pipe. Without partitions the statement runs whole. */

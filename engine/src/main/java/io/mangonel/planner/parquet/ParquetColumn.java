@@ -3,6 +3,8 @@ package io.mangonel.planner.parquet;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Objects;
@@ -128,6 +130,29 @@ public record ParquetColumn(String name, Kind kind, int width, int scale) {
     }
     BigDecimal number = number(bound);
     return number == null ? null : number.compareTo(new BigDecimal(value));
+  }
+
+  /** Returns the bytes by which it stores a value of {@link WantedValues}, or null if in doubt. */
+  byte @Nullable [] stored(String value) {
+    if (kind == Kind.TEXT) {
+      return value.getBytes(StandardCharsets.UTF_8);
+    }
+    if (width == 0 || kind == Kind.DOUBLE || kind == Kind.OTHER) {
+      return null;
+    }
+    try {
+      BigDecimal number = new BigDecimal(value);
+      long bits =
+          (kind == Kind.DATE
+                  ? number.divide(BigDecimal.valueOf(DAY_SECONDS), 0, RoundingMode.UNNECESSARY)
+                  : number.movePointRight(scale))
+              .toBigIntegerExact()
+              .longValue();
+      var bytes = ByteBuffer.allocate(Long.BYTES).order(ByteOrder.LITTLE_ENDIAN).putLong(bits);
+      return Arrays.copyOf(bytes.array(), width);
+    } catch (ArithmeticException finer) {
+      return null;
+    }
   }
 
   private @Nullable BigDecimal number(String bound) {

@@ -6,8 +6,10 @@ import io.mangonel.input.FilePin;
 import io.mangonel.input.ParquetCopies;
 import io.mangonel.input.ParquetCopies.Span;
 import io.mangonel.objectstore.ParallelCalls;
+import io.mangonel.planner.parquet.BloomFilters;
 import io.mangonel.planner.parquet.ParquetChunk;
 import io.mangonel.planner.parquet.ParquetLayout;
+import io.mangonel.planner.parquet.ParquetLayout.Group;
 import io.mangonel.planner.stage.ScanDemand;
 import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.stage.WantedValues;
@@ -24,6 +26,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,7 +75,8 @@ public final class ColumnChunks {
         open,
         ParquetCopies.FILES_AT_ONCE,
         demand -> {
-          var layout = ParquetLayout.read(Path.of(Objects.requireNonNull(sparse.get(demand.file))));
+          Path copy = Path.of(Objects.requireNonNull(sparse.get(demand.file)));
+          var layout = ParquetLayout.read(copy);
           if (layout.isEmpty()) {
             // DuckDB reads some footers that tell nothing here about the places of the chunks.
             if (demand.file.bytes() <= bytesMax) {
@@ -80,7 +84,16 @@ public final class ColumnChunks {
             }
             return;
           }
-          List<Span> spans = spans(demand, layout.get());
+          Predicate<Group> read = group -> !demand.filters.stream().allMatch(group::excludes);
+          if (hasTellingBlooms(demand, layout.get())) {
+            parquet.fetch(demand.file, spans(demand, layout.get(), _ -> false), List.of(demand));
+            var blooms = new BloomFilters(copy);
+            read =
+                group ->
+                    !demand.filters.stream()
+                        .allMatch(scan -> group.excludes(scan) || blooms.exclude(group, scan));
+          }
+          List<Span> spans = spans(demand, layout.get(), read);
           if (spans.stream().mapToLong(span -> span.end() - span.start()).sum() <= bytesMax) {
             parquet.fetch(demand.file, spans, demand);
           }
@@ -88,20 +101,30 @@ public final class ColumnChunks {
     return paths;
   }
 
+  /** Returns whether Bloom filters may rule out a row group that its bounds do not. */
+  private static boolean hasTellingBlooms(Demand demand, ParquetLayout layout) {
+    return layout.groups().stream()
+        .anyMatch(
+            group ->
+                demand.filters.stream()
+                    .anyMatch(
+                        scan -> !group.excludes(scan) && BloomFilters.mayExclude(group, scan)));
+  }
+
   /** A span reaches to the next start, because old writers gave their chunks too small a size. */
-  private static List<Span> spans(Demand demand, ParquetLayout layout) {
+  private static List<Span> spans(Demand demand, ParquetLayout layout, Predicate<Group> mayMatch) {
     NavigableSet<Long> starts = new TreeSet<>();
-    for (ParquetLayout.Group group : layout.groups()) {
+    for (Group group : layout.groups()) {
       group.chunks().forEach(chunk -> Collections.addAll(starts, chunk.start(), chunk.bloom()));
     }
     SortedSet<Long> wanted = new TreeSet<>();
     long end = 0;
-    for (ParquetLayout.Group group : layout.groups()) {
+    for (Group group : layout.groups()) {
       end += group.rows();
       boolean read =
           (demand.rows == null
                   || (demand.rows.first() < end && demand.rows.last() >= end - group.rows()))
-              && !demand.filters.stream().allMatch(group::excludes);
+              && mayMatch.test(group);
       for (ParquetChunk chunk : group.chunks()) {
         if (demand.columns.contains(chunk.column().name().toLowerCase(Locale.ROOT))) {
           // DuckDB probes the Bloom filters of row groups that it goes on to skip, too.
