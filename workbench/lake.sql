@@ -1,4 +1,4 @@
--- Queries that need a small part of a sorted table, which no constant tells:
+-- Queries that need a small part of a table, which no constant tells:
 -- mangonel bench lake --file workbench/lake.sql
 -- 1: the latest rows
 SELECT l_orderkey, l_linenumber, l_shipdate, l_comment
@@ -14,3 +14,7 @@ ORDER BY ALL;
 SELECT n_name, sum(l_extendedprice), max(l_comment)
 FROM lineitem JOIN nation ON l_orderkey BETWEEN n_nationkey * 200000 AND n_nationkey * 200000 + 50000
 WHERE n_name IN ('FRANCE', 'JAPAN') GROUP BY ALL ORDER BY ALL;
+-- 5: a few rows of one part, which no bounds tell
+SELECT * FROM lineitem WHERE l_partkey = 123456 AND l_quantity < 10 ORDER BY l_orderkey, l_linenumber;
+-- 6: the dearest rows
+SELECT * FROM lineitem ORDER BY l_extendedprice DESC, l_orderkey, l_linenumber LIMIT 3;

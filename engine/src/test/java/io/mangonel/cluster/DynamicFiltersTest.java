@@ -218,7 +218,7 @@ class DynamicFiltersTest {
         "SELECT v, length(note) FROM $t ORDER BY v LIMIT 5",
         "SELECT t.id, t.note, n FROM $t t JOIN $p p ON hash(t.id) = hash(p.id) AND t.v + p.n > 300",
         "SELECT t.id, t.note, n FROM $p p JOIN $t t ON t.v = p.n ORDER BY p.n, hash(t.id) LIMIT 3",
-        "SELECT t.note, n FROM $t t LEFT JOIN $p p ON t.v = p.n AND t.id > p.id ORDER BY n, hash(t.id) LIMIT 3",
+        "SELECT note, n FROM $t t LEFT JOIN $p p ON v = n AND t.id > p.id ORDER BY n, hash(t.id) LIMIT 3",
         "SELECT n, note FROM $p p LEFT JOIN $t t ON hash(t.id) = hash(p.id + 1) AND t.v > p.n * 50",
         ROWS + "$t t ANTI JOIN $p p ON t.v = p.n WHERE hash(t.id) % 30000 = 7",
         "SELECT n, hash(id) IN (SELECT if(id = 9, NULL, hash(id)) FROM $t WHERE note > '1') FROM $p",

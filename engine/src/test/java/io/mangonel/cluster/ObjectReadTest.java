@@ -124,7 +124,7 @@ class ObjectReadTest {
   @ValueSource(strings = {"i", "u", "b", "m", "d", "ts", "s", "n"})
   void rowGroupsThatABloomFilterRulesOutAreNotFetched(String column) throws Exception {
     String file = "'" + data.resolve("blooms.parquet") + "'";
-    List<List<Object>> some =
+    var some =
         Rows.ofPlainDuckDb(
                 "SELECT %s::VARCHAR FROM %s LIMIT 2 OFFSET 300001".formatted(column, file))
             .values();

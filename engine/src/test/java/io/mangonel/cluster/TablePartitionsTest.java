@@ -157,7 +157,8 @@ class TablePartitionsTest {
   @Test
   void eachScanKeepsItsPartitions() throws Exception {
     assertAnswers(
-        "SELECT id FROM $t WHERE day::DATE = '2026-01-08' UNION ALL SELECT id FROM $t WHERE lower(region) = 'eu'");
+        "SELECT id FROM $t WHERE day::DATE = '2026-01-08'"
+            + " UNION ALL SELECT id FROM $t WHERE lower(region) = 'eu'");
   }
 
   @Test

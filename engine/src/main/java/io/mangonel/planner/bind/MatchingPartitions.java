@@ -7,9 +7,8 @@ import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.Operation;
 import io.mangonel.planner.ir.Expression.Operator;
-import io.mangonel.planner.ir.Inputs;
-import io.mangonel.planner.ir.Lists;
 import io.mangonel.planner.ir.Relation;
+import io.mangonel.planner.ir.ScanFilters;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.print.ExpressionPrinter;
 import io.mangonel.planner.source.ListedPartitions;
@@ -35,23 +34,16 @@ import java.util.stream.Stream;
 record MatchingPartitions(
     String table, Supplier<ListedPartitions> listed, Function<String, Optional<String>> ask) {
   Relation addedTo(Relation relation) {
-    return switch (relation) {
-      case Relation.Scan scan -> withLists(scan, scan.filters());
-      case Relation.Filter(Relation.Scan scan, var conditions) ->
-          new Relation.Filter(
-              withLists(scan, Lists.concat(scan.filters(), conditions)), conditions);
-      case Relation other -> Inputs.replaced(other, this::addedTo);
-    };
+    return ScanFilters.added(relation, this::lists);
   }
 
-  private Relation withLists(Relation.Scan scan, List<Expression> all) {
+  private List<Expression> lists(Relation.Scan scan, List<Expression> all) {
     List<Expression> computed =
         all.stream()
-            .flatMap(Expression.Conjunction::conjuncts)
             .filter(each -> each.isStable() && !Barrier.isIn(each) && !Barrier.cannotFail(each))
             .toList();
     if (!scan.table().equals(table) || computed.isEmpty()) {
-      return scan;
+      return List.of();
     }
     ListedPartitions partitions = listed.get();
     List<Expression> conditions =
@@ -61,9 +53,9 @@ record MatchingPartitions(
     List<Integer> columns = List.copyOf(Columns.read(conditions));
     List<Partition> values = partitions.by(scan, columns).orElseThrow();
     if (values.size() < 2) {
-      return scan;
+      return List.of();
     }
-    List<Expression> filters = new ArrayList<>(scan.filters());
+    List<Expression> filters = new ArrayList<>();
     ask.apply(query(scan, columns, values, conditions))
         .map(kept -> Stream.of(kept.split(" ", -1)).map(Integer::valueOf).map(values::get).toList())
         .ifPresent(
@@ -74,7 +66,7 @@ record MatchingPartitions(
                     among(new Expression.Column(column, scan.types().get(column)), kept, i));
               }
             });
-    return new Relation.Scan(scan.table(), scan.columns(), scan.types(), filters);
+    return filters;
   }
 
   /** The query gives the numbers of the partitions that match, or else that of the first. */
@@ -98,7 +90,9 @@ record MatchingPartitions(
         conditions.stream()
             .map(each -> "(" + printer.print(each) + ")")
             .collect(Collectors.joining(" AND "));
-    return "SELECT coalesce(string_agg(n, ' ' ORDER BY n), '0') FROM (SELECT unnest(range(%s)) AS n, %s) WHERE %s"
+    return """
+      SELECT coalesce(string_agg(n, ' ' ORDER BY n), '0')
+      FROM (SELECT unnest(range(%s)) AS n, %s) WHERE %s"""
         .formatted(values.size(), lists, all);
   }
 

@@ -16,7 +16,6 @@ import io.mangonel.planner.table.PartitionRows.Partition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
@@ -47,10 +46,14 @@ public record CountedPartitions(String table, Supplier<ListedPartitions> listed)
   }
 
   private static boolean needsOnlyCounts(AggregateCall call) {
-    return call.isStable()
-        && !call.exportState()
-        && (Set.of(COUNT, "min", "max").contains(call.name()) && call.arguments().size() <= 1
-            || (call.distinct() && call.name().equals("count")));
+    boolean byCounts =
+        switch (call.name()) {
+          case COUNT -> true;
+          case "min", "max" -> call.arguments().size() == 1;
+          case "count" -> call.distinct();
+          default -> false;
+        };
+    return byCounts && call.isStable() && !call.exportState();
   }
 
   /** The constants of a row policy's hidden partitions might be computed ahead of its barrier. */

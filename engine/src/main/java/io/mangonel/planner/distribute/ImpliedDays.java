@@ -8,9 +8,8 @@ import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.ComparisonOperator;
 import io.mangonel.planner.ir.Expression.Conjunction;
-import io.mangonel.planner.ir.Inputs;
-import io.mangonel.planner.ir.Lists;
 import io.mangonel.planner.ir.Relation;
+import io.mangonel.planner.ir.ScanFilters;
 import io.mangonel.planner.print.ExpressionPrinter;
 import io.mangonel.planner.prune.DayCondition;
 import io.mangonel.planner.prune.NearTime;
@@ -51,31 +50,13 @@ public record ImpliedDays(
 
   private static final int LONG_GAP_DAYS = 7;
 
-  /** Gives the first and last day of each gap, and none if the conditions keep NULL. */
-  private static final String GAPS =
-      """
-      WITH tried AS (SELECT n, coalesce(%s, false) AS kept
-        FROM (SELECT n, CAST(DATE '1970-01-01' + CAST(n AS INTEGER)%s AS %s) AS c0
-          FROM (FROM generate_series(%s, %s) UNION ALL SELECT NULL) AS days(n)))
-      SELECT coalesce(string_agg(first || ' ' || last, ' ' ORDER BY first), '')
-      FROM (SELECT min(n) AS first, max(n) AS last
-        FROM (SELECT n, n - row_number() OVER (ORDER BY n) AS gap FROM tried WHERE NOT kept AND n IS NOT NULL)
-        GROUP BY gap)
-      WHERE NOT EXISTS (FROM tried WHERE kept AND n IS NULL)""";
-
   public Relation addedTo(Relation relation) {
-    return switch (relation) {
-      case Relation.Scan scan -> bounded(scan, scan.filters());
-      case Relation.Filter(Relation.Scan scan, var conditions) ->
-          new Relation.Filter(bounded(scan, Lists.concat(scan.filters(), conditions)), conditions);
-      case Relation other -> Inputs.replaced(other, this::addedTo);
-    };
+    return ScanFilters.added(relation, this::bounds);
   }
 
-  private Relation bounded(Relation.Scan scan, List<Expression> conditions) {
+  private List<Expression> bounds(Relation.Scan scan, List<Expression> conditions) {
     Map<Expression, List<DayCondition>> byTime = new LinkedHashMap<>();
     conditions.stream()
-        .flatMap(Conjunction::conjuncts)
         .flatMap(condition -> DayCondition.of(condition, offsetMax).stream())
         .forEach(each -> byTime.computeIfAbsent(each.time(), _ -> new ArrayList<>()).add(each));
     List<Expression> bounds = new ArrayList<>();
@@ -88,10 +69,7 @@ public record ImpliedDays(
             }
           }
         });
-    return bounds.isEmpty()
-        ? scan
-        : new Relation.Scan(
-            scan.table(), scan.columns(), scan.types(), Lists.concat(bounds, scan.filters()));
+    return bounds;
   }
 
   private boolean maySkip(Relation.Scan scan, Expression.Column column) {
@@ -120,17 +98,29 @@ public record ImpliedDays(
         conditions.stream()
             .map(each -> "(" + printer.print(each.condition()) + ")")
             .collect(Collectors.joining(" AND "));
-    // A zone's day may have no midnight.
-    String noon = NearTime.isDate(type) ? "" : " + INTERVAL 12 HOUR";
-    String[] ends =
-        ask.apply(GAPS.formatted(all, noon, type.sql(), tried.smallest(), tried.largest()))
-            .orElse("")
-            .split(" ", -1);
+    String[] ends = ask.apply(query(tried, type, all)).orElse("").split(" ", -1);
     List<KeySpan> gaps = new ArrayList<>();
     for (int i = 0; i + 1 < ends.length; i += 2) {
       gaps.add(new KeySpan(Long.parseLong(ends[i]), Long.parseLong(ends[i + 1])));
     }
     return gaps.size() <= GAPS_MAX ? gaps : likeliest(gaps);
+  }
+
+  /** The query gives the first and last day of each gap, and none if the condition keeps NULL. */
+  private static String query(KeySpan tried, DataType type, String condition) {
+    // A zone's day may have no midnight.
+    String noon = NearTime.isDate(type) ? "" : " + INTERVAL 12 HOUR";
+    return """
+      WITH tried AS (SELECT n, coalesce(%s, false) AS kept
+        FROM (SELECT n, CAST(DATE '1970-01-01' + CAST(n AS INTEGER)%s AS %s) AS c0
+          FROM (FROM generate_series(%s, %s) UNION ALL SELECT NULL) AS days(n)))
+      SELECT coalesce(string_agg(first || ' ' || last, ' ' ORDER BY first), '')
+      FROM (SELECT min(n) AS first, max(n) AS last
+        FROM (SELECT n, n - row_number() OVER (ORDER BY n) AS gap
+          FROM tried WHERE NOT kept AND n IS NOT NULL)
+        GROUP BY gap)
+      WHERE NOT EXISTS (FROM tried WHERE kept AND n IS NULL)"""
+        .formatted(condition, noon, type.sql(), tried.smallest(), tried.largest());
   }
 
   /** Most rows are of the recent past. */

@@ -1,5 +1,6 @@
 package io.mangonel.planner.distribute;
 
+import com.google.common.base.Suppliers;
 import com.google.common.collect.Iterables;
 import io.mangonel.core.graph.EdgeKind;
 import io.mangonel.input.FilePin;
@@ -45,6 +46,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Writes drafts as stages: SQL, inputs with their carriers and splits, output. */
@@ -147,6 +149,16 @@ final class StageWriter {
     boolean inParts = output instanceof StageOutput.Result && stageTasks > 1;
     SortedMap<String, SortedSet<String>> scanned = new TreeMap<>();
     collect(rows.relation(), scanned);
+    Supplier<DynamicFilterWriter> filters =
+        Suppliers.memoize(
+            () ->
+                new DynamicFilterWriter(
+                    request,
+                    rows.relation(),
+                    stageTasks,
+                    drafts,
+                    names,
+                    part -> SqlPrinter.print(names.renamed(aroundFaults(part)))));
     List<StageInput> inputs = new ArrayList<>();
     scanned.forEach(
         (table, columns) -> {
@@ -154,7 +166,7 @@ final class StageWriter {
           if (source(table).division().isPresent()) {
             scan = TextRanges.of(scan, source(table), ScanDemands.of(rows.relation(), table));
           }
-          inputs.add(demanded(scan, table, rows.relation(), stageTasks));
+          inputs.add(demanded(scan, table, rows.relation(), stageTasks, filters));
         });
     for (ReadOutput read : ReadOutput.in(rows.relation(), drafts)) {
       inputs.add(exchange(read.producer(), read.reading(), stageTasks));
@@ -181,18 +193,16 @@ final class StageWriter {
   }
 
   /** Adds to a table's scan what its tasks need in order to fetch and open little of it. */
-  private StageInput.Scan demanded(StageInput.Scan scan, String table, Relation stage, int tasks) {
+  private StageInput.Scan demanded(
+      StageInput.Scan scan,
+      String table,
+      Relation stage,
+      int tasks,
+      Supplier<DynamicFilterWriter> writer) {
     TableSource source = source(table);
     Optional<DynamicFilters> filters =
         FilterChances.exist(source, stage, table, ReplicatedScans.isReplicated(table) ? 1 : tasks)
-            ? new DynamicFilterWriter(
-                    request,
-                    stage,
-                    tasks,
-                    drafts,
-                    names,
-                    rows -> SqlPrinter.print(names.renamed(aroundFaults(rows))))
-                .of(table, scan)
+            ? writer.get().of(table, scan)
             : Optional.empty();
     if (filters.isEmpty() && scan.files().stream().noneMatch(FilePin::needsCopy)) {
       return scan;
