@@ -141,13 +141,13 @@ final class StagePlanner {
     Relation counted = statement;
     for (Shadow table : bound.shadows()) {
       if (table.reading().snapshot() != null && joinMode(request) == JoinMode.AUTO) {
-        String name = table.source().name();
         SnapshotShadows snapshots = binder.opener().shadows();
-        counted =
+        var partitions =
             new CountedPartitions(
-                    name, Suppliers.memoize(() -> snapshots.partitions(table, statement, true)))
-                .in(counted);
-        if (statement.reads(name) && !counted.reads(name)) {
+                table.source().name(),
+                Suppliers.memoize(() -> snapshots.partitions(table, statement, true)));
+        counted = partitions.in(counted);
+        if (partitions.areUsed()) {
           snapshots.requireAccess(table, statement);
         }
       }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mangonel.planner.iceberg.IcebergWriter;
+import io.mangonel.planner.ir.Sql;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -159,6 +160,25 @@ class TablePartitionsTest {
     assertAnswers(
         "SELECT id FROM $t WHERE day::DATE = '2026-01-08'"
             + " UNION ALL SELECT id FROM $t WHERE lower(region) = 'eu'");
+  }
+
+  @Test
+  void aPartitionWithALineEndIsKept() throws Exception {
+    Path path = lake.data.resolve("ends");
+    var schema = IcebergWriter.schema("id long", "region string");
+    var writer = new IcebergWriter(path, "file:" + path, schema, 2, lake.duckDb);
+    writer.table().updateSpec().addField("region").commit();
+    for (String region : List.of("eu", "eu\r", "e\0u\\n", "us")) {
+      writer.append("SELECT 1 AS id, " + Sql.literal(region) + " AS region", region);
+    }
+    String sql = "SELECT %s FROM " + writer.scan("") + " WHERE %s";
+
+    assertThat(lake.rows(sql.formatted("sum(id)", "contains(upper(region), 'EU')"), "auto"))
+        .containsExactly("[2]");
+    assertThat(lake.rows(sql.formatted("sum(id), count(*)", "length(region) > 3"), "auto"))
+        .containsExactly("[1, 1]");
+    assertThat(lake.rows(sql.formatted("count(*)", "length(region) > 2"), "auto"))
+        .containsExactly("[2]");
   }
 
   @Test

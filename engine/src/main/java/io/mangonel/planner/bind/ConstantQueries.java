@@ -38,6 +38,7 @@ public final class ConstantQueries {
             binder.with(
                 (_, connection) -> {
                   connection.apply(SessionSettings.ofPrintedSql(settings));
+                  connection.limitTime(settings);
                   return String.valueOf(connection.rows(sql).getFirst().getFirst());
                 });
       } catch (RejectedException failed) {

@@ -152,6 +152,7 @@ public record PartitionPruning(
       return binder.with(
           (_, connection) -> {
             connection.apply(SessionSettings.ofPrintedSql(settings));
+            connection.limitTime(settings);
             return HivePartitions.matching(connection, table, conditions.apply(table), withFirst);
           });
     } catch (RejectedException failedForSomeValue) {

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Properties;
 import java.util.Set;
@@ -166,6 +167,7 @@ public final class PlanningDatabase implements AutoCloseable {
   /** The next borrower sees none of the macros that this one saw. */
   public void giveBack(PlanningConnection connection) {
     connection.searchIn(NO_DEFINITIONS);
+    connection.limitTime(Collections.emptySortedMap());
     free.addFirst(connection);
   }
 

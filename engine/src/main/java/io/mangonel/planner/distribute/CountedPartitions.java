@@ -23,11 +23,26 @@ import java.util.stream.IntStream;
  * Answers counts, extremes and different values from the metadata of an Iceberg or Delta table, if
  * they read no other columns than those of its partitions. One row stands for each partition.
  */
-public record CountedPartitions(String table, Supplier<ListedPartitions> listed) {
-  /** Each is a row of constants in a stage's SQL. */
+public final class CountedPartitions {
+  /** Each is a row of constants in a stage's SQL, for each scan that it stands in for. */
   private static final int PARTITIONS_MAX = 5_000;
 
   private static final String COUNT = "count_star";
+
+  private final String table;
+  private final Supplier<ListedPartitions> listed;
+  private int partitionsLeft = PARTITIONS_MAX;
+  private boolean used;
+
+  public CountedPartitions(String table, Supplier<ListedPartitions> listed) {
+    this.table = table;
+    this.listed = listed;
+  }
+
+  /** Returns whether the metadata has taken the place of any scan. */
+  public boolean areUsed() {
+    return used;
+  }
 
   public Relation in(Relation relation) {
     Optional<Relation> counted =
@@ -61,7 +76,8 @@ public record CountedPartitions(String table, Supplier<ListedPartitions> listed)
     return input.source() instanceof Relation.Scan scan
             && scan.table().equals(table)
             && !SqlPrinter.hasBarrier(operator)
-        ? weighted(input).filter(_ -> Determinism.isDeterministic(input))
+            && Determinism.isDeterministic(input)
+        ? weighted(input)
         : Optional.empty();
   }
 
@@ -89,18 +105,20 @@ public record CountedPartitions(String table, Supplier<ListedPartitions> listed)
             .filter(column -> scan.columns().get(column) != null)
             .boxed()
             .toList();
-    return Optional.of(listed.get())
-        .filter(partitions -> partitions.rows().areCounted())
-        .flatMap(partitions -> partitions.by(scan, named))
-        .filter(partitions -> partitions.size() <= PARTITIONS_MAX)
-        .map(
-            partitions ->
-                new Relation.Values(
-                    partitions.stream()
-                        .filter(partition -> partition.rows() > 0)
-                        .map(partition -> row(scan.types(), named, partition))
-                        .toList(),
-                    Lists.concat(scan.types(), List.of(BIGINT))));
+    List<Partition> partitions =
+        listed.get().rows().areCounted() ? listed.get().by(scan, named).orElse(null) : null;
+    if (partitions == null || partitions.size() > partitionsLeft) {
+      return Optional.empty();
+    }
+    partitionsLeft -= partitions.size();
+    used = true;
+    return Optional.of(
+        new Relation.Values(
+            partitions.stream()
+                .filter(partition -> partition.rows() > 0)
+                .map(partition -> row(scan.types(), named, partition))
+                .toList(),
+            Lists.concat(scan.types(), List.of(BIGINT))));
   }
 
   private static List<Expression> row(

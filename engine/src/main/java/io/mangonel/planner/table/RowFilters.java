@@ -142,16 +142,16 @@ public final class RowFilters {
    * plain.
    */
   public static @Nullable String literal(String sql) {
-    if (sql.startsWith("E'")) {
-      return null;
-    }
     Matcher plain = PLAIN.matcher(sql);
     if (plain.matches()) {
       return plain.group(1);
     }
     List<Token> strings =
         Tokens.of(sql).stream().filter(token -> token.kind() == Token.Kind.STRING).toList();
-    return strings.size() == 1 ? strings.getFirst().value() : null;
+    // The token of a string like E'a\n' keeps its escapes.
+    return strings.size() == 1 && sql.charAt(strings.getFirst().start()) == '\''
+        ? strings.getFirst().value()
+        : null;
   }
 
   private RowFilter check(Expression column, Kind kind, Object value) {
