@@ -213,7 +213,7 @@ class DynamicFiltersTest {
             + "$t WHERE hash(id) % 30000 = 7 AND label NOT LIKE '%1' AND day::VARCHAR NOT LIKE '%2'",
         // The sample has no such row, and most row groups do.
         "SELECT max(note) FROM $t WHERE hash(id) % 900 = 7 AND id % 4096 > 4000",
-        ROWS + "$t ORDER BY v DESC, id LIMIT 3 OFFSET 2",
+        ROWS + "$t ORDER BY hash(id) LIMIT 1 OFFSET 3",
         ROWS + "$t ORDER BY ts NULLS FIRST, hash(id) LIMIT 4",
         "SELECT v, length(note) FROM $t ORDER BY v LIMIT 5",
         "SELECT t.id, t.note, n FROM $t t JOIN $p p ON hash(t.id) = hash(p.id) AND t.v + p.n > 300",
@@ -230,6 +230,20 @@ class DynamicFiltersTest {
     assertAnswer(query, Form.BY_LABEL, "auto");
     assertAnswer(query, Form.ONE_OBJECT, "broadcast");
     assertAnswer(query, Form.ICEBERG, "auto");
+  }
+
+  /** DuckDB drops files by their names, and numbers only the others. */
+  @Test
+  void matchingRowsAreFoundInTheFilesThatDuckDbLeaves() throws Exception {
+    String query = "SELECT id, ts, label, note FROM $t WHERE %s AND hash(id) %% 20000 = 7";
+    String sql =
+        over(
+            query.formatted("filename NOT LIKE '%1-0%'"),
+            "read_parquet(" + log.table(Form.BY_DAY) + ", filename = true)");
+
+    assertThat(explained(sql)).contains("its matching rows");
+    assertThat(lake.rows(sql, "auto"))
+        .isEqualTo(lake.plain(over(query.formatted("day::VARCHAR NOT LIKE '%1-0%'"), "log")));
   }
 
   static IntStream seeds() {

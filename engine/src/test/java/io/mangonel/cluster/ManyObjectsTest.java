@@ -181,12 +181,11 @@ class ManyObjectsTest {
     for (int file = 0; file < FILES; file++) {
       Files.writeString(files.resolve(file + ".parquet"), small, StandardCharsets.ISO_8859_1);
     }
-    String large = ofOldArrow(withNulls("[hash(n, i) FOR i IN range(60000)]"));
+    String large = ofOldArrow(withNulls("[hash(n, i) FOR i IN range(1600000)]"));
     Files.writeString(files.resolve("z.parquet"), large, StandardCharsets.ISO_8859_1);
 
-    assertThat(
-            lake.rows("SELECT count(c), min(coalesce(c, 'none')) FROM '" + files + "/*.parquet'"))
-        .containsExactly("[2002, none]");
+    assertThat(lake.rows("SELECT sum(length(coalesce(c, 'none'))) FROM '" + files + "/*.parquet'"))
+        .containsExactly("[18018]");
   }
 
   /** The table's first file has another writer, and the one that is left has the wrong count. */

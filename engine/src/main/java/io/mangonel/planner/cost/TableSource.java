@@ -4,6 +4,7 @@ import com.google.common.collect.Maps;
 import io.mangonel.input.FilePin;
 import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Relation;
+import io.mangonel.planner.stage.FilePlaces;
 import io.mangonel.planner.stage.LeadingFiles;
 import io.mangonel.planner.stage.StageInput.Column;
 import io.mangonel.planner.stage.TableRead;
@@ -170,11 +171,14 @@ public record TableSource(
 
   /** Estimates the bytes that a scan reads of each row, without compression. */
   public double rowBytes(Relation.Scan scan) {
+    String nameColumn = FilePlaces.nameColumn(options, columns);
     double bytes = 0;
     for (int i = 0; i < scan.columns().size(); i++) {
       String column = scan.columns().get(i);
-      if (columns.stream().anyMatch(stored -> stored.name().equals(column))) {
-        bytes += valueBytes(Objects.requireNonNull(column), scan.types().get(i));
+      if (column != null
+          && !column.equals(nameColumn)
+          && columns.stream().anyMatch(stored -> stored.name().equals(column))) {
+        bytes += valueBytes(column, scan.types().get(i));
       }
     }
     return bytes;
