@@ -232,6 +232,23 @@ class DynamicFiltersTest {
     assertAnswer(query, Form.ICEBERG, "auto");
   }
 
+  /** Two files match in both of their row groups, and the one between them in one. */
+  @Test
+  void matchingRowsKeepTheOrderOfTheirFiles() throws Exception {
+    List<Integer> ids =
+        List.of(32 * 4096, 32 * 4096 + 3000, 33 * 4096, 34 * 4096, 34 * 4096 + 3000);
+    String sql =
+        "SELECT id, note FROM %s WHERE list_contains(%s, id + v - v)"
+            .formatted(log.table(Form.ICEBERG), ids);
+
+    assertThat(explained(sql)).contains("its matching rows");
+    assertThat(
+            lake.cluster.rows(sql, Map.of(SessionSettings.JOIN_MODE, "broadcast")).values().stream()
+                .map(List::getFirst)
+                .toList())
+        .hasToString(ids.toString());
+  }
+
   /** DuckDB drops files by their names, and numbers only the others. */
   @Test
   void matchingRowsAreFoundInTheFilesThatDuckDbLeaves() throws Exception {

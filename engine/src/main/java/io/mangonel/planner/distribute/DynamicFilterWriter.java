@@ -232,9 +232,11 @@ final class DynamicFilterWriter {
     int sharing = ReplicatedScans.isReplicated(table) ? 1 : tasks;
     var estimates = new RowEstimates(stage, request.tables(), drafts);
     Predicate<Relation> areFew =
-        rows ->
-            !rows.isWholeTable()
-                && (estimates.of(rows).rows() <= rowsMax || chances.areSearched(rows));
+        rows -> {
+          double estimated = estimates.of(rows).rows();
+          return !rows.isWholeTable()
+              && (estimated <= rowsMax || chances.areSearched(rows, estimated));
+        };
     return MatchingRows.of(stage, scan, areFew)
         .flatMap(
             found ->

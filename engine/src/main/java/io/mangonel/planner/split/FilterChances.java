@@ -3,6 +3,7 @@ package io.mangonel.planner.split;
 import io.mangonel.input.FilePin;
 import io.mangonel.planner.cost.CostModel;
 import io.mangonel.planner.cost.TableSource;
+import io.mangonel.planner.cost.TableSource.SourceFile;
 import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
@@ -12,6 +13,7 @@ import io.mangonel.planner.ir.Types;
 import io.mangonel.planner.split.KeyLimits.Bound;
 import io.mangonel.planner.stage.FilePlaces;
 import io.mangonel.planner.stage.RowPlaces;
+import io.mangonel.planner.stage.TableRead;
 import io.mangonel.planner.stage.TaskSql;
 import io.mangonel.planner.stage.ValueSpan.Kind;
 import java.util.ArrayList;
@@ -153,9 +155,14 @@ public record FilterChances(TableSource table, boolean unopened) {
         : Math.max(pieces, table.statistics().rows() * share * RARE_SHARE);
   }
 
-  /** Returns whether rows have a filter that looks like a search, and that no sample has judged. */
-  public boolean areSearched(Relation rows) {
-    if (!(rows.unfiltered() instanceof Relation.Scan scan)) {
+  /**
+   * Returns whether rows have a filter that looks like a search, and that no sample has judged.
+   *
+   * @param estimated the rows that they are taken to have
+   */
+  public boolean areSearched(Relation rows, double estimated) {
+    if (estimated < table.statistics().rows()
+        || !(rows.unfiltered() instanceof Relation.Scan scan)) {
       return false;
     }
     List<Expression> conditions = new ArrayList<>(scan.filters());
@@ -169,15 +176,18 @@ public record FilterChances(TableSource table, boolean unopened) {
         .anyMatch(
             column ->
                 column != null
-                    && !table.statistics().columns().containsKey(column)
                     && !table.statistics().fewValues().containsKey(column)
                     && !isPartition(column));
   }
 
   private boolean isPartition(String column) {
-    return table.files().stream()
-        .map(file -> file.listed().get(column))
-        .allMatch(span -> span != null && span.least() == span.greatest());
+    SourceFile first = table.files().getFirst();
+    TableRead snapshot = table.table();
+    return snapshot == null
+        ? first.mayHaveInPath(column)
+        : snapshot.fields().stream()
+            .filter(field -> field.name().equals(column))
+            .anyMatch(field -> snapshot.rulesOf(first.pin()).constants().containsKey(field.id()));
   }
 
   private static boolean searches(Expression condition) {

@@ -34,8 +34,11 @@ public final class TableSql {
    */
   public record Piece(FilePin file, StageInput.@Nullable RowRange rows, String condition) {}
 
+  /**
+   * @param ranges how many pieces with a range there are up to its own, which keep their places
+   */
   private record Branch(
-      Object kind, StageInput.@Nullable RowRange rows, String condition, long mask) {}
+      Object kind, StageInput.@Nullable RowRange rows, String condition, long mask, int ranges) {}
 
   private record Outputs(List<TableField> fields, boolean placed) {
     List<StageInput.Column> columns() {
@@ -103,16 +106,19 @@ public final class TableSql {
     }
     Map<Branch, List<FilePin>> branches = new LinkedHashMap<>();
     long masked = 0;
+    int ranges = 0;
     for (Piece piece : pieces) {
       Deleted rows = deleted.get(piece.file);
       masked += rows == null ? 0 : rows.rows();
+      ranges += piece.rows == null ? 0 : 1;
       branches
           .computeIfAbsent(
               new Branch(
                   files.kind(table, piece.file),
                   piece.rows,
                   piece.condition,
-                  rows == null ? -1 : masked / DeleteMasks.CALL_ROWS),
+                  rows == null ? -1 : masked / DeleteMasks.CALL_ROWS,
+                  ranges),
               _ -> new ArrayList<>())
           .add(piece.file);
     }

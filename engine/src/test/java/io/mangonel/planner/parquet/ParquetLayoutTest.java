@@ -6,6 +6,7 @@ import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.ir.Sql;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.DriverManager;
@@ -48,6 +49,23 @@ class ParquetLayoutTest {
     int end = all.length - 8;
     return Arrays.copyOfRange(
         all, end - Integer.reverseBytes(ByteBuffer.wrap(all).getInt(end)), end);
+  }
+
+  /** DuckDB gives the second column the third one's name. */
+  @Test
+  void columnsFromADuplicateNameOnHaveNoBounds() throws Exception {
+    Path file = directory.resolve("twice.parquet");
+    try (var duckDb = connect()) {
+      duckDb.execute(
+          "COPY (SELECT 1 AS ab, 2 AS qq, 3 AS ab_1) TO " + Sql.literal(file.toString()));
+    }
+    String content = Files.readString(file, StandardCharsets.ISO_8859_1);
+    Files.writeString(file, content.replace("qq", "AB"), StandardCharsets.ISO_8859_1);
+
+    assertThat(ParquetLayout.read(file).orElseThrow().groups().getFirst().chunks())
+        .extracting(chunk -> chunk.column().kind())
+        .containsExactly(
+            ParquetColumn.Kind.SIGNED, ParquetColumn.Kind.OTHER, ParquetColumn.Kind.OTHER);
   }
 
   @Test
