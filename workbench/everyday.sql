@@ -159,3 +159,10 @@ SELECT count(*) FROM (SELECT l_orderkey FROM lineitem EXCEPT ALL SELECT o_orderk
 SELECT max(price) FROM (
   SELECT median(o_totalprice) OVER (PARTITION BY o_clerk ORDER BY o_orderdate, o_orderkey ROWS 20 PRECEDING) AS price FROM orders);
 SELECT max(path) FROM (SELECT string_agg(o_orderstatus, '' ORDER BY o_orderkey) AS path FROM orders GROUP BY o_custkey);
+
+-- 93 to 96: the first groups in the order of their keys
+SELECT DISTINCT l_comment FROM lineitem ORDER BY 1 LIMIT 100;
+SELECT l_partkey, l_suppkey, count(*), avg(l_quantity) FROM lineitem GROUP BY ALL ORDER BY 1, 2 LIMIT 100;
+SELECT l_partkey, sum(l_extendedprice) FROM lineitem GROUP BY 1 ORDER BY 1 DESC LIMIT 10000;
+SELECT c_name, o_orderdate, sum(o_totalprice) FROM orders JOIN customer ON o_custkey = c_custkey
+GROUP BY ALL ORDER BY 1, 2 LIMIT 50 OFFSET 500;

@@ -15,6 +15,10 @@ SELECT n_name, sum(l_extendedprice), max(l_comment)
 FROM lineitem JOIN nation ON l_orderkey BETWEEN n_nationkey * 200000 AND n_nationkey * 200000 + 50000
 WHERE n_name IN ('FRANCE', 'JAPAN') GROUP BY ALL ORDER BY ALL;
 -- 5: a few rows of one part, which no bounds tell
-SELECT * FROM lineitem WHERE l_partkey = 123456 AND l_quantity < 10 ORDER BY l_orderkey, l_linenumber;
+SELECT l_orderkey, l_linenumber, l_extendedprice, l_shipdate, l_comment FROM lineitem
+WHERE l_partkey = 123456 AND l_quantity < 10 ORDER BY ALL;
 -- 6: the dearest rows
-SELECT * FROM lineitem ORDER BY l_extendedprice DESC, l_orderkey, l_linenumber LIMIT 3;
+SELECT l_orderkey, l_linenumber, l_partkey, l_shipdate, l_comment FROM lineitem
+ORDER BY l_extendedprice DESC, l_orderkey, l_linenumber LIMIT 3;
+-- 7: the latest groups
+SELECT l_orderkey, sum(l_extendedprice), max(l_comment) FROM lineitem GROUP BY 1 ORDER BY 1 DESC LIMIT 100;

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 
 /** Grouping: in place where the groups are together, in two phases, or with all rows by group. */
 final class AggregateDistribution {
@@ -58,10 +59,29 @@ final class AggregateDistribution {
         .orElseGet(() -> rawRows(aggregate, input, estimate, advised));
   }
 
+  /**
+   * Groups in two phases, however many groups a task has, because it sends only some. Returns
+   * nothing if that is not possible or not needed.
+   *
+   * @param kept chooses among a task's partial rows
+   */
+  Optional<Located> someGroups(Aggregate aggregate, Located input, UnaryOperator<Located> kept) {
+    Estimate estimate = cardinality.aggregate(aggregate, input.estimate());
+    double partialRows = cardinality.groups(aggregate, input.estimate(), tasks);
+    return TwoPhases.of(aggregate)
+        .filter(_ -> !isInPlace(aggregate, input) && areStatesSmall(aggregate, input, partialRows))
+        .map(
+            phases -> {
+              Located sent = kept.apply(firstPhase(phases, input));
+              double rows = Math.min(estimate.rows(), sent.estimate().rows());
+              return secondPhase(phases, sent, estimate.withRows(rows), List.of());
+            });
+  }
+
   /** Returns nothing unless two phases are possible and pay. */
   Optional<TwoPhases> twoPhases(Aggregate aggregate, Located input) {
     double partialRows = cardinality.groups(aggregate, input.estimate(), tasks);
-    boolean pays = !isPlain(aggregate) || !leaveMostRows(aggregate.groups(), input, tasks);
+    boolean pays = !aggregate.isPlain() || !leaveMostRows(aggregate.groups(), input, tasks);
     return TwoPhases.of(aggregate)
         .filter(_ -> pays && areStatesSmall(aggregate, input, partialRows));
   }
@@ -93,7 +113,7 @@ final class AggregateDistribution {
         exchanges.hash(
             partial, keys.orElse(Columns.all(partial.types().subList(0, phases.keyCount()))));
     Distribution distribution =
-        isPlain(phases.aggregate()) ? together.distribution() : new Distribution.Random();
+        phases.aggregate().isPlain() ? together.distribution() : new Distribution.Random();
     return new Located(phases.combined(together.relation()), distribution, estimate);
   }
 
@@ -111,7 +131,7 @@ final class AggregateDistribution {
             joined,
             tasks);
     boolean shuffles =
-        isPlain(aggregate) && !exchanges.hasUnboundedRows() && partial.rows() >= GATHER_ROWS_MAX;
+        aggregate.isPlain() && !exchanges.hasUnboundedRows() && partial.rows() >= GATHER_ROWS_MAX;
     Estimate sent = TwoPhases.of(aggregate).isPresent() ? partial : partial.withRows(joined.rows());
     return new GroupsAbove(
         groupColumns(aggregate),
@@ -122,7 +142,7 @@ final class AggregateDistribution {
   /** Returns whether each group has all its rows in one task. */
   static boolean isInPlace(Aggregate aggregate, Located input) {
     return !input.isPartitioned()
-        || (isPlain(aggregate)
+        || (aggregate.isPlain()
             && !aggregate.groups().isEmpty()
             && input.distribution().isTogether(groupColumns(aggregate)));
   }
@@ -181,7 +201,7 @@ final class AggregateDistribution {
   boolean paysToCount(Aggregate quantiles, Located input, Aggregate values, Located rows) {
     Estimate all = input.estimate();
     if (cost.taskMemoryBytes() == 0
-        && (!isPlain(quantiles)
+        && (!quantiles.isPlain()
             || cardinality.aggregate(Cardinality.counted(quantiles.groups(), all), 0, all).rows()
                 < tasks)) {
       return true;
@@ -203,7 +223,7 @@ final class AggregateDistribution {
   /** All rows of a group go to one task. */
   private Located rawRows(
       Aggregate aggregate, Located input, Estimate estimate, List<Integer> advised) {
-    boolean plain = isPlain(aggregate);
+    boolean plain = aggregate.isPlain();
     if (!plain || aggregate.groups().isEmpty() || !Determinism.areStable(aggregate.groups())) {
       Located rows = withoutDuplicates(aggregate, input);
       return inPlace(aggregateOver(aggregate, rows), exchanges.gather(rows), estimate);
@@ -359,12 +379,5 @@ final class AggregateDistribution {
   static boolean hasDifferentSets(Aggregate aggregate) {
     return aggregate.groupingSets().stream().map(Set::copyOf).distinct().count()
         == aggregate.groupingSets().size();
-  }
-
-  /** Whether it has one grouping set, of all its groups. */
-  static boolean isPlain(Aggregate aggregate) {
-    return aggregate.groupingFunctions().isEmpty()
-        && aggregate.groupingSets().size() == 1
-        && new HashSet<>(aggregate.groupingSets().getFirst()).size() == aggregate.groups().size();
   }
 }

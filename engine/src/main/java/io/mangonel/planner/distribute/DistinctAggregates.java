@@ -214,7 +214,7 @@ record DistinctAggregates(
    */
   private record Sets(Aggregate aggregate, int arguments, int firstNumber) {
     boolean isPlain() {
-      return AggregateDistribution.isPlain(aggregate);
+      return aggregate.isPlain();
     }
 
     private boolean areSeveral() {

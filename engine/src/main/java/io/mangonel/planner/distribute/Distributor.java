@@ -11,6 +11,7 @@ import io.mangonel.planner.ir.Expression.Column;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.prune.ColumnPruning;
 import io.mangonel.planner.split.Colocation;
+import io.mangonel.planner.split.FirstGroups;
 import io.mangonel.planner.split.RangeSplit;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -20,8 +21,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Decides for each operator, from the scans upwards, which tasks have its rows and which exchanges
@@ -165,11 +168,11 @@ final class Distributor {
       case Relation.Filter filter -> filter(filter, inputOf(filter));
       case Relation.Project project -> project(project, distribute(project.input()));
       case Relation.Aggregate aggregate ->
-          extremes(aggregate).orElseGet(() -> aggregate(aggregate));
+          extremes(aggregate).orElseGet(() -> aggregate(aggregate, _ -> Optional.empty()));
       case Relation.Join join ->
           join(join, distribute(join.left()), distribute(join.right()), GroupsAbove.NONE);
       case Relation.Sort sort -> limits.sort(sort, OptionalLong.empty(), distribute(sort.input()));
-      case Relation.TopN top -> limits.topN(top, distribute(top.input()));
+      case Relation.TopN top -> limits.topN(top, inputOf(top));
       case Relation.Limit limit -> limit(limit);
       case Relation.Distinct distinct -> distinct(distinct, distribute(distinct.input()));
       case Relation.Window window -> window(window, distribute(window.input()));
@@ -201,13 +204,19 @@ final class Distributor {
                     form.ns()));
   }
 
-  private Located aggregate(Relation.Aggregate aggregate) {
+  /**
+   * @param instead may group the distributed input in another way
+   */
+  private Located aggregate(
+      Relation.Aggregate aggregate, Function<Located, Optional<Located>> instead) {
     List<Integer> advised = later.advisedFor(aggregate);
+    UnaryOperator<Located> grouped =
+        input -> instead.apply(input).orElseGet(() -> grouped(aggregate, input, advised));
     Relation.Aggregate direct = EarlyAggregation.withoutProjections(aggregate);
     if (!(direct.input() instanceof Relation.Join join)) {
       return commons
           .grouped(aggregate, advised)
-          .orElseGet(() -> grouped(aggregate, distribute(aggregate.input()), advised));
+          .orElseGet(() -> grouped.apply(distribute(aggregate.input())));
     }
     Located left = distribute(join.left());
     Located right = distribute(join.right());
@@ -216,7 +225,7 @@ final class Distributor {
       return groupedEarly(rewritten.get(), advised);
     }
     Located joined = noted(join(join, left, right, aggregates.above(direct, join, left, right)));
-    return grouped(aggregate, projected(aggregate.input(), joined), advised);
+    return grouped.apply(projected(aggregate.input(), joined));
   }
 
   Located grouped(Relation.Aggregate aggregate, Located input, List<Integer> advised) {
@@ -287,7 +296,7 @@ final class Distributor {
     Located rows = noted(project(twice.rows(), input));
     // Rows that are divided by their distinct values need no shuffle at all.
     boolean byGroups =
-        AggregateDistribution.isPlain(aggregate)
+        aggregate.isPlain()
             && !AggregateDistribution.isInPlace(twice.values(), rows)
             && aggregates.dividesEvenly(twice.totals().groups(), rows);
     if (twice.hasQuantiles()
@@ -369,6 +378,36 @@ final class Distributor {
       rows = noted(ranks.get().thinned(rows, cardinality, tasks));
     }
     return projected(filter.input(), noted(window(window, rows)));
+  }
+
+  /**
+   * Leaves out the groups that are not among a task's {@link FirstGroups}. A task holds all of its
+   * groups for that, which may be why memory has run out.
+   */
+  private Located inputOf(Relation.TopN top) {
+    FirstGroups first = FirstGroups.of(top).filter(each -> each.top().equals(top)).orElse(null);
+    if (first == null || request.hasRunOutOfMemory()) {
+      return distribute(top.input());
+    }
+    if (top.input() instanceof Relation.Aggregate aggregate) {
+      return noted(aggregate(aggregate, input -> firstGroups(first, aggregate, input)));
+    }
+    var distinct = (Relation.Distinct) top.input();
+    Located input = distribute(distinct.input());
+    Located own = distinctInEachTask(input);
+    return noted(
+        input.distribution() instanceof Distribution.Random
+                && limits.paysToCut(first, own.estimate())
+            ? distinctTogether(limits.ofEachTask(first, own), List.of())
+            : distinct(distinct, input));
+  }
+
+  private Optional<Located> firstGroups(
+      FirstGroups first, Relation.Aggregate aggregate, Located input) {
+    Estimate own = cardinality.inEachTask(aggregate.groups(), 0, input.estimate(), tasks);
+    return limits.paysToCut(first, own)
+        ? aggregates.someGroups(aggregate, input, partial -> limits.ofEachTask(first, partial))
+        : Optional.empty();
   }
 
   private Located filter(Relation.Filter filter, Located input) {
@@ -488,13 +527,18 @@ final class Distributor {
    * of the row.
    */
   private Located distinctRows(Located input, boolean nearlyUnique, List<Integer> advised) {
-    Located own = input.below(withoutDuplicates(input.relation()));
     if (!input.isPartitioned() || input.distribution() instanceof Distribution.Hash) {
-      return own;
+      return input.below(withoutDuplicates(input.relation()));
     }
-    Estimate inTasks =
-        cardinality.inEachTask(Columns.all(input.types()), 0, input.estimate(), tasks);
-    Located once = nearlyUnique ? input : own.withRows(inTasks.rows());
+    return distinctTogether(nearlyUnique ? input : distinctInEachTask(input), advised);
+  }
+
+  private Located distinctInEachTask(Located input) {
+    Estimate own = cardinality.inEachTask(Columns.all(input.types()), 0, input.estimate(), tasks);
+    return input.below(withoutDuplicates(input.relation())).withRows(own.rows());
+  }
+
+  private Located distinctTogether(Located once, List<Integer> advised) {
     Located together =
         exchanges.areFew(once)
             ? exchanges.gather(once)

@@ -65,8 +65,7 @@ final class EarlyAggregation {
   static Aggregate withoutProjections(Aggregate aggregate) {
     if (aggregate.input() instanceof Relation.Project(Relation below, List<Expression> columns)
         && columns.stream().allMatch(Column.class::isInstance)
-        && (AggregateDistribution.isPlain(aggregate)
-            || Columns.read(columns).size() == columns.size())) {
+        && (aggregate.isPlain() || Columns.read(columns).size() == columns.size())) {
       IntUnaryOperator source = column -> ((Column) columns.get(column)).index();
       return withoutProjections(
           new Aggregate(

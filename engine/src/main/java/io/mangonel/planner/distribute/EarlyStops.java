@@ -25,7 +25,7 @@ final class EarlyStops {
               when distinct.on().isEmpty() && distinct.order().isEmpty() ->
               distinct.input();
           case Relation.Aggregate groups
-              when AggregateDistribution.isPlain(groups)
+              when groups.isPlain()
                   && groups.aggregates().isEmpty()
                   && !groups.groups().isEmpty() ->
               new Relation.Project(groups.input(), groups.groups());

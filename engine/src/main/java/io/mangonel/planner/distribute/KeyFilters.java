@@ -155,8 +155,7 @@ final class KeyFilters {
       return switch (rows) {
         case Relation.Filter _, Relation.Sort _ -> below(rows, key);
         case Relation.Project project -> below(rows, project.expressions().get(index));
-        case Relation.Aggregate groups
-            when AggregateDistribution.isPlain(groups) && index < groups.groups().size() ->
+        case Relation.Aggregate groups when groups.isPlain() && index < groups.groups().size() ->
             belowGroups(rows, groups.groups().get(index));
         case Relation.Distinct distinct
             when distinct.on().isEmpty() || distinct.on().contains(key) ->

@@ -57,7 +57,7 @@ final class LaterKeys {
     return switch (relation) {
       case Relation.Filter filter -> pass(filter.input(), wanted);
       case Relation.Project(var input, var expressions) -> through(expressions, input, wanted);
-      case Relation.Aggregate aggregate when AggregateDistribution.isPlain(aggregate) -> {
+      case Relation.Aggregate aggregate when aggregate.isPlain() -> {
         List<Expression> groups = aggregate.groups();
         yield shuffling(
             aggregate,

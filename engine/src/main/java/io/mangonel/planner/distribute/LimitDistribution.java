@@ -10,7 +10,9 @@ import io.mangonel.planner.cost.TableSource.ColumnStatistics;
 import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.SortKey;
+import io.mangonel.planner.ir.Inputs;
 import io.mangonel.planner.ir.Relation;
+import io.mangonel.planner.split.FirstGroups;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -21,6 +23,9 @@ final class LimitDistribution {
 
   /** DuckDB moves the projections below a limit of fewer rows above it. */
   private static final long PAGE_ROWS = 8_192;
+
+  /** DuckDB keeps up to so many first rows without sorting the others. */
+  private static final long SHORT_SORT_ROWS_MAX = 5_000;
 
   private final Exchanges exchanges;
   private final CostModel cost;
@@ -50,6 +55,27 @@ final class LimitDistribution {
         new Relation.TopN(input.relation(), keys, needed, 0),
         new Distribution.Random(),
         atMost(input, (double) needed * tasks));
+  }
+
+  /**
+   * Returns whether tasks should send only their first groups. A short sort costs so little that it
+   * need not rely on an estimate.
+   *
+   * @param own the groups of all tasks together
+   */
+  boolean paysToCut(FirstGroups first, Estimate own) {
+    return first.needed() <= SHORT_SORT_ROWS_MAX
+        || CostModel.isReduced(own, own.withRows((double) first.needed() * tasks));
+  }
+
+  /**
+   * Keeps the first groups of each task. They are sorted ahead of any projection, where {@link
+   * Determinism} sees that no two of them tie.
+   */
+  Located ofEachTask(FirstGroups first, Located groups) {
+    Located own = groups.below(groups.relation().unprojected());
+    Located kept = topOfEachTask(first.order(), first.needed(), own);
+    return kept.below(Inputs.underProjections(groups.relation(), kept.relation()));
   }
 
   /**

@@ -9,6 +9,7 @@ import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.Column;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.split.Colocation;
+import io.mangonel.planner.split.FirstGroups;
 import io.mangonel.planner.split.ScanDemands;
 import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.stage.QueryPlan.ResultColumn;
@@ -26,7 +27,8 @@ public final class QueryDistributor {
   private QueryDistributor() {}
 
   public static DistributeOutcome distribute(DistributeRequest asked) {
-    DistributeRequest request = LimitedWindows.in(asked);
+    DistributeRequest request =
+        LimitedWindows.in(asked.of(FirstGroups.aheadOfProjections(asked.relation())));
     try {
       ScanTimes scans = ScanTimes.of(request);
       int tasksToFetch = tasksToFetch(request);

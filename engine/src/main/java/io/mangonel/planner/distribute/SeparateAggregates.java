@@ -81,7 +81,7 @@ record SeparateAggregates(Aggregate original, List<Aggregate> parts) {
   }
 
   private static boolean isSeparable(Aggregate aggregate) {
-    return AggregateDistribution.isPlain(aggregate)
+    return aggregate.isPlain()
         && Determinism.areStable(aggregate.groups())
         && Determinism.areStable(aggregate.aggregates());
   }

@@ -29,7 +29,7 @@ final class TwoPhases {
   private TwoPhases(Aggregate aggregate, List<AggregateSplit> splits) {
     this.aggregate = aggregate;
     this.splits = splits;
-    this.plain = AggregateDistribution.isPlain(aggregate);
+    this.plain = aggregate.isPlain();
     this.groups = aggregate.groups().size();
   }
 

@@ -7,6 +7,7 @@ import io.mangonel.planner.ir.Expression.SortKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -131,6 +132,13 @@ public sealed interface Relation {
           calls,
           List.of(),
           Stream.concat(groups.stream(), calls.stream()).map(Expression::type).toList());
+    }
+
+    /** Returns whether it has one grouping set, of all its groups. */
+    public boolean isPlain() {
+      return groupingFunctions.isEmpty()
+          && groupingSets.size() == 1
+          && Set.copyOf(groupingSets.getFirst()).size() == groups.size();
     }
 
     @Override

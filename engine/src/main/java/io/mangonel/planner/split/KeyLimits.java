@@ -55,7 +55,7 @@ public record KeyLimits(List<Joined> joins, List<List<End>> ends, List<Relation.
    * Only so many first rows in some order matter, and those that tie with them.
    *
    * @param order over {@code input}, with NULL last
-   * @param ofSort whether the operator is a sort, and no aggregate
+   * @param ofSort whether the operator sorts the rows of the scan, and no groups of them
    */
   public record End(ScanKey key, Relation input, SortKey order, long rows, boolean ofSort) {}
 
@@ -75,6 +75,7 @@ public record KeyLimits(List<Joined> joins, List<List<End>> ends, List<Relation.
   }
 
   private void collect(Relation operator) {
+    FirstGroups.of(operator).flatMap(KeyLimits::end).ifPresent(end -> ends.add(List.of(end)));
     switch (operator) {
       case Relation.Join join -> add(join);
       case Relation.TopN top
@@ -145,6 +146,15 @@ public record KeyLimits(List<Joined> joins, List<List<End>> ends, List<Relation.
         && all.stream().map(end -> end.key.scan().table()).distinct().count() == 1) {
       ends.add(all);
     }
+  }
+
+  /** A part of the rows has only groups that the whole has, too. */
+  private static Optional<End> end(FirstGroups first) {
+    SortKey order = first.order().getFirst();
+    Relation keys = first.keysOfRows();
+    Relation groups = new Relation.Distinct(keys, List.of(), List.of());
+    return end(keys, order, first.needed(), false)
+        .map(end -> new End(end.key, groups, order, end.rows, false));
   }
 
   private static Optional<End> end(Relation input, SortKey order, long rows, boolean ofSort) {
