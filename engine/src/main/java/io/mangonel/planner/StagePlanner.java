@@ -161,8 +161,7 @@ final class StagePlanner {
         NearTime.offsetMax(request.settings())
             .map(
                 offset ->
-                    new ImpliedDays(
-                        bound.tables(), offset, sql -> constants.of(sql, request.settings())))
+                    new ImpliedDays(bound.tables(), offset, constants.forPlan(request.settings())))
             .map(implied -> implied.addedTo(statement))
             .orElse(statement);
     return ImpliedTimes.addedTo(withDays, request.settings());
@@ -190,7 +189,7 @@ final class StagePlanner {
       tables =
           new PartitionPruning(
                   binder,
-                  constants,
+                  constants.forPlan(request.settings()),
                   request.settings(),
                   table -> PartitionFilter.of(relation, table),
                   () -> Optional.of(relation))
@@ -290,7 +289,7 @@ final class StagePlanner {
             types,
             new PartitionPruning(
                     binder,
-                    constants,
+                    constants.forPlan(request.settings()),
                     request.settings(),
                     table -> relation.get().map(all -> PartitionFilter.of(all, table)).orElse(""),
                     relation)

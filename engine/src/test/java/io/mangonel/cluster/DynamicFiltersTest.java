@@ -3,11 +3,20 @@ package io.mangonel.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.net.httpserver.SimpleFileServer;
 import io.mangonel.cluster.DailyLog.Form;
 import io.mangonel.core.task.JobId;
 import io.mangonel.executor.task.SmallDisk;
+import io.mangonel.planner.PlanRequest;
+import io.mangonel.planner.PlanResult;
+import io.mangonel.planner.Planner;
 import io.mangonel.planner.database.SessionSettings;
+import io.mangonel.planner.iceberg.IcebergWriter;
+import io.mangonel.planner.stage.StageInput;
+import io.mangonel.planner.stage.StageOutput;
+import io.mangonel.planner.stage.StagePlan;
 import io.mangonel.scheduler.query.JobState;
+import io.mangonel.web.JdkServers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +25,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -59,7 +70,10 @@ class DynamicFiltersTest {
   }
 
   private static String over(String query, String table) {
-    return query.replace("$t", table).replace("$p", "'" + lake.data.resolve("picks.parquet") + "'");
+    return query
+        .replace("$t", table)
+        .replace("$g", "GROUP BY 1 ORDER BY 1")
+        .replace("$p", "'" + lake.data.resolve("picks.parquet") + "'");
   }
 
   private static String explained(String sql) {
@@ -97,6 +111,10 @@ class DynamicFiltersTest {
           ICEBERG_SLICES | broadcast | $t t JOIN $p p ON date_trunc('day', t.ts) = p.day WHERE n = 9
           ICEBERG_SLICES | broadcast | (FROM $t WHERE v > 3 LIMIT 20 OFFSET 7) t
           ICEBERG_SLICES | auto      | (FROM $t ORDER BY id DESC LIMIT 20) t
+          BY_DAY         | auto      | (SELECT day, max(id), max(note) FROM $t $g DESC LIMIT 3) t(d, id, note)
+          ONE_OBJECT     | broadcast | (SELECT batch, max(note) FROM $t $g LIMIT 9) t(id, note)
+          ICEBERG        | auto      | (SELECT ts::DATE, max(v), max(note) FROM $t $g LIMIT 2) t(d, id, note)
+          ICEBERG_SLICES | broadcast | (SELECT DISTINCT id, note FROM $t ORDER BY id DESC LIMIT 9) t
           ONE_OBJECT     | auto      | $t t WHERE id < 9000 OR id BETWEEN 90000 AND 99000
           ONE_OBJECT     | auto      | $t t WHERE ts < '1969-12-14' OR ts >= '1970-01-19'
           ONE_OBJECT     | auto      | $t t WHERE strftime(zoned, '%Y%j') = '1970009' AND id > 82000
@@ -162,6 +180,9 @@ class DynamicFiltersTest {
             + " JOIN $p p ON coalesce(t.day, p.day) = p.day",
         TOTALS + "(FROM $t ORDER BY v, id LIMIT 900) t JOIN $p p USING (day)",
         "SELECT ts FROM $t ORDER BY ts DESC NULLS FIRST LIMIT 170",
+        "SELECT day, count(*) FROM $t GROUP BY 1 HAVING count(*) > 4090 ORDER BY 1 DESC LIMIT 1",
+        "SELECT ts::DATE, count(*) FROM $t $g DESC NULLS FIRST LIMIT 2",
+        "SELECT v, day, count(*) FROM $t GROUP BY ALL ORDER BY v, day LIMIT 50",
         "SELECT max(id), count(*) FROM $t",
         "SELECT max(id) FILTER (v = 7 AND batch < 800), max(day) FROM $t",
         "SELECT max(id, 9000)[9000] FROM $t"
@@ -178,6 +199,9 @@ class DynamicFiltersTest {
         "SELECT max(id), min(zoned) FROM $t WHERE v = 3 AND id % 7 = 0",
         "SELECT max(id) FROM $t WHERE v < 0",
         "SELECT count(*) FROM (FROM $t WHERE v = 5 LIMIT 30)",
+        "SELECT batch, count(*), sum(v) FROM $t $g DESC LIMIT 30 OFFSET 12",
+        "SELECT zoned::DATE, ln(count(*) - 1000) FROM $t WHERE ts IS NOT NULL $g LIMIT 2",
+        "SELECT label, v, count(*) FROM $t WHERE v < 3 GROUP BY ALL ORDER BY 1 DESC, 2 LIMIT 7",
         "SELECT id FROM $t ORDER BY day DESC, v, id LIMIT 10 OFFSET 4090",
         "SELECT id FROM $t ORDER BY ts::DATE, v DESC, id LIMIT 9",
         "SELECT t.id FROM $t t JOIN $p p ON t.v = p.n ORDER BY t.id DESC LIMIT 100",
@@ -230,6 +254,74 @@ class DynamicFiltersTest {
     assertAnswer(query, Form.BY_LABEL, "auto");
     assertAnswer(query, Form.ONE_OBJECT, "broadcast");
     assertAnswer(query, Form.ICEBERG, "auto");
+  }
+
+  /** It has no estimates of its filters, as any expression may be what took so long. */
+  @Test
+  void aJobThatIsDividedLaterLooksForMatchingRows() throws Exception {
+    String sql = TOTALS + log.table(Form.BY_DAY) + " t WHERE hash(id) = 1";
+
+    assertThat(firstStageOfDivided(sql).inputs())
+        .singleElement()
+        .extracting(scan -> ((StageInput.Scan) scan).dynamicFilters().orElseThrow().matches())
+        .isNotNull();
+  }
+
+  /** Another attempt may keep other files, and so read the files of a snapshot in another order. */
+  @ParameterizedTest
+  @CsvSource({"contains, false", "starts_with, true"})
+  void aPartOfAFilteredSnapshotIsNotMadeAgain(String search, boolean repeatable) throws Exception {
+    Path local = lake.data.resolve(search);
+    var schema = IcebergWriter.schema("id long", "note string");
+    var writer = new IcebergWriter(local, lake.bucket.url(search), schema, 2, lake.duckDb);
+    for (int i = 0; i < 10; i++) {
+      writer.append("SELECT i AS id, md5(i::VARCHAR) AS note FROM range(60000) r(i)");
+    }
+    String table = "iceberg_scan('" + lake.bucket.put(search, local) + "')";
+
+    StagePlan stage =
+        firstStageOfDivided("FROM %s WHERE %s(id::VARCHAR, '12345')".formatted(table, search));
+
+    assertThat(stage.output()).isEqualTo(new StageOutput.Result());
+    assertThat(stage.tasks()).isGreaterThan(1);
+    assertThat(stage.deterministic()).isEqualTo(repeatable);
+  }
+
+  private static StagePlan firstStageOfDivided(String sql) {
+    var settings = new TreeMap<>(Map.of(SessionSettings.DIVIDED, ""));
+    try (var planner = Planner.open(List.of(lake.data), lake.bucket.settings())) {
+      var request = new PlanRequest(sql, settings, List.of(), lake.data.toString(), 2, 2);
+      return ((PlanResult.Query) planner.plan(request)).plan().stages().getFirst();
+    }
+  }
+
+  @Test
+  void aLongListIsMatchedToo() throws Exception {
+    String ids =
+        IntStream.range(0, 60)
+            .mapToObj(i -> "hash(" + (90_000 + i) + ")")
+            .collect(Collectors.joining(", "));
+    littleIsFetched(Form.ONE_OBJECT, "auto", "$t t WHERE hash(id) IN (" + ids + ") AND v < 50");
+  }
+
+  /** The copies of both have the same name. */
+  @Test
+  void urlsThatDifferInTheirFragmentsEachHaveTheirMatches() throws Exception {
+    var server =
+        SimpleFileServer.createFileServer(
+            JdkServers.freeAddress(), lake.data, SimpleFileServer.OutputLevel.NONE);
+    server.start();
+    String url = "http://127.0.0.1:" + server.getAddress().getPort();
+    String sql =
+        "SELECT count(*), min(note) > '' FROM read_parquet(['%1$s', '%1$s#2']) WHERE hash(id) = %2$s"
+            .formatted(url + "/one.parquet", "hash(9::BIGINT)");
+    var stores = lake.bucket.settings().withPrefixes(List.of(url));
+    try (var web = TestCluster.withoutDecoding(directory.resolve("web"), lake.data, 1, stores)) {
+      assertThat(web.rows(sql, Map.of(SessionSettings.JOIN_MODE, "broadcast")).values())
+          .hasToString("[[2, true]]");
+    } finally {
+      server.stop(0);
+    }
   }
 
   /** Two files match in both of their row groups, and the one between them in one. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mangonel.planner.iceberg.IcebergWriter;
 import io.mangonel.planner.ir.Sql;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -179,6 +180,46 @@ class TablePartitionsTest {
         .containsExactly("[1, 1]");
     assertThat(lake.rows(sql.formatted("count(*)", "length(region) > 2"), "auto"))
         .containsExactly("[2]");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "day <> 'unknown' AND day::DATE > '2026-01-01'",
+        "day < 'u' AND day::DATE = '2026-01-02'",
+        "day IN ('2026-01-01', '2026-01-02') AND day::DATE > '2026-01-01'",
+        "day LIKE '2%' AND day::DATE > '2026-01-01'"
+      })
+  void aPlainConditionGuardsACast(String condition) throws Exception {
+    Path path = Files.createTempDirectory(lake.data, "guarded");
+    var schema = IcebergWriter.schema("id long", "day string");
+    var writer = new IcebergWriter(path, "file:" + path, schema, 2, lake.duckDb);
+    writer.table().updateSpec().addField("day").commit();
+    for (String day : List.of("unknown", "2026-01-01", "2026-01-02")) {
+      writer.append("SELECT 1 AS id, '" + day + "' AS day", day);
+    }
+    String sql = "SELECT count(*), (SELECT count(*) FROM $t) FROM $t WHERE " + condition;
+
+    assertThat(lake.rows(sql.replace("$t", writer.scan("")), "hash")).containsExactly("[1, 3]");
+    assertThat(lake.rows(sql.replace("$t", writer.scan("")), "auto")).containsExactly("[1, 3]");
+  }
+
+  @Test
+  void aPartitionMayBeInfinite() throws Exception {
+    Path path = lake.data.resolve("infinite");
+    var schema = IcebergWriter.schema("day date", "ts timestamp");
+    var writer = new IcebergWriter(path, "file:" + path, schema, 2, lake.duckDb);
+    writer.table().updateSpec().addField("day").addField("ts").commit();
+    writer.append(
+        "SELECT DATE 'infinity' AS day, TIMESTAMP '-infinity' AS ts",
+        Integer.MAX_VALUE,
+        -Long.MAX_VALUE);
+    writer.append("SELECT DATE '1970-01-01' AS day, TIMESTAMP '1970-01-01' AS ts", 0, 0L);
+    String sql = "SELECT max(day), min(ts) FROM " + writer.scan("");
+
+    for (String joinMode : List.of("auto", "hash")) {
+      assertThat(lake.rows(sql, joinMode)).containsExactly("[infinity, -infinity]");
+    }
   }
 
   @Test

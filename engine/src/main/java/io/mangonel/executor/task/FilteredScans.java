@@ -175,7 +175,9 @@ record FilteredScans(FilterQueries queries, CopyCache copies, int task, TaskStop
           || (unopened.isPresent() && unopened.get().storesAny(RowPlaces.NAMES))) {
         return;
       }
-      int tried = matches.first() > 0 ? 0 : Math.max(TRIED_PIECES_MIN, pieces / TRIED_PART);
+      // If many rows match, a LIMIT has enough of them long before that part.
+      int part = scan.demand() != null && scan.demand().firstRows() ? 0 : pieces / TRIED_PART;
+      int tried = matches.first() > 0 ? 0 : Math.max(TRIED_PIECES_MIN, part);
       ScanPieces head = kept.throughRead(tried);
       Optional<List<MatchedRows>> ofHead =
           tried == 0 ? Optional.of(List.of()) : matched(head, matches);

@@ -37,6 +37,9 @@ final class ObjectDemands {
   private enum Reach {
     FIRST_ROWS,
     EXPECTED,
+
+    /** DuckDB has skipped less than was foreseen, which is no reason to fetch other tasks' rows. */
+    OWN_ROW_GROUPS,
     ALL_ROW_GROUPS,
     WHOLE_FILES
   }
@@ -68,9 +71,18 @@ final class ObjectDemands {
     reach =
         switch (reach) {
           case FIRST_ROWS -> ++round < FIRST_ROUNDS ? Reach.FIRST_ROWS : Reach.EXPECTED;
-          case EXPECTED -> Reach.ALL_ROW_GROUPS;
+          case EXPECTED -> hasRanges() ? Reach.OWN_ROW_GROUPS : Reach.ALL_ROW_GROUPS;
+          case OWN_ROW_GROUPS -> Reach.ALL_ROW_GROUPS;
           case ALL_ROW_GROUPS, WHOLE_FILES -> Reach.WHOLE_FILES;
         };
+  }
+
+  private boolean hasRanges() {
+    return plan.inputs().stream()
+        .anyMatch(
+            input ->
+                input instanceof StageInput.Scan scan
+                    && scan.splits().get(task).stream().anyMatch(slice -> slice.range() != null));
   }
 
   /** Returns the demands of this round. An object that has none is fetched whole. */
@@ -135,8 +147,8 @@ final class ObjectDemands {
       var filters =
           slice.cut() && cut != null ? ScanDemands.within(wanted, cut, task) : wanted.filters();
       StageInput.RowRange rows = slice.range();
-      if (reach == Reach.ALL_ROW_GROUPS) {
-        demands.add(new Demand(pin, columns, null));
+      if (reach == Reach.OWN_ROW_GROUPS || reach == Reach.ALL_ROW_GROUPS) {
+        demands.add(new Demand(pin, columns, reach == Reach.OWN_ROW_GROUPS ? rows : null));
       } else if (reach == Reach.FIRST_ROWS && wanted.firstRows()) {
         long first = rows == null ? 0 : rows.first();
         long last =

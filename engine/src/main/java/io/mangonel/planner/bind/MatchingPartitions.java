@@ -62,11 +62,18 @@ record MatchingPartitions(
             kept -> {
               for (int i = 0; i < columns.size(); i++) {
                 int column = columns.get(i);
-                filters.add(
-                    among(new Expression.Column(column, scan.types().get(column)), kept, i));
+                // A list costs a second listing.
+                if (different(kept, i) < different(values, i)) {
+                  filters.add(
+                      among(new Expression.Column(column, scan.types().get(column)), kept, i));
+                }
               }
             });
     return filters;
+  }
+
+  private static long different(List<Partition> partitions, int place) {
+    return partitions.stream().map(each -> each.values().get(place)).distinct().count();
   }
 
   /** The query gives the numbers of the partitions that match, or else that of the first. */

@@ -32,12 +32,13 @@ import java.util.function.UnaryOperator;
  * Leaves out the partitions, and the files of Iceberg and Delta tables, that a statement's filters
  * exclude.
  *
+ * @param ask see {@link ConstantQueries#forPlan}
  * @param conditions gives the statement's condition on a table's partition columns
  * @param statement gives what is understood of the statement
  */
 public record PartitionPruning(
     StatementBinder binder,
-    ConstantQueries constants,
+    Function<String, Optional<String>> ask,
     SortedMap<String, String> settings,
     Function<TableSource, String> conditions,
     Supplier<Optional<Relation>> statement) {
@@ -81,7 +82,7 @@ public record PartitionPruning(
     return new MatchingPartitions(
             table.source().name(),
             Suppliers.memoize(() -> binder.opener().shadows.partitions(table, all, divided)),
-            sql -> constants.of(sql, settings))
+            ask)
         .addedTo(all);
   }
 

@@ -10,13 +10,19 @@ import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** What the log says of the values in one data file: its partition values, and its statistics. */
-record DeltaBounds(Map<Integer, @Nullable String> constants, JsonNode statistics) {
+/**
+ * What the log says of the values in one data file: its partition values, and its statistics.
+ *
+ * @param parsed the partition values that were compared, as a list may have a thousand checks
+ */
+record DeltaBounds(
+    Map<Integer, @Nullable String> constants, JsonNode statistics, Map<Integer, Object> parsed) {
   /**
    * Some writers pass decimals through doubles, and others let NaN into the bounds of
    * floating-point numbers. Bounds of binary values have no agreed form.
@@ -26,6 +32,10 @@ record DeltaBounds(Map<Integer, @Nullable String> constants, JsonNode statistics
 
   /** The statistics have timestamps in milliseconds. */
   private static final long TRUNCATED_MICROS = 1_000;
+
+  DeltaBounds(Map<Integer, @Nullable String> constants, JsonNode statistics) {
+    this(constants, statistics, new HashMap<>());
+  }
 
   boolean mayMatch(RowFilter filter) {
     return switch (filter) {
@@ -56,7 +66,7 @@ record DeltaBounds(Map<Integer, @Nullable String> constants, JsonNode statistics
     if (text == null || check.kind() == RowFilter.Kind.NULL) {
       return text == null && check.kind() == RowFilter.Kind.NULL;
     }
-    Object value = TableValues.parse(field.type(), text);
+    Object value = parsed.computeIfAbsent(field.id(), _ -> TableValues.parse(field.type(), text));
     return value == null || overlaps(check, value, value);
   }
 

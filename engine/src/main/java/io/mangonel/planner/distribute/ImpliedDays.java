@@ -114,9 +114,9 @@ public record ImpliedDays(
       WITH tried AS (SELECT n, coalesce(%s, false) AS kept
         FROM (SELECT n, CAST(DATE '1970-01-01' + CAST(n AS INTEGER)%s AS %s) AS c0
           FROM (FROM generate_series(%s, %s) UNION ALL SELECT NULL) AS days(n)))
-      SELECT coalesce(string_agg(first || ' ' || last, ' ' ORDER BY first), '')
+      SELECT coalesce(string_agg(first || ' ' || last, ' ' ORDER BY first ASC), '')
       FROM (SELECT min(n) AS first, max(n) AS last
-        FROM (SELECT n, n - row_number() OVER (ORDER BY n) AS gap
+        FROM (SELECT n, n - row_number() OVER (ORDER BY n ASC) AS gap
           FROM tried WHERE NOT kept AND n IS NOT NULL)
         GROUP BY gap)
       WHERE NOT EXISTS (FROM tried WHERE kept AND n IS NULL)"""

@@ -185,11 +185,22 @@ final class StageWriter {
                 ordered ? ListForm.COMPARED : ListForm.PLAIN),
             inputs,
             output,
-            Determinism.isDeterministic(rows.relation()) && (!inParts || ordered),
+            Determinism.isDeterministic(rows.relation())
+                && (!inParts || (ordered && inputs.stream().noneMatch(StageWriter::mayRegroup))),
             rows.estimate().rows());
     SourceMap source = SourceMap.ofCasts(casts);
     casts.clear();
     return plan.withSource(source);
+  }
+
+  /**
+   * A task reads the like files of a snapshot together, so their order depends on which of them its
+   * dynamic filters leave. Another attempt may go without those filters.
+   */
+  private static boolean mayRegroup(StageInput input) {
+    return input instanceof StageInput.Scan scan
+        && scan.table() != null
+        && scan.dynamicFilters().isPresent();
   }
 
   /** Adds to a table's scan what its tasks need in order to fetch and open little of it. */

@@ -11,6 +11,7 @@ import java.time.LocalTime;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import org.apache.iceberg.TableMetadata;
 import org.apache.iceberg.TableProperties;
@@ -80,16 +81,28 @@ record IcebergFields(String table, NameMapping mapping) {
       case BOOLEAN, INTEGER, LONG, FLOAT, STRING, UUID -> value.toString();
       case DOUBLE -> Double.toString(((Number) value).doubleValue());
       case DECIMAL -> ((BigDecimal) value).toPlainString();
-      case DATE -> TableValues.text(LocalDate.ofEpochDay((Integer) value));
+      case DATE ->
+          infinity((Integer) value, Integer.MAX_VALUE)
+              .orElseGet(() -> TableValues.text(LocalDate.ofEpochDay((Integer) value)));
       case TIME ->
           DateTimeFormatter.ISO_LOCAL_TIME.format(
               LocalTime.MIDNIGHT.plus((Long) value, ChronoUnit.MICROS));
-      case TIMESTAMP ->
-          TableValues.text(Instant.EPOCH.plus((Long) value, ChronoUnit.MICROS), isZoned(type));
-      case TIMESTAMP_NANO -> TableValues.text(Instant.EPOCH.plusNanos((Long) value), isZoned(type));
+      case TIMESTAMP -> time(type, (Long) value, ChronoUnit.MICROS);
+      case TIMESTAMP_NANO -> time(type, (Long) value, ChronoUnit.NANOS);
       case FIXED, BINARY -> TableValues.text(ByteBuffers.toByteArray((ByteBuffer) value));
       case STRUCT, LIST, MAP, VARIANT, UNKNOWN, GEOMETRY, GEOGRAPHY ->
           throw TableException.unsupported(table, "a default value of the type " + type);
     };
+  }
+
+  private static String time(Type type, long value, ChronoUnit unit) {
+    return infinity(value, Long.MAX_VALUE)
+        .orElseGet(() -> TableValues.text(Instant.EPOCH.plus(value, unit), isZoned(type)));
+  }
+
+  /** DuckDB stores its infinite dates and times as the greatest number, with either sign. */
+  private static Optional<String> infinity(long value, long greatest) {
+    return Optional.of(value > 0 ? "infinity" : "-infinity")
+        .filter(_ -> Math.abs(value) == greatest);
   }
 }

@@ -1,6 +1,7 @@
 package io.mangonel.planner.split;
 
 import io.mangonel.input.FilePin;
+import io.mangonel.input.RemoteNames;
 import io.mangonel.planner.cost.CostModel;
 import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.cost.TableSource.SourceFile;
@@ -142,7 +143,7 @@ public record FilterChances(TableSource table, boolean unopened) {
     boolean ownPath =
         RowPlaces.PATH.equals(FilePlaces.nameColumn(table.options(), table.columns()));
     if (!table.function().equals(TaskSql.READ_PARQUET)
-        || !table.pins().stream().allMatch(FilePin::needsCopy)
+        || !table.pins().stream().allMatch(FilterChances::isCopiedByPath)
         || RowPlaces.NAMES.stream()
             .anyMatch(
                 name -> table.hasStoredColumn(name) && !(ownPath && name.equals(RowPlaces.PATH)))) {
@@ -153,6 +154,11 @@ public record FilterChances(TableSource table, boolean unopened) {
     return pieces < FETCHED_PIECES_MIN
         ? 0
         : Math.max(pieces, table.statistics().rows() * share * RARE_SHARE);
+  }
+
+  /** The name of a copy lacks a URL's query and fragment, so its rows could not be found again. */
+  private static boolean isCopiedByPath(FilePin file) {
+    return file.needsCopy() && RemoteNames.withoutQuery(file.path()).equals(file.path());
   }
 
   /**

@@ -79,9 +79,10 @@ public record KeptKeys(String column, List<KeySpan> spans) {
   private static Stream<KeptKeys> ofAny(List<Expression> alternatives, Relation.Scan scan) {
     List<KeptKeys> each =
         alternatives.stream().flatMap(one -> of(one, scan).reduce(KeptKeys::and).stream()).toList();
-    return each.size() < alternatives.size()
+    List<KeySpan> spans = each.stream().flatMap(one -> one.spans.stream()).toList();
+    return each.size() < alternatives.size() || spans.size() >= ScanDemands.LIST_VALUES_MAX
         ? Stream.empty()
-        : of(each.getFirst().column, each.stream().flatMap(one -> one.spans.stream()).toList());
+        : of(each.getFirst().column, spans);
   }
 
   /** Returns the values of this column that another condition keeps, too. */

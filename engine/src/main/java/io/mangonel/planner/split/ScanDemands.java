@@ -188,10 +188,10 @@ public final class ScanDemands {
         alternatives.stream()
             .flatMap(one -> wanted(one, scan).reduce(ScanDemands::both).stream())
             .toList();
-    if (each.size() < alternatives.size()) {
+    List<Between> intervals = each.stream().flatMap(one -> one.intervals().stream()).toList();
+    if (each.size() < alternatives.size() || intervals.size() >= LIST_VALUES_MAX) {
       return Stream.empty();
     }
-    List<Between> intervals = each.stream().flatMap(one -> one.intervals().stream()).toList();
     // DuckDB reads each row group with a NULL, unless the alternatives are single comparisons.
     boolean nulls = !alternatives.stream().allMatch(Expression.Comparison.class::isInstance);
     return Stream.of(

@@ -9,12 +9,15 @@ import io.mangonel.cluster.Rows;
 import io.mangonel.core.task.Failure;
 import io.mangonel.core.task.TaskOutcome;
 import io.mangonel.core.task.TaskOutput;
+import io.mangonel.input.CopyCache;
+import io.mangonel.objectstore.ObjectStores;
 import io.mangonel.planner.PlanRequest;
 import io.mangonel.planner.PlanResult;
 import io.mangonel.planner.Planner;
 import io.mangonel.planner.names.Definition;
 import io.mangonel.planner.stage.StagePlan;
 import io.mangonel.planner.stage.StagePlanCodec;
+import io.mangonel.planner.table.TableCache;
 import io.mangonel.planner.text.DefinitionKind;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -25,6 +28,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -183,6 +187,35 @@ class GrowingFilesTest {
     var output = ((TaskOutcome.Succeeded) running.get()).output();
     assertThat(Rows.of(List.of(), new ByteArrayInputStream(output.inline().toByteArray())).values())
         .hasToString("[[1]]");
+  }
+
+  /** DuckDB may have seen the new lines, which its stage must not. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aFiltersQueryCountsOnlyIfItsLogHasNotGrownMeanwhile(boolean grows) throws Exception {
+    Path file = write("filter.csv", "id\n1\n");
+    StagePlan query = stage(plan("SELECT max(id) FROM 'filter.csv'"));
+    var copies = new CopyCache(tasks.work.copies().resolve("filter"), 1 << 20, ObjectStores.none());
+    var means =
+        new FilterQueries.Means(
+            tasks.engine,
+            new LimitedEngines(tasks.engine),
+            copies,
+            new TableCache(),
+            tasks.decoded);
+    var queries = new FilterQueries(means, Plans.id("filter", 0, 0), List.of(), new TaskStop());
+
+    var rows =
+        queries.run(
+            query,
+            row -> {
+              if (grows) {
+                assertThatCode(() -> append(file, "2\n")).doesNotThrowAnyException();
+              }
+              return row.getLong(1);
+            });
+
+    assertThat(rows).isEqualTo(grows ? Optional.empty() : Optional.of(List.of(1L)));
   }
 
   /** Every write ends in the middle of a value, as the buffer of a logger does. */

@@ -529,6 +529,7 @@ class OddFilesTest {
     }
     planned.answersAsDuckDb("FROM '{dir}/case/*/*.parquet'");
     planned.answersAsDuckDb("FROM '{dir}/case/year=2021/t.parquet'");
+    planned.answersAsDuckDb("SELECT min(Year), max(Year) FROM '{dir}/case/*/*.parquet'");
     for (String extremes : List.of("min(p), max(p), count(*)", "max(month)")) {
       assertThat(planned.answersAsDuckDb("SELECT " + extremes + " FROM '{dir}/same/*/*/*.parquet'"))
           .isTrue();

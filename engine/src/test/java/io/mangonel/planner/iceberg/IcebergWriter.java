@@ -161,7 +161,7 @@ public final class IcebergWriter implements TableOperations, FileIO {
                 .getFirst();
         values.put(field.fieldId(), rows);
         nulls.put(field.fieldId(), rows - Long.parseLong(row.getFirst()));
-        if (row.get(1) != null) {
+        if (row.get(1) != null && row.stream().noneMatch(text -> text.endsWith("infinity"))) {
           lower.put(field.fieldId(), bound(type, row.get(1)));
           upper.put(field.fieldId(), bound(type, row.get(2)));
         }
