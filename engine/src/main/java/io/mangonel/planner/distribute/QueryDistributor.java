@@ -130,6 +130,7 @@ public final class QueryDistributor {
         longTexts
             || scans.feedCostlyCalls(request.oneStageBelowMs())
             || request.relation().joinsOrGroups()
+            || FirstGroups.areIn(request.relation())
             || (request.relation().hasWindowOrDistinct()
                 && CostModel.takeLongToHash(scans.largestRows(), request.oneStageBelowMs()));
     if (tasks == 1 || !scans.areWorthEstimates(request) || !(works || request.relation().sorts())) {

@@ -33,7 +33,11 @@ public record FirstGroups(Relation groups, List<SortKey> order, long limit, long
    * because they might fail on an incomplete group.
    */
   public static Relation aheadOfProjections(Relation statement) {
-    return statement.has(operator -> of(operator).isPresent()) ? rewritten(statement) : statement;
+    return areIn(statement) ? rewritten(statement) : statement;
+  }
+
+  public static boolean areIn(Relation statement) {
+    return statement.has(operator -> of(operator).isPresent());
   }
 
   private static Relation rewritten(Relation original) {

@@ -195,6 +195,15 @@ class SmallStatementsTest {
   }
 
   @Test
+  void theFirstOfManyDistinctValuesNeedNoShuffleAndAreWorthDividing() throws Exception {
+    try (Planning planning = SmallTables.in(directory)) {
+      String sql = "SELECT DISTINCT v FROM facts ORDER BY v LIMIT 9";
+      assertThat(tasks(planning, sql, 2.5e6, 0, 2)).containsExactly(2, 1);
+      assertThat(tasks(planning, sql, 2e5, 0, 2)).containsExactly(1);
+    }
+  }
+
+  @Test
   void fewDistinctRowsMeetInOneTask() throws Exception {
     try (Planning planning = SmallTables.in(directory)) {
       String sql =
