@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -168,7 +168,7 @@ final class Distributor {
       case Relation.Filter filter -> filter(filter, inputOf(filter));
       case Relation.Project project -> project(project, distribute(project.input()));
       case Relation.Aggregate aggregate ->
-          extremes(aggregate).orElseGet(() -> aggregate(aggregate, _ -> Optional.empty()));
+          extremes(aggregate).orElseGet(() -> aggregate(aggregate, (_, _) -> Optional.empty()));
       case Relation.Join join ->
           join(join, distribute(join.left()), distribute(join.right()), GroupsAbove.NONE);
       case Relation.Sort sort -> limits.sort(sort, OptionalLong.empty(), distribute(sort.input()));
@@ -205,13 +205,16 @@ final class Distributor {
   }
 
   /**
-   * @param instead may group the distributed input in another way
+   * @param instead may group a distributed input in another way. It is given the aggregate, or one
+   *     with the same groups
    */
   private Located aggregate(
-      Relation.Aggregate aggregate, Function<Located, Optional<Located>> instead) {
+      Relation.Aggregate aggregate,
+      BiFunction<Relation.Aggregate, Located, Optional<Located>> instead) {
     List<Integer> advised = later.advisedFor(aggregate);
     UnaryOperator<Located> grouped =
-        input -> instead.apply(input).orElseGet(() -> grouped(aggregate, input, advised));
+        input ->
+            instead.apply(aggregate, input).orElseGet(() -> grouped(aggregate, input, advised));
     Relation.Aggregate direct = EarlyAggregation.withoutProjections(aggregate);
     if (!(direct.input() instanceof Relation.Join join)) {
       return commons
@@ -222,7 +225,13 @@ final class Distributor {
     Located right = distribute(join.right());
     Optional<EarlyAggregation.Rewritten> rewritten = early.of(direct, join, left, right);
     if (rewritten.isPresent()) {
-      return groupedEarly(rewritten.get(), advised);
+      EarlyAggregation.Rewritten plan = rewritten.get();
+      Located joined = noted(joins.join(plan.join(), noted(plan.left()), noted(plan.right())));
+      Located combined =
+          instead
+              .apply(plan.combined(), joined)
+              .orElseGet(() -> aggregates.aggregate(plan.combined(), joined, advised));
+      return project(new Relation.Project(plan.combined(), plan.results()), noted(combined));
     }
     Located joined = noted(join(join, left, right, aggregates.above(direct, join, left, right)));
     return grouped.apply(projected(aggregate.input(), joined));
@@ -320,12 +329,6 @@ final class Distributor {
     return Optional.of(project(twice.results(), totals));
   }
 
-  private Located groupedEarly(EarlyAggregation.Rewritten plan, List<Integer> advised) {
-    Located joined = noted(joins.join(plan.join(), noted(plan.left()), noted(plan.right())));
-    Located combined = noted(aggregates.aggregate(plan.combined(), joined, advised));
-    return project(new Relation.Project(plan.combined(), plan.results()), combined);
-  }
-
   /** Adds the projections at the top of a relation to the rows of what lies below them. */
   private Located projected(Relation relation, Located below) {
     return relation instanceof Relation.Project project
@@ -390,7 +393,7 @@ final class Distributor {
       return distribute(top.input());
     }
     if (top.input() instanceof Relation.Aggregate aggregate) {
-      return noted(aggregate(aggregate, input -> firstGroups(first, aggregate, input)));
+      return noted(aggregate(aggregate, (groups, input) -> firstGroups(first, groups, input)));
     }
     var distinct = (Relation.Distinct) top.input();
     Located input = distribute(distinct.input());

@@ -411,9 +411,22 @@ public final class QueryDistributor {
     return cut.estimates().withKeyFilters().map(filtered -> cutByKeys(filtered, cut.tasks()));
   }
 
-  /** Cuts with and without regard to the keys of later operators, and returns the quicker cut. */
+  /**
+   * Cuts by the ranges of sorted tables, but pays for reading rows twice only if that saves time.
+   */
   private static Distributed cutByKeys(DistributeRequest request, int tasks) {
     Colocation colocation = Colocation.of(request.relation(), request.tables(), tasks);
+    Distributed usual = cutByKeys(request, tasks, colocation);
+    return colocation
+        .withoutRereading()
+        .map(once -> cutByKeys(request, tasks, once))
+        .filter(cut -> cut.time().elapsedNs() <= usual.time().elapsedNs())
+        .orElse(usual);
+  }
+
+  /** Cuts with and without regard to the keys of later operators, and returns the quicker cut. */
+  private static Distributed cutByKeys(
+      DistributeRequest request, int tasks, Colocation colocation) {
     Distributed plain = cut(request, tasks, colocation, LaterKeys.none());
     LaterKeys later = LaterKeys.of(request.relation());
     if (later.isEmpty()) {

@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.DoubleSummaryStatistics;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,6 +44,9 @@ public final class Colocation {
   /** ... or more, when that is at most this share of the biggest table. */
   private static final double REREAD_SHARE_MAX = 0.1;
 
+  /** From this many times on, it is worth looking for a plan without a table's ranges. */
+  private static final double REREAD_NOTICED_MIN = 1.1;
+
   /** A boundary at the start of a file may be this share of a task away from the best one. */
   private static final double FILE_START_SHARE = 0.1;
 
@@ -50,6 +54,8 @@ public final class Colocation {
   private static final long DAY_LAST = LocalDate.of(9999, 12, 31).toEpochDay();
 
   private final SortedMap<String, RangeSplit> splits = new TreeMap<>();
+
+  private final Set<String> reread = new HashSet<>();
 
   private final JoinedKeys joined;
 
@@ -95,6 +101,16 @@ public final class Colocation {
     return Optional.ofNullable(splits.get(table));
   }
 
+  /**
+   * Returns the same without the ranges that share many row groups, or nothing if there are none.
+   * Files that were written side by side, such as one for each thread, have such ranges.
+   */
+  public Optional<Colocation> withoutRereading() {
+    var rest = new Colocation(joined);
+    rest.splits.putAll(splits);
+    return Optional.of(rest).filter(_ -> rest.splits.keySet().removeAll(reread));
+  }
+
   /** What matters for the tables that are not divided by a key. */
   public JoinedKeys joined() {
     return joined;
@@ -112,6 +128,7 @@ public final class Colocation {
       return;
     }
     Map<String, RangeSplit> divided = new TreeMap<>();
+    Set<String> overlapping = new HashSet<>();
     double[] read = new double[tasks];
     double rows = 0;
     for (KeyedTable table : free) {
@@ -128,6 +145,9 @@ public final class Colocation {
         read[task] += reading.rows().get(task);
       }
       divided.put(table.key().table(), split(table.key(), boundaries, reading));
+      if (reading.total() >= table.rows() * REREAD_NOTICED_MIN) {
+        overlapping.add(table.key().table());
+      }
     }
     double skewed = rows / tasks * SKEW_MAX;
     boolean balanced = true;
@@ -136,6 +156,7 @@ public final class Colocation {
     }
     if (balanced && divided.containsKey(biggest.get().key().table())) {
       splits.putAll(divided);
+      reread.addAll(overlapping);
     }
   }
 

@@ -38,6 +38,8 @@ class FirstGroupsTest {
             if(buyer = 0, ['-0.0', '0.0', 'nan'][{f} + 1]::DOUBLE, buyer) AS heat
           FROM (SELECT (r + {f} * 7001) % 20000 AS i FROM range(20000) t(r))\
           """,
+          "days",
+          "SELECT DATE '1969-12-01' + i::INT AS day, 'day ' || i % 500 AS label FROM range({f}, 997, 3) r(i)",
           "shops",
           "SELECT (i + {f} * 2)::INTEGER AS shop, 'town ' || i AS town FROM range(2) r(i)");
 
@@ -112,6 +114,18 @@ class FirstGroupsTest {
         .map(StagePlan::sql)
         .filteredOn(sql -> sql.contains("LIMIT 12"))
         .hasSize(2);
+  }
+
+  @Test
+  void soAreThoseOfASideThatIsGroupedAheadOfItsJoin() throws SQLException, IOException {
+    QueryPlan plan =
+        answered(
+            "SELECT label, avg(price), count(*), ln(sum(spent)) FROM sales JOIN days USING (day)"
+                + " GROUP BY label ORDER BY label DESC LIMIT 12");
+
+    assertThat(plan.stages())
+        .map(StagePlan::sql)
+        .anyMatch(sql -> sql.matches("(?s).*GROUP BY.*JOIN.*GROUP BY.*LIMIT 12"));
   }
 
   /** Any groups that tie are right, but each must have all of its rows. */

@@ -106,6 +106,34 @@ class SortedTablesTest {
     assertThat(plan(sql, "auto", 2).stages().getFirst().tasks()).isGreaterThan(1);
   }
 
+  /** Each of four threads has written the rows of every fourth key. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          false | SELECT sum(b) FROM $sales JOIN $orders USING (id) JOIN $side ON day = key WHERE kind = 3
+          true  | SELECT max(n) FROM (SELECT median(kind) AS n FROM $side GROUP BY key)
+          """)
+  void overlappingFilesAreCutByTheirKeyOnlyIfThatSparesAnExchange(boolean cut, String query)
+      throws SQLException, IOException {
+    for (int file = 0; file < 4; file++) {
+      duckDb.execute(
+          """
+          COPY (SELECT i // 500 * 4 + %s AS key, i %% 500 AS kind FROM range(491520) r(i))
+          TO '%s/side%1$s.parquet'"""
+              .formatted(file, directory));
+    }
+    String sql = query.replaceAll("\\$(\\w+)", "'$1*.parquet'");
+    QueryPlan plan = plan(sql, "broadcast", 2);
+
+    assertThat(plan.stages().stream().flatMap(stage -> stage.inputs().stream()))
+        .filteredOn(input -> input instanceof StageInput.Scan scan && scan.files().size() == 4)
+        .singleElement()
+        .matches(scan -> (((StageInput.Scan) scan).cut() != null) == cut);
+    assertThat(run(plan)).isEqualTo(duckDb.rows(sql));
+  }
+
   @Test
   void aLargeJoinOfFewRowGroupsIsNotSmall() {
     String sql =
