@@ -388,7 +388,7 @@ final class Distributor {
    * groups for that, which may be why memory has run out.
    */
   private Located inputOf(Relation.TopN top) {
-    FirstGroups first = FirstGroups.of(top).filter(each -> each.top().equals(top)).orElse(null);
+    FirstGroups first = FirstGroups.ofTop(top).orElse(null);
     if (first == null || request.hasRunOutOfMemory()) {
       return distribute(top.input());
     }

@@ -27,8 +27,8 @@ public final class QueryDistributor {
   private QueryDistributor() {}
 
   public static DistributeOutcome distribute(DistributeRequest asked) {
-    DistributeRequest request =
-        LimitedWindows.in(asked.of(FirstGroups.aheadOfProjections(asked.relation())));
+    Relation limited = LimitedWindows.in(asked).relation();
+    DistributeRequest request = asked.of(FirstGroups.aheadOfProjections(limited));
     try {
       ScanTimes scans = ScanTimes.of(request);
       int tasksToFetch = tasksToFetch(request);

@@ -17,6 +17,7 @@ import io.mangonel.planner.ir.Lists;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.source.ParquetFooters.Footer;
 import io.mangonel.planner.source.ShadowTables.Shadow;
+import io.mangonel.planner.split.FirstGroups;
 import io.mangonel.planner.split.KeyLimits;
 import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.stage.StageInput.Column;
@@ -185,7 +186,8 @@ public final class SnapshotShadows {
           .filter(Objects::nonNull)
           .forEach(counted::add);
     }
-    Set<String> limited = KeyLimits.in(statement).columnsOf(shadow.source().name());
+    Set<String> limited =
+        KeyLimits.in(FirstGroups.aheadOfProjections(statement)).columnsOf(shadow.source().name());
     return snapshot(shadow).fields().stream()
         .filter(
             field ->

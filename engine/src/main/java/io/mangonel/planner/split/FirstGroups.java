@@ -56,8 +56,13 @@ public record FirstGroups(Relation groups, List<SortKey> order, long limit, long
     };
   }
 
+  /** Returns nothing unless the operator is such a {@link #top}, with nothing in between. */
+  public static Optional<FirstGroups> ofTop(Relation operator) {
+    return of(operator).filter(first -> first.top().equals(operator));
+  }
+
   /** Returns nothing unless the operator limits groups that only projections have changed. */
-  public static Optional<FirstGroups> of(Relation operator) {
+  private static Optional<FirstGroups> of(Relation operator) {
     return switch (operator) {
       case Relation.TopN(var input, var keys, long limit, long offset) ->
           of(input, keys, limit, offset);
@@ -124,7 +129,7 @@ public record FirstGroups(Relation groups, List<SortKey> order, long limit, long
     return limit + offset;
   }
 
-  public Relation.TopN top() {
+  private Relation.TopN top() {
     return new Relation.TopN(groups, order, limit, offset);
   }
 

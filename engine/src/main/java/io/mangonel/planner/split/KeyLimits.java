@@ -75,7 +75,7 @@ public record KeyLimits(List<Joined> joins, List<List<End>> ends, List<Relation.
   }
 
   private void collect(Relation operator) {
-    FirstGroups.of(operator).flatMap(KeyLimits::end).ifPresent(end -> ends.add(List.of(end)));
+    FirstGroups.ofTop(operator).flatMap(KeyLimits::end).ifPresent(end -> ends.add(List.of(end)));
     switch (operator) {
       case Relation.Join join -> add(join);
       case Relation.TopN top

@@ -2,6 +2,9 @@ package io.mangonel.planner.distribute;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mangonel.planner.ir.Relation;
+import io.mangonel.planner.split.FirstGroups;
+import io.mangonel.planner.split.KeyLimits;
 import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.stage.StagePlan;
 import java.io.IOException;
@@ -126,6 +129,16 @@ class FirstGroupsTest {
     assertThat(plan.stages())
         .map(StagePlan::sql)
         .anyMatch(sql -> sql.matches("(?s).*GROUP BY.*JOIN.*GROUP BY.*LIMIT 12"));
+  }
+
+  /** Later rewrites may put a limit there. A group of which files are left out is incomplete. */
+  @Test
+  void filesAreLeftOutOnlyIfNothingIsComputedAheadOfTheLimit() throws SQLException {
+    String sql = "SELECT buyer, ln(sum(spent)) FROM sales GROUP BY 1 ORDER BY 1 LIMIT 9";
+    Relation asked = MADE.request(sql, JoinMode.AUTO, FILES).relation();
+
+    assertThat(KeyLimits.in(asked).ends()).isEmpty();
+    assertThat(KeyLimits.in(FirstGroups.aheadOfProjections(asked)).ends()).hasSize(1);
   }
 
   /** Any groups that tie are right, but each must have all of its rows. */
