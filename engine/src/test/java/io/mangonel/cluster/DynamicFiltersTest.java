@@ -72,6 +72,7 @@ class DynamicFiltersTest {
   private static String over(String query, String table) {
     return query
         .replace("$t", table)
+        .replace("$l", "'" + lake.data.resolve("one.parquet") + "'")
         .replace("$g", "GROUP BY 1 ORDER BY 1")
         .replace("$p", "'" + lake.data.resolve("picks.parquet") + "'");
   }
@@ -113,6 +114,8 @@ class DynamicFiltersTest {
           ICEBERG_SLICES | auto      | (FROM $t ORDER BY id DESC LIMIT 20) t
           BY_DAY         | auto      | (SELECT day, max(id), max(note) FROM $t $g DESC LIMIT 3) t(d, id, note)
           ONE_OBJECT     | broadcast | (SELECT batch, max(note) FROM $t $g LIMIT 9) t(id, note)
+          ONE_OBJECT     | broadcast | (SELECT day, max(id), max(note) FROM $t $g DESC LIMIT 1) t(d, id, note)
+          ONE_OBJECT     | hash      | (SELECT t.* FROM $t t JOIN $l USING (id) ORDER BY t.ts LIMIT 9) t
           ICEBERG        | auto      | (SELECT ts::DATE, max(v), max(note) FROM $t $g LIMIT 2) t(d, id, note)
           ICEBERG_SLICES | broadcast | (SELECT DISTINCT id, note FROM $t ORDER BY id DESC LIMIT 9) t
           ONE_OBJECT     | auto      | $t t WHERE id < 9000 OR id BETWEEN 90000 AND 99000

@@ -4,8 +4,10 @@ import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
 import com.google.common.collect.TreeRangeSet;
 import io.mangonel.input.FilePin;
+import io.mangonel.planner.split.ScanDemands;
 import io.mangonel.planner.stage.DynamicFilters.FileSpans;
 import io.mangonel.planner.stage.StageInput.FileSlice;
+import io.mangonel.planner.stage.StageInput.KeyCut;
 import io.mangonel.planner.stage.StageInput.RowGroups;
 import io.mangonel.planner.stage.StageInput.RowRange;
 import io.mangonel.planner.stage.StageInput.Scan;
@@ -26,8 +28,22 @@ final class ScanPieces {
   /** Each file of which only a part is read is a scan of its own to DuckDB. */
   private static final int DIVIDED_FILES_MAX = 64;
 
-  /** A slice of the task, with the number of its pieces. */
-  private record Whole(int place, FileSlice slice, FileSpans spans, int pieces) {}
+  /**
+   * A slice of the task, with the number of its pieces.
+   *
+   * @param keys null unless other tasks have some of its rows
+   */
+  private record Whole(
+      int place, FileSlice slice, FileSpans spans, int pieces, @Nullable OwnKeys keys) {}
+
+  /** The task's range of the key by which the scan is cut. */
+  private record OwnKeys(String column, Range<FilterValue> values) {
+    static @Nullable OwnKeys of(@Nullable KeyCut cut, int task) {
+      return cut == null
+          ? null
+          : new OwnKeys(cut.column(), FilterValue.within(ScanDemands.spanOf(cut, task)));
+    }
+  }
 
   /**
    * @param rows those of its row group, or null if it is its whole slice
@@ -39,7 +55,9 @@ final class ScanPieces {
     }
 
     boolean isRead() {
-      return !whole.spans.isSkipped(rows == null ? null : rows.groups());
+      OwnKeys own = whole.keys;
+      return !whole.spans.isSkipped(rows == null ? null : rows.groups())
+          && (own == null || own.values.isConnected(values(own.column)));
     }
   }
 
@@ -62,18 +80,25 @@ final class ScanPieces {
       files.put(scan.files().get(i).path(), i);
     }
     List<Piece> pieces = new ArrayList<>();
+    OwnKeys own = OwnKeys.of(scan.cut(), task);
     int place = 0;
     for (FileSlice slice : scan.splits().get(task)) {
       int file = Objects.requireNonNull(files.get(slice.path()));
-      add(place++, slice, scan.files().get(file), spans.get(file), pieces);
+      add(place++, slice, scan.files().get(file), spans.get(file), own, pieces);
     }
     return new ScanPieces(scan, task, pieces);
   }
 
   private static void add(
-      int place, FileSlice slice, FilePin file, FileSpans spans, List<Piece> pieces) {
+      int place,
+      FileSlice slice,
+      FilePin file,
+      FileSpans spans,
+      @Nullable OwnKeys own,
+      List<Piece> pieces) {
     List<RowRange> groups = rowGroups(slice.range(), spans.rowGroups());
-    var whole = new Whole(place, slice, spans, Math.max(1, groups.size()));
+    var whole =
+        new Whole(place, slice, spans, Math.max(1, groups.size()), slice.cut() ? own : null);
     if (groups.isEmpty()) {
       pieces.add(new Piece(whole, null, (double) file.bytes()));
     }

@@ -10,6 +10,7 @@ import io.mangonel.planner.ir.Types;
 import io.mangonel.planner.stage.ScanDemand;
 import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.stage.TaskSql;
+import io.mangonel.planner.stage.ValueSpan;
 import io.mangonel.planner.stage.WantedValues;
 import io.mangonel.planner.stage.WantedValues.Between;
 import io.mangonel.planner.stage.WantedValues.Edge;
@@ -84,16 +85,34 @@ public final class ScanDemands {
   /** Returns a demand's filters, extended by a task's range of keys. */
   public static List<List<WantedValues>> within(
       ScanDemand demand, StageInput.KeyCut cut, int task) {
-    List<String> boundaries = cut.ranges().boundaries();
-    String type = boundaries.getFirst().contains("DATE") ? "DATE" : "BIGINT";
-    var keys =
-        new Between(
-            task == 0 ? null : edge(type, boundaries.get(task - 1), true),
-            task == boundaries.size() ? null : edge(type, boundaries.get(task), false));
-    var wanted = new WantedValues(cut.column(), false, List.of(keys), task == 0);
+    var wanted = new WantedValues(cut.column(), false, List.of(keys(cut, task)), task == 0);
     return demand.filters().stream()
         .map(scan -> Stream.concat(scan.stream(), Stream.of(wanted)).toList())
         .toList();
+  }
+
+  /** Returns a span that holds a task's range of keys. */
+  public static ValueSpan spanOf(StageInput.KeyCut cut, int task) {
+    Between keys = keys(cut, task);
+    long least = keys.from() == null ? Long.MIN_VALUE : number(keys.from());
+    long greatest = keys.to() == null ? Long.MAX_VALUE : number(keys.to()) - 1;
+    return isByDates(cut) ? ValueSpan.ofSeconds(least, greatest) : ValueSpan.of(least, greatest);
+  }
+
+  private static Between keys(StageInput.KeyCut cut, int task) {
+    List<String> boundaries = cut.ranges().boundaries();
+    String type = isByDates(cut) ? "DATE" : "BIGINT";
+    return new Between(
+        task == 0 ? null : edge(type, boundaries.get(task - 1), true),
+        task == boundaries.size() ? null : edge(type, boundaries.get(task), false));
+  }
+
+  private static boolean isByDates(StageInput.KeyCut cut) {
+    return cut.ranges().boundaries().getFirst().contains("DATE");
+  }
+
+  private static long number(Edge edge) {
+    return new BigDecimal(edge.value()).longValue();
   }
 
   /** Estimates the bytes that a statement fetches of a table's Parquet objects. */
