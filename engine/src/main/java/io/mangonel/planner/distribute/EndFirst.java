@@ -48,7 +48,8 @@ record EndFirst(Relation statement, long rows) {
         || !top.keys().stream().allMatch(key -> key.expression().isStable())
         || !Determinism.isDeterministic(top.input())
         || !(top.input().unprojected() instanceof Scan scan)
-        || !(inScan(top.keys().getFirst().expression(), top.input()) instanceof Column key)
+        || !(Columns.unprojected(top.keys().getFirst().expression(), top.input())
+            instanceof Column key)
         || !Set.of(key.index()).containsAll(Columns.read(scan.filters()))) {
       return Optional.empty();
     }
@@ -76,12 +77,6 @@ record EndFirst(Relation statement, long rows) {
                     BOOLEAN))
         .map(atEnd -> Inputs.underProjections(request.relation(), endFirst(top, scan, atEnd)))
         .map(statement -> new EndFirst(statement, top.limit()));
-  }
-
-  static Expression inScan(Expression key, Relation rows) {
-    return rows instanceof Relation.Project project && key instanceof Column column
-        ? inScan(project.expressions().get(column.index()), project.input())
-        : key;
   }
 
   /**

@@ -4,6 +4,7 @@ import static io.mangonel.planner.ir.Types.BOOLEAN;
 
 import io.mangonel.planner.cost.CostModel;
 import io.mangonel.planner.cost.TableSource;
+import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.AggregateCall;
 import io.mangonel.planner.ir.Expression.Column;
@@ -105,7 +106,7 @@ record ExtremesFirst(Function<IntSupplier, Relation> rows, double ns) {
       return Optional.of(
           new ExtremesFirst(_ -> Aggregate.plain(scan, List.of(), List.of(call)), openNs));
     }
-    var key = (Column) EndFirst.inScan(call.arguments().getFirst(), input);
+    var key = (Column) Columns.unprojected(call.arguments().getFirst(), input);
     String column = scan.columns().get(key.index());
     if (column == null) {
       return Optional.empty();

@@ -117,6 +117,14 @@ public final class Columns {
         .toList();
   }
 
+  /** Returns a column as it is below all projections, or else an expression that is no column. */
+  public static Expression unprojected(Expression value, Relation rows) {
+    return rows instanceof Relation.Project(var input, var outputs)
+            && value instanceof Column column
+        ? unprojected(outputs.get(column.index()), input)
+        : value;
+  }
+
   /** The expression with each column replaced; the kind of expression at the top stays. */
   public static Expression replace(Expression expression, Function<Column, Expression> by) {
     return rewrite(expression, part -> part instanceof Column column ? by.apply(column) : null);

@@ -3,7 +3,6 @@ package io.mangonel.planner.split;
 import io.mangonel.planner.ir.Columns;
 import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
-import io.mangonel.planner.ir.Expression.Column;
 import io.mangonel.planner.ir.Expression.SortKey;
 import io.mangonel.planner.ir.Inputs;
 import io.mangonel.planner.ir.Relation;
@@ -90,7 +89,7 @@ public record FirstGroups(Relation groups, List<SortKey> order, long limit, long
     Map<Expression, SortKey> order = new LinkedHashMap<>();
     for (int i = 0; i < keys.size() && order.size() < columns.size(); i++) {
       SortKey key = keys.get(i);
-      Expression column = unprojected(key.expression(), input);
+      Expression column = Columns.unprojected(key.expression(), input);
       if (columns.contains(column)) {
         order.putIfAbsent(column, new SortKey(column, key.descending(), key.nullsFirst()));
       } else if (!(column instanceof Expression.Constant)) {
@@ -116,13 +115,6 @@ public record FirstGroups(Relation groups, List<SortKey> order, long limit, long
     return type instanceof DataType.Decimal
         || ValueSpan.Kind.of(type.sql()).isPresent()
         || OTHER_EXACT_TYPES.contains(type.sql());
-  }
-
-  /** Returns a column below all projections, or else an expression that is no column. */
-  private static Expression unprojected(Expression key, Relation rows) {
-    return rows instanceof Relation.Project(var input, var outputs) && key instanceof Column column
-        ? unprojected(outputs.get(column.index()), input)
-        : key;
   }
 
   public long needed() {
