@@ -32,6 +32,9 @@ import java.util.function.Supplier;
  * every change of a graph to the committer.
  */
 final class TaskManager {
+  /** Each slot of a call asks so many jobs for their turn. A takeover fills thousands at once. */
+  private static final int TOUCHED_JOBS_MAX = 8;
+
   /** A reservation and the task that got it. */
   record Assignment(ExecutorReservation reservation, TaskLaunch launch) {}
 
@@ -223,9 +226,9 @@ final class TaskManager {
   }
 
   /**
-   * Assigns tasks to reservations. A reservation tries the job that it is tied to and the jobs
-   * touched in this call, if it is their turn, and then all jobs in the {@link FairOrder}. A lane
-   * is only for small jobs.
+   * Assigns tasks to reservations. A reservation tries the job that it is tied to and the first
+   * jobs touched in this call, if it is their turn, and then all jobs in the {@link FairOrder}. A
+   * lane is only for small jobs.
    */
   Assignments fillReservations(
       List<ExecutorReservation> reservations, ExecutorManager executors, long nowMs) {
@@ -272,7 +275,7 @@ final class TaskManager {
 
   private static Optional<TaskLaunch> touch(
       Job job, List<Job> touched, Optional<TaskLaunch> launch) {
-    if (!touched.contains(job)) {
+    if (touched.size() < TOUCHED_JOBS_MAX && !touched.contains(job)) {
       touched.add(job);
     }
     return launch;
