@@ -106,9 +106,13 @@ public final class Colocation {
    * Files that were written side by side, such as one for each thread, have such ranges.
    */
   public Optional<Colocation> withoutRereading() {
+    if (reread.isEmpty()) {
+      return Optional.empty();
+    }
     var rest = new Colocation(joined);
     rest.splits.putAll(splits);
-    return Optional.of(rest).filter(_ -> rest.splits.keySet().removeAll(reread));
+    rest.splits.keySet().removeAll(reread);
+    return Optional.of(rest);
   }
 
   /** What matters for the tables that are not divided by a key. */
