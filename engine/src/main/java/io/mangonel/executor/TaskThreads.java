@@ -34,6 +34,7 @@ import org.slf4j.MDC;
 /** Runs each task on its own thread. A task's end is recorded before the agent hears of it. */
 final class TaskThreads implements Tasks {
   private static final Logger LOG = LoggerFactory.getLogger(TaskThreads.class);
+  private static final long NANOS_PER_TENTH_MS = 100_000;
 
   private final TaskRunner runner;
   private final AgentEndpoint endpoint;
@@ -80,9 +81,9 @@ final class TaskThreads implements Tasks {
           MDC.put("job", id.job().value());
           MDC.put("attempt", id.toString());
           MDC.put("incarnation", incarnation);
+          long startNs = System.nanoTime();
           LOG.info("task {} starts", id);
           metrics.started();
-          long startNs = System.nanoTime();
           List<Runnable> tidying = new ArrayList<>();
           TaskOutcome outcome =
               taken
@@ -91,8 +92,9 @@ final class TaskThreads implements Tasks {
                           remember(
                               launch, runner.run(launch, work, stop, tidying::add), work, startNs))
                   .orElseGet(TaskThreads::withoutPlan);
-          metrics.ended(outcome, System.nanoTime() - startNs);
-          LOG.info("task {} {}", id, inWords(outcome));
+          long tookNs = System.nanoTime() - startNs;
+          metrics.ended(outcome, tookNs);
+          LOG.info("task {} {}", id, inWords(outcome, tookNs));
           if (outcome instanceof TaskOutcome.Failed(Failure failure)) {
             LOG.debug("task {} failed: {}", id, failure);
           }
@@ -104,9 +106,17 @@ final class TaskThreads implements Tasks {
   }
 
   /** Words an outcome for the log, in which people and tests count the tasks that ran twice. */
-  private static String inWords(TaskOutcome outcome) {
+  private static String inWords(TaskOutcome outcome, long tookNs) {
+    long tenthsMs = tookNs / NANOS_PER_TENTH_MS;
     return switch (outcome) {
-      case TaskOutcome.Succeeded(TaskOutput output) -> "succeeded with " + output.rows() + " rows";
+      case TaskOutcome.Succeeded(TaskOutput output) ->
+          "succeeded with "
+              + output.rows()
+              + " rows in "
+              + tenthsMs / 10
+              + "."
+              + tenthsMs % 10
+              + " ms";
       case TaskOutcome.Failed(Failure failure) ->
           "failed: " + withoutValues(failure).replaceAll("\\s*\\R\\s*", " ");
     };

@@ -95,20 +95,20 @@ public final class ShuffleReader {
    * Brings every input file to this machine, and blocks until the last one has arrived.
    *
    * @param peers addresses of the executors named in the locations
-   * @param linkDirectory an empty directory of the task, for links; whoever made it deletes it
    * @param copies of small outputs, by their attempts. One that is intact spares a fetch
+   * @param links the caller deletes them, also after a failure
    */
   public Located locate(
       List<InputLocation> locations,
       Map<ExecutorId, HostPort> peers,
       Map<TaskAttemptId, Bytes> copies,
-      Path linkDirectory) {
+      InputLinks links) {
     try (ExecutorService workers = Executors.newVirtualThreadPerTaskExecutor()) {
       List<Future<One>> futures = new ArrayList<>();
       for (InputLocation location : locations) {
         HostPort peer = peers.get(location.executor());
         for (OutputFile file : location.files()) {
-          Path link = linkDirectory.resolve(futures.size() + suffix(file));
+          Path link = links.add(file);
           Optional<One> near =
               futures.size() < ShuffleLimits.NEAR_FILES_MAX
                   ? near(location, peer, file, link)
@@ -183,10 +183,6 @@ public final class ShuffleReader {
     return failure == null ? new Located.Here(inputs) : new Located.Failed(failure);
   }
 
-  private static String suffix(OutputFile file) {
-    return file.path().endsWith(".parquet") ? ".parquet" : "";
-  }
-
   private One one(InputLocation location, @Nullable HostPort peer, OutputFile file, Path link) {
     TaskAttemptId producer = location.producer();
     if (file.inExchange()) {
@@ -253,7 +249,7 @@ public final class ShuffleReader {
       Files.createLink(link, source);
       return Optional.of(source);
     } catch (FileAlreadyExistsException bug) {
-      throw new IllegalStateException("the link directory of the task is not empty", bug);
+      throw new IllegalStateException("two inputs have the same link", bug);
     } catch (IOException otherFileSystem) {
       // The file is fetched instead, and that reports any real problem.
       return Optional.empty();

@@ -59,7 +59,7 @@ class QueryWarmUpTest {
 
       ask(address, "SELECT 42");
       awaitLine(scheduler, "accepted");
-      awaitLine(executor, "succeeded with 1 rows");
+      awaitLine(executor, "succeeded with 1 rows in ");
     }
   }
 

@@ -17,9 +17,13 @@ import java.util.Map;
 
 /** One task's query over inputs that are all on this machine, and what its connection needs. */
 record TaskQuery(StagePlan plan, int task, List<LocalInput> inputs, FilePlaces places) {
-  /** Returns the statements of the prelude that change the connection. */
+  /** Returns the statements that change the connection. */
   List<String> settings(DuckDbEngine engine) {
-    return engine.withoutGiven(plan.prelude()).stream()
+    List<String> wanted = new ArrayList<>(plan.prelude());
+    if (SecondScans.areWasted(plan, exchangedRows())) {
+      wanted.add(SecondScans.NONE);
+    }
+    return engine.withoutGiven(wanted).stream()
         .filter(prelude -> !TaskTerms.areIn(prelude))
         .map(SecondScans::statementFor)
         .toList();

@@ -26,12 +26,11 @@ import io.mangonel.planner.table.TableCache;
 import io.mangonel.planner.table.TableException;
 import io.mangonel.planner.text.Advice;
 import io.mangonel.planner.text.UserNames;
-import io.mangonel.shuffle.ShuffleDirectory;
+import io.mangonel.shuffle.InputLinks;
 import io.mangonel.shuffle.ShuffleReader;
 import io.mangonel.shuffle.ShuffleReader.LocalInput;
 import io.mangonel.shuffle.ShuffleReader.Located;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
@@ -141,13 +140,10 @@ public final class TaskRunner {
    * @param later takes the deletion of the links to its inputs, for which no job should wait
    */
   public TaskOutcome run(TaskLaunch launch, TaskWork task, TaskStop stop, Executor later) {
-    Path links = work.inputs().resolve(Long.toString(runs.incrementAndGet()));
+    var links = new InputLinks(work.inputs(), runs.incrementAndGet());
     TaskOutcome outcome = null;
     watch.add(stop);
     try (var _ = directories.stores().using(task.keys())) {
-      if (!launch.inputs().isEmpty()) {
-        Files.createDirectory(links);
-      }
       outcome = upload.after(runWithInputs(launch, task, links, stop), task, stop);
     } catch (IOException failed) {
       outcome = failed(stop.reason().orElse(ofIo(failed, task.plan())));
@@ -182,8 +178,8 @@ public final class TaskRunner {
     return outcome;
   }
 
-  private TaskOutcome runWithInputs(TaskLaunch launch, TaskWork task, Path links, TaskStop stop)
-      throws IOException {
+  private TaskOutcome runWithInputs(
+      TaskLaunch launch, TaskWork task, InputLinks links, TaskStop stop) throws IOException {
     if (!task.refusal().isEmpty()) {
       return failed(new Failure.UserError(task.refusal()));
     }
@@ -258,7 +254,7 @@ public final class TaskRunner {
     }
   }
 
-  private Located located(TaskLaunch launch, TaskWork task, Path links, TaskStop stop) {
+  private Located located(TaskLaunch launch, TaskWork task, InputLinks links, TaskStop stop) {
     stop.waits();
     try {
       return reader.locate(launch.inputs(), task.peers(), task.copies(), links);
@@ -561,11 +557,11 @@ public final class TaskRunner {
     }
   }
 
-  private static void deleteQuietly(Path tree) {
+  private static void deleteQuietly(InputLinks links) {
     try {
-      ShuffleDirectory.delete(tree);
+      links.delete();
     } catch (IOException failed) {
-      LOG.warn("cannot delete {}: {}", tree, failed.getMessage());
+      LOG.warn("cannot delete the inputs of a task: {}", failed.getMessage());
     }
   }
 }

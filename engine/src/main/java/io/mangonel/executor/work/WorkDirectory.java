@@ -131,7 +131,7 @@ public final class WorkDirectory implements AutoCloseable {
     return records;
   }
 
-  /** One directory per running task, with links to what it reads. */
+  /** The links to what running tasks read. */
   public Path inputs() {
     return root.resolve("inputs");
   }

@@ -88,8 +88,10 @@ public final class TaskSql {
       }
       String name = Sql.identifier(one.name());
       InputRows rows = rows(stage, one, task, exchanged, places);
-      if (!rows.table().isEmpty() && isReadOnce(sql, name)) {
-        sql = sql.replace(name, rows.table());
+      // A stage with one exchange is often small, and a subquery is bound sooner than a WITH.
+      boolean alone = one instanceof Exchange && stage.inputs().size() == 1;
+      if ((alone || !rows.table().isEmpty()) && isReadOnce(sql, name)) {
+        sql = sql.replace(name, rows.table().isEmpty() ? "(" + rows.select() + ")" : rows.table());
       } else {
         named.add(name + " AS NOT MATERIALIZED (\n  " + rows.select() + ")");
       }

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mangonel.cluster.Rows;
 import io.mangonel.core.graph.EdgeKind;
+import io.mangonel.core.task.InputLocation;
+import io.mangonel.core.task.TaskAttemptId;
+import io.mangonel.core.task.TaskOutput;
 import io.mangonel.core.task.TaskUsage;
 import io.mangonel.executor.task.IdleConnections.Setup;
 import io.mangonel.planner.stage.EngineSettings;
@@ -78,7 +81,7 @@ final class ConnectionsTest {
   void aPrintedStagePassesItsConnectionOnUnlessItUsesRandomNumbers() throws Exception {
     try (var harness = new TaskHarness(directory, BYTES, BYTES)) {
       long first = nextConnection(harness);
-      harness.succeed(printed("FROM input ORDER BY c0 LIMIT 1"), Plans.id("j", 1, 0));
+      harness.succeed(printed("FROM input ORDER BY c0"), Plans.id("j", 1, 0));
       assertThat(nextConnection(harness)).isEqualTo(first);
 
       for (String sql :
@@ -92,6 +95,30 @@ final class ConnectionsTest {
         assertThat(nextConnection(harness)).as(sql).isNotEqualTo(used);
       }
     }
+  }
+
+  @Test
+  void fewExchangedRowsAreLimitedOnAKeptConnectionWithoutSecondScans() throws Exception {
+    String sql =
+        "SELECT current_setting('late_materialization_max_rows') AS c0,"
+            + " current_connection_id() AS c1 FROM input ORDER BY input.c0 LIMIT 1";
+    try (var harness = new TaskHarness(directory, BYTES, BYTES)) {
+      InputLocation few = rows(harness, 10_000);
+      InputLocation many = rows(harness, 10_001);
+
+      String first = harness.answer(printed(sql), Plans.id("j", 1, 0), few);
+
+      assertThat(first).startsWith("[[0, ");
+      assertThat(harness.answer(printed(sql), Plans.id("j", 1, 1), many)).startsWith("[[50, ");
+      assertThat(harness.answer(printed(sql), Plans.id("j", 1, 2), few)).isEqualTo(first);
+    }
+  }
+
+  private static InputLocation rows(TaskHarness harness, int count) {
+    TaskAttemptId id = Plans.id("j", 0, count);
+    String sql = "SELECT range AS c0, 'x' AS c1 FROM range(" + count + ")";
+    TaskOutput output = harness.succeed(Plans.stage(0, 1, sql, Plans.oneOutput()), id);
+    return new InputLocation(id, harness.work.executor(), output.files(), true);
   }
 
   @Test

@@ -190,6 +190,18 @@ class StagePlanCodecTest {
   }
 
   @Test
+  void theOnlyExchangeOfAStageIsReadWhereItIsNamed() {
+    var files = Map.of(0, List.of(new TaskSql.LocalFile("/p", true)));
+
+    assertThat(TaskSql.select(ROOT.withSql("SELECT t0.c0 FROM \"s0\" AS t0"), 1, files))
+        .isEqualTo(
+            """
+            SELECT t0.c0 FROM (SELECT * FROM read_parquet(['/p'], hive_partitioning = false)\
+             AS carried WHERE hash(c0) % 2 IS NOT DISTINCT FROM 1) AS t0\
+            """);
+  }
+
+  @Test
   void aTableWhoseNameStandsElsewhereTooKeepsIt() {
     for (String sql :
         List.of(

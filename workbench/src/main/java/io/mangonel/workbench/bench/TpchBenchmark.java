@@ -68,6 +68,7 @@ final class TpchBenchmark {
     }
     TpchReport report = new TpchReport(setup, lines);
     out.println(report.summary());
+    LastStages.in(several.executorLogs()).text().ifPresent(out::println);
     return report;
   }
 

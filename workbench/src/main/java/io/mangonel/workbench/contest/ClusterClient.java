@@ -27,6 +27,11 @@ public final class ClusterClient implements Contestant {
     return cluster.name();
   }
 
+  /** Returns what each executor of its cluster has logged. */
+  public List<String> executorLogs() {
+    return cluster.executorLogs();
+  }
+
   /** Stages of the newest job. */
   public int stagesOfNewestJob() {
     return cluster.stagesOfNewestJob();

@@ -272,6 +272,11 @@ public final class ContestCluster implements AutoCloseable {
     return peaks.build().max();
   }
 
+  /** Returns what each executor has logged. */
+  public List<String> executorLogs() {
+    return executors().stream().map(WarmUpWatch::log).toList();
+  }
+
   /** Returns the process id of the first scheduler. */
   public synchronized long schedulerPid() {
     return children.getFirst().pid();

@@ -31,7 +31,7 @@ final class WarmUpWatch {
     return true;
   }
 
-  private static String log(ChildProcess server) {
+  static String log(ChildProcess server) {
     try {
       return new String(Files.readAllBytes(server.errors()), StandardCharsets.UTF_8);
     } catch (IOException e) {
