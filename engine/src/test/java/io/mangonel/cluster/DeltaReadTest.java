@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -276,6 +277,29 @@ class DeltaReadTest {
       assertThat(lake.rows(query)).hasSize(7);
       assertThat(lake.explain(query)).contains("about 7 rows");
     }
+  }
+
+  /** A task reads the like files together, so its first rows need not be in its first files. */
+  @Test
+  void pagesFitTogetherIfTwoWritersStoreTheColumnsDifferently() throws Exception {
+    var log = Log.of("writers");
+    List<String> actions = new ArrayList<>();
+    actions.add(protocol(""));
+    actions.add(metadata("none", "", field(1, "id", "'long'"), field(2, "v", "'long'")));
+    for (int file = 0; file < 40; file++) {
+      String columns = file % 2 == 0 ? "i AS id, i AS v" : "i AS v, i AS id";
+      String rows = "SELECT %s FROM range(%s, %s) t(i)".formatted(columns, 2 * file, 2 * file + 2);
+      actions.add(log.add("%02d.parquet".formatted(file), rows, "", "", "'numRecords':2"));
+    }
+    log.commit(0, actions.toArray(String[]::new));
+
+    List<String> ids = new ArrayList<>();
+    for (int offset = 0; offset < 80; offset += 8) {
+      ids.addAll(
+          lake.rows("SELECT id FROM delta_scan('writers') LIMIT 8 OFFSET " + offset, "auto"));
+    }
+
+    assertThat(ids).containsExactlyInAnyOrderElementsOf(lake.plain("FROM range(80)"));
   }
 
   @Test

@@ -56,6 +56,11 @@ final class FilterQueries {
     this.stop = stop;
   }
 
+  /** Returns what is known of the files of snapshots, with those that its queries have read. */
+  TableCache tables() {
+    return means.tables;
+  }
+
   /** Returns what all queries so far have used. */
   TaskUsage usage() {
     return usage;

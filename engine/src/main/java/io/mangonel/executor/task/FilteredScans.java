@@ -3,6 +3,7 @@ package io.mangonel.executor.task;
 import com.google.common.collect.RangeSet;
 import com.google.common.collect.TreeRangeSet;
 import io.mangonel.input.CopyCache;
+import io.mangonel.input.FilePin;
 import io.mangonel.planner.ir.Lists;
 import io.mangonel.planner.source.TextOptions;
 import io.mangonel.planner.stage.DynamicFilters;
@@ -17,13 +18,16 @@ import io.mangonel.planner.stage.StageInput.Named;
 import io.mangonel.planner.stage.StageInput.Scan;
 import io.mangonel.planner.stage.StageOutput;
 import io.mangonel.planner.stage.StagePlan;
+import io.mangonel.planner.stage.TableRead;
 import io.mangonel.planner.stage.TaskSql;
+import io.mangonel.planner.table.TableFiles;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntFunction;
@@ -109,7 +113,9 @@ record FilteredScans(FilterQueries queries, CopyCache copies, int task, TaskStop
       keepEnds();
       if (filters.head() != null) {
         search(filters.head(), kept.size(), count -> kept.head(count))
-            .ifPresent(head -> kept = head.pieces);
+            .map(Found::pieces)
+            .filter(this::comeFirst)
+            .ifPresent(head -> kept = head);
       }
       if (filters.matches() != null) {
         keepMatches(filters.matches());
@@ -117,6 +123,23 @@ record FilteredScans(FilterQueries queries, CopyCache copies, int task, TaskStop
       return kept.read().bytes() <= allBytes * (local ? LOCAL_KEPT_SHARE_MAX : KEPT_SHARE_MAX)
           ? with(scanOf(kept))
           : plan;
+    }
+
+    /**
+     * The like files of a snapshot are read together, so a later file may come ahead of some of its
+     * first pieces. Pages that were cut from different pieces would not fit together.
+     */
+    private boolean comeFirst(ScanPieces head) {
+      TableRead table = scan.table();
+      if (table == null) {
+        return true;
+      }
+      Map<String, FilePin> pins = scan.pinsByPath();
+      List<FilePin> files =
+          head.scan().splits().get(task).stream()
+              .map(slice -> Objects.requireNonNull(pins.get(slice.path())))
+              .toList();
+      return TableFiles.areAlike(table, files, queries.tables());
     }
 
     /** Reads the footers if only they may have the bounds of a column. */

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -163,7 +164,20 @@ public final class TableFiles {
 
   /** Returns a value that is equal for the files that one call can read. */
   Object kind(TableRead table, FilePin file) {
-    return List.of(layout(file), table.rulesOf(file).constants().keySet());
+    return kind(table, file, footer(file));
+  }
+
+  private static Object kind(TableRead table, FilePin file, Footer footer) {
+    return List.of(footer.layout, table.rulesOf(file).constants().keySet());
+  }
+
+  /** Returns whether these files have been opened, and are all of one kind. */
+  public static boolean areAlike(TableRead table, List<FilePin> files, TableCache cache) {
+    Set<Optional<Object>> kinds =
+        files.stream()
+            .map(file -> cache.footers.get(file).map(footer -> kind(table, file, footer)))
+            .collect(Collectors.toSet());
+    return kinds.size() <= 1 && !kinds.contains(Optional.empty());
   }
 
   FieldMapping mapping(TableRead table, List<FilePin> alike) {
