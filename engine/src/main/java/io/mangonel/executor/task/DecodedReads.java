@@ -180,7 +180,9 @@ final class DecodedReads implements AutoCloseable {
       return false;
     }
     // The statement may be what was fatal to DuckDB, so only a new attempt runs it again.
-    if (!held.stream().allMatch(read -> read.table.isAttached())) {
+    // A user's error is not fatal, but is what a statement gets whose tables another task has lost.
+    if (!(failure instanceof Failure.UserError)
+        && !held.stream().allMatch(read -> read.table.isAttached())) {
       held.forEach(read -> cache.distrust(read.table));
       return false;
     }

@@ -10,11 +10,13 @@ import io.mangonel.input.CopyCache;
 import io.mangonel.input.FilePin;
 import io.mangonel.input.RowSyntax;
 import io.mangonel.objectstore.ObjectStores;
+import io.mangonel.planner.stage.FilePlaces;
 import io.mangonel.planner.stage.StageInput.Column;
 import io.mangonel.planner.stage.StageInput.FileSlice;
 import io.mangonel.planner.stage.StageInput.RowRange;
 import io.mangonel.planner.stage.StageInput.Scan;
 import io.mangonel.planner.stage.StagePlan;
+import io.mangonel.planner.stage.TaskSql;
 import io.mangonel.planner.stage.TextDivision;
 import java.io.File;
 import java.io.IOException;
@@ -27,6 +29,7 @@ import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -170,6 +173,27 @@ class DecodedPartsTest {
   void aGlobThatHasGrownKeepsItsTable() throws Exception {
     decode(numbered(IntStream.range(5, 20)));
     assertThat(tableReads(NUMBERS, numbered(IntStream.range(0, 25)))).isOne();
+  }
+
+  /** Another task may cause that while this one fetches its other inputs. */
+  @Test
+  void aTaskParsesItsTextIfDuckDbIsReplacedAheadOfItsStatement() throws Exception {
+    Scan scan = numbered(IntStream.range(0, 5));
+    decode(scan);
+    var copies = new CopyCache(executor.work.copies(), 1L << 30, ObjectStores.none());
+    var reader = new TextDemand.Reader(nextJob().job(), System.nanoTime(), copies, List.of());
+    StagePlan plan = Plans.result(NUMBERS, scan);
+    try (var reads = new DecodedReads(executor.decoded, plan, reader)) {
+      StagePlan rest = reads.withoutDecodedText(plan, 0);
+      String select = TaskSql.select(rest, 0, Map.of(), reads.into(FilePlaces.IN_PLACE));
+      executor.engine.replace(executor.engine.instance());
+
+      Failure failure = executor.fail(Plans.result(select), nextJob());
+
+      assertThat(failure).isInstanceOf(Failure.UserError.class);
+      assertThat(reads.turnToFiles(failure)).isTrue();
+    }
+    assertThat(tableReads(NUMBERS, scan)).isOne();
   }
 
   @Test
