@@ -93,6 +93,22 @@ class ChangedInputTest {
     assertThat(cluster.rows(read).values()).containsExactly(List.of(513L));
   }
 
+  @Test
+  void theNewPlanKeepsTheMeaningOfItsViews() throws Exception {
+    cluster.execute("CREATE VIEW replaced AS FROM '*.parquet'");
+    cluster.execute("CREATE VIEW dropped AS FROM '*.parquet'");
+    JobId copy = cluster.submit("COPY (FROM replaced) TO 'out.csv'", HASH);
+    JobId read = cluster.submit("SELECT count(id) FROM dropped", HASH);
+    cluster.execute("CREATE OR REPLACE VIEW replaced AS SELECT 'x' AS other FROM 'b.parquet'");
+    cluster.execute("DROP VIEW dropped");
+    write("a", "FROM range(500) t(id)");
+    release();
+
+    assertThat(cluster.rows(copy).values()).containsExactly(List.of(510L));
+    assertThat(Files.readString(data.resolve("out.csv"))).startsWith("id\n0\n");
+    assertThat(cluster.rows(read).values()).containsExactly(List.of(510L));
+  }
+
   /** A plan of this size is stored compressed. */
   @Test
   void aNewOwnerReadsAndReplacesThePlanOfManyFiles() throws Exception {

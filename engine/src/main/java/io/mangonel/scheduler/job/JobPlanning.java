@@ -64,7 +64,9 @@ public final class JobPlanning {
     events.put(
         ready.isPresent()
             ? new Event.JobSubmitted(effect.job(), ready.get().jobPlan())
-            : answer(effect, null, asUsual(effect).get()));
+            : orFailed(
+                effect,
+                () -> answer(effect, null, asSubmitted(effect, planning.knownSize()).get())));
   }
 
   /** Plans a running job in stages (rule D17). */
@@ -117,16 +119,24 @@ public final class JobPlanning {
     if (!replaceable.getAsBoolean()) {
       return failed(effect, "a part of the cluster runs an older version");
     }
+    return orFailed(
+        effect,
+        () ->
+            jobs.inMemory(effect.job())
+                .flatMap(jobs::plan)
+                .map(old -> insteadOf(old.plan(), effect))
+                .orElseGet(() -> failed(effect, "its plan is gone")));
+  }
+
+  /** A failure ends the job, and not the scheduler with all of its other jobs. */
+  private static Event orFailed(Effect.PlanJob effect, Supplier<Event> planner) {
     try {
-      return jobs.inMemory(effect.job())
-          .flatMap(jobs::plan)
-          .map(old -> insteadOf(old.plan(), effect))
-          .orElseGet(() -> failed(effect, "its plan is gone"));
+      return planner.get();
     } catch (StateException e) {
       return failed(effect, "the state store does not answer");
     } catch (RuntimeException bug) {
       // The message may quote the statement. Every later owner would meet the same.
-      LOG.warn("job {} cannot be planned again", effect.job());
+      LOG.warn("job {} cannot be planned", effect.job());
       LOG.debug("the planning failed", bug);
       return failed(effect, "the planner has failed");
     }
@@ -137,7 +147,10 @@ public final class JobPlanning {
     return effect
         .exhaustion()
         .map(cause -> inSmallerTasks(effect, old, cause))
-        .orElseGet(() -> answer(effect, old, QuietInputs.plan(old, asUsual(effect))));
+        .orElseGet(
+            () ->
+                answer(
+                    effect, old, QuietInputs.plan(old, asSubmitted(effect, planning.knownSize()))));
   }
 
   /** The client gets the task's error whatever goes wrong here, so the log has the reason. */
@@ -156,21 +169,15 @@ public final class JobPlanning {
   }
 
   private Event planned(Effect.PlanJob effect, SmallerTasks smaller, ClusterSize size) {
-    Optional<TrackedJob> job = jobs.inMemory(effect.job());
-    Statement present = present(effect.job(), effect.request());
-    // Only the scheduler that took the submit knows what the job's names meant then.
-    Origin origin =
-        job.flatMap(TrackedJob::origin)
-            .orElseGet(() -> new Origin(present.definitions(), plan -> plan));
-    QueryPlan plan =
-        atRest(smaller.old(), () -> origin.plan(present, planner(effect, size))).orElse(null);
+    QueryPlan plan = atRest(smaller.old(), asSubmitted(effect, size)).orElse(null);
     if (plan == null) {
       return failed(effect, "its files, definitions or rights have changed, or planning failed");
     }
     if (!smaller.help(plan)) {
       return failed(effect, "its failed task would get the same rows");
     }
-    job.ifPresent(running -> planning.hints().neededIfItFinishes(running, smaller.tasks()));
+    jobs.inMemory(effect.job())
+        .ifPresent(running -> planning.hints().neededIfItFinishes(running, smaller.tasks()));
     return submitted(effect, smaller.old(), plan);
   }
 
@@ -184,15 +191,20 @@ public final class JobPlanning {
                     : query(QuietInputs.plan(old, planner)));
   }
 
-  private Supplier<Outcome> asUsual(Effect.PlanJob effect) {
-    Statement statement = present(effect.job(), effect.request());
-    Function<Statement, Outcome> planner = planner(effect, planning.knownSize());
-    return () -> planner.apply(statement);
-  }
-
-  private Function<Statement, Outcome> planner(Effect.PlanJob effect, ClusterSize size) {
-    return statement ->
-        effect.suspect() ? planning.planSuspect(statement, size) : planning.plan(statement, size);
+  /** Only the scheduler that took the submit knows what the job's names meant then. */
+  private Supplier<Outcome> asSubmitted(Effect.PlanJob effect, ClusterSize size) {
+    Statement present = present(effect.job(), effect.request());
+    Origin origin =
+        jobs.inMemory(effect.job())
+            .flatMap(TrackedJob::origin)
+            .orElseGet(() -> new Origin(present.definitions(), plan -> plan));
+    return () ->
+        origin.plan(
+            present,
+            statement ->
+                effect.suspect()
+                    ? planning.planSuspect(statement, size)
+                    : planning.plan(statement, size));
   }
 
   /**
