@@ -9,9 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class JobDirectory {
   private final Map<JobId, TrackedJob> jobs = new ConcurrentHashMap<>();
   private final Map<JobId, TrackedJob> foreign = new ConcurrentHashMap<>();
-  private final Queue<JobId> ended = new LinkedBlockingQueue<>(); // It knows its size.
+  private final EndedJobs ended = new EndedJobs();
   private final StoredState store;
   private volatile boolean leaving;
   private volatile Consumer<TrackedJob> onEnd = _ -> {};
@@ -78,13 +76,7 @@ public final class JobDirectory {
         onEnd.accept(job);
       }
       job.forgetOrigin();
-      ended.add(id);
-      while (ended.size() > ShellLimits.ENDED_IN_MEMORY_MAX) {
-        JobId oldest = ended.poll();
-        if (oldest != null) {
-          jobs.remove(oldest);
-        }
-      }
+      ended.add(id, job.plan().map(PlannedQuery::heapBytes).orElse(0L)).forEach(jobs::remove);
     }
   }
 

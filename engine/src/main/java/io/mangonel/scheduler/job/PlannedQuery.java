@@ -24,6 +24,9 @@ import java.util.TreeMap;
  * @param number how many plans its job had before (rule D13)
  */
 public record PlannedQuery(QueryPlan plan, Bytes body, List<Bytes> stageBytes, int number) {
+  /** A file's pin and slice take about this much, beside the characters of its path. */
+  private static final int FILE_BYTES = 200;
+
   public PlannedQuery {
     stageBytes = List.copyOf(stageBytes);
   }
@@ -46,6 +49,14 @@ public record PlannedQuery(QueryPlan plan, Bytes body, List<Bytes> stageBytes, i
         body,
         plan.stages().stream().map(stage -> Bytes.of(StagePlanCodec.encode(stage))).toList(),
         0);
+  }
+
+  /** Estimates the heap that it takes. */
+  long heapBytes() {
+    return body.length()
+        + stageBytes.stream().mapToLong(Bytes::length).sum()
+        + plan.stages().stream().mapToLong(stage -> stage.sql().length()).sum()
+        + plan.pins().mapToLong(pin -> FILE_BYTES + pin.path().length()).sum();
   }
 
   /** Returns whether this directory's name occurs in a path of the plan. */

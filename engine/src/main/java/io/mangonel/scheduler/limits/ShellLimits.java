@@ -231,6 +231,9 @@ public final class ShellLimits {
   /** Ended jobs whose plan is kept in memory. */
   public static final int ENDED_IN_MEMORY_MAX = 200;
 
+  /** The heap that those plans may take together. One over 10,000 files takes 3 MB. */
+  public static final long ENDED_PLAN_BYTES_MAX = 32L << 20;
+
   /** Between two sweeps of what is behind ended jobs. */
   public static final long SWEEP_MS = 20_000;
 

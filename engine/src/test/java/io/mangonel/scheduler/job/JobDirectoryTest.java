@@ -1,0 +1,46 @@
+package io.mangonel.scheduler.job;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mangonel.core.record.JobRequest;
+import io.mangonel.core.record.TerminalRecord;
+import io.mangonel.core.task.JobId;
+import io.mangonel.executor.task.Plans;
+import io.mangonel.input.FilePin;
+import io.mangonel.planner.stage.QueryPlan;
+import io.mangonel.planner.stage.StageInput;
+import io.mangonel.scheduler.store.StoredState;
+import io.mangonel.state.MemoryStateBackend;
+import io.mangonel.state.StateBackend;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class JobDirectoryTest {
+  private static final JobRequest REQUEST =
+      new JobRequest("FROM '*.parquet'", new TreeMap<>(), "/", "", "tester", "v", 1, "", 0);
+
+  @ParameterizedTest
+  @CsvSource({"1, 300, 200", "10000, 30, 10", "200000, 3, 1"})
+  void endedJobsStayWhileTheirPlansFit(int files, int ended, int kept) {
+    List<FilePin> pins =
+        IntStream.range(0, files)
+            .<FilePin>mapToObj(file -> new FilePin.Fixed("/d/%06d.parquet".formatted(file), 1, 1))
+            .toList();
+    var stage = Plans.result("FROM '*.parquet'", new StageInput.Files(pins));
+    var plan = PlannedQuery.of(new QueryPlan(List.of(stage), List.of(), null, false));
+    List<JobId> ids = IntStream.range(0, ended).mapToObj(job -> new JobId("j" + job)).toList();
+    try (StateBackend store = MemoryStateBackend.open()) {
+      var jobs = new JobDirectory(new StoredState(store));
+      for (JobId id : ids) {
+        jobs.track(id, REQUEST, plan);
+        jobs.end(id, new TerminalRecord.Finished(List.of(), 2));
+      }
+
+      assertThat(ids.stream().filter(id -> jobs.inMemory(id).isPresent()))
+          .containsExactlyElementsOf(ids.subList(ended - kept, ended));
+    }
+  }
+}
