@@ -33,6 +33,7 @@ SELECT id, id <> ANY (SELECT head FROM dept WHERE dept.id = emp.dept), id = ALL 
 SELECT id, (dept, id) IN (SELECT (id, head) FROM dept) FROM emp;
 SELECT id, (dept, id) IN (SELECT id, head FROM dept) FROM emp;
 SELECT id, (dept, id) NOT IN (SELECT id, head FROM dept) FROM emp;
+SELECT id, (dept, id) <> ANY (SELECT id, head FROM dept WHERE id = 10), (dept, id) = ALL (SELECT id, head FROM dept WHERE id = 10) FROM emp;
 SELECT id FROM emp WHERE (dept, boss) IN (SELECT dept, boss FROM emp WHERE id > 2);
 SELECT id FROM emp WHERE id IN (SELECT boss FROM emp WHERE dept IN (SELECT id FROM dept WHERE budget > 0));
 SELECT (SELECT min(id) FROM emp), (SELECT max(title) FROM dept);

@@ -447,6 +447,28 @@ class DynamicFiltersTest {
         .containsExactly("[7]");
   }
 
+  /** Each reader brings the query along, and each copy's scan gets an input of its own. */
+  @Test
+  void aCheapWithQueryMayHaveTwoReadersInOneStage() throws Exception {
+    Path big = lake.data.resolve("big.parquet");
+    lake.duckDb.execute("COPY (SELECT range % 200000 AS id FROM range(20000000)) TO '" + big + "'");
+    String query =
+        """
+        WITH m AS MATERIALIZED (SELECT min(id) AS lo, max(id) AS hi FROM $t)
+        SELECT id, count(*) FROM '%s'
+        JOIN (SELECT lo AS id FROM m UNION ALL SELECT hi FROM m) USING (id) GROUP BY id
+        """
+            .formatted(big);
+    Path few = lake.data.resolve("few");
+    lake.duckDb.execute(
+        "COPY (SELECT id, id // 100 AS p FROM range(1000) r(id)) TO '%s' (FORMAT parquet, PARTITION_BY p)"
+            .formatted(few));
+    String table = "'" + lake.bucket.put("few", few) + "/*/*.parquet'";
+
+    assertThat(lake.rows(over(query, table), "auto"))
+        .isEqualTo(lake.plain(over(query, "range(1000) r(id)")));
+  }
+
   @Test
   void textIsNotReadTwiceInOneQuery() {
     String picks = "'" + lake.bucket.put("picks.csv", "a,b\n1,2\n") + "'";

@@ -44,8 +44,8 @@ final class ScannedWindows {
   private final double statesMax;
 
   /**
-   * Each reader of a common relation may bring its definition along, and all of those must stay
-   * equal.
+   * Each reader of a common relation may bring its definition along, which is computed once only if
+   * they stay equal.
    */
   private final Map<Map.Entry<Integer, Relation>, Relation> definitions = new HashMap<>();
 

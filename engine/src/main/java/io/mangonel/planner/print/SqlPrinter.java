@@ -48,8 +48,14 @@ public final class SqlPrinter {
 
   private final List<String> commons = new ArrayList<>();
 
-  /** Each reader of a common relation may bring its definition along. */
-  private final Map<Integer, Relation> defined = new HashMap<>();
+  /**
+   * The definitions that have been printed for each common relation. Each reader may bring one
+   * along, and a rewrite may have made them differ.
+   */
+  private final Map<Integer, List<Relation>> defined = new HashMap<>();
+
+  /** Which of those is in scope, by its index. */
+  private final Map<Integer, Integer> inScope = new HashMap<>();
 
   private final JoinPrinter joins = new JoinPrinter(this);
   private final BiConsumer<String, Expression.Origin> casts;
@@ -151,15 +157,12 @@ public final class SqlPrinter {
         block.phase = Phase.CLOSED;
         yield block;
       }
-      case Relation.Common(var id, var definition, var input) -> {
-        if (!definition.equals(defined.put(id, definition))) {
-          String query = block(definition).render();
-          commons.add(commonName(id) + " AS MATERIALIZED " + Layout.subquery(query));
-        }
-        yield block(input);
-      }
+      case Relation.Common common -> common(common);
       case Relation.CommonReference(var id, var types) ->
-          Block.table(commonName(id), nextAlias(), Block.columnNames(types.size()));
+          Block.table(
+              commonName(id, inScope.getOrDefault(id, 0)),
+              nextAlias(),
+              Block.columnNames(types.size()));
     };
   }
 
@@ -170,8 +173,25 @@ public final class SqlPrinter {
         : block(input);
   }
 
-  private static String commonName(int id) {
-    return "cte" + id;
+  private Block common(Relation.Common common) {
+    int id = common.id();
+    List<Relation> copies = defined.computeIfAbsent(id, _ -> new ArrayList<>());
+    int copy = copies.indexOf(common.definition());
+    if (copy < 0) {
+      copy = copies.size();
+      copies.add(common.definition());
+      String query = block(common.definition()).render();
+      commons.add(commonName(id, copy) + " AS MATERIALIZED " + Layout.subquery(query));
+    }
+    int outer = inScope.getOrDefault(id, copy);
+    inScope.put(id, copy);
+    Block readers = block(common.input());
+    inScope.put(id, outer);
+    return readers;
+  }
+
+  private static String commonName(int id, int copy) {
+    return "cte" + id + (copy == 0 ? "" : "_" + copy);
   }
 
   private Block scan(Relation.Scan scan) {

@@ -5,6 +5,7 @@ import static io.mangonel.planner.ir.Types.BOOLEAN;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
+import io.mangonel.planner.ir.Expression.ComparisonOperator;
 import io.mangonel.planner.ir.Expression.Conjunction;
 import io.mangonel.planner.ir.Lists;
 import io.mangonel.planner.ir.Relation;
@@ -69,6 +70,9 @@ final class JoinReader {
     if (!plain && (correlated > conditions.size() || !residuals.isEmpty())) {
       throw new UnsupportedPlan("join MARK with other conditions");
     }
+    if (!plain && !isPrintable(conditions.subList(correlated, conditions.size()))) {
+      throw new UnsupportedPlan("join MARK that compares a row by its fields");
+    }
     if (type == JoinType.SINGLE && !residuals.isEmpty()) {
       throw new UnsupportedPlan("join SINGLE with other conditions");
     }
@@ -77,6 +81,12 @@ final class JoinReader {
     }
     Relation join = join(left, right, type, conditions, plain ? 0 : correlated, and(residuals));
     return mapped(fields, left, right, join);
+  }
+
+  /** SQL has ANY for one value, but only IN for several. */
+  private static boolean isPrintable(List<JoinCondition> compared) {
+    return compared.size() < 2
+        || compared.stream().allMatch(each -> each.operator() == ComparisonOperator.EQUAL);
   }
 
   private void condition(

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.sql.SQLException;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -49,11 +48,14 @@ class TwoPhasesTest {
     MADE.answerAsDuckDb(sql, 2, 3);
   }
 
-  @Test
-  void soDoSketches() throws SQLException, IOException {
+  @ParameterizedTest
+  @ValueSource(strings = {"true", "a > (SELECT max(a) FROM lines)"})
+  void soDoSketches(String filter) throws SQLException, IOException {
     String sql =
-        "SELECT c, approx_count_distinct(t), approx_quantile(c, 0) FROM lines GROUP BY ROLLUP (c)";
-    assertThat(MADE.answerAsIf(sql, 2, Map.of("lines", 1e8)).stages().getFirst().sql())
-        .contains("combine_aggr");
+        "SELECT c, approx_count_distinct(t), approx_quantile(c, 0) FROM lines WHERE "
+            + filter
+            + " GROUP BY ROLLUP (c)";
+    assertThat(MADE.answerAsIf(sql, 2, Map.of("lines", 1e8)).stages())
+        .anyMatch(stage -> stage.sql().contains("combine_aggr"));
   }
 }
