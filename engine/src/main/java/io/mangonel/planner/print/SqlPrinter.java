@@ -191,7 +191,7 @@ public final class SqlPrinter {
   }
 
   private static String commonName(int id, int copy) {
-    return "cte" + id + (copy == 0 ? "" : "_" + copy);
+    return "cte" + id + (copy == 0 ? "" : "c" + copy);
   }
 
   private Block scan(Relation.Scan scan) {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class JobDirectory {
   private final Map<JobId, TrackedJob> jobs = new ConcurrentHashMap<>();
   private final Map<JobId, TrackedJob> foreign = new ConcurrentHashMap<>();
-  private final EndedJobs ended = new EndedJobs();
+  private final RecentEnds ended = new RecentEnds();
   private final StoredState store;
   private volatile boolean leaving;
   private volatile Consumer<TrackedJob> onEnd = _ -> {};

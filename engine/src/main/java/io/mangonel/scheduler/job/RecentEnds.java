@@ -11,7 +11,7 @@ import java.util.List;
  * Decides which ended jobs stay in memory. The newest always does, because its client is about to
  * read it. This class is thread-safe.
  */
-final class EndedJobs {
+final class RecentEnds {
   private record Kept(JobId job, long bytes) {}
 
   private final Deque<Kept> kept = new ArrayDeque<>();
