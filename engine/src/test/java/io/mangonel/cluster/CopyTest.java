@@ -87,6 +87,48 @@ class CopyTest {
     }
   }
 
+  /** The two endless jobs take the slots that the publishing needs. */
+  @Test
+  void noGlobReadsFilesThatAreNotPublished() throws IOException {
+    try (var cluster = cluster()) {
+      cluster.rows(
+          "COPY (SELECT 1 AS n, 1 AS k) TO 'old' (FORMAT parquet, PARTITION_BY k)", Map.of());
+      String rows = "SELECT 2 AS n, 2 AS k, * FROM (" + SlowStatement.of("long", 3) + ")";
+      JobId copy =
+          cluster.submit("COPY (" + rows + ") TO 'new' (FORMAT parquet, PARTITION_BY k)", Map.of());
+      List<JobId> endless =
+          List.of(cluster.submit(ENDLESS, Map.of()), cluster.submit(ENDLESS, Map.of()));
+      await().atMost(WAIT).until(() -> written(cluster, copy));
+
+      assertThat(files())
+          .filteredOn(name -> name.contains(".mang"))
+          .anyMatch(name -> name.contains("/k=2/"))
+          .noneMatch(name -> name.endsWith(".parquet"));
+      assertThat(cluster.rows("SELECT n FROM read_parquet('**')", Map.of()).values())
+          .containsExactly(List.of(1));
+      endless.forEach(cluster.queries()::cancel);
+      assertThat(cluster.rows(copy).values()).containsExactly(List.of(1L));
+    }
+  }
+
+  @Test
+  void tooManyPartitionsAreRefusedAfterOneAttempt() throws IOException {
+    try (var cluster = cluster()) {
+      // Long names fill a status with fewer files.
+      String rows = "SELECT 1 AS n, repeat('a', 200) AS a, repeat('b', 200) AS b, range AS k";
+      JobId copy =
+          cluster.submit(
+              "COPY (" + rows + " FROM range(1600)) TO 'many' (FORMAT csv, PARTITION_BY (a, b, k))",
+              Map.of());
+
+      assertThat(cluster.queries().openResult(copy, TestCluster.ANSWER_WAIT_MS))
+          .isInstanceOf(Answer.UserFault.class)
+          .asString()
+          .contains("would write 1600 files", "partition by fewer values");
+      await().atMost(WAIT).untilAsserted(() -> assertThat(files()).isEmpty());
+    }
+  }
+
   @Test
   void whatFailsOrIsCancelledLeavesNothing() throws IOException {
     try (var cluster = cluster()) {

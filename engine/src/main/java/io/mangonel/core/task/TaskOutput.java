@@ -25,6 +25,9 @@ public record TaskOutput(
     long bytes,
     long spilledBytes,
     @Nullable TaskUsage usage) {
+  /** A store takes no larger one. */
+  public static final int STORED_BYTES_MAX = 768 << 10;
+
   /** Earlier format versions do not record spilled bytes. */
   private static final int SPILLED_SINCE = 4;
 

@@ -1,15 +1,18 @@
 package io.mangonel.executor.task;
 
 import io.mangonel.core.Bytes;
+import io.mangonel.core.RecordWriter;
 import io.mangonel.core.task.OutputFile;
 import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.core.task.TaskOutput;
+import io.mangonel.executor.write.RefusedException;
 import io.mangonel.executor.write.Staging;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.stage.PartitionedWrite;
 import io.mangonel.planner.stage.StageOutput;
 import io.mangonel.planner.stage.StageOutput.Partitioning;
 import io.mangonel.planner.stage.TaskSql;
+import io.mangonel.planner.stage.WriteTarget;
 import io.mangonel.shuffle.Checksums;
 import io.mangonel.shuffle.ShuffleDirectory;
 import java.io.IOException;
@@ -162,7 +165,7 @@ final class OutputWriter {
       Path directory,
       WriteTiming timing,
       TaskStop stop)
-      throws SQLException, IOException {
+      throws SQLException, IOException, RefusedException {
     String copy = TaskSql.copyWritten(output, select, target(output, directory).toString());
     if (output.writesPartitions()) {
       timing.prepareFiles(copy);
@@ -195,7 +198,21 @@ final class OutputWriter {
               OutputFile.ALL_PARTITIONS, path.toString(), rows, size, OutputFile.NO_CHECKSUM));
       bytes += size;
     }
-    return profile.output(files, Bytes.EMPTY, count, bytes);
+    TaskOutput made = profile.output(files, Bytes.EMPTY, count, bytes);
+    if (!output.target().inStore()) {
+      requireReportable(made, output.target());
+    }
+    return made;
+  }
+
+  /** The owner would refuse the status, and each further attempt would write the same files. */
+  private static void requireReportable(TaskOutput made, WriteTarget target)
+      throws RefusedException {
+    var status = new RecordWriter();
+    made.write(status);
+    if (status.length() > TaskOutput.STORED_BYTES_MAX) {
+      throw RefusedException.ofTooManyFiles(made.files().size(), target);
+    }
   }
 
   /** Writes partition files into the attempt's own directory. A result without rows has no file. */

@@ -218,10 +218,11 @@ public final class Publisher {
   }
 
   /**
-   * Returns a file name for a path. One that would be too long is the path's end behind its hash.
+   * Returns a file name for a path, without the ending that globs look for. One that would be too
+   * long is the path's end behind its hash.
    */
   private static String keptName(Path relative) {
-    String name = relative.toString().replace('/', '%');
+    String name = relative.toString().replace('/', '%') + ".old";
     byte[] bytes = name.getBytes(StandardCharsets.UTF_8);
     if (bytes.length <= NAME_BYTES_MAX) {
       return name;

@@ -189,13 +189,7 @@ public final class Uploader implements AutoCloseable {
             .mapToLong(url -> UploadNotes.encode(new Upload(url, "")).length() + ID_BYTES)
             .sum()
         > NAMES_BYTES_MAX) {
-      throw new RefusedException(
-          "one task would write "
-              + urls.size()
-              + " objects to '"
-              + target.path()
-              + "', which is more than it can report: partition by fewer values, or APPEND them in"
-              + " several statements");
+      throw RefusedException.ofTooManyFiles(urls.size(), target);
     }
     begun = true;
     List<Upload> uploads = begin(urls);

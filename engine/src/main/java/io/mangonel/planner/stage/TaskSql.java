@@ -193,7 +193,10 @@ public final class TaskSql {
     String divided =
         output.partitionBy().isEmpty()
             ? ", USE_TMP_FILE false"
-            : ", PRESERVE_ORDER false, PARTITION_BY (" + output.partitionBy() + ")";
+            // A glob for the published files must not match these, whoever expands it.
+            : ", PRESERVE_ORDER false, FILE_EXTENSION 'staged', PARTITION_BY ("
+                + output.partitionBy()
+                + ")";
     return "COPY (SELECT "
         + named
         + " FROM (\n"

@@ -208,6 +208,6 @@ class PublisherTest {
 
     shuffle.removeJob(JOB);
 
-    assertThat(all()).contains(".mangonel-j1/0.0/rows", ".mangonel-j1/replaced/old.csv");
+    assertThat(all()).contains(".mangonel-j1/0.0/rows", ".mangonel-j1/replaced/old.csv.old");
   }
 }
