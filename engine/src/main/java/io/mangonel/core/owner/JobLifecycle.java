@@ -334,7 +334,7 @@ final class JobLifecycle {
         committer.add(
             job, new Change.JobEnded(job.id, job.epoch, record, job.plannedAtMs, all, done), nowMs);
     tasks.refresh(job);
-    retention.keep(job.id, job.endChange, nowMs);
+    retention.keep(job.id, job.endChange, job.request.sql().length() + job.log().size(), nowMs);
     if (job.graph != null) {
       cancel(job, job.graph.running());
     }
@@ -397,7 +397,7 @@ final class JobLifecycle {
    * unknown.
    */
   void loadEnded(JobId id, long epoch, long nowMs) {
-    retention.keep(id, 0, nowMs);
+    retention.keep(id, 0, 0, nowMs);
     endedBefore.put(id, epoch);
   }
 

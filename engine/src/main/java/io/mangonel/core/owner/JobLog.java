@@ -32,6 +32,11 @@ final class JobLog {
     bytes += by;
   }
 
+  /** Returns the bytes that this owner has written for its snapshot and its entries. */
+  long size() {
+    return snapshotBytes + bytes;
+  }
+
   /** Whether a snapshot may be taken. Without new entries it would get the name of the last one. */
   boolean hasEntries() {
     return sequence >= oldestSequence;

@@ -1,6 +1,7 @@
 package io.mangonel.core.owner;
 
 import io.mangonel.core.graph.GraphLimits;
+import io.mangonel.core.task.TaskOutput;
 
 /**
  * The limits of the scheduler's core. The components are the limits that a setting or a test
@@ -59,6 +60,9 @@ public record OwnerLimits(
   /** When more ended jobs are kept, the oldest is forgotten early. */
   public static final int ENDED_JOBS_MAX = 5_000;
 
+  /** So it is when their statements and logs are larger, after a tenth of its retention. */
+  public static final int ENDED_BYTES_MAX = 32 << 20;
+
   // The store.
 
   /** The largest request. It has to fit into one commit. */
@@ -68,7 +72,7 @@ public record OwnerLimits(
   private static final int PLAN_CHUNK_BYTES = 256 << 10;
 
   /** The largest transition. A larger status counts as a failure. */
-  public static final int TRANSITION_BYTES_MAX = 768 << 10;
+  public static final int TRANSITION_BYTES_MAX = TaskOutput.STORED_BYTES_MAX;
 
   /** The number of log entries between two snapshots. */
   private static final int SNAPSHOT_EVERY = 64;

@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -19,7 +20,8 @@ import java.util.TreeSet;
  * read would cost a commit. Jobs are indexed by age, so that a tick does not visit thousands.
  */
 final class Retention {
-  private record Kept(JobId job, long endChange, long sinceMs, long order, int readers) {}
+  private record Kept(
+      JobId job, long endChange, long sinceMs, long order, int readers, long bytes) {}
 
   private final OwnerLimits limits;
   private final Map<JobId, Kept> jobs = new TreeMap<>();
@@ -29,6 +31,7 @@ final class Retention {
   private final NavigableSet<Kept> byAge =
       new TreeSet<>(Comparator.comparingLong(Kept::sinceMs).thenComparingLong(Kept::order));
   private long orders;
+  private long bytes;
 
   Retention(OwnerLimits limits) {
     this.limits = limits;
@@ -36,9 +39,10 @@ final class Retention {
 
   /**
    * @param endChange the change that ends it: it is not forgotten before that is durable
+   * @param jobBytes the size of what stays in memory with it
    */
-  void keep(JobId job, long endChange, long nowMs) {
-    put(new Kept(job, endChange, nowMs, orders++, 0));
+  void keep(JobId job, long endChange, long jobBytes, long nowMs) {
+    put(new Kept(job, endChange, nowMs, orders++, 0, jobBytes));
   }
 
   /** Removes a job without waiting for its retention. */
@@ -47,6 +51,7 @@ final class Retention {
     if (kept != null) {
       byOrder.remove(kept);
       byAge.remove(kept);
+      bytes -= kept.bytes;
     }
   }
 
@@ -55,6 +60,7 @@ final class Retention {
     jobs.put(kept.job, kept);
     byOrder.add(kept);
     byAge.add(kept);
+    bytes += kept.bytes;
   }
 
   boolean keeps(JobId job) {
@@ -77,14 +83,15 @@ final class Retention {
   private void read(JobId job, int readers, long nowMs) {
     Kept kept = jobs.get(job);
     if (kept != null) {
-      put(new Kept(job, kept.endChange, nowMs, kept.order, Math.max(0, kept.readers + readers)));
+      int reading = Math.max(0, kept.readers + readers);
+      put(new Kept(job, kept.endChange, nowMs, kept.order, reading, kept.bytes));
     }
   }
 
   /**
-   * Takes out the jobs whose time is over, and beyond a number of jobs the oldest.
+   * Takes out the jobs whose time is over, and beyond a number of jobs or bytes the oldest.
    *
-   * @param pressed whether space is short: both bounds are then a fraction of what they are
+   * @param pressed whether the store's space is short: time and number are then a fraction
    */
   List<JobId> due(long durable, boolean pressed, long nowMs) {
     int divisor = pressed ? SpaceLimits.RETENTION_DIVISOR : 1;
@@ -104,11 +111,33 @@ final class Retention {
       addIfFree(kept, durable, due);
     }
     due.forEach(this::drop);
+    while (bytes > OwnerLimits.ENDED_BYTES_MAX) {
+      Optional<JobId> next = spare(durable, nowMs);
+      if (next.isEmpty()) {
+        break;
+      }
+      drop(next.get());
+      due.add(next.get());
+    }
     return List.copyOf(due);
   }
 
+  /** Returns the oldest job that may go early. A younger one's client may be about to read it. */
+  private Optional<JobId> spare(long durable, long nowMs) {
+    long keptMs = limits.retentionMs() / SpaceLimits.RETENTION_DIVISOR;
+    return byAge.stream()
+        .takeWhile(kept -> nowMs - kept.sinceMs >= keptMs)
+        .filter(kept -> isFree(kept, durable))
+        .findFirst()
+        .map(Kept::job);
+  }
+
+  private static boolean isFree(Kept kept, long durable) {
+    return kept.readers == 0 && kept.endChange <= durable;
+  }
+
   private static void addIfFree(Kept kept, long durable, Set<JobId> due) {
-    if (kept.readers == 0 && kept.endChange <= durable) {
+    if (isFree(kept, durable)) {
       due.add(kept.job);
     }
   }

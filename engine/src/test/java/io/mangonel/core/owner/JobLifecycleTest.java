@@ -8,10 +8,13 @@ import io.mangonel.core.graph.GraphLimits;
 import io.mangonel.core.graph.StageSpec;
 import io.mangonel.core.message.ToExecutor.RemoveJobData;
 import io.mangonel.core.record.Change;
+import io.mangonel.core.record.JobRequest;
 import io.mangonel.core.task.JobId;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** What time does to a job. */
@@ -89,6 +92,27 @@ class JobLifecycleTest {
     assertThat(run.core.kept(Set.of(JOB))).isEmpty();
     assertThat(run.core.job(JOB)).isEmpty();
     assertThat(run.changes(Change.JobForgotten.class)).hasSize(1);
+  }
+
+  @Test
+  void theOldestOfManyLargeJobsGoAfterATenthOfTheRetentionUnlessTheyAreRead() {
+    String sql = "-".repeat(400 << 10);
+    List<JobId> jobs = IntStream.range(100, 200).mapToObj(job -> new JobId("j" + job)).toList();
+    for (JobId job : jobs) {
+      var request = new JobRequest(sql, new TreeMap<>(), "/", "s", "p", "v", run.nowMs, "", 0);
+      run.step(new Event.JobQueued(job, request));
+      run.step(new Event.PlanningFailed(job, "no", false));
+    }
+    run.step(new Event.ReadingBegins(jobs.getFirst()));
+    run.pass(RETENTION_MS / 10 - 1_000);
+    assertThat(run.core.kept(Set.copyOf(jobs))).hasSize(100);
+
+    run.pass(1_000);
+
+    assertThat(run.core.kept(Set.copyOf(jobs)))
+        .hasSize(81)
+        .contains(jobs.getFirst())
+        .containsAll(jobs.subList(20, 100));
   }
 
   @Test
