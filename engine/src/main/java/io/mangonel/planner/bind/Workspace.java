@@ -29,6 +29,9 @@ final class Workspace implements AutoCloseable {
     }
   }
 
+  /** About the heap of a column with its name and type. */
+  private static final long COLUMN_BYTES = 150;
+
   final PlanningDatabase database;
   final ShadowTables tables;
   final CopyCache copies;
@@ -37,9 +40,9 @@ final class Workspace implements AutoCloseable {
   final Supplier<TableOpener> opener;
   final StatementParser parser = new StatementParser();
   final LruCache<DescribeKey, List<Column>> columns =
-      new LruCache<>(PlannerLimits.CACHE_ENTRIES_MAX);
+      LruCache.ofStatements((key, all) -> key.sql.length() + all.size() * COLUMN_BYTES);
   final KnownPlans plans = new KnownPlans();
-  final LruCache<String, Double> counts = new LruCache<>(PlannerLimits.CACHE_ENTRIES_MAX);
+  final LruCache<String, Double> counts = LruCache.byText();
 
   final RetiredObjects retired = new RetiredObjects();
 

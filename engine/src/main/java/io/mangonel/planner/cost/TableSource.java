@@ -249,6 +249,9 @@ public record TableSource(
       Map<String, List<KeyBounds>> coarse,
       @Nullable TextDivision division,
       Map<String, ValueSpan> listed) {
+    /** About the heap that the bounds of one column in one row group take. */
+    public static final long BOUNDS_BYTES = 100;
+
     public SourceFile {
       rowGroups = List.copyOf(rowGroups);
       keys = new TreeMap<>(keys);
@@ -258,6 +261,15 @@ public record TableSource(
 
     public SourceFile(FilePin pin, List<Long> rowGroups, SortedMap<String, List<KeyBounds>> keys) {
       this(pin, rowGroups, keys, Map.of(), null, Map.of());
+    }
+
+    /** Estimates the heap that its bounds take. */
+    public long boundsBytes() {
+      long bounds = (long) keys.size() * rowGroups.size() + listed.size();
+      for (List<KeyBounds> column : coarse.values()) {
+        bounds += column.size();
+      }
+      return bounds * BOUNDS_BYTES;
     }
 
     /** A file of whose keys nothing is known. */

@@ -44,6 +44,9 @@ public final class PlannerLimits {
   /** Parsed statements, described statements, counted filters and file listings kept, each. */
   public static final int CACHE_ENTRIES_MAX = 2_000;
 
+  /** The heap that each of those caches of statements may take. */
+  public static final long CACHE_BYTES_MAX = 8L << 20;
+
   /** Plans kept as JSON, the characters of the longest of them, and those of all together. */
   public static final int CACHED_PLANS_MAX = 256;
 
@@ -94,4 +97,9 @@ public final class PlannerLimits {
   public static final long LISTING_SETTLED_MS = 2_000;
 
   private PlannerLimits() {}
+
+  /** Returns the bytes for a large cache: those it wants, but at most a sixth of the heap. */
+  public static long heapShare(long wantedBytes) {
+    return Math.min(wantedBytes, Runtime.getRuntime().maxMemory() / 6);
+  }
 }

@@ -5,7 +5,6 @@ import io.mangonel.planner.bind.Binding;
 import io.mangonel.planner.bind.Inspection;
 import io.mangonel.planner.bind.StatementBinder;
 import io.mangonel.planner.database.LruCache;
-import io.mangonel.planner.database.PlannerLimits;
 import io.mangonel.planner.database.RejectedException;
 import io.mangonel.planner.database.SessionSettings;
 import io.mangonel.planner.names.CatalogNames;
@@ -57,7 +56,7 @@ public final class StatementGuard {
           Map.entry(SessionSettings.TIME_ZONE, ".*"));
 
   private final StatementBinder binder;
-  private final LruCache<String, TextUses> uses = new LruCache<>(PlannerLimits.CACHE_ENTRIES_MAX);
+  private final LruCache<String, TextUses> uses = LruCache.byText();
   private final VisibleCatalog visible = new VisibleCatalog();
   private final Supplier<Set<String>> ownFunctions;
 

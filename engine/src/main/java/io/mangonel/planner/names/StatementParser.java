@@ -59,12 +59,10 @@ public final class StatementParser {
   /** DuckDB's "no location": 2^64 - 1, which Jackson reads as an int of -1. */
   private static final int NOWHERE = -1;
 
-  private final LruCache<String, ParsedStatement> cache =
-      new LruCache<>(PlannerLimits.CACHE_ENTRIES_MAX);
+  private final LruCache<String, ParsedStatement> cache = LruCache.byText();
 
   /** By {@link SharedText#ofNames}: those in which no number or key is kept. */
-  private final LruCache<String, ParsedStatement> shared =
-      new LruCache<>(PlannerLimits.CACHE_ENTRIES_MAX);
+  private final LruCache<String, ParsedStatement> shared = LruCache.byText();
 
   private @Nullable Set<String> ownFunctions;
 

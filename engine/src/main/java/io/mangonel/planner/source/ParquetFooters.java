@@ -1,6 +1,7 @@
 package io.mangonel.planner.source;
 
 import io.mangonel.input.FilePin;
+import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.cost.TableSource.KeyBounds;
 import io.mangonel.planner.cost.TableSource.SourceFile;
 import io.mangonel.planner.database.LruCache;
@@ -111,8 +112,9 @@ public final class ParquetFooters {
     }
   }
 
-  /** The bounds of columns that all cached footers hold together: some 200 MB of heap. */
-  private static final long BOUNDS_MAX = 2_000_000;
+  /** The bounds of columns that all cached footers hold together. */
+  private static final long BOUNDS_MAX =
+      PlannerLimits.heapShare(200L << 20) / TableSource.SourceFile.BOUNDS_BYTES;
 
   /** DuckDB reads 2,048 values at once, however few are asked for. */
   private static final int HEAVY_VALUE_BYTES = 4_096;

@@ -125,11 +125,7 @@ public final class ShadowTables {
   private final ParquetSchemas schemas = new ParquetSchemas();
   private final LruCache<FileCall, Shadow> shadows =
       new LruCache<>(
-          PlannerLimits.SHADOW_TABLES_MAX,
-          PlannerLimits.SAMPLES_BYTES_MAX,
-          shadow ->
-              shadow.sample.bytes()
-                  + (shadow.listed.size() + shadow.sample.basis().files().size()) * FILE_BYTES);
+          PlannerLimits.SHADOW_TABLES_MAX, PlannerLimits.SAMPLES_BYTES_MAX, ShadowTables::weight);
   private final AtomicLong versions = new AtomicLong();
 
   /** The files that a thread is sampling. Other statements do not wait for it. */
@@ -143,6 +139,15 @@ public final class ShadowTables {
         new ParquetFooters(
             path -> path.startsWith(cache.root()) || directories.isReallyInside(path));
     this.database = database;
+  }
+
+  /** Samples are in DuckDB's memory. Files are in the heap, and count for more if it is small. */
+  private static long weight(Shadow table) {
+    long heapBytes =
+        (table.listed.size() + table.sample.basis().files().size()) * FILE_BYTES
+            + table.source().files().stream().mapToLong(TableSource.SourceFile::boundsBytes).sum();
+    long allBytes = PlannerLimits.SAMPLES_BYTES_MAX;
+    return table.sample.bytes() + heapBytes * (allBytes / PlannerLimits.heapShare(allBytes));
   }
 
   /**
