@@ -131,7 +131,7 @@ final class StageCache {
     }
     for (Shadow table : bound.shadows()) {
       for (TableSource.SourceFile file : table.source().files()) {
-        bytes += FILE_BYTES + file.rowGroups().size() * ROW_GROUP_BYTES + file.boundsBytes();
+        bytes += FILE_BYTES + file.rowGroups().size() * ROW_GROUP_BYTES;
       }
     }
     return bytes;

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 final class LastStagesTest {
   @Test
-  void onlyALoneTaskBehindOtherStagesCounts() {
+  void onlyALoneTaskBehindAStageOfFewRowsCounts() {
     String one = line("a/0.0/0", 90.0) + line("a/1.0/0", 30.1) + line("whole/0.0/0", 50.0);
     String other = line("a/2.0/0", 4.5) + line("b/0.0/0", 70.0) + line("b/1.0/0", 3.5);
 
@@ -16,6 +16,8 @@ final class LastStagesTest {
 
     assertThat(found.ms()).containsExactlyInAnyOrder(4.5, 3.5);
     assertThat(found.text().orElseThrow()).endsWith("p90 4.5 ms, of 2");
+    assertThat(LastStages.in(List.of(other.replace("3 rows", "1001 rows"))).ms())
+        .containsExactly(4.5);
     assertThat(LastStages.in(List.of(line("whole/0.0/0", 50.0))).text()).isEmpty();
   }
 
