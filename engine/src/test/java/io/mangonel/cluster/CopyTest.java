@@ -104,10 +104,27 @@ class CopyTest {
           .filteredOn(name -> name.contains(".mang"))
           .anyMatch(name -> name.contains("/k=2/"))
           .noneMatch(name -> name.endsWith(".parquet"));
-      assertThat(cluster.rows("SELECT n FROM read_parquet('**')", Map.of()).values())
-          .containsExactly(List.of(1));
+      for (String glob : List.of("**", "**/*.parquet")) {
+        assertThat(cluster.rows("SELECT n FROM read_parquet('" + glob + "')", Map.of()).values())
+            .containsExactly(List.of(1));
+      }
       endless.forEach(cluster.queries()::cancel);
       assertThat(cluster.rows(copy).values()).containsExactly(List.of(1L));
+    }
+  }
+
+  @Test
+  void aStatementThatRunsWholeDoesNotReadWhatAWriteHasLeft() throws IOException {
+    Files.writeString(Files.createDirectory(data.resolve("t")).resolve("a.csv"), "n\n1\n");
+    Path left = Files.createDirectories(data.resolve(".mangonel-j/0.0"));
+    Files.writeString(left.resolve("rows"), "n\n2\n");
+    String sql =
+        "SELECT n FROM read_csv('**') WHERE (SELECT count(*) FROM (DESCRIBE SELECT 1)) = 1";
+    try (var cluster = cluster()) {
+      assertThat(cluster.queries().submit(cluster.request("EXPLAIN " + sql, Map.of())))
+          .asString()
+          .contains("whole");
+      assertThat(cluster.rows(sql, Map.of()).values()).containsExactly(List.of(1L));
     }
   }
 

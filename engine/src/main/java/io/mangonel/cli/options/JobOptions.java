@@ -14,7 +14,7 @@ public final class JobOptions {
       defaultValue = "10m",
       description =
           "How long the result of a job is kept after its end, or after it was last read."
-              + " Default: ${DEFAULT-VALUE}.")
+              + " Under load it may be a tenth of that. Default: ${DEFAULT-VALUE}.")
   private String retention = "10m";
 
   @Option(

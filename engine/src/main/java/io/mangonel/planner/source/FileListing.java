@@ -173,6 +173,15 @@ public final class FileListing {
     return path.contains("/" + ObjectUrl.HIDDEN);
   }
 
+  /**
+   * Returns whether DuckDB might find such files for a glob: one of directories, without an ending.
+   */
+  static boolean mayMeanStaged(String pattern) {
+    return pattern.endsWith("**")
+        || (pattern.endsWith("*")
+            && FileFormats.isGlob(pattern.substring(0, pattern.lastIndexOf('/') + 1)));
+  }
+
   private static List<FilePin> stamps(List<String> paths) throws RejectedException {
     List<FilePin> stamps = new ArrayList<>();
     for (String path : paths) {

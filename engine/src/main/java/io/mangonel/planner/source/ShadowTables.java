@@ -147,7 +147,9 @@ public final class ShadowTables {
         (table.listed.size() + table.sample.basis().files().size()) * FILE_BYTES
             + table.source().files().stream().mapToLong(TableSource.SourceFile::boundsBytes).sum();
     long allBytes = PlannerLimits.SAMPLES_BYTES_MAX;
-    return table.sample.bytes() + heapBytes * (allBytes / PlannerLimits.heapShare(allBytes));
+    long scaled = heapBytes * allBytes / PlannerLimits.heapShare(allBytes);
+    // The largest tables must fit beside others, or each join would sample them anew.
+    return table.sample.bytes() + Math.min(scaled, allBytes / 4);
   }
 
   /**
@@ -176,6 +178,8 @@ public final class ShadowTables {
           new Reading(
               decision.call(),
               decision.call().equals(call)
+                  && !(call.looked()
+                      && call.patterns().stream().anyMatch(FileListing::mayMeanStaged))
                   && files.equals(pins)
                   && files.stream().noneMatch(FilePin::needsCopy),
               files.stream().anyMatch(FilePin.Growing.class::isInstance),

@@ -28,10 +28,10 @@ public record Origin(List<Definition> definitions, UnaryOperator<QueryPlan> asWr
     if (!(outcome instanceof Outcome.Planned(PlanResult.Query(var plan)))) {
       return outcome;
     }
-    return new Outcome.Planned(
-        isGuarded(plan, present, planner)
-            ? new PlanResult.Query(asWritten.apply(plan))
-            : new PlanResult.Rejected("one of its definitions has changed"));
+    // A file that grows between the two plans makes them differ, too, so the client may try again.
+    return isGuarded(plan, present, planner)
+        ? new Outcome.Planned(new PlanResult.Query(asWritten.apply(plan)))
+        : new Outcome.Overloaded("a definition has changed since its submit; run it again");
   }
 
   /**
