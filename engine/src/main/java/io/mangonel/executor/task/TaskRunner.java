@@ -237,7 +237,8 @@ public final class TaskRunner {
   private long publish(TaskLaunch launch, WriteTarget target) throws IOException, RefusedException {
     Staging staging = new Staging(target, launch.id().job(), directories.all());
     try {
-      return new Publisher(launch.id().job(), staging, work.executor(), launch.inputs()).publish();
+      return new Publisher(launch.id().job(), staging, work.executor(), launch.inputs())
+          .publish(launch.id());
     } catch (IOException failed) {
       throw new IOException(FileProblem.reason(Path.of(target.path()), failed), failed);
     }

@@ -4,6 +4,7 @@ import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.InputLocation;
 import io.mangonel.core.task.JobId;
 import io.mangonel.core.task.OutputFile;
+import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.planner.stage.WriteTarget;
 import io.mangonel.planner.stage.WriteTarget.IfExists;
 import io.mangonel.shuffle.ShuffleDirectory;
@@ -46,6 +47,7 @@ public final class Publisher {
   private final Map<Path, Path> names = new LinkedHashMap<>(); // From staged to last.
   private final Map<Path, ExecutorId> writers = new TreeMap<>();
   private long rows;
+  private long newestWriteEpoch;
 
   /**
    * @param inputs what the winners wrote, in order of partition
@@ -57,6 +59,7 @@ public final class Publisher {
     this.self = self;
     this.path = Path.of(target.path());
     for (InputLocation input : inputs) {
+      newestWriteEpoch = Math.max(newestWriteEpoch, input.producer().launchEpoch());
       var finalNames = new FinalNames(target, job, input.producer().partition());
       for (OutputFile file : input.files()) {
         Path staged = Path.of(file.path());
@@ -81,7 +84,7 @@ public final class Publisher {
    *     to be seen from here
    */
   public long publish() throws IOException, RefusedException {
-    checkVisible();
+    checkVisible(true);
     checkTarget();
     if (target.directory()) {
       Files.createDirectories(path);
@@ -102,9 +105,21 @@ public final class Publisher {
     return rows;
   }
 
-  private void checkVisible() throws RefusedException {
+  /**
+   * Works like {@link #publish()} for an attempt of the publishing task. If no other can have come
+   * ahead of it, a file at a last name is the old one, and no sign that the new one has arrived.
+   */
+  public long publish(TaskAttemptId attempt) throws IOException, RefusedException {
+    // A former owner may have launched attempts that its successor does not count.
+    if (attempt.attempt() == 0 && attempt.launchEpoch() == newestWriteEpoch) {
+      checkVisible(false);
+    }
+    return publish();
+  }
+
+  private void checkVisible(boolean mayBeRenamed) throws RefusedException {
     for (var entry : names.entrySet()) {
-      if (!exists(entry.getKey()) && !exists(entry.getValue())) {
+      if (!exists(entry.getKey()) && !(mayBeRenamed && exists(entry.getValue()))) {
         throw new RefusedException(
             """
             executor %s does not see %s, which executor %s wrote: what a statement writes to \

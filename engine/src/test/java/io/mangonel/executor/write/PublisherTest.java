@@ -185,6 +185,22 @@ class PublisherTest {
   }
 
   @Test
+  void anOldFileIsNotTakenForTheNewOneUnlessAnEarlierAttemptMayHaveRenamedThat() throws Exception {
+    Files.writeString(data.resolve("x.csv"), "old");
+
+    assertThatThrownBy(() -> publisher(file(), 1).publish(publishing(1, 0)))
+        .isInstanceOf(RefusedException.class)
+        .hasMessageContaining("executor e1 does not see");
+    for (TaskAttemptId later : List.of(publishing(1, 1), publishing(2, 0))) {
+      assertThat(publisher(file(), 1).publish(later)).isEqualTo(5);
+    }
+  }
+
+  private static TaskAttemptId publishing(long epoch, int attempt) {
+    return new TaskAttemptId(JOB, 1, 0, 0, epoch, new Incarnation("s"), attempt);
+  }
+
+  @Test
   void staysInTheDataDirectories() {
     var outside =
         new WriteTarget(
