@@ -13,7 +13,8 @@ public record OwnerLimits(
     int queuedJobsMax,
     int planChunkBytes,
     int snapshotEvery,
-    long retentionMs) {
+    long retentionMs,
+    int endedBytesMax) {
   // Time.
 
   /** The longest time between two ticks. */
@@ -61,7 +62,7 @@ public record OwnerLimits(
   public static final int ENDED_JOBS_MAX = 5_000;
 
   /** So it is when their statements and logs are larger, after a tenth of its retention. */
-  public static final int ENDED_BYTES_MAX = 32 << 20;
+  private static final int ENDED_BYTES_MAX = 32 << 20;
 
   // The store.
 
@@ -160,7 +161,8 @@ public record OwnerLimits(
           QUEUED_JOBS_MAX,
           PLAN_CHUNK_BYTES,
           SNAPSHOT_EVERY,
-          RETENTION_MS);
+          RETENTION_MS,
+          ENDED_BYTES_MAX);
 
   /**
    * A task that ran out of a resource waits this long for an executor that has not tried it. Those
@@ -190,6 +192,7 @@ public record OwnerLimits(
         newQueuedJobsMax,
         planChunkBytes,
         snapshotEvery,
-        newRetentionMs);
+        newRetentionMs,
+        endedBytesMax);
   }
 }

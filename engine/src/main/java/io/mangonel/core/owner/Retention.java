@@ -111,7 +111,7 @@ final class Retention {
       addIfFree(kept, durable, due);
     }
     due.forEach(this::drop);
-    while (bytes > OwnerLimits.ENDED_BYTES_MAX) {
+    while (bytes > limits.endedBytesMax()) {
       Optional<JobId> next = spare(durable, nowMs);
       if (next.isEmpty()) {
         break;

@@ -83,7 +83,8 @@ final class OwnerScript {
                   usual.planChunkBytes(),
                   Integer.parseInt(
                       w.named("snapshot-every", String.valueOf(usual.snapshotEvery()))),
-                  usual.retentionMs()));
+                  usual.retentionMs(),
+                  Integer.parseInt(w.named("ended-bytes", String.valueOf(usual.endedBytesMax())))));
       return "";
     }
     if (w.at(0).equals("inherit")) { // Suspicion of one is off until then; was=s8+s9, its names.

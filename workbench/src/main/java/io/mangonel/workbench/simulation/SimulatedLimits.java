@@ -36,7 +36,8 @@ final class SimulatedLimits {
         1 + random.nextInt(QUEUED_JOBS_MAX),
         small ? CHUNK_BYTES_MIN + random.nextInt(2 * CHUNK_BYTES_MIN) : d.planChunkBytes(),
         1 + random.nextInt(SNAPSHOT_EVERY_MAX),
-        RETENTION_MS);
+        RETENTION_MS,
+        OwnerLimits.DEFAULTS.endedBytesMax());
   }
 
   static AgentLimits agent(Random random, Scenario scenario) {
