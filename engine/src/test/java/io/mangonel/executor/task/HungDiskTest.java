@@ -7,7 +7,9 @@ import io.mangonel.core.graph.EdgeKind;
 import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.Failure;
 import io.mangonel.core.task.InputLocation;
+import io.mangonel.core.task.JobId;
 import io.mangonel.core.task.OutputFile;
+import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.core.task.TaskOutcome;
 import io.mangonel.planner.stage.StageOutput;
 import io.mangonel.planner.stage.StagePlan;
@@ -42,12 +44,11 @@ final class HungDiskTest {
 
       // The first try may go on meanwhile: either has renamed the file.
       // A busy disk can miss the short bound without being frozen.
+      var second = new TaskAttemptId(new JobId("j"), 1, 0, 0, 1, Plans.SCHEDULER, 1);
       TaskOutcome later =
           await()
               .until(
-                  () ->
-                      harness.run(
-                          publishing(disk), Plans.id("j", 1, 0), new TaskStop(), written(staged)),
+                  () -> harness.run(publishing(disk), second, new TaskStop(), written(staged)),
                   outcome -> !outcome.toString().contains("has not answered for"));
       assertThat(later).isInstanceOf(TaskOutcome.Succeeded.class);
       assertThat(disk.path().resolve("rows.csv")).hasContent("1,x");
