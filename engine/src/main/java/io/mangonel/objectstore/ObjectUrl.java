@@ -126,4 +126,9 @@ public record ObjectUrl(String scheme, String bucket, String key) {
     String shown = SETTINGS.matcher(path()).replaceFirst("");
     return (scheme + "://" + host + "/" + shown).replaceAll("\\p{Cntrl}", "?");
   }
+
+  /** Returns whether a URL or an absolute path has a name that begins with {@link #HIDDEN}. */
+  public static boolean isHidden(String path) {
+    return path.contains("/" + HIDDEN);
+  }
 }

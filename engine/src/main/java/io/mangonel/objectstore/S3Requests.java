@@ -125,12 +125,12 @@ final class S3Requests {
             .prefix(prefix.key())
             .delimiter(recursive ? null : "/")
             .encodingType(EncodingType.URL);
-    boolean showsHidden = prefix.text().contains("/" + ObjectUrl.HIDDEN);
+    boolean showsHidden = ObjectUrl.isHidden(prefix.text());
     while (true) {
       var page = page(prefix, request.build());
       for (S3Object object : page.contents()) {
         boolean folder = object.key().endsWith("/") && object.size() == 0;
-        boolean hidden = !showsHidden && ("/" + object.key()).contains("/" + ObjectUrl.HIDDEN);
+        boolean hidden = !showsHidden && ObjectUrl.isHidden("/" + object.key());
         if (!folder
             && !hidden
             && !goOn.test(

@@ -83,8 +83,10 @@ public final class Publisher {
    * @throws RefusedException when the target is not as the statement expects it, or files are not
    *     to be seen from here
    */
-  public long publish() throws IOException, RefusedException {
-    checkVisible(true);
+  public long publish(TaskAttemptId attempt) throws IOException, RefusedException {
+    // Unless another attempt may have come first, a file at a last name is the old one. A former
+    // owner may have launched attempts that its successor does not count.
+    checkVisible(attempt.attempt() > 0 || attempt.launchEpoch() != newestWriteEpoch);
     checkTarget();
     if (target.directory()) {
       Files.createDirectories(path);
@@ -103,18 +105,6 @@ public final class Publisher {
     Staging.forceOne(Path.of(target.parent()));
     staging.sweep();
     return rows;
-  }
-
-  /**
-   * Works like {@link #publish()} for an attempt of the publishing task. If no other can have come
-   * ahead of it, a file at a last name is the old one, and no sign that the new one has arrived.
-   */
-  public long publish(TaskAttemptId attempt) throws IOException, RefusedException {
-    // A former owner may have launched attempts that its successor does not count.
-    if (attempt.attempt() == 0 && attempt.launchEpoch() == newestWriteEpoch) {
-      checkVisible(false);
-    }
-    return publish();
   }
 
   private void checkVisible(boolean mayBeRenamed) throws RefusedException {

@@ -162,19 +162,15 @@ public final class FileListing {
                 .rows("SELECT file FROM system.main.glob(" + Sql.literal(pattern) + ")")
                 .stream()
                 .map(row -> String.valueOf(row.getFirst()))
-                .filter(path -> !isStaged(path) || isStaged(pattern))
+                .filter(path -> !ObjectUrl.isHidden(path) || ObjectUrl.isHidden(pattern))
                 .toList();
     directories.ifPresent(watched -> listings.put(pattern, new Listing(watched, paths)));
     return flat.isPresent() ? flat.get() : stamps(paths);
   }
 
-  /** Returns whether a path lies among the files of a write that are not published (rule T16). */
-  private static boolean isStaged(String path) {
-    return path.contains("/" + ObjectUrl.HIDDEN);
-  }
-
   /**
-   * Returns whether DuckDB might find such files for a glob: one of directories, without an ending.
+   * Returns whether DuckDB might find the files of a write that are not published (rule T16). That
+   * takes a glob of directories, without an ending.
    */
   static boolean mayMeanStaged(String pattern) {
     return pattern.endsWith("**")

@@ -26,7 +26,7 @@ final class StoreTarget {
     if (url.isWeb()) {
       throw new RejectedException("COPY cannot write to a web server: use s3:// or gs://");
     }
-    if (url.text().contains("/" + WriteTarget.HIDDEN)) {
+    if (ObjectUrl.isHidden(url.text())) {
       throw new RejectedException(
           "names that begin with " + WriteTarget.HIDDEN + " are reserved: choose another");
     }

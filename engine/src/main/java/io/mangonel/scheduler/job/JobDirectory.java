@@ -3,6 +3,7 @@ package io.mangonel.scheduler.job;
 import io.mangonel.core.record.JobRequest;
 import io.mangonel.core.record.TerminalRecord;
 import io.mangonel.core.task.JobId;
+import io.mangonel.planner.database.LruCache;
 import io.mangonel.scheduler.limits.ShellLimits;
 import io.mangonel.scheduler.store.StoredState;
 import java.util.Comparator;
@@ -18,9 +19,16 @@ import org.jspecify.annotations.Nullable;
  * oldest first, and read from the store on demand. It is thread-safe.
  */
 public final class JobDirectory {
+  private record Kept(JobId job, long planBytes) {}
+
   private final Map<JobId, TrackedJob> jobs = new ConcurrentHashMap<>();
   private final Map<JobId, TrackedJob> foreign = new ConcurrentHashMap<>();
-  private final RecentEnds ended = new RecentEnds();
+
+  /** The newest always stays, because its client is about to read it. */
+  private final LruCache<JobId, Kept> ended =
+      new LruCache<>(
+          ShellLimits.ENDED_IN_MEMORY_MAX, ShellLimits.ENDED_PLAN_BYTES_MAX, Kept::planBytes);
+
   private final StoredState store;
   private volatile boolean leaving;
   private volatile Consumer<TrackedJob> onEnd = _ -> {};
@@ -76,7 +84,12 @@ public final class JobDirectory {
         onEnd.accept(job);
       }
       job.forgetOrigin();
-      ended.add(id, job.plan().map(PlannedQuery::heapBytes).orElse(0L)).forEach(jobs::remove);
+      long planBytes = job.plan().map(PlannedQuery::heapBytes).orElse(0L);
+      for (Kept gone : ended.put(id, new Kept(id, planBytes))) {
+        if (!gone.job.equals(id)) { // A second end only replaces its entry.
+          jobs.remove(gone.job);
+        }
+      }
     }
   }
 

@@ -27,6 +27,9 @@ import org.junit.jupiter.api.io.TempDir;
 class PublisherTest {
   private static final JobId JOB = new JobId("j1");
 
+  /** An attempt that another may have come ahead of. */
+  private static final TaskAttemptId LATER = publishing(1, 1);
+
   @TempDir Path directory;
   private Path data;
 
@@ -88,14 +91,14 @@ class PublisherTest {
   @Test
   void isRepeated() throws Exception {
     write(2);
-    assertThat(publisher(files(IfExists.REFUSE), 2).publish()).isEqualTo(10);
+    assertThat(publisher(files(IfExists.REFUSE), 2).publish(LATER)).isEqualTo(10);
     assertThat(all()).containsExactly("dir/j1-00000.csv", "dir/j1-00001.csv");
     assertThat(data.resolve(".mangonel-j1")).doesNotExist();
-    assertThat(publisher(files(IfExists.REFUSE), 2).publish()).isEqualTo(10);
+    assertThat(publisher(files(IfExists.REFUSE), 2).publish(LATER)).isEqualTo(10);
 
     Files.createDirectories(data.resolve(".mangonel-j1/1.0"));
     Files.move(data.resolve("dir/j1-00001.csv"), data.resolve(".mangonel-j1/1.0/rows"));
-    assertThat(publisher(files(IfExists.REFUSE), 2).publish()).isEqualTo(10);
+    assertThat(publisher(files(IfExists.REFUSE), 2).publish(LATER)).isEqualTo(10);
     assertThat(all()).containsExactly("dir/j1-00000.csv", "dir/j1-00001.csv");
     assertThat(data.resolve("dir/j1-00001.csv")).hasContent("rows of 1");
   }
@@ -107,11 +110,11 @@ class PublisherTest {
     Files.writeString(data.resolve("x.csv"), "old");
     Publisher late = publisher(file(), 1);
 
-    assertThat(publisher(file(), 1).publish()).isEqualTo(5);
+    assertThat(publisher(file(), 1).publish(LATER)).isEqualTo(5);
     assertThat(data.resolve("x.csv")).hasContent("rows of 0");
 
     Files.writeString(data.resolve("x.csv"), "newer");
-    assertThat(late.publish()).isEqualTo(5);
+    assertThat(late.publish(LATER)).isEqualTo(5);
     assertThat(data.resolve("x.csv")).hasContent("newer");
     assertThat(all()).containsExactly("x.csv");
   }
@@ -120,7 +123,7 @@ class PublisherTest {
   void aDirectoryIsNotReplacedByAFile() throws Exception {
     write(1);
     Files.createDirectories(data.resolve("x.csv/sub"));
-    assertThatThrownBy(() -> publisher(file(), 1).publish())
+    assertThatThrownBy(() -> publisher(file(), 1).publish(LATER))
         .isInstanceOf(RefusedException.class)
         .hasMessageContaining("is a directory");
     assertThat(data.resolve("x.csv/sub")).exists();
@@ -140,7 +143,7 @@ class PublisherTest {
       Files.setLastModifiedTime(path, longAgo);
     }
 
-    publisher(file(), 1).publish();
+    publisher(file(), 1).publish(LATER);
 
     assertThat(all()).containsExactly(".mangonel-j2/0.0/rows", "x.csv");
     assertThat(data.resolve(".mangonel-j0")).doesNotExist();
@@ -151,12 +154,12 @@ class PublisherTest {
     write(2);
     Files.createDirectories(data.resolve("dir/g=1"));
     Files.writeString(data.resolve("dir/g=1/old.csv"), "old");
-    assertThatThrownBy(() -> publisher(files(IfExists.REFUSE), 2).publish())
+    assertThatThrownBy(() -> publisher(files(IfExists.REFUSE), 2).publish(LATER))
         .isInstanceOf(RefusedException.class)
         .hasMessageContaining("not empty");
     assertThat(data.resolve("dir/g=1/old.csv")).exists();
 
-    publisher(files(IfExists.OVERWRITE), 2).publish();
+    publisher(files(IfExists.OVERWRITE), 2).publish(LATER);
     assertThat(all()).containsExactly("dir/j1-00000.csv", "dir/j1-00001.csv");
     assertThat(data.resolve("dir/g=1")).doesNotExist();
   }
@@ -166,17 +169,17 @@ class PublisherTest {
   void whoComesLateRemovesNothing() throws Exception {
     write(1);
     Publisher late = publisher(files(IfExists.OVERWRITE), 1);
-    publisher(files(IfExists.OVERWRITE), 1).publish();
+    publisher(files(IfExists.OVERWRITE), 1).publish(LATER);
     Files.writeString(data.resolve("dir/later.csv"), "of another statement");
 
-    late.publish();
+    late.publish(LATER);
 
     assertThat(all()).containsExactly("dir/j1-00000.csv", "dir/later.csv");
   }
 
   @Test
   void saysWhoDoesNotSeeWhoseFile() throws Exception {
-    assertThatThrownBy(() -> publisher(files(IfExists.APPEND), 1).publish())
+    assertThatThrownBy(() -> publisher(files(IfExists.APPEND), 1).publish(LATER))
         .isInstanceOf(RefusedException.class)
         .hasMessageContaining("executor e1 does not see")
         .hasMessageContaining("executor e2 wrote")
@@ -219,8 +222,8 @@ class PublisherTest {
     StagedFiles.note(
         shuffle.createAttempt(new TaskAttemptId(JOB, 0, 0, 0, 1, new Incarnation("s"), 0)),
         data.resolve(".mangonel-j1/0.0"));
-    assertThatThrownBy(publisher(files(IfExists.OVERWRITE), 1)::publish)
-        .isInstanceOf(IOException.class);
+    Publisher publisher = publisher(files(IfExists.OVERWRITE), 1);
+    assertThatThrownBy(() -> publisher.publish(LATER)).isInstanceOf(IOException.class);
 
     shuffle.removeJob(JOB);
 

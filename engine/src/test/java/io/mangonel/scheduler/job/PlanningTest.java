@@ -4,10 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mangonel.core.record.JobRequest;
 import io.mangonel.planner.PlanResult;
-import io.mangonel.planner.Planner;
-import io.mangonel.scheduler.insight.SchedulerMetrics;
 import io.mangonel.scheduler.loop.EventQueue;
-import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -20,18 +17,7 @@ class PlanningTest {
    * @param shell what the process does that plans it first
    */
   private static Planning.Outcome suspect(String shell) {
-    try (Planning planning =
-        new Planning(
-            Planner.open(List.of()),
-            new PlanRehearsal(List.of("sh", "-c", shell)),
-            new EventQueue(),
-            new SchedulerMetrics(),
-            () -> true,
-            () -> false,
-            _ -> Long.MAX_VALUE,
-            (query, _) -> {
-              throw new AssertionError("no job is needed for " + query);
-            })) {
+    try (Planning planning = TestPlanning.open(shell, new EventQueue())) {
       var statement = new Planning.Statement(REQUEST);
       return planning.planSuspect(statement, new Planning.ClusterSize(1, 1));
     }

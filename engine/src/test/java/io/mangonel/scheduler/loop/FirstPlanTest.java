@@ -6,17 +6,13 @@ import io.mangonel.core.owner.Effect;
 import io.mangonel.core.owner.Event;
 import io.mangonel.core.record.JobRequest;
 import io.mangonel.core.task.JobId;
-import io.mangonel.planner.Planner;
-import io.mangonel.scheduler.insight.SchedulerMetrics;
 import io.mangonel.scheduler.job.JobDirectory;
 import io.mangonel.scheduler.job.JobPlanning;
-import io.mangonel.scheduler.job.PlanRehearsal;
-import io.mangonel.scheduler.job.Planning;
+import io.mangonel.scheduler.job.TestPlanning;
 import io.mangonel.scheduler.store.StoredState;
 import io.mangonel.state.MemoryStateBackend;
 import io.mangonel.state.StateBackend;
 import io.mangonel.state.StateException;
-import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -31,18 +27,7 @@ class FirstPlanTest {
     unanswered.close();
     try (var events = new EventQueue();
         StateBackend store = MemoryStateBackend.open();
-        var planning =
-            new Planning(
-                Planner.open(List.of()),
-                PlanRehearsal.inOwnJvm(List.of()),
-                unanswered,
-                new SchedulerMetrics(),
-                () -> true,
-                () -> false,
-                _ -> Long.MAX_VALUE,
-                (query, _) -> {
-                  throw new AssertionError("no job is needed for " + query);
-                })) {
+        var planning = TestPlanning.open("exit 0", unanswered)) {
       new JobPlanning(
               planning,
               _ -> {
