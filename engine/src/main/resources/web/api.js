@@ -47,12 +47,15 @@ export function onLoginNeeded(listener) {
   loginNeeded = listener;
 }
 
+const URL_WITH_PASSWORD = /:\/\/[^/@:]*:[^/@]*@/;
+const SECRET_WORD = /passw(or)?d|identified|secret|token|key_id|access_key/i;
+
 /**
  * Whether a statement may hold a password or a secret. The browser stores no such statement.
  * @param {string} sql
  */
-export const isConfidential = (sql) => /\b(password|identified|(\w+_)?(secret|token)|key_id)\b/i.test(sql)
-  && /\b(create|alter|attach|user|role)\b/i.test(sql);
+export const isConfidential = (sql) => URL_WITH_PASSWORD.test(sql)
+  || (SECRET_WORD.test(sql) && /\b(create|alter|attach|grant|set|pragma|user|role)\b|:\/\//i.test(sql));
 
 const REQUEST_MAX_MS = 45000;
 
@@ -84,6 +87,7 @@ async function read(response) {
   try {
     body = await response.json();
   } catch {
+    if (response.ok) throw new ApiError('The scheduler’s answer broke off.', 0);
     throw new ApiError(`The scheduler answered ${response.status} without JSON.`, response.status);
   }
   if (!response.ok) throw new ApiError(body.error ?? `The scheduler answered ${response.status}.`,

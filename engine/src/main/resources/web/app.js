@@ -62,6 +62,11 @@ applyTheme(THEMES[chosen] ? chosen : 'auto');
 
 // Keys.
 
+find('.skip', HTMLElement).addEventListener('click', (event) => {
+  event.preventDefault(); // The link's fragment would be taken for the name of a page.
+  main.focus();
+});
+
 const shortcuts = find('#shortcuts', HTMLDialogElement);
 find('#help', HTMLElement).addEventListener('click', () => shortcuts.showModal());
 let prefix = 0;

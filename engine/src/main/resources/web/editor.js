@@ -47,7 +47,7 @@ export function editor(run) {
     const line = area.value.slice(0, area.selectionStart).split('\n').at(-1);
     if (event.key === 'Enter' && (event.ctrlKey || event.metaKey)) {
       completer.close();
-      run();
+      if (!event.repeat) run();
     } else if (completer.press(event)) {
       return true;
     } else if (event.key === 'Escape') {

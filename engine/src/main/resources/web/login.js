@@ -39,6 +39,14 @@ logout.addEventListener('click', async () => {
   }
 });
 
+// All tabs share the login, so none may go on showing the rows of a user who has left in another.
+addEventListener('storage', (event) => {
+  if (event.key === 'mangonel-user' && event.newValue !== sessionStorage.getItem('mangonel-user')) {
+    sessionStorage.clear();
+    location.reload();
+  }
+});
+
 /**
  * Drops the session, draft and history that another user has left in this browser.
  * @param {string} name

@@ -1,20 +1,39 @@
 // One statement of the editor, from its submission to a page of its rows.
 
 import {announce} from './dom.js';
-import {ApiError, getWithStatus, post, session} from './api.js';
+import {ApiError, get, getWithStatus, post, session} from './api.js';
 import {cancel} from './jobs.js';
 
 export const PAGE = 200;
 const WAIT_MS = 2000;
+const TRIES_MAX = 60;
+const UNAVAILABLE = 503;
+
+/**
+ * Whether the scheduler's answer did not arrive. Proxies tell that by 502 and 504.
+ * @param {ApiError} problem
+ */
+const isUnanswered = (problem) => [0, 502, 504].includes(problem.status);
 
 export class Run {
   /**
    * @param {string} sql
    * @param {Record<string, string>} settings
+   * @param {Run | null} last the run that this one follows
    */
-  constructor(sql, settings) {
+  constructor(sql, settings, last) {
     this.sql = sql;
     this.settings = settings;
+    const repeats = last?.undecided && last.sql === sql
+        && JSON.stringify(last.settings) === JSON.stringify(settings);
+    /**
+     * The same key finds the same job, so that a repetition writes nothing twice.
+     * @type {string}
+     */
+    this.key = repeats ? last.key
+        : session() + '-' + Date.now().toString(36) + Math.random().toString(36).slice(2, 8);
+    /** Whether the page has given up on a statement that may have run. */
+    this.undecided = false;
     this.phase = 'planning';
     this.startedAt = performance.now();
     this.ended = new AbortController();
@@ -45,10 +64,8 @@ export class Run {
   }
 
   async start() {
-    // Should the answer get lost, the same key finds the same job.
-    const key = session() + '-' + Date.now().toString(36) + Math.random().toString(36).slice(2, 8);
     try {
-      const body = {sql: this.sql, session: session(), settings: this.settings, idempotency_key: key};
+      const body = {sql: this.sql, session: session(), settings: this.settings, idempotency_key: this.key};
       /** @type {Api['Submitted']} */
       const answer = await this.patiently(() => post('api/statements', body, this.ended.signal), 1);
       if (answer.job === null) {
@@ -75,7 +92,7 @@ export class Run {
       try {
         return await ask();
       } catch (problem) {
-        if (!(problem instanceof ApiError) || problem.status !== 0 || tries > 60) throw problem;
+        if (!(problem instanceof ApiError) || !isUnanswered(problem) || tries > TRIES_MAX) throw problem;
         announce('The scheduler does not answer; trying again');
         await new Promise((go) => setTimeout(go, Math.min(3000, 300 * (tries + 1 + least))));
       }
@@ -86,10 +103,9 @@ export class Run {
   async read(offset) {
     try {
       for (;;) {
-        const path = `api/jobs/${encodeURIComponent(this.job)}/result?offset=${offset}&limit=${PAGE}&wait_ms=${WAIT_MS}`;
-        const {status, body} = await this.patiently(() => getWithStatus(path, this.ended.signal));
+        const {status, body} = await this.patiently(() => this.ask(offset));
         if (status === 200) {
-          this.change('done', {page: body});
+          this.change('done', {page: body, error: ''});
           return;
         }
         this.change('running', {state: body});
@@ -99,17 +115,53 @@ export class Run {
     }
   }
 
+  /**
+   * Asks for a page of rows. A scheduler that stops answers 503 for a job that goes on, and so does
+   * one whose job has failed for a passing reason. The job's state tells them apart.
+   * @param {number} offset
+   */
+  async ask(offset) {
+    const job = `api/jobs/${encodeURIComponent(this.job)}`;
+    try {
+      return await getWithStatus(`${job}/result?offset=${offset}&limit=${PAGE}&wait_ms=${WAIT_MS}`,
+          this.ended.signal);
+    } catch (problem) {
+      if (this.page || !(problem instanceof ApiError) || problem.status !== UNAVAILABLE) throw problem;
+      /** @type {Api['Job']} */
+      const {state} = await get(job, this.ended.signal).catch((unknown) => {
+        throw unknown instanceof ApiError && unknown.status === UNAVAILABLE
+            ? new ApiError(problem.message, 0) : unknown;
+      });
+      if (state === 'FAILED' || state === 'CANCELLED') throw new ApiError(problem.message, 400);
+      if (state !== 'COMPLETED') throw new ApiError(problem.message, 0);
+      throw new ApiError(`The statement has completed, but its rows cannot be read: ${problem.message}`, 400);
+    }
+  }
+
   /** @param {unknown} problem */
   fail(problem) {
-    if (problem instanceof ApiError) this.change('failed', {error: problem.message});
-    else if (!this.ended.signal.aborted) throw problem;
+    if (!(problem instanceof ApiError)) {
+      if (!this.ended.signal.aborted) throw problem;
+    } else if (this.page) {
+      this.change('done', {error: problem.message});
+    } else if (isUnanswered(problem) || problem.status === UNAVAILABLE) {
+      this.giveUp(problem.message);
+    } else {
+      this.change('failed', {error: problem.message});
+    }
+  }
+
+  /** @param {string} why */
+  giveUp(why) {
+    this.change('failed', {undecided: true,
+        error: `${why}\nIf the statement has started, it is under Jobs, and Run finds it again.`});
   }
 
   async cancel() {
     if (this.job) await cancel(this.job);
     else {
       this.ended.abort();
-      this.change('failed', {error: 'The page stopped waiting. If the statement has started, it is under Jobs.'});
+      this.giveUp('The page stopped waiting.');
     }
   }
 }

@@ -40,11 +40,27 @@ const NUMERIC = /^(TINYINT|SMALLINT|INTEGER|BIGINT|HUGEINT|UTINYINT|USMALLINT|UI
 /** @type {Run | null} */
 let current = null;
 
-/** Comments in front of the statement, then EXPLAIN, with ANALYZE or options that could make it run. */
-const EXPLAIN = /^(?:\s|--[^\n]*\n|\/\*(?:(?!\*\/)[\s\S])*\*\/)*explain\b(?:\s*\(\s*analy[sz]e[^)]*\)|\s+analy[sz]e\b)?/i;
+/** Comments in front of the statement, then EXPLAIN. */
+const EXPLAIN = /^(?:\s|--[^\n]*\n|\/\*(?:(?!\*\/)[\s\S])*\*\/)*explain\b/i;
 
-/** @param {string} sql */
-const explained = (sql) => `EXPLAIN ${sql.replace(EXPLAIN, '')}`;
+/** What may stand in front of a statement, and the words that would make EXPLAIN run it. */
+const FRONT = /^(?:\s+|--[^\r\n]*|explain\b|analy[sz]e\b|\(\s*analy[sz]e[^)]*\))/i;
+
+/**
+ * Returns a statement without those words, and without the comments among them, which may be nested.
+ * @param {string} sql
+ */
+function bare(sql) {
+  const front = FRONT.exec(sql);
+  if (front) return bare(sql.slice(front[0].length));
+  if (!sql.startsWith('/*')) return sql;
+  let depth = 0;
+  for (const mark of sql.matchAll(/\/\*|\*\//g)) {
+    depth += mark[0] === '/*' ? 1 : -1;
+    if (depth === 0) return bare(sql.slice(mark.index + 2));
+  }
+  return sql;
+}
 
 /**
  * Whether its rows are the lines of a plan, and all of them are here.
@@ -136,7 +152,8 @@ export function open(main) {
     if (!sql || current?.runs) return;
     remember(sql);
     fillPast();
-    current = new Run(explain ? explained(sql) : sql, settings.read());
+    current?.ended.abort();
+    current = new Run(explain ? `EXPLAIN ${bare(sql)}` : sql, settings.read(), current);
     follow(current);
     current.start().then(tables.refresh);
   }
@@ -169,6 +186,7 @@ export function open(main) {
 
   /** @param {Run} run */
   function paint(run) {
+    if (run !== current) return;
     runButton.disabled = run.runs;
     explainButton.disabled = run.runs;
     cancelButton.disabled = !run.runs;
@@ -228,6 +246,7 @@ export function open(main) {
           page.values_cut && ' · long values are cut',
               page.total_rows > OFFSET_MAX
               && ` · the page shows the first ${short(OFFSET_MAX)}; a download has all`),
+        h('span', {class: 'problem', role: 'alert'}, run.error),
         h('span', {class: 'grow'}), copyButton('Copy these rows', () => csv(page)),
         run.job && downloads(run.job),
         run.job && move('Previous', Math.max(0, page.offset - PAGE), page.offset > 0),

@@ -68,7 +68,7 @@ final class Downloads implements AutoCloseable {
                   + " whole one; in nginx, set proxy_http_version 1.1"));
       return;
     }
-    if (!room.take(download.asker().name())) {
+    if (!room.take(download.asker().name(), WebLimits.DOWNLOAD_WAIT_MAX)) {
       HttpExchanges.send(
           exchange,
           HttpReply.error(HttpReply.UNAVAILABLE, "too many downloads at a time; try again later"));

@@ -3,6 +3,8 @@ package io.mangonel.web;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import io.mangonel.identity.Identity;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 
 /** A bounded number of places, of which one holder gets only a share. It is thread-safe. */
 final class SharedPlaces {
@@ -25,7 +27,26 @@ final class SharedPlaces {
     return withinShare && taken.size() < max && taken.add(holder);
   }
 
+  /** Waits for a place, and returns false if none becomes free in time. */
+  synchronized boolean take(String holder, Duration patience) {
+    long deadline = System.nanoTime() + patience.toNanos();
+    while (!take(holder)) {
+      long left = deadline - System.nanoTime();
+      if (left <= 0) {
+        return false;
+      }
+      try {
+        TimeUnit.NANOSECONDS.timedWait(this, left);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        return false;
+      }
+    }
+    return true;
+  }
+
   synchronized void release(String holder) {
     taken.remove(holder);
+    notifyAll();
   }
 }

@@ -148,6 +148,13 @@ final class StatementApi implements AutoCloseable {
 
   private HttpReply result(JobId job, Page page, QueryService asUser) throws IOException {
     Answer<ResultStream> opened = asUser.openResult(job, page.waitMs());
+    if (opened instanceof Answer.Retryable
+        && asUser.job(job) instanceof Answer.Ok<JobDetail>(JobDetail detail)) {
+      if (detail.summary().isOpen()) {
+        return HttpReply.json(HttpReply.ACCEPTED, JobJson.summary(detail.summary()));
+      }
+      opened = asUser.openResult(job, page.waitMs()); // It may have ended just after the wait.
+    }
     if (opened instanceof Answer.Ok<ResultStream>(ResultStream result)) {
       try (result) {
         return HttpReply.json(
@@ -163,11 +170,6 @@ final class StatementApi implements AutoCloseable {
       return HttpReply.error(
           HttpReply.UNAVAILABLE,
           message + ": it changed nothing and was not stored, so send the statement again");
-    }
-    if (opened instanceof Answer.Retryable
-        && asUser.job(job) instanceof Answer.Ok<JobDetail>(JobDetail detail)
-        && detail.summary().isOpen()) {
-      return HttpReply.json(HttpReply.ACCEPTED, JobJson.summary(detail.summary()));
     }
     return HttpReply.of(
         opened.then(

@@ -1,5 +1,7 @@
 package io.mangonel.web;
 
+import java.time.Duration;
+
 /** Every limit of the HTTP server. */
 final class WebLimits {
   /** Requests answered at once; beyond, a request is told to come again. */
@@ -25,6 +27,9 @@ final class WebLimits {
 
   /** Downloads of one user at a time. */
   static final int DOWNLOADS_OF_ONE_MAX = 2;
+
+  /** A download waits this long for a place, which one that was just given up may still hold. */
+  static final Duration DOWNLOAD_WAIT_MAX = Duration.ofSeconds(2);
 
   /** Size of a piece of a download. */
   static final int SEND_BYTES = 64 << 10;

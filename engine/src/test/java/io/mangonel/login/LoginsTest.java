@@ -511,11 +511,16 @@ class LoginsTest {
       browser.type("; ALTER USER ada PASSWORD 'typed'");
       String stored = "document.cookie + JSON.stringify([localStorage, sessionStorage])";
       assertThat(browser.evaluate(stored).asText()).contains("hers").doesNotContain("typed", "eyJ");
-      browser.click("#logout");
+      browser.evaluate("window.open(location.href, 'second') && true");
+      String second = "window.open('', 'second').document";
+      browser.awaitTrue("the second tab is hers", second + ".body?.innerText.includes('out ada')");
+      browser.evaluate(second + ".body.append('her rows')");
+      browser.evaluate("document.getElementById('logout').click()");
       await()
           .atMost(SecureCluster.WAIT)
           .untilAsserted(() -> assertThat(browser.count("#login[open]")).isOne());
       assertThat(browser.evaluate(stored).asText()).doesNotContain("hers");
+      browser.awaitTrue("it forgets her", "!" + second + ".body?.innerText.includes('her rows')");
       assertThat(browser.requests())
           .noneMatch(url -> url.contains("eyJ") || url.contains("-of-ada"));
       assertThat(browser.complaints()).isEmpty();

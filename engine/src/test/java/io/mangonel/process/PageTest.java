@@ -387,7 +387,14 @@ class PageTest {
 
   @Test
   void explainShowsThePlanAndRunsNothing() {
-    for (String start : List.of("", "-- why?\n", "/* a */ explain analyze ")) {
+    for (String start :
+        List.of(
+            "",
+            "-- why?\n",
+            "/* a */ explain analyze ",
+            "analyze ",
+            "explain /* a /* b */ */ analyze ",
+            "explain -- a\n analyse ")) {
       open("#/sql");
       write(start + "SELECT k, count(*) FROM 'l/*.parquet' GROUP BY k;");
       page().click("#explain");

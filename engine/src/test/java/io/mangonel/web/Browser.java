@@ -214,7 +214,7 @@ public final class Browser implements AutoCloseable {
   /** The value of an expression; a promise is waited for. */
   public JsonNode evaluate(String expression) {
     ObjectNode parameters = JSON.createObjectNode().put("expression", expression);
-    parameters.put("returnByValue", true).put("awaitPromise", true);
+    parameters.put("returnByValue", true).put("awaitPromise", true).put("userGesture", true);
     JsonNode result = call("Runtime.evaluate", parameters);
     assertThat(result.has("exceptionDetails")).as(expression + ": " + result).isFalse();
     return result.path("result").path("value");
@@ -289,11 +289,18 @@ public final class Browser implements AutoCloseable {
    * @param modifiers 2 is Control, 8 Shift
    */
   public void press(String key, int modifiers) {
+    press(key, modifiers, false);
+  }
+
+  /**
+   * @param repeated whether the event comes from a key that is held down
+   */
+  public void press(String key, int modifiers, boolean repeated) {
     Map<String, Integer> codes =
         Map.of("Enter", 13, "Escape", 27, "Tab", 9, "ArrowDown", 40, "ArrowUp", 38);
     for (String type : List.of("keyDown", "keyUp")) {
       ObjectNode event = JSON.createObjectNode().put("type", type).put("key", key);
-      event.put("modifiers", modifiers);
+      event.put("modifiers", modifiers).put("autoRepeat", repeated);
       event.put("windowsVirtualKeyCode", codes.getOrDefault(key, (int) key.charAt(0)));
       if (type.equals("keyDown") && key.length() == 1) {
         event.put("text", key);
