@@ -6,9 +6,11 @@ import io.mangonel.cli.options.EngineOptions;
 import io.mangonel.cli.settings.Settings;
 import io.mangonel.cli.settings.SettingsReport;
 import io.mangonel.executor.ExecutorLimits;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.MissingParameterException;
@@ -128,7 +130,13 @@ final class ConfigCommand {
     }
 
     /** Those that depend on the machine, from the code that computes them. */
-    private static Optional<String> computedDefault(OptionSpec option) {
+    private static Optional<String> computedDefault(
+        OptionSpec option, Function<String, Optional<String>> others) {
+      Path root =
+          others
+              .apply("--dir")
+              .map(named -> Path.of(named).toAbsolutePath().normalize())
+              .orElseGet(DirectoryOptions::standard);
       boolean standalone = option.command().name().equals("standalone");
       int executors = standalone ? StandaloneCommand.EXECUTORS : 1;
       EngineOptions engine = new EngineOptions();
@@ -142,13 +150,12 @@ final class ConfigCommand {
                     ExecutorLimits.of(DirectoryOptions.standard())
                         .decodedBytes(engine.memoryBytes(executors))));
         case "--dir" -> Optional.of(DirectoryOptions.standard().toString());
-        case "--log-dir" -> Optional.of(DirectoryOptions.standard().resolve("logs").toString());
+        case "--log-dir" -> Optional.of(root.resolve("logs").toString());
         case "--work-dir" ->
-            Optional.of(DirectoryOptions.standard().resolve("work/executor").toString());
+            Optional.of(
+                ExecutorCommand.workDirectory(root, others.apply("--port").orElse("0")).toString());
         case "--state" ->
-            standalone
-                ? Optional.of("rocksdb:" + DirectoryOptions.standard().resolve("state"))
-                : Optional.empty();
+            standalone ? Optional.of("rocksdb:" + root.resolve("state")) : Optional.empty();
         case String other -> Optional.empty();
       };
     }

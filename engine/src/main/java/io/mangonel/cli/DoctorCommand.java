@@ -12,6 +12,7 @@ import io.mangonel.cli.doctor.PlaceChecks;
 import io.mangonel.cli.doctor.StoreChecks;
 import io.mangonel.cli.options.ClientOptions.HostAndPort;
 import io.mangonel.cli.options.CommandFailure;
+import io.mangonel.cli.options.DataOptions;
 import io.mangonel.cli.options.DirectoryOptions;
 import io.mangonel.cli.options.EngineOptions;
 import io.mangonel.cli.options.LoginOptions;
@@ -121,14 +122,7 @@ final class DoctorCommand implements Callable<Integer> {
 
   private List<Finding> places() {
     List<Finding> findings = new ArrayList<>();
-    findings.add(
-        PlaceChecks.port(
-            "--port",
-            "127.0.0.1",
-            ports.port(),
-            port ->
-                CertificateChecks.isNodeAt(port, login.authority())
-                    || SchedulerConnection.answers(new HostAndPort("127.0.0.1", port))));
+    findings.add(PlaceChecks.port("--port", "127.0.0.1", ports.port(), this::isSchedulerAt));
     findings.add(
         PlaceChecks.port(
             "--http-port",
@@ -137,6 +131,14 @@ final class DoctorCommand implements Callable<Integer> {
             port ->
                 CertificateChecks.isNodeAt(port, login.authority())
                     || PlaceChecks.hasOurMetrics(port)));
+    // Our scheduler's other port tells whether this one is likely to be ours, too.
+    ports
+        .pgPort()
+        .ifPresent(
+            pgPort ->
+                findings.add(
+                    PlaceChecks.port(
+                        "--pg-port", "127.0.0.1", pgPort, _ -> isSchedulerAt(ports.port()))));
     Path root = directory.root();
     findings.add(PlaceChecks.writable("directory", root));
     findings.add(
@@ -148,14 +150,17 @@ final class DoctorCommand implements Callable<Integer> {
       findings.add(PlaceChecks.state(path));
       findings.add(PlaceChecks.writable("state space", path));
     }
-    dataDirectories.stream()
-        .filter(data -> !ObjectUrl.isUrl(data))
-        .forEach(data -> findings.add(PlaceChecks.readable(Path.of(data))));
+    DataOptions.local(dataDirectories).forEach(data -> findings.add(PlaceChecks.readable(data)));
     findings.addAll(
         StoreChecks.run(
             store.settings(dataDirectories.stream().filter(ObjectUrl::isUrl).toList())));
     findings.addAll(PlaceChecks.leftovers(root.resolve("work")));
     return findings;
+  }
+
+  private boolean isSchedulerAt(int port) {
+    return CertificateChecks.isNodeAt(port, login.authority())
+        || SchedulerConnection.answers(new HostAndPort("127.0.0.1", port));
   }
 
   private static String text(List<Finding> findings) {

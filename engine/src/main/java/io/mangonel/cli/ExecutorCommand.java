@@ -90,7 +90,8 @@ final class ExecutorCommand implements Callable<Integer> {
       names = "--work-dir",
       paramLabel = "D",
       description =
-          "Directory for its id, shuffle files and spilled data. Default: work/PORT below --dir.")
+          "Directory for its id, shuffle files and spilled data. Default: work/executor-PORT below"
+              + " --dir, or work/executor with port 0.")
   private @Nullable Path workDirectory;
 
   @Option(
@@ -151,7 +152,7 @@ final class ExecutorCommand implements Callable<Integer> {
     Path chosen =
         workDirectory != null
             ? workDirectory
-            : directory.root().resolve("work").resolve(port == 0 ? "executor" : "executor-" + port);
+            : workDirectory(directory.root(), String.valueOf(port));
     return chosen.toAbsolutePath().normalize();
   }
 
@@ -200,5 +201,10 @@ final class ExecutorCommand implements Callable<Integer> {
       System.err.println("error: " + e.getMessage());
       System.exit(CommandFailure.FAILED);
     }
+  }
+
+  /** Returns the default of {@code --work-dir}. */
+  static Path workDirectory(Path root, String port) {
+    return root.resolve("work").resolve(port.equals("0") ? "executor" : "executor-" + port);
   }
 }

@@ -123,6 +123,34 @@ class DemoProcessTest {
   }
 
   @Test
+  void aFolderOfTheUsersOwnIsLeftAlone(@TempDir Path home) throws Exception {
+    Path own = Files.createDirectory(home.resolve("demo")).resolve("slides.txt");
+    Files.writeString(own, "mine");
+    for (String flag : List.of("--kill", "--secure")) {
+      MangonelProcess demo = demoWith(List.of(), home, flag);
+      assertThat(demo.process().waitFor(DEMO_MAX)).isTrue();
+      assertThat(demo.errors()).contains("files that no demo has made");
+      assertThat(home.resolve("demo").toFile().list()).containsExactly("slides.txt");
+    }
+  }
+
+  @Test
+  void theServersIgnoreTheSettingsOfRealOnesAndALinkedFolderIsCleared(@TempDir Path home)
+      throws Exception {
+    Path linked = Files.createDirectory(home.resolve("elsewhere"));
+    Files.createSymbolicLink(home.resolve("demo"), linked);
+    Path audit = directory.resolve("real-audit.log");
+    Path file = Files.writeString(directory.resolve("real.properties"), "audit-log = " + audit);
+    MangonelProcess demo =
+        demoWith(List.of("MANGONEL_CONFIG=" + file, "MANGONEL_LOG_FORMAT=json"), home, "--kill");
+
+    assertThat(demo.process().waitFor(DEMO_MAX)).isTrue();
+    assertThat(demo.process().exitValue()).as(demo.output() + demo.errors()).isZero();
+    assertThat(audit).doesNotExist();
+    assertThat(linked.toFile().list()).containsExactlyInAnyOrder("demo.lock", "logs", "tpch-sf0.1");
+  }
+
+  @Test
   void aClusterThatIsSwitchedOffGoesOnWithEmptyDisks() throws Exception {
     MangonelProcess demo =
         demoWithPath(Minio.install() + "/bin:" + System.getenv("PATH"), "--lights-off");
@@ -137,12 +165,17 @@ class DemoProcessTest {
   }
 
   private MangonelProcess demoWithPath(String path, String flag) throws IOException {
-    List<String> command = new ArrayList<>(List.of("env", "PATH=" + path));
+    return demoWith(List.of("PATH=" + path), directory, flag);
+  }
+
+  private MangonelProcess demoWith(List<String> variables, Path home, String flag)
+      throws IOException {
+    List<String> command = new ArrayList<>(List.of("env"));
+    command.addAll(variables);
     command.addAll(
         Build.current()
             .command(
-                List.of(
-                    "demo", flag, "--exit", "--port=0", "--http-port=0", "--dir=" + directory)));
+                List.of("demo", flag, "--exit", "--port=0", "--http-port=0", "--dir=" + home)));
     Path files = Files.createTempDirectory(directory, "process");
     started.add(MangonelProcess.startCommand(files, files, command));
     return started.getLast();

@@ -82,6 +82,31 @@ class DoctorTest {
   }
 
   @Test
+  void theSettingsOfTheServersAreChecked() throws Exception {
+    Path data = Files.createDirectory(directory.resolve("a,b"));
+    try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      Path file =
+          Files.writeString(
+              directory.resolve("mangonel.properties"),
+              "scheduler.pg-port = %d\nexecutor.data-dirs = %s\n"
+                  .formatted(taken.getLocalPort(), data));
+      Map<String, JsonNode> findings =
+          findings(
+              "--config",
+              file.toString(),
+              "--port",
+              "0",
+              "--http-port",
+              "0",
+              "--tls-cert",
+              "own.crt");
+      assertThat(grade(one(findings, "port " + taken.getLocalPort()))).isEqualTo("fail");
+      assertThat(grade(one(findings, "data"))).isEqualTo("ok");
+      assertThat(one(findings, "TLS files").path("detail").asText()).contains("--tls-key");
+    }
+  }
+
+  @Test
   void whatIsWrongIsNamedWithWhatToDo() throws Exception {
     Path work = Files.createDirectories(directory.resolve("work/executor-1"));
     Files.writeString(work.resolve("node-id"), "executor-1");

@@ -224,6 +224,17 @@ class SettingsTest {
   }
 
   @Test
+  void configShowTakesWhatServersTakeAndHasTheirPaths() throws IOException {
+    environment.put("MANGONEL_LOG_LEVEL", "DEBUG");
+    assertThat(value(one(shown("standalone", "--dir", "/srv/m"), "state")))
+        .isEqualTo("rocksdb:/srv/m/state by default");
+    environment.put("MANGONEL_DIR", "/srv/n");
+    Map<String, JsonNode> executor = shown("executor", "--port", "32011");
+    assertThat(value(one(executor, "work-dir"))).isEqualTo("/srv/n/work/executor-32011 by default");
+    assertThat(value(one(executor, "log-dir"))).isEqualTo("/srv/n/logs by default");
+  }
+
+  @Test
   void aKeyTwiceAndAFileThatIsNotThereAreRefused() throws IOException {
     Files.writeString(file, "port = 1\nport = 2\n");
     assertThat(run("jobs", "list").err())

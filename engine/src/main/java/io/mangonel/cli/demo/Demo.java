@@ -38,7 +38,7 @@ public final class Demo implements AutoCloseable {
   private final AtomicReference<@Nullable LocalCluster> cluster = new AtomicReference<>();
   private volatile @Nullable Server victim;
   private volatile @Nullable LocalMinio minio;
-  private @Nullable SecureStory secure;
+  private volatile @Nullable SecureStory secure;
   private final CountDownLatch closing = new CountDownLatch(1);
   private final CountDownLatch closed = new CountDownLatch(1);
 
@@ -205,11 +205,10 @@ public final class Demo implements AutoCloseable {
       setup = secure.securing(setup);
     }
     LocalEtcd store =
-        etcd.map(
-                program ->
-                    LocalEtcd.of(program, root.resolve("etcd"), List.of(Host.LOCAL), List.of()))
+        etcd.map(program -> LocalEtcd.single(program, root.resolve("etcd"), root.resolve("logs")))
             .orElse(null);
-    LocalCluster started = new LocalCluster(setup, store, firstPort, http, postgres);
+    LocalCluster started =
+        new LocalCluster(setup.withoutSettings(), store, firstPort, http, postgres);
     cluster.set(started);
     if (closing.getCount() == 0) {
       // Asked to end meanwhile: what was not known then is ended here.
@@ -298,7 +297,7 @@ public final class Demo implements AutoCloseable {
       started.close();
     }
     Optional.ofNullable(minio).ifPresent(LocalMinio::close);
-    directory.release(started != null || minio != null);
+    directory.release(started != null || minio != null || secure != null);
     closed.countDown();
   }
 }

@@ -26,7 +26,7 @@ final class DemoDirectory {
   private final FileChannel channel;
 
   private DemoDirectory(Path root, FileChannel channel) {
-    this.root = root;
+    this.root = root.normalize();
     this.channel = channel;
   }
 
@@ -34,6 +34,7 @@ final class DemoDirectory {
   static DemoDirectory take(Path root) {
     try {
       Files.createDirectories(root);
+      requireOurs(root);
       FileChannel channel =
           FileChannel.open(
               root.resolve(LOCK),
@@ -58,6 +59,16 @@ final class DemoDirectory {
               + ": "
               + FileProblem.reason(root, e)
               + ": choose another directory with --dir");
+    }
+  }
+
+  /** The demo deletes what it finds here, so it takes no directory that a demo has not made. */
+  private static void requireOurs(Path root) throws IOException {
+    try (Stream<Path> entries = Files.list(root)) {
+      if (entries.findAny().isPresent() && !Files.exists(root.resolve(LOCK))) {
+        throw CommandFailure.failed(
+            root + " holds files that no demo has made: choose another directory with --dir");
+      }
     }
   }
 
@@ -104,8 +115,10 @@ final class DemoDirectory {
   }
 
   private void delete(Predicate<Path> which) {
-    try (Stream<Path> walk = Files.walk(root)) {
-      List<Path> paths = walk.filter(which).sorted(Comparator.reverseOrder()).toList();
+    // The root may be a link, which a walk follows only if it starts behind it.
+    try (Stream<Path> walk = Files.walk(root.resolve("."))) {
+      List<Path> paths =
+          walk.map(Path::normalize).filter(which).sorted(Comparator.reverseOrder()).toList();
       for (Path path : paths) {
         Files.deleteIfExists(path);
       }

@@ -27,6 +27,7 @@ public final class EtcdProcess implements AutoCloseable {
   private final Host host;
   private final String name;
   private final Path directory;
+  private final Path logDirectory;
   private final int port;
   private final int peerPort;
   private final List<Path> logs = new ArrayList<>();
@@ -35,11 +36,12 @@ public final class EtcdProcess implements AutoCloseable {
   private @Nullable Guard guard;
   private boolean closed;
 
-  EtcdProcess(Path executable, Host host, String name, Path directory) {
+  EtcdProcess(Path executable, Host host, String name, Path directory, Path logDirectory) {
     this.executable = executable;
     this.host = host;
     this.name = name;
     this.directory = directory;
+    this.logDirectory = logDirectory;
     this.port = host.claimPort(CLIENT_PORT);
     this.peerPort = host.claimPort(PEER_PORT);
   }
@@ -94,7 +96,7 @@ public final class EtcdProcess implements AutoCloseable {
                 "--listen-peer-urls=" + peer(),
                 "--initial-advertise-peer-urls=" + peer()));
     command.addAll(options);
-    Path log = directory.resolve(logs.isEmpty() ? "etcd.log" : "etcd-" + logs.size() + ".log");
+    Path log = logDirectory.resolve(logs.isEmpty() ? "etcd.log" : "etcd-" + logs.size() + ".log");
     logs.add(log);
     unguard();
     ChildProcess started = ChildProcess.startCommand(host, name, log, command);

@@ -1,5 +1,6 @@
 package io.mangonel.cli.demo;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -23,5 +24,16 @@ public record Host(
   /** A port for a server: any free one on loopback, {@code own} where no other server is. */
   public int claimPort(int own) {
     return command.isEmpty() ? FreePorts.claim("--dir", 0) : own;
+  }
+
+  /** Hides this process's variables and file of settings. An empty variable counts as unset. */
+  Host withoutSettings() {
+    Map<String, String> variables = new HashMap<>();
+    System.getenv().keySet().stream()
+        .filter(variable -> variable.startsWith("MANGONEL_") && !variable.equals("MANGONEL_DEBUG"))
+        .forEach(variable -> variables.put(variable, ""));
+    variables.put("MANGONEL_CONFIG", "none");
+    variables.putAll(environment);
+    return new Host(name, address, command, variables);
   }
 }

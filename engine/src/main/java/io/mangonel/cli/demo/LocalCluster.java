@@ -68,6 +68,20 @@ public final class LocalCluster implements AutoCloseable {
           compilation);
     }
 
+    /** The same cluster, whose servers ignore the settings of this machine's real ones. */
+    Setup withoutSettings() {
+      return new Setup(
+          directory,
+          data,
+          schedulers.stream().map(Host::withoutSettings).toList(),
+          executors.stream().map(Host::withoutSettings).toList(),
+          slots,
+          mode,
+          schedulerOptions,
+          executorOptions,
+          compilation);
+    }
+
     public Setup withMode(String chosen) {
       return new Setup(
           directory,

@@ -32,9 +32,16 @@ public final class LocalEtcd implements AutoCloseable {
    * @param directory for its data and its log; not removed
    */
   public static LocalEtcd start(Path executable, Path directory) {
-    LocalEtcd etcd = of(executable, directory, List.of(Host.LOCAL), List.of());
+    LocalEtcd etcd = single(executable, directory, directory);
     etcd.startAgain();
     return etcd;
+  }
+
+  /** One member on loopback, which {@link #startAgain} starts. */
+  static LocalEtcd single(Path executable, Path directory, Path logs) {
+    var member = new EtcdProcess(executable, Host.LOCAL, "etcd-1", directory, logs);
+    member.join(List.of(member), List.of());
+    return new LocalEtcd(List.of(member));
   }
 
   /**
@@ -49,7 +56,7 @@ public final class LocalEtcd implements AutoCloseable {
     for (int i = 0; i < hosts.size(); i++) {
       String name = "etcd-" + (i + 1);
       Path own = hosts.size() == 1 ? directory : directory.resolve(name);
-      members.add(new EtcdProcess(executable, hosts.get(i), name, own));
+      members.add(new EtcdProcess(executable, hosts.get(i), name, own, own));
     }
     members.forEach(member -> member.join(members, options));
     return new LocalEtcd(members);

@@ -39,6 +39,10 @@ public final class CertificateChecks {
       if (authority != null) {
         PemFiles.certificates(authority).forEach(each -> findings.add(validity("authority", each)));
       }
+      if ((certificate == null) != (key == null)) {
+        findings.add(
+            Finding.fail("TLS files", "only one of --tls-cert and --tls-key is set", "set both"));
+      }
       if (certificate != null && key != null) {
         X509Certificate own = PemFiles.certificates(certificate).getFirst();
         findings.add(validity("certificate", own));

@@ -160,8 +160,9 @@ public final class PlaceChecks {
     if (!Files.exists(file)) {
       return false;
     }
-    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE);
-        FileLock lock = channel.tryLock()) {
+    // A shared lock needs no right to write, which another user than the server's would lack.
+    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ);
+        FileLock lock = channel.tryLock(0, Long.MAX_VALUE, true)) {
       return lock == null;
     } catch (IOException | java.nio.channels.OverlappingFileLockException e) {
       return true;

@@ -19,7 +19,8 @@ final class OldLogs {
 
   /** Deletes those of {@code role} beyond the newest; one that cannot be deleted stays. */
   static void sweep(Path folder, String role) {
-    Pattern name = Pattern.compile(Pattern.quote(role) + "-(\\d{1,18})\\.log(\\.\\d+)?");
+    // Process ids end at 4,194,304. A longer number is more likely a date in a user's own name.
+    Pattern name = Pattern.compile(Pattern.quote(role) + "-(\\d{1,7})\\.log(\\.\\d+)?");
     try (Stream<Path> files = Files.list(folder)) {
       List<Path> ended =
           files

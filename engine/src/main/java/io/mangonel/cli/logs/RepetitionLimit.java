@@ -20,6 +20,7 @@ final class RepetitionLimit extends TurboFilter {
   static final int REPETITIONS_MAX = 20;
   static final long WINDOW_MS = 60_000;
   private static final int MESSAGES_MAX = 1_000;
+  private static final String NOT_LOGGED = "{} lines were not logged that began: {}";
 
   private final LongSupplier clockMs;
   private final Map<Message, Count> counts =
@@ -54,7 +55,7 @@ final class RepetitionLimit extends TurboFilter {
       @Nullable String format,
       Object @Nullable [] arguments,
       @Nullable Throwable thrown) {
-    if (format == null || !level.isGreaterOrEqual(Level.WARN)) {
+    if (format == null || format.equals(NOT_LOGGED) || !level.isGreaterOrEqual(Level.WARN)) {
       return FilterReply.NEUTRAL;
     }
     int hidden;
@@ -72,7 +73,13 @@ final class RepetitionLimit extends TurboFilter {
       over = count.seen > REPETITIONS_MAX;
     }
     if (hidden > 0) {
-      logger.info("{} lines were not logged that began: {}", hidden, format);
+      logger.log(
+          null,
+          Logger.FQCN,
+          Level.toLocationAwareLoggerInteger(level),
+          NOT_LOGGED,
+          new Object[] {hidden, format},
+          null);
     }
     return over ? FilterReply.DENY : FilterReply.NEUTRAL;
   }

@@ -35,17 +35,7 @@ public final class DataOptions {
 
   /** Absolute; refuses one that is not there. */
   public List<Path> checked() {
-    List<Path> absolute = new ArrayList<>();
-    int next = 0;
-    while (next < directories.size()) {
-      if (ObjectUrl.isUrl(directories.get(next))) {
-        next++;
-        continue;
-      }
-      int end = endOfName(next);
-      absolute.add(absolute(String.join(",", directories.subList(next, end))));
-      next = end;
-    }
+    List<Path> absolute = local(directories);
     for (Path path : absolute) {
       if (!Files.isDirectory(path)) {
         throw CommandFailure.usage("--data-dirs: there is no directory " + path);
@@ -54,8 +44,24 @@ public final class DataOptions {
     return absolute;
   }
 
+  /** Returns the absolute paths in the option's value, which was split at each comma. */
+  public static List<Path> local(List<String> directories) {
+    List<Path> absolute = new ArrayList<>();
+    int next = 0;
+    while (next < directories.size()) {
+      if (ObjectUrl.isUrl(directories.get(next))) {
+        next++;
+        continue;
+      }
+      int end = endOfName(directories, next);
+      absolute.add(absolute(String.join(",", directories.subList(next, end))));
+      next = end;
+    }
+    return absolute;
+  }
+
   /** A name may have commas itself: what is no directory alone may be one with what follows. */
-  private int endOfName(int start) {
+  private static int endOfName(List<String> directories, int start) {
     for (int end = start + 1; end <= directories.size(); end++) {
       if (Files.isDirectory(absolute(String.join(",", directories.subList(start, end))))) {
         return end;

@@ -41,7 +41,7 @@ public final class OptionRanges {
 
   private static void checkWord(String name, String value, Class<?> type) {
     List<String> words = Arrays.stream(type.getEnumConstants()).map(String::valueOf).toList();
-    if (!words.contains(value)) {
+    if (words.stream().noneMatch(value::equalsIgnoreCase)) {
       String all = words.stream().collect(Collectors.joining(", "));
       throw CommandFailure.usage(name + " must be one of " + all + ", it is '" + value + "'");
     }

@@ -20,6 +20,16 @@ import picocli.CommandLine.Model.OptionSpec;
  * is {@code MANGONEL_HTTP_PORT}), then the file, for the command before for all.
  */
 public final class Settings implements IDefaultValueProvider {
+  /** The options of {@code doctor} that stand for those of servers, with the servers' commands. */
+  private static final Map<String, List<String>> CHECKED =
+      Map.of(
+          "doctor.memory", List.of("executor"),
+          "doctor.port", List.of("scheduler"),
+          "doctor.http-port", List.of("scheduler"),
+          "doctor.pg-port", List.of("scheduler"),
+          "doctor.state", List.of("scheduler"),
+          "doctor.data-dirs", List.of("executor", "scheduler"));
+
   private final Map<String, String> environment;
   private final @Nullable ConfigFile file;
 
@@ -58,8 +68,16 @@ public final class Settings implements IDefaultValueProvider {
     }
     String name = name(option.longestName());
     return file.entry(path(option.command()) + name)
+        .or(() -> ofServer(option, file))
         .or(() -> file.entry(name))
         .map(entry -> new Setting(entry.value(), file.path() + ":" + entry.line()));
+  }
+
+  private static Optional<ConfigFile.Entry> ofServer(OptionSpec option, ConfigFile file) {
+    String name = name(option.longestName());
+    return CHECKED.getOrDefault(path(option.command()) + name, List.of()).stream()
+        .flatMap(server -> file.entry(server + "." + name).stream())
+        .findFirst();
   }
 
   /** Options that ask for help, and the one that names the file, are only for the command line. */

@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -27,7 +28,8 @@ public final class SettingsReport {
   private static final JsonMapper JSON = new JsonMapper();
 
   private final Settings settings;
-  private final Function<OptionSpec, Optional<String>> computedDefaults;
+  private final BiFunction<OptionSpec, Function<String, Optional<String>>, Optional<String>>
+      computedDefaults;
   private final Map<Row, List<String>> commandsOfRow = new LinkedHashMap<>();
 
   /**
@@ -40,10 +42,13 @@ public final class SettingsReport {
   public record Row(String name, String value, String standard, String unit, String origin) {}
 
   /**
-   * @param computedDefaults of options whose default depends on the machine
+   * @param computedDefaults of options whose default depends on the machine or on other options,
+   *     whose values it can ask for by name
    */
   public SettingsReport(
-      Settings settings, Function<OptionSpec, Optional<String>> computedDefaults) {
+      Settings settings,
+      BiFunction<OptionSpec, Function<String, Optional<String>>, Optional<String>>
+          computedDefaults) {
     this.settings = settings;
     this.computedDefaults = computedDefaults;
   }
@@ -57,7 +62,7 @@ public final class SettingsReport {
       if (given == null || !given.hasMatchedOption(option)) {
         settings.find(option).ifPresent(found -> check(option, found));
       }
-      String standard = standard(option);
+      String standard = standard(option, other -> value(command.findOption(other), given));
       Row row =
           settings
               .find(option)
@@ -99,12 +104,22 @@ public final class SettingsReport {
     }
   }
 
-  private String standard(OptionSpec option) {
+  /** Returns the value that a flag, a variable or the file gives an option. */
+  private Optional<String> value(@Nullable OptionSpec option, @Nullable ParseResult given) {
+    if (option == null) {
+      return Optional.empty();
+    }
+    return given != null && given.hasMatchedOption(option)
+        ? Optional.of(option.originalStringValues().getLast())
+        : settings.find(option).map(Setting::value);
+  }
+
+  private String standard(OptionSpec option, Function<String, Optional<String>> others) {
     String written = option.defaultValue();
     if (written != null) {
       return written;
     }
-    return computedDefaults.apply(option).orElse(option.arity().max() == 0 ? "false" : "");
+    return computedDefaults.apply(option, others).orElse(option.arity().max() == 0 ? "false" : "");
   }
 
   private static Row row(OptionSpec option, String value, String standard, String origin) {

@@ -2,6 +2,7 @@ package io.mangonel.cli.logs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -38,6 +39,7 @@ class RepetitionLimitTest {
     assertThat(messages(lines, "task")).hasSize(RepetitionLimit.REPETITIONS_MAX + 7);
     assertThat(messages(lines, "another")).hasSize(1);
     nowMs.addAndGet(RepetitionLimit.WINDOW_MS);
+    logger.setLevel(Level.WARN);
     logger.warn("peer {} is away", "x");
     assertThat(messages(lines, "peer x")).hasSize(1);
     assertThat(messages(lines, "7 lines"))
@@ -53,7 +55,7 @@ class RepetitionLimitTest {
 
   @Test
   void onlyTheNewestLogsOfEndedProcessesStay() throws IOException {
-    long ended = 4_000_000_000L;
+    long ended = 9_000_000L;
     for (int i = 0; i < OldLogs.FILES_MAX + 5; i++) {
       Path file = Files.writeString(directory.resolve("executor-" + (ended + i) + ".log"), "");
       Files.setLastModifiedTime(file, FileTime.fromMillis(1_000_000L + i));
@@ -63,11 +65,13 @@ class RepetitionLimitTest {
             directory.resolve("executor-" + ProcessHandle.current().pid() + ".log"), "");
     Files.setLastModifiedTime(own, FileTime.fromMillis(0));
     Path foreign = Files.writeString(directory.resolve("scheduler-" + ended + ".log"), "");
+    Path dated = Files.writeString(directory.resolve("executor-20270103.log"), "");
+    Files.setLastModifiedTime(dated, FileTime.fromMillis(0));
     OldLogs.sweep(directory, "executor");
     try (Stream<Path> files = Files.list(directory)) {
       assertThat(files.toList())
-          .hasSize(OldLogs.FILES_MAX + 2)
-          .contains(own, foreign, directory.resolve("executor-" + (ended + 24) + ".log"))
+          .hasSize(OldLogs.FILES_MAX + 3)
+          .contains(own, foreign, dated, directory.resolve("executor-" + (ended + 24) + ".log"))
           .doesNotContain(directory.resolve("executor-" + (ended + 4) + ".log"));
     }
   }
