@@ -37,6 +37,9 @@ final class FlightSqlLimits {
   /** Rows of values for one prepared statement in one call: each is a statement. */
   static final int PARAMETER_ROWS_MAX = 1_000;
 
+  /** The values of all those rows as SQL, which are held until the last row has run. */
+  static final int PARAMETER_CHARACTERS_MAX = 128 << 20;
+
   /** The length of one wait for a client that reads slowly. */
   static final long CLIENT_WAIT_MS = 1_000;
 

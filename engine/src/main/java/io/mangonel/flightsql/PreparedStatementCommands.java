@@ -4,9 +4,11 @@ import com.google.protobuf.Any;
 import com.google.protobuf.ByteString;
 import io.mangonel.flightsql.parameter.AnyNumbers;
 import io.mangonel.flightsql.parameter.ArrowLiterals;
+import io.mangonel.flightsql.parameter.LiteralBudget;
 import io.mangonel.flightsql.parameter.UnsupportedParameterException;
 import io.mangonel.scheduler.query.Preparation;
 import java.io.IOException;
+import java.time.DateTimeException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -21,6 +23,7 @@ import org.apache.arrow.flight.Result;
 import org.apache.arrow.flight.sql.impl.FlightSql.ActionCreatePreparedStatementResult;
 import org.apache.arrow.flight.sql.impl.FlightSql.DoPutPreparedStatementResult;
 import org.apache.arrow.vector.FieldVector;
+import org.apache.arrow.vector.TimeStampMilliVector;
 import org.apache.arrow.vector.dictionary.DictionaryEncoder;
 import org.apache.arrow.vector.types.pojo.Field;
 import org.apache.arrow.vector.types.pojo.Schema;
@@ -90,7 +93,9 @@ final class PreparedStatementCommands {
           .withDescription("a query runs with one row of parameters, not with " + rows.size())
           .toRuntimeException();
     }
-    Handle.Prepared bound = rows.isEmpty() ? prepared : prepared.withValues(rows.getFirst());
+    Handle.Prepared unchanged =
+        isEmptyBatch(prepared, stream) ? prepared.withValues(List.of()) : prepared;
+    Handle.Prepared bound = rows.isEmpty() ? unchanged : prepared.withValues(rows.getFirst());
     return DoPutPreparedStatementResult.newBuilder()
         .setPreparedStatementHandle(bound.encode())
         .build();
@@ -105,7 +110,7 @@ final class PreparedStatementCommands {
     Handle.Prepared prepared = decode(handle);
     List<List<String>> rows = rows(prepared, stream);
     if (rows.isEmpty()) {
-      return statements.update(text(prepared));
+      return isEmptyBatch(prepared, stream) ? 0 : statements.update(text(prepared));
     }
     long changed = 0;
     for (int row = 0; row < rows.size(); row++) {
@@ -115,9 +120,17 @@ final class PreparedStatementCommands {
     return changed;
   }
 
+  /** A stream without rows that has the parameters' columns does not mean the earlier values. */
+  private static boolean isEmptyBatch(Handle.Prepared prepared, FlightStream ended) {
+    return !prepared.types().isEmpty()
+        && ended.hasRoot()
+        && !ended.getSchema().getFields().isEmpty();
+  }
+
   /** The values of all rows as SQL. */
   private List<List<String>> rows(Handle.Prepared prepared, FlightStream stream) {
     List<List<String>> rows = new ArrayList<>();
+    var budget = new LiteralBudget(FlightSqlLimits.PARAMETER_CHARACTERS_MAX);
     while (stream.next()) {
       List<FieldVector> vectors = stream.getRoot().getFieldVectors();
       if (vectors.isEmpty()) {
@@ -132,7 +145,7 @@ final class PreparedStatementCommands {
       List<List<String>> columns = new ArrayList<>();
       for (int i = 0; i < vectors.size(); i++) {
         String type = i < prepared.types().size() ? prepared.types().get(i) : null;
-        columns.add(column(vectors.get(i), type, stream));
+        columns.add(column(vectors.get(i), type, stream, budget));
       }
       for (int row = 0; row < stream.getRoot().getRowCount(); row++) {
         int at = row;
@@ -142,20 +155,26 @@ final class PreparedStatementCommands {
     return rows;
   }
 
-  private List<String> column(FieldVector vector, @Nullable String type, FlightStream stream) {
+  private List<String> column(
+      FieldVector vector, @Nullable String type, FlightStream stream, LiteralBudget budget) {
     try {
       if (vector.getField().getDictionary() != null) {
         long id = vector.getField().getDictionary().getId();
         try (var decoded =
             (FieldVector)
                 DictionaryEncoder.decode(vector, stream.getDictionaryProvider().lookup(id))) {
-          return literals(decoded, type);
+          return literals(decoded, type).map(budget::spend).toList();
         }
       }
-      return literals(vector, type);
+      return literals(vector, type).map(budget::spend).toList();
     } catch (UnsupportedParameterException e) {
       throw CallStatus.INVALID_ARGUMENT
           .withDescription("parameter " + vector.getName() + ": " + e.getMessage())
+          .toRuntimeException();
+    } catch (ArithmeticException | DateTimeException e) {
+      throw CallStatus.INVALID_ARGUMENT
+          .withDescription(
+              "parameter " + vector.getName() + " is outside the range of its type in DuckDB")
           .toRuntimeException();
     }
   }
@@ -164,22 +183,27 @@ final class PreparedStatementCommands {
    * Returns literals of the types that DuckDB expects where the sent values fit them, and otherwise
    * of the sent types.
    */
-  private List<String> literals(FieldVector vector, @Nullable String type) {
+  private Stream<String> literals(FieldVector vector, @Nullable String type) {
+    IntStream rows = IntStream.range(0, vector.getValueCount());
     if (type != null && AnyNumbers.areIn(vector)) {
-      return IntStream.range(0, vector.getValueCount())
-          .mapToObj(row -> AnyNumbers.literal(vector, row, type))
-          .toList();
+      return rows.mapToObj(row -> AnyNumbers.literal(vector, row, type));
     }
-    boolean asTold = type != null && isFormOf(vector.getField(), type);
-    List<String> literals = new ArrayList<>();
-    for (int row = 0; row < vector.getValueCount(); row++) {
-      String literal =
-          asTold || type == null || type.equals("VARCHAR")
-              ? ArrowLiterals.of(vector, row)
-              : ArrowLiterals.untyped(vector, row);
-      literals.add(asTold ? "CAST(" + literal + " AS " + type + ")" : literal);
+    if (type == null || !isFormOf(vector.getField(), type)) {
+      boolean text = type == null || type.equals("VARCHAR");
+      return rows.mapToObj(
+          row -> text ? ArrowLiterals.of(vector, row) : ArrowLiterals.untyped(vector, row));
     }
-    return literals;
+    Stream<String> sent = rows.mapToObj(row -> ArrowLiterals.of(vector, row));
+    // Seconds are announced as milliseconds, which a cast would round ahead of a comparison.
+    return type.equals("TIMESTAMP_S") && hasFractions(vector)
+        ? sent
+        : sent.map(literal -> "CAST(" + literal + " AS " + type + ")");
+  }
+
+  private static boolean hasFractions(FieldVector vector) {
+    return vector instanceof TimeStampMilliVector times
+        && IntStream.range(0, times.getValueCount())
+            .anyMatch(row -> !times.isNull(row) && times.get(row) % 1_000 != 0);
   }
 
   private boolean isFormOf(Field sent, String type) {

@@ -261,6 +261,25 @@ class JdbcDriverTest {
         .isEqualTo(true);
     assertThat(valueOf("0" + " + price * ?".repeat(40), Collections.nCopies(40, 0.5).toArray()))
         .isEqualTo(50.0);
+    List<Object> many = new ArrayList<>(List.of(0.5, 0.5));
+    many.addAll(Collections.nCopies(130, 10L));
+    assertThat(
+            valueOf(
+                "price * ? > 1 AND price * ? > 1 AND i IN (?" + ", ?".repeat(129) + ")",
+                many.toArray()))
+        .isEqualTo(true);
+  }
+
+  @Test
+  void aTimestampIsNotRoundedToTheSecondsOfItsColumn() throws SQLException {
+    String sql = "SELECT count(*) FROM (SELECT TIMESTAMP_S '2024-01-01 12:00:01' AS s) WHERE s > ?";
+    try (PreparedStatement statement = connection.prepareStatement(sql)) {
+      statement.setTimestamp(1, Timestamp.valueOf("2024-01-01 12:00:00.6"));
+      try (ResultSet row = statement.executeQuery()) {
+        assertThat(row.next()).isTrue();
+        assertThat(row.getLong(1)).isOne();
+      }
+    }
   }
 
   @Test

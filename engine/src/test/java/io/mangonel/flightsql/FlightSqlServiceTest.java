@@ -50,9 +50,14 @@ import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.RootAllocator;
 import org.apache.arrow.vector.FieldVector;
 import org.apache.arrow.vector.IntVector;
+import org.apache.arrow.vector.TimeStampMilliVector;
 import org.apache.arrow.vector.VarCharVector;
 import org.apache.arrow.vector.VectorSchemaRoot;
+import org.apache.arrow.vector.complex.ListVector;
+import org.apache.arrow.vector.types.pojo.ArrowType;
 import org.apache.arrow.vector.types.pojo.Field;
+import org.apache.arrow.vector.types.pojo.FieldType;
+import org.apache.arrow.vector.util.Text;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -291,6 +296,50 @@ class FlightSqlServiceTest {
     }
     assertThat(rows(client.execute("SELECT n FROM '" + target + "/*/*.parquet' ORDER BY n")))
         .containsExactly("0", "0", "1");
+  }
+
+  @Test
+  void aBatchWithoutRowsDoesNotRepeatTheLastValues() throws Exception {
+    String target = directory + "/none";
+    var numbers = new IntVector("1", allocator);
+    numbers.setSafe(0, 7);
+    numbers.setValueCount(1);
+    try (var values = VectorSchemaRoot.of(numbers);
+        var copy =
+            client.prepare(
+                "COPY (SELECT ?::INT AS n) TO '" + target + "/' (FORMAT parquet, APPEND)")) {
+      copy.setParameters(values);
+      assertThat(rows(copy.execute())).containsExactly("1");
+      values.setRowCount(0);
+      assertThat(copy.executeUpdate()).isZero();
+    }
+    assertThat(rows(client.execute("FROM '" + target + "/*.parquet'"))).containsExactly("7");
+  }
+
+  @Test
+  void valuesThatWouldFillTheHeapOrHaveNoTypeAreRefused() {
+    var text = new VarCharVector("1", allocator);
+    text.setSafe(0, new Text("x".repeat(1 << 20)));
+    assertRefused("SELECT 'a' IN ($1::VARCHAR" + ", $1".repeat(10_000) + ")", text, "larger than");
+
+    var nulls = ListVector.empty("1", allocator);
+    nulls.addOrGetVector(FieldType.nullable(ArrowType.Null.INSTANCE));
+    nulls.startNewValue(0);
+    nulls.endValue(0, 2_000_000_000);
+    assertRefused("SELECT len(?)", nulls, "larger than");
+
+    var time = new TimeStampMilliVector("1", allocator);
+    time.setSafe(0, Long.MAX_VALUE);
+    assertRefused("SELECT ?::TIMESTAMP", time, "parameter 1 is outside the range");
+  }
+
+  private void assertRefused(String sql, FieldVector value, String message) {
+    value.setValueCount(1);
+    try (var values = VectorSchemaRoot.of(value);
+        var query = client.prepare(sql)) {
+      query.setParameters(values);
+      assertThatThrownBy(query::execute).hasMessageContaining(message);
+    }
   }
 
   @Test

@@ -55,6 +55,15 @@ final class PgCluster implements AutoCloseable {
   }
 
   PgCluster(Path directory, boolean secure, long retentionMs) throws Exception {
+    this(directory, secure, retentionMs, AuditLog.OFF);
+  }
+
+  PgCluster(Path directory, AuditLog audit) throws Exception {
+    this(directory, true, OwnerLimits.DEFAULTS.retentionMs(), audit);
+  }
+
+  private PgCluster(Path directory, boolean secure, long retentionMs, AuditLog audit)
+      throws Exception {
     data = Files.createDirectories(directory.resolve("data")).toRealPath();
     options =
         secure
@@ -77,7 +86,7 @@ final class PgCluster implements AutoCloseable {
       maker.createNode(List.of("127.0.0.1", "localhost"), Duration.ofDays(1));
       maker.createClient("analyst", Duration.ofDays(1));
       tls = new NodeTls(TlsFiles.in(directory));
-      config = config.withLogin(LoginSettings.of(tls, AuditLog.OFF));
+      config = config.withLogin(LoginSettings.of(tls, audit));
       var admin =
           (UserStore.Edit.Ready)
               new UserStore(store)

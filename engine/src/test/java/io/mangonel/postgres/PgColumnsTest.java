@@ -2,8 +2,10 @@ package io.mangonel.postgres;
 
 import static io.mangonel.postgres.PgCluster.run;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.mangonel.audit.AuditLog;
 import io.mangonel.catalog.StoredColumns;
 import io.mangonel.planner.postgres.ViewColumns;
 import io.mangonel.postgres.frame.PgLimits;
@@ -35,7 +37,7 @@ class PgColumnsTest {
 
   @BeforeAll
   void start() throws Exception {
-    cluster = new PgCluster(directory, true);
+    cluster = new PgCluster(directory, AuditLog.open(directory.resolve("audit.log")));
     as(
         "analyst",
         "CREATE USER ann PASSWORD 'secret'; CREATE USER bob PASSWORD 'secret';"
@@ -45,6 +47,19 @@ class PgColumnsTest {
   @AfterAll
   void stop() {
     cluster.close();
+  }
+
+  @Test
+  void questionsAboutTheCatalogueAreAudited() throws Exception {
+    as("bob", "SELECT 'https://h/a?sig=hush' AS audited FROM pg_namespace");
+    assertThatThrownBy(() -> as("bob", "SELECT nspname::int AS audited FROM pg_namespace"))
+        .isInstanceOf(SQLException.class);
+
+    assertThat(Files.readAllLines(directory.resolve("audit.log")))
+        .filteredOn(line -> line.contains("AS audited"))
+        .satisfiesExactly(
+            done -> assertThat(done).contains("\"result\":\"done\"").doesNotContain("hush"),
+            failed -> assertThat(failed).contains("\"result\":\"failed\""));
   }
 
   @Test

@@ -2,8 +2,10 @@ package io.mangonel.planner.text;
 
 import io.mangonel.planner.text.Token.Kind;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.IntFunction;
 
 /**
@@ -17,6 +19,7 @@ public final class Parameters {
   private final String sql;
   private final List<Place> places = new ArrayList<>();
   private final List<String> names = new ArrayList<>();
+  private final Map<String, Integer> numbers = new HashMap<>();
   private int count;
   private boolean numbered;
 
@@ -55,10 +58,12 @@ public final class Parameters {
   }
 
   private int named(String name) {
-    if (!names.contains(name)) {
-      names.add(name);
-    }
-    return names.indexOf(name) + 1;
+    return numbers.computeIfAbsent(
+        name,
+        _ -> {
+          names.add(name);
+          return names.size();
+        });
   }
 
   private void place(int start, int end, int number) {
@@ -92,6 +97,14 @@ public final class Parameters {
    */
   public String bound(List<String> literals) {
     return binding(literals).edited();
+  }
+
+  /** Returns how many characters {@link #bound} would insert. A value counts for each place. */
+  public long insertedLength(List<String> literals) {
+    return places.stream()
+        .filter(place -> place.number > 0)
+        .mapToLong(place -> literals.get(place.number - 1).length())
+        .sum();
   }
 
   /** The edits that {@link #bound} makes. */

@@ -34,6 +34,10 @@ import org.apache.arrow.vector.types.pojo.Field;
 public final class ArrowLiterals {
   private static final long MS_PER_DAY = 86_400_000L;
   private static final long NANOS_PER_MS = 1_000_000L;
+
+  /** No statement can hold a longer list or struct. */
+  private static final int NESTED_CHARACTERS_MAX = 2 << 20;
+
   private static final char NUL = '\0';
 
   private ArrowLiterals() {}
@@ -191,6 +195,7 @@ public final class ArrowLiterals {
       case StructVector struct ->
           struct.getChildrenFromFields().stream()
               .map(child -> Sql.literal(child.getName()) + ": " + of(child, row))
+              .map(new LiteralBudget(NESTED_CHARACTERS_MAX)::spend)
               .collect(Collectors.joining(", ", "{", "}"));
       default -> throw new UnsupportedParameterException(vector.getField() + " cannot be bound");
     };
@@ -210,6 +215,7 @@ public final class ArrowLiterals {
   private static String elements(BaseListVector list, FieldVector data, int row) {
     return IntStream.range(list.getElementStartIndex(row), list.getElementEndIndex(row))
         .mapToObj(i -> of(data, i))
+        .map(new LiteralBudget(NESTED_CHARACTERS_MAX)::spend)
         .collect(Collectors.joining(", ", "[", "]"));
   }
 }

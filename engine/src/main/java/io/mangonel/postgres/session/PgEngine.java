@@ -19,7 +19,6 @@ import io.mangonel.planner.postgres.PgTokens;
 import io.mangonel.planner.postgres.PgType;
 import io.mangonel.planner.postgres.SqlState;
 import io.mangonel.planner.stage.QueryPlan.ResultColumn;
-import io.mangonel.planner.text.Confidential;
 import io.mangonel.planner.text.DefinitionKind;
 import io.mangonel.planner.text.ErrorText;
 import io.mangonel.planner.text.StatementHead;
@@ -31,6 +30,7 @@ import io.mangonel.scheduler.query.Answer;
 import io.mangonel.scheduler.query.CatalogSnapshot;
 import io.mangonel.scheduler.query.Preparation;
 import io.mangonel.scheduler.query.QueryService;
+import io.mangonel.scheduler.query.StatementAudit;
 import io.mangonel.scheduler.query.StatementRequest;
 import io.mangonel.scheduler.query.Submission;
 import java.io.ByteArrayInputStream;
@@ -199,9 +199,24 @@ final class PgEngine {
             each ->
                 settings.set(
                     new PgCommand.Assign(each.name(), each.value(), each.local()), this::check));
-    return ask(tokens, question -> answer(tokens, question, services.allocator()))
-        .map(answer -> held(answer, tokens.sql()))
-        .orElseGet(() -> submit(tokens, translation.edits()));
+    return fromCatalog(tokens).orElseGet(() -> submit(tokens, translation.edits()));
+  }
+
+  /** Answers a question about the catalogue. It becomes no job, so it is audited here. */
+  private Optional<PgResult> fromCatalog(PgTokens tokens) {
+    Optional<PgResult> result;
+    try {
+      result =
+          ask(tokens, question -> answer(tokens, question, services.allocator())).map(this::held);
+    } catch (PgException e) {
+      StatementAudit.answered(
+          queries().audit(), identity, tokens.sql(), Optional.of(String.valueOf(e.getMessage())));
+      throw e;
+    }
+    if (result.isPresent()) {
+      StatementAudit.answered(queries().audit(), identity, tokens.sql(), Optional.empty());
+    }
+    return result;
   }
 
   private PgResult submit(PgTokens tokens, TextEdits edits) {
@@ -316,13 +331,7 @@ final class PgEngine {
   @SuppressWarnings("ArrayRecordComponent")
   record Whole(List<PgColumn> columns, byte[] arrow) {}
 
-  private PgResult held(Whole answer, String sql) {
-    queries()
-        .audit()
-        .write(
-            "statement",
-            identity,
-            line -> line.put("sql", Confidential.redacted(sql)).put("result", "done"));
+  private PgResult held(Whole answer) {
     if (!services.heldBytes().tryAcquire(answer.arrow.length)) {
       throw new PgException(
           SqlState.INSUFFICIENT_RESOURCES,

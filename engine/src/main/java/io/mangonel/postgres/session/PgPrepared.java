@@ -242,11 +242,10 @@ final class PgPrepared {
               isOpen(i) || foreign));
     }
     anyNumbers.forEach(i -> literals.set(i, PgLiterals.wholeAsInteger(literals.get(i))));
-    TextEdits binding = parameters.binding(literals);
     PgLimits.check(
-        binding.edits().stream().mapToLong(edit -> edit.replacement().length()).sum(),
+        parameters.insertedLength(literals),
         PgLimits.TEXT_CHARACTERS_MAX,
         "characters in a statement's values");
-    return binding;
+    return parameters.binding(literals);
   }
 }

@@ -7,7 +7,6 @@ import io.mangonel.planner.names.Definitions;
 import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.text.Confidential;
 import io.mangonel.planner.text.DefinitionKind;
-import io.mangonel.planner.text.Parameters;
 import io.mangonel.rights.Access;
 import io.mangonel.rights.Asker;
 import io.mangonel.rights.DeniedException;
@@ -112,11 +111,7 @@ final class AccessSubmissions {
     if (!BEGINNING.matcher(statement.sql()).lookingAt()) {
       return Optional.empty();
     }
-    Parameters parameters = Parameters.of(statement.sql());
-    String sql =
-        parameters.count() == statement.values().size() && !parameters.isMixed()
-            ? parameters.bound(statement.values())
-            : statement.sql();
+    String sql = StatementSize.boundIfPossible(statement);
     try {
       return AccessParser.parse(sql, statement.principal())
           .filter(parsed -> !showsView(parsed, statement))

@@ -107,6 +107,12 @@ final class OpenParameters {
         adoptTold();
       }
     }
+    List<Integer> factors = numbersIn(FACTOR).stream().distinct().filter(open::contains).toList();
+    if (common.isInteger()
+        && !factors.isEmpty()
+        && complaint(with(factors, StandIn.FRACTION)).isEmpty()) {
+      factors.forEach(i -> settle(i, common.type, Basis.ANY_NUMBER));
+    }
     if (common.isInteger()
         && !open.isEmpty()
         && complaint(with(open, StandIn.FRACTION)).isEmpty()

@@ -17,7 +17,6 @@ import io.mangonel.planner.stage.StageOutput;
 import io.mangonel.planner.stage.StagePlan;
 import io.mangonel.planner.stage.WriteTarget;
 import io.mangonel.planner.text.Confidential;
-import io.mangonel.planner.text.Parameters;
 import io.mangonel.rights.Access;
 import io.mangonel.scheduler.insight.JobHistories;
 import io.mangonel.scheduler.insight.JobHistory;
@@ -89,12 +88,24 @@ public final class StatementAudit implements AutoCloseable {
         : answer;
   }
 
+  /** Audits a statement that a port has answered itself, or has failed with a message. */
+  public static void answered(AuditLog log, Identity user, String sql, Optional<String> failure) {
+    log.write(
+        "statement",
+        user,
+        line -> {
+          putSql(line, sql, failure.isEmpty());
+          failure.ifPresentOrElse(
+              message -> putFailure(line, sql, message), () -> line.put("result", "done"));
+        });
+  }
+
   private <T> Answer<T> written(StatementRequest statement, Answer<T> answer) {
     log.write(
         "statement",
         statement.identity(),
         line -> {
-          String sql = bound(statement);
+          String sql = StatementSize.boundIfPossible(statement);
           putSql(line, sql, answer instanceof Answer.Ok);
           switch (answer) {
             case Answer.Ok<T>(T value) -> {
@@ -116,7 +127,7 @@ public final class StatementAudit implements AutoCloseable {
 
   private static void putReads(ObjectNode line, StatementReads reads) {
     reads.tables().forEach(line.putArray("tables")::add);
-    reads.paths().stream().map(AuditedSql::withoutUrlSecrets).forEach(line.putArray("paths")::add);
+    reads.paths().stream().map(AuditedSql::ofPath).forEach(line.putArray("paths")::add);
   }
 
   /** The statement has run, so no failure here may reach its client, who would send it again. */
@@ -202,7 +213,7 @@ public final class StatementAudit implements AutoCloseable {
 
   private void putFiles(ObjectNode line, JobId job, QueryPlan plan) {
     Map<String, Long> sizes = new TreeMap<>();
-    plan.pins().forEach(pin -> sizes.put(AuditedSql.withoutUrlSecrets(pin.path()), pin.bytes()));
+    plan.pins().forEach(pin -> sizes.put(AuditedSql.ofPath(pin.path()), pin.bytes()));
     sizes.keySet().forEach(line.putArray("files_read")::add);
     line.put("file_bytes", sizes.values().stream().mapToLong(Long::longValue).sum());
     if (plan.stages().getLast().output() instanceof StageOutput.Publish(WriteTarget target)) {
@@ -218,13 +229,6 @@ public final class StatementAudit implements AutoCloseable {
     }
   }
 
-  private static String bound(StatementRequest statement) {
-    Parameters parameters = Parameters.of(statement.sql());
-    return parameters.count() == statement.values().size() && !parameters.isMixed()
-        ? parameters.bound(statement.values())
-        : statement.sql();
-  }
-
   private static void putSql(ObjectNode line, String sql, boolean accepted) {
     String text = AuditedSql.of(sql, accepted);
     line.put("sql", text.substring(0, Math.min(text.length(), SQL_CHARACTERS_MAX)));
@@ -236,7 +240,7 @@ public final class StatementAudit implements AutoCloseable {
   /** Only the first line of an error is kept, because the others quote the statement or rows. */
   private static void putFailure(ObjectNode line, String sql, String message) {
     line.put("result", isDenial(message) ? "denied" : "failed");
-    if (isDenial(message) || !Confidential.holds(sql)) {
+    if (isDenial(message) || !AuditedSql.isConfidential(sql)) {
       line.put(
           "reason",
           AuditedSql.withoutUrlSecrets(

@@ -369,13 +369,16 @@ public final class Submissions {
     if (wrong.isPresent()) {
       return new Answer.UserFault<>(wrong.get());
     }
-    return parameters.count() == statement.values().size()
-        ? request(statement, parameters.bound(statement.values()), meaning)
-        : new Answer.UserFault<>(
-            "the statement has "
-                + parameters.count()
-                + " parameters, and there are values for "
-                + statement.values().size());
+    if (parameters.count() != statement.values().size()) {
+      return new Answer.UserFault<>(
+          "the statement has "
+              + parameters.count()
+              + " parameters, and there are values for "
+              + statement.values().size());
+    }
+    return StatementSize.refusal(parameters, statement.values())
+        .<Answer<Planning.Statement>>map(Answer.UserFault::new)
+        .orElseGet(() -> request(statement, parameters.bound(statement.values()), meaning));
   }
 
   private Answer<Planning.Statement> request(

@@ -33,12 +33,27 @@ class AuditedSqlTest {
           true  | FROM 'https://h/a.csv?$select=a,b;*@!&token=hush' LIMIT 1   | a.csv?[redacted]' LIMIT 1
           true  | SELECT/*https://h?a=hush*/pay/**/FROM/**/staff              | */pay/**/FROM/**/staff
           true  | SELECT $é$https://h?a=hush$é$,pay FROM staff                | $é$,pay FROM staff
+          true  | FROM 'https://h/my file.csv?sig=hush' LIMIT 1               | file.csv?[redacted]' LIMIT 1
+          true  | CREATE VIEW v AS FROM 's3://b/it''s.csv?s3_session_token=hush' | it''s.csv?[redacted]'
+          true  | SELECT $$://$$,(SELECT(max(pay))FROM(staff)),@1             | FROM(staff)
+          true  | SELECT $$://$$,?=(SELECT(max(pay))FROM(staff))              | FROM(staff)
+          false | SET VARIABLE password 'hush'                                | password [redacted]
+          true  | SET VARIABLE password = 123456                              | password = [redacted]
           true  | FROM 's3://b/part?.csv'                                     | part?.csv
           false | ATTACH 'postgresql://u:hush@h/db' AS p (TYPE postgres)      | ATTACH
           false | ATTACH 'host=h password=hush' AS p (TYPE postgres)          | ATTACH
           """)
   void keepsWhatHappenedAndDropsSecrets(boolean accepted, String sql, String kept) {
     assertThat(AuditedSql.of(sql, accepted)).contains(kept).doesNotContain("hush");
+  }
+
+  @Test
+  void pathsAndErrorsKeepNoSecret() {
+    assertThat(AuditedSql.ofPath("https://h/my file.csv?sig=a b"))
+        .isEqualTo("https://h/my file.csv?[redacted]");
+    assertThat(AuditedSql.ofPath("s3://b/my part?.csv")).isEqualTo("s3://b/my part?.csv");
+    assertThat(AuditedSql.isConfidential("SET VARIABLE password = hush")).isTrue();
+    assertThat(AuditedSql.isConfidential("SET VARIABLE day = 3")).isFalse();
   }
 
   @Test
