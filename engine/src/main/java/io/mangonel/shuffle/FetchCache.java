@@ -144,9 +144,12 @@ public final class FetchCache implements AutoCloseable {
       try {
         synchronized (this) {
           Entry entry = entries.get(key);
-          if (entry != null) {
+          if (entry != null && Files.exists(entry.file())) {
             Files.createLink(link, entry.file());
             return new Fetched.Here();
+          }
+          if (entry != null) {
+            drop(key); // Somebody has freed space on the disk.
           }
           other = underWay.putIfAbsent(key, mine);
         }
@@ -164,7 +167,11 @@ public final class FetchCache implements AutoCloseable {
       }
       Fetched ended = new Fetched.Broken("the fetch of " + key + " ended early");
       try {
-        ended = fetch(job, key, link, download);
+        Fetched fetched = fetch(job, key, link, download);
+        // An interrupt also breaks calls and files, for which other readers must blame nobody.
+        boolean interrupted = Thread.currentThread().isInterrupted();
+        ended =
+            interrupted && !(fetched instanceof Fetched.Here) ? new Fetched.Interrupted() : fetched;
       } finally {
         end(key);
         mine.complete(ended);

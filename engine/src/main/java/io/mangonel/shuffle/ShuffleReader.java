@@ -21,7 +21,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionService;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -97,7 +99,8 @@ public final class ShuffleReader {
   }
 
   /**
-   * Brings every input file to this machine, and blocks until the last one has arrived.
+   * Brings every input file to this machine, and blocks until the last one has arrived or one has
+   * failed.
    *
    * @param peers addresses of the executors named in the locations
    * @param copies of small outputs, by their attempts. One that is intact spares a fetch
@@ -109,7 +112,9 @@ public final class ShuffleReader {
       Map<TaskAttemptId, Bytes> copies,
       InputLinks links) {
     try (ExecutorService workers = Executors.newVirtualThreadPerTaskExecutor()) {
+      var ended = new ExecutorCompletionService<One>(workers);
       List<Future<One>> futures = new ArrayList<>();
+      int started = 0;
       for (InputLocation location : locations) {
         HostPort peer = peers.get(location.executor());
         for (OutputFile file : location.files()) {
@@ -122,13 +127,21 @@ public final class ShuffleReader {
           if (near.isEmpty() && copy != null) {
             near = written(copy, new LocalInput(location.producer(), file, link));
           }
-          futures.add(
-              near.isPresent()
-                  ? CompletableFuture.completedFuture(near.get())
-                  : workers.submit(() -> one(location, peer, file, link)));
+          if (near.isEmpty()) {
+            futures.add(ended.submit(() -> one(location, peer, file, link)));
+            started++;
+          } else if (near.get() instanceof One.Failed(Failure failure)) {
+            workers.shutdownNow();
+            return new Located.Failed(failure);
+          } else {
+            futures.add(CompletableFuture.completedFuture(near.get()));
+          }
         }
       }
-      return collect(futures);
+      // Each further file of a dead holder would take its tries, in a place that other jobs need.
+      Optional<Failure> failure = firstFailure(ended, started);
+      workers.shutdownNow();
+      return failure.<Located>map(Located.Failed::new).orElseGet(() -> located(futures));
     }
   }
 
@@ -169,23 +182,25 @@ public final class ShuffleReader {
     record Failed(Failure failure) implements One {}
   }
 
-  private static Located collect(List<Future<One>> futures) {
-    List<LocalInput> inputs = new ArrayList<>();
-    Failure failure = null;
-    for (Future<One> future : futures) {
-      try {
-        switch (future.get()) {
-          case One.Here here -> inputs.add(here.input());
-          case One.Failed failed -> failure = failure == null ? failed.failure() : failure;
+  private static Optional<Failure> firstFailure(CompletionService<One> ended, int started) {
+    try {
+      for (int i = 0; i < started; i++) {
+        if (ended.take().get() instanceof One.Failed(Failure failure)) {
+          return Optional.of(failure);
         }
-      } catch (ExecutionException bug) {
-        throw new IllegalStateException("locating an input failed", bug.getCause());
-      } catch (InterruptedException interrupted) {
-        Thread.currentThread().interrupt();
-        return new Located.Failed(new Failure.Killed("interrupted while inputs were fetched"));
       }
+      return Optional.empty();
+    } catch (ExecutionException bug) {
+      throw new IllegalStateException("locating an input failed", bug.getCause());
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+      return Optional.of(new Failure.Killed("interrupted while inputs were fetched"));
     }
-    return failure == null ? new Located.Here(inputs) : new Located.Failed(failure);
+  }
+
+  private static Located located(List<Future<One>> succeeded) {
+    return new Located.Here(
+        succeeded.stream().map(each -> ((One.Here) each.resultNow()).input()).toList());
   }
 
   private One one(InputLocation location, @Nullable HostPort peer, OutputFile file, Path link) {

@@ -8,8 +8,12 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.stub.ServerCalls;
 import io.mangonel.core.task.ExecutorId;
+import io.mangonel.core.task.Incarnation;
+import io.mangonel.core.task.InputLocation;
 import io.mangonel.core.task.JobId;
 import io.mangonel.core.task.OutputFile;
+import io.mangonel.core.task.TaskAttemptId;
+import io.mangonel.objectstore.StoreSettings;
 import io.mangonel.shuffle.FetchCache.Fetched;
 import io.mangonel.wire.Channels;
 import io.mangonel.wire.GrpcServer;
@@ -24,12 +28,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -196,6 +203,49 @@ final class FetchCacheTest {
     assertThat(cache.bytes()).isZero();
     assertThat(directory.resolve("cache")).isEmptyDirectory();
     assertThat(Files.size(link)).isEqualTo(FILE_BYTES);
+  }
+
+  @Test
+  void aCachedFileThatWasDeletedIsFetchedAgain() throws IOException {
+    get("a.parquet");
+    Files.delete(directory.resolve("cache/file-1"));
+
+    assertThat(get("a.parquet")).isEqualTo(new Fetched.Here());
+    assertThat(calls).hasValue(2);
+    assertThat(cache.bytes()).isEqualTo(FILE_BYTES);
+  }
+
+  @Test
+  void aReaderGivesUpAHolderAtItsFirstFailure() throws IOException {
+    var reader =
+        new ShuffleReader(
+            new ExecutorId("own"),
+            ShuffleDirectory.open(directory.resolve("own")),
+            cache,
+            new ExchangeStore(StoreSettings.NONE),
+            new ExecutorClient(channels),
+            () -> 0,
+            new Checksums(),
+            false);
+    List<OutputFile> files =
+        Stream.concat(Stream.of("slow"), IntStream.range(0, 500).mapToObj(i -> "elsewhere" + i))
+            .map(
+                name -> new OutputFile(0, name + ".parquet", 1, FILE_BYTES, OutputFile.NO_CHECKSUM))
+            .toList();
+    var producer = new TaskAttemptId(new JobId("j"), 0, 0, 0, 1, new Incarnation("s"), 0);
+    var holder = new ExecutorId("e");
+
+    // The first file arrives only after the reader has returned.
+    ShuffleReader.Located located =
+        reader.locate(
+            List.of(new InputLocation(producer, holder, files)),
+            Map.of(holder, peer),
+            Map.of(),
+            new InputLinks(directory, 1));
+    mayAnswer.countDown();
+
+    assertThat(located).asString().contains("HolderUnreachable", "elsewhere");
+    assertThat(calls).hasValueLessThan(files.size());
   }
 
   @Test

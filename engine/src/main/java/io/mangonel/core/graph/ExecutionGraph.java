@@ -502,8 +502,8 @@ public final class ExecutionGraph {
             || !stages.known(producer)
             || !stages.topology.reads(stage.spec.id(), producer.stage())) {
           countFailure(stage, id, message);
-        } else if (stages.isInExchange(producer)
-            && stages.topology.reproducible(producer.stage())) {
+        } else if (stages.topology.reproducible(producer.stage())
+            && (stages.isInExchange(producer) || isOneOfManyLosses(producer))) {
           loseObject(producer, message);
         } else if (isWinner(producer)) {
           var lost = new BitSet();
@@ -592,6 +592,11 @@ public final class ExecutionGraph {
     } else {
       takeBack(stage, reason);
     }
+  }
+
+  /** A deleted directory loses many files. Half of a stage's attempts are kept for deaths. */
+  private boolean isOneOfManyLosses(TaskAttemptId producer) {
+    return isWinner(producer) && stageAttempt(producer.stage()) >= limits.stageAttemptsMax() / 2;
   }
 
   /**

@@ -98,9 +98,14 @@ final class FailureClassifier {
 
   /** Tells a limit of this machine from other failures to get an earlier stage's file. */
   static Failure ofFetch(Failure failure) {
-    return failure instanceof Failure.Io(String message) && endsWithLimit(message)
-        ? new Failure.ResourceExhausted(message)
-        : failure;
+    return switch (failure) {
+      case Failure.Io(String message) when endsWithLimit(message) ->
+          new Failure.ResourceExhausted(message);
+      // The reader lacks descriptors or memory, which says nothing about the file.
+      case Failure.FetchFailed(_, String message) when endsWithLimit(message) ->
+          new Failure.ResourceExhausted(message);
+      default -> failure;
+    };
   }
 
   private static boolean isShortage(@Nullable Throwable cause) {

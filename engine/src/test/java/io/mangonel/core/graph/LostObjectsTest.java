@@ -16,8 +16,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a graph does when outputs are in the exchange (rule T18). */
+/** What a graph does when readers miss outputs, in the exchange (rule T18) or on an executor. */
 final class LostObjectsTest {
   private static final int TASKS = 40;
   private static final GraphLimits LIMITS = new GraphLimits(4, 16, 3);
@@ -31,17 +33,24 @@ final class LostObjectsTest {
               new StageSpec(0, TASKS, List.of(), true),
               new StageSpec(1, 1, List.of(new StageEdge(0, EdgeKind.ALL)), true)),
           LIMITS);
-  private final List<TaskAttemptId> winners = Stream.generate(this::succeed).limit(TASKS).toList();
+  private String place = "s3://b/";
+
+  private List<TaskAttemptId> winners() {
+    return Stream.generate(this::succeed).limit(TASKS).toList();
+  }
 
   @Test
   void aLostExecutorTakesNoOutputWithIt() {
+    assertThat(winners()).hasSize(TASKS);
     assertThat(graph.executorGone(EXECUTOR, RUN, List.of(), "gone")).isEmpty();
     assertThat(graph.successfulTasks()).isEqualTo(TASKS);
   }
 
-  @Test
-  void aWideStageOutlivesAnEmptiedBucket() {
-    for (TaskAttemptId lost : winners) {
+  @ParameterizedTest
+  @ValueSource(strings = {"s3://b/", "directory/"})
+  void aWideStageOutlivesTheLossOfAllItsFiles(String emptied) {
+    place = emptied;
+    for (TaskAttemptId lost : winners()) {
       graph.failed(launch(), new Failure.FetchFailed(lost, "missing"));
       assertThat(succeed().partition()).isEqualTo(lost.partition());
     }
@@ -52,9 +61,22 @@ final class LostObjectsTest {
   @Test
   void aStoreThatLosesEveryAttemptFailsTheJob() {
     for (int i = 0; i < LIMITS.attemptsMax(); i++) {
-      TaskAttemptId lost = i == 0 ? winners.getFirst() : succeed();
+      TaskAttemptId lost = i == 0 ? winners().getFirst() : succeed();
       graph.failed(launch(), new Failure.FetchFailed(lost, "missing"));
     }
+    assertThat(graph.failure().orElseThrow().message()).contains("task 0 of stage 0", "missing");
+  }
+
+  @Test
+  void aDiskThatLosesEveryAttemptFailsTheJob() {
+    place = "directory/";
+    TaskAttemptId lost = winners().getFirst();
+    for (int i = 1; i < LIMITS.stageAttemptsMax() / 2 + LIMITS.attemptsMax(); i++) {
+      graph.failed(launch(), new Failure.FetchFailed(lost, "missing"));
+      lost = succeed();
+    }
+    graph.failed(launch(), new Failure.FetchFailed(lost, "missing"));
+
     assertThat(graph.failure().orElseThrow().message()).contains("task 0 of stage 0", "missing");
   }
 
@@ -64,7 +86,7 @@ final class LostObjectsTest {
 
   private TaskAttemptId succeed() {
     TaskAttemptId id = launch();
-    var file = new OutputFile(OutputFile.ALL_PARTITIONS, "s3://b/" + id, 1, 1, 1);
+    var file = new OutputFile(OutputFile.ALL_PARTITIONS, place + id, 1, 1, 1);
     var output = new TaskOutput(List.of(file), Bytes.EMPTY, 1, 1);
     graph.update(new TaskStatus(id, EXECUTOR, RUN, List.of(), new TaskOutcome.Succeeded(output)));
     return id;
