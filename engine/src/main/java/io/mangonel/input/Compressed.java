@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
+import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,22 +42,51 @@ public final class Compressed {
     if (!isGzip(path)) {
       return in;
     }
-    var source = new Source(in);
-    return new GZIPInputStream(source, BUFFER_BYTES) {
-      @Override
-      public int read(byte[] bytes, int offset, int length) throws IOException {
-        int read = super.read(bytes, offset, length);
-        if (source.failure != null) {
-          throw source.failure;
-        }
-        return read;
-      }
-    };
+    return new Members(new Source(in));
   }
 
-  /** Remembers a failure, which between two members the JDK's gzip stream takes for the end. */
+  /** The JDK's stream takes a failure or a damaged header between two members for the end. */
+  private static final class Members extends GZIPInputStream {
+    private static final int TRAILER_BYTES = 8;
+
+    private final Source source;
+    private long filledUpTo;
+
+    Members(Source source) throws IOException {
+      super(source, BUFFER_BYTES);
+      this.source = source;
+    }
+
+    @Override
+    protected void fill() throws IOException {
+      super.fill();
+      filledUpTo = source.position;
+    }
+
+    @Override
+    public int read(byte[] bytes, int offset, int length) throws IOException {
+      int read = super.read(bytes, offset, length);
+      if (source.failure != null) {
+        throw source.failure;
+      }
+      if (read < 0) {
+        long end = filledUpTo - inf.getRemaining() + TRAILER_BYTES;
+        var rest = new byte[BUFFER_BYTES];
+        do {
+          if (source.zerosFrom > end) {
+            throw new ZipException("the gzip file is damaged behind byte " + end);
+          }
+        } while (source.read(rest) >= 0);
+      }
+      return read;
+    }
+  }
+
+  /** Remembers a failure, and where the zeros begin with which a file may be padded. */
   private static final class Source extends FilterInputStream {
     private @Nullable IOException failure;
+    private long position;
+    private long zerosFrom;
 
     Source(InputStream in) {
       super(in);
@@ -71,7 +101,15 @@ public final class Compressed {
     @Override
     public int read(byte[] bytes, int offset, int length) throws IOException {
       try {
-        return in.read(bytes, offset, length);
+        int read = in.read(bytes, offset, length);
+        for (int last = read; last > 0; last--) {
+          if (bytes[offset + last - 1] != 0) {
+            zerosFrom = position + last;
+            break;
+          }
+        }
+        position += Math.max(0, read);
+        return read;
       } catch (IOException failed) {
         failure = failed;
         throw failed;

@@ -199,7 +199,7 @@ public final class CopyCache {
       throw new InputException(
           name, "has .., NUL or more than 255 bytes between two slashes: rename it", null);
     }
-    return name;
+    return name.endsWith("/") ? name + RemoteNames.NAMELESS : name;
   }
 
   static boolean canName(String input) {

@@ -11,6 +11,9 @@ import java.util.stream.Collectors;
 
 /** Finds the objects that a URL or a glob of URLs means. */
 public final class RemoteNames {
+  /** The name of the copy of a web address that ends in a slash. No address has it in its path. */
+  public static final String NAMELESS = "#";
+
   private static final Pattern WILDCARD = Pattern.compile("[*?\\[]");
   private static final Pattern PIECE = Pattern.compile("(?s)\\*\\*/|\\*+|\\[!?.[^]]*]|\\\\?.");
 
@@ -38,8 +41,10 @@ public final class RemoteNames {
       String rest = url.substring(wildcard.start());
       int name = url.lastIndexOf('/', wildcard.start()) + 1;
       Pattern glob = pattern(url.substring(name));
+      // A prefix that ends in a name of dots would be refused, as if it named a directory.
+      boolean dots = url.substring(name, wildcard.start()).matches("\\.{1,2}");
       stores.list(
-          url.substring(0, wildcard.start()),
+          url.substring(0, dots ? name : wildcard.start()),
           rest.contains("/") || rest.contains("**"),
           object -> {
             if (glob.matcher(object.url().substring(name)).matches()) {

@@ -67,9 +67,10 @@ final class WebFiles {
             : measure(url));
   }
 
+  /** A length of 0 is not believed, because some servers answer every HEAD with it. */
   private static boolean describes(Response response) {
     return response.head().isSuccessful()
-        && response.objectBytes() >= 0
+        && response.objectBytes() > 0
         && !version(response).isEmpty();
   }
 

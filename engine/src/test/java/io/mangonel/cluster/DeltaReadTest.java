@@ -348,4 +348,29 @@ class DeltaReadTest {
                     .formatted(log.root)))
         .containsExactly("[null, null]");
   }
+
+  @Test
+  void oddBoundsPruneNoMatchingFile() throws Exception {
+    var log = Log.of("odd");
+    log.commit(
+        0,
+        protocol(""),
+        metadata("none", "", field(1, "x", "'string'")),
+        log.add(
+            "a",
+            "SELECT unnest([NULL, 'a']) AS x",
+            "",
+            "",
+            "'numRecords':2,'minValues':{'x':null},'nullCount':{'x':0}"),
+        log.add(
+            "b",
+            "SELECT unnest(['b', 'pé', 'p' || chr(65533) || chr(133)]) AS x",
+            "",
+            "",
+            "'numRecords':3,'minValues':{'x':'b'},'maxValues':{'x':'p\uFFFD\u0085'},'nullCount':{'x':0}"));
+
+    String scan = "FROM delta_scan('%s') WHERE ".formatted(log.root);
+    assertThat(lake.rows(scan + "x IS NULL")).containsExactly("[null]");
+    assertThat(lake.rows(scan + "x = 'pé'")).containsExactly("[pé]");
+  }
 }

@@ -549,6 +549,14 @@ class ObjectReadTest {
   }
 
   @Test
+  void aGlobMayBeginWithADot() throws Exception {
+    bucket.put("dots/.hidden.csv", "a\n7\n".getBytes(StandardCharsets.UTF_8));
+
+    assertThat(cluster.rows("FROM '" + bucket.url("dots") + "/.*.csv'", Map.of()).values())
+        .hasToString("[[7]]");
+  }
+
+  @Test
   void filesOfAWebServerAreRead() throws Exception {
     var server =
         SimpleFileServer.createFileServer(
@@ -565,6 +573,14 @@ class ObjectReadTest {
                       "SELECT max(id), max(k) FROM '" + url + "/hive/k=1/data_0.parquet'", Map.of())
                   .values())
           .hasToString("[[29998, 1]]");
+      Files.writeString(
+          Files.createDirectory(data.resolve("items")).resolve("index.html"), "{\"a\": 7}");
+      assertThat(
+              web.rows(
+                      "SELECT a, filename FROM read_json('" + url + "/items/', filename = true)",
+                      Map.of())
+                  .values())
+          .hasToString("[[7, " + url + "/items/]]");
       assertThat(
               web.queries()
                   .submit(

@@ -3,8 +3,10 @@ package io.mangonel.input;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.primitives.Bytes;
 import io.mangonel.cluster.Rows;
 import io.mangonel.objectstore.ObjectStores;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -89,6 +91,21 @@ class CopiesTest {
     assertThat(cache.clear()).isTrue();
     assertThat(cache.bytes()).isZero();
     assertThat(cache.root()).isEmptyDirectory();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 512, 200_000})
+  void gzipMayEndInZerosButHasNoGap(int zeros) throws Exception {
+    byte[] member = Files.readAllBytes(Path.of(write("gap.gz", new byte[9]).path()));
+    byte[] padded = Bytes.concat(member, member, new byte[zeros]);
+
+    try (var whole = Compressed.reading("a.gz", new ByteArrayInputStream(padded));
+        var damaged =
+            Compressed.reading("a.gz", new ByteArrayInputStream(Bytes.concat(padded, member)))) {
+      assertThat(whole.readAllBytes()).hasSize(18);
+      assertThatThrownBy(damaged::readAllBytes)
+          .hasMessageEndingWith("damaged behind byte " + 2 * member.length);
+    }
   }
 
   @Test

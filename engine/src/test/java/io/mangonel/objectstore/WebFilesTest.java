@@ -128,6 +128,28 @@ class WebFilesTest {
   }
 
   @Test
+  void aLengthOfZeroInTheAnswerToHeadIsNotBelieved() throws IOException {
+    server.createContext(
+        "/open/lazy",
+        exchange -> {
+          try (exchange) {
+            exchange.getResponseHeaders().add("ETag", "\"1\"");
+            if (exchange.getRequestMethod().equals("GET")) {
+              exchange.sendResponseHeaders(200, content.length);
+              exchange.getResponseBody().write(content);
+            } else {
+              exchange.getResponseHeaders().add("Content-Length", "0");
+              exchange.sendResponseHeaders(200, -1);
+            }
+          }
+        });
+    Files.createFile(directory.resolve("empty"));
+
+    assertReads(stores, stores.head(base + "lazy").orElseThrow());
+    assertThat(stores.head(base + "empty").orElseThrow().bytes()).isZero();
+  }
+
+  @Test
   void redirectsStayWithinThePrefixes() throws IOException {
     Map.of(
             "in",

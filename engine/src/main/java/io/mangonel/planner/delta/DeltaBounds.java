@@ -75,6 +75,7 @@ record DeltaBounds(
       // delta-rs counts no NULLs in a column for which it keeps no statistics.
       return check.path().size() > 1
           || statistic("minValues", check.path()).isMissingNode()
+          || statistic("minValues", check.path()).isNull()
           || statistic("nullCount", check.path()).asLong(-1) != 0;
     }
     String type = check.path().getLast().type();
@@ -85,7 +86,7 @@ record DeltaBounds(
     }
     if (high instanceof String text) {
       // The largest text may be cut off, and may end with a mark that is not above every character.
-      String kept = text.replaceFirst("[\\x{FFFD}\\x{7F}]+$", "");
+      String kept = text.replaceFirst("[\\x{FFFD}\\x{7F}]+\\z", "");
       return overlaps(
           check,
           low,

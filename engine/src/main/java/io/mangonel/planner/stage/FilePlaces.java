@@ -2,6 +2,7 @@ package io.mangonel.planner.stage;
 
 import io.mangonel.input.Copies;
 import io.mangonel.input.FilePin;
+import io.mangonel.input.RemoteNames;
 import io.mangonel.input.TextSection;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.text.Token;
@@ -121,8 +122,14 @@ public record FilePlaces(
    * drops a slash behind the scheme from a name with wildcards.
    */
   String originalName(String column) {
+    boolean nameless =
+        copies.keySet().stream()
+            .anyMatch(pin -> RemoteNames.withoutQuery(pin.path()).endsWith("/"));
+    String name = Sql.identifier(column);
     return "system.main.regexp_replace("
-        + Sql.identifier(column)
+        + (nameless
+            ? "system.main.rtrim(" + name + ", " + Sql.literal(RemoteNames.NAMELESS) + ")"
+            : name)
         + ", "
         + Sql.literal("^" + prefixPattern + "(?:([a-z0-9]+:)(/)/?)?")
         + ", '\\1\\2\\2')";
