@@ -71,6 +71,8 @@ class LargeTextFilesTest {
         "us.json",
         "",
         i -> json(i).replace("2020-01-31T10:00:00Z", i % 3 == 0 ? "01-31-2020" : "01-02-2020"));
+    write("later/a.json", "", i -> "{\"id\": " + i + ", \"t\": \"" + PAD + "\"}\n");
+    Files.copy(data.resolve("us.json"), data.resolve("later/b.json"));
     write("unsure.csv", "id,t\n", i -> i + ",\"" + PAD + "\n\"\n");
     bucket = new TestBucket();
     bucket.put("k=07", data.resolve("k=07"));
@@ -124,6 +126,7 @@ class LargeTextFilesTest {
           false | FROM read_csv('$/k=07/a.csv', comment = '#')
           false | SELECT id FROM '$/pretty.json'
           false | SELECT id, d FROM '$/us.json'
+          true  | SELECT id, d FROM '$/later/*.json'
           """)
   void everyRowHasDuckDbsValues(boolean divided, String rows) throws Exception {
     String sql =

@@ -179,6 +179,44 @@ class ObjectReadTest {
         .isEqualTo(!header.equals(otherHeader) || otherRow.contains("\""));
   }
 
+  @Test
+  void aFirstCsvObjectWithoutRowsDoesNotGiveTheOrderOfColumns(@TempDir Path saved)
+      throws Exception {
+    Path partition = Files.createDirectory(saved.resolve("k=1"));
+    Files.writeString(partition.resolve("1.csv"), "b,a,t\n");
+    Files.writeString(partition.resolve("2.csv"), "a,b,t\na,b,x\n");
+    Files.writeString(
+        partition.resolve("3.csv"), "b,a,t\n" + ("y,x," + "x".repeat(500) + "\n").repeat(40_000));
+    bucket.put("rowless", saved);
+
+    for (String more : List.of("", ", hive_partitioning = false")) {
+      String sql = "SELECT max(a), max(b) FROM read_csv('{d}/*/*.csv', header = true" + more + ")";
+      assertAnswer(sql, saved.toString(), bucket.url("rowless"), "auto");
+    }
+  }
+
+  @Test
+  void anEmptyColumnOfTheFirstCsvObjectLetsNoFractionBeRounded() {
+    for (int i = 10; i < 20; i++) {
+      bucket.put(
+          "unset/" + i + ".csv",
+          (i == 10 ? "a,b,t\n1,,x\n" : "a,b,t\n1,2,x\n").getBytes(StandardCharsets.UTF_8));
+    }
+    bucket.put(
+        "unset/20.csv",
+        ("a,b,t\n" + ("1,2.5," + "x".repeat(500) + "\n").repeat(40_000))
+            .getBytes(StandardCharsets.UTF_8));
+
+    JobId job =
+        cluster.submit(
+            "SELECT sum(b) FROM read_csv('" + bucket.url("unset") + "/*.csv', header = true)",
+            Map.of());
+
+    assertThat(cluster.queries().openResult(job, TestCluster.ANSWER_WAIT_MS))
+        .asString()
+        .containsIgnoringCase("schema mismatch");
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"\"5\\\" disk\"", "'it''s, 5'", "'it\\'s, 5'"})
   void aHeadHasDuckDbsSampleInAnyQuoting(String first, @TempDir Path saved) throws Exception {

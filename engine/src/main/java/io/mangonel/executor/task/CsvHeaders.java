@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -41,6 +42,21 @@ record CsvHeaders(List<FilePin> files, String options) {
       return layout.equals(other.layout)
           && Streams.zip(details.stream(), other.details.stream(), Found::covers)
               .allMatch(Boolean::booleanValue);
+    }
+
+    /**
+     * Returns what holds for the whole call, if this is its first file. DuckDB takes the type of an
+     * empty column from later files, and the order of the columns too if there is no row.
+     *
+     * @param filled for each column, whether it has a value
+     */
+    Optional<Found> ofCall(List<Boolean> filled) {
+      List<String> known = new ArrayList<>(details);
+      int first = details.size() - filled.size();
+      IntStream.range(0, filled.size())
+          .filter(column -> !filled.get(column) && details.get(first + column).equals("VARCHAR"))
+          .forEach(column -> known.set(first + column, "(unknown)"));
+      return Optional.of(new Found(layout, known)).filter(_ -> filled.contains(true));
     }
 
     /**
@@ -82,8 +98,9 @@ record CsvHeaders(List<FilePin> files, String options) {
     ParallelCalls.each(large, file -> copies.of(file, Copies.Extent.CSV_COMPARED));
     List<FilePin> unlike = new ArrayList<>();
     try (Connection connection = engine.connectUnmeasured()) {
+      String head = copies.of(files.getFirst(), Copies.Extent.CSV_HEAD);
       Optional<Found> first =
-          sniff(connection, copies.of(files.getFirst(), Copies.Extent.CSV_HEAD), stop);
+          sniff(connection, head, stop).flatMap(own -> own.ofCall(filled(connection, head, stop)));
       for (FilePin file : large) {
         String start = copies.of(file, Copies.Extent.CSV_COMPARED);
         if (first.flatMap(known -> sniff(connection, start, stop).filter(known::reads)).isEmpty()) {
@@ -112,6 +129,28 @@ record CsvHeaders(List<FilePin> files, String options) {
       return Optional.of(new Found(layout, details));
     } catch (SQLException unclear) {
       return Optional.empty();
+    } finally {
+      stop.runs(null);
+    }
+  }
+
+  /** Returns which columns have a value in the first rows, or no column if that is unclear. */
+  private List<Boolean> filled(Connection connection, String path, TaskStop stop) {
+    String select =
+        """
+        SELECT count(COLUMNS(*)) > 0
+        FROM (FROM system.main.read_csv(%s%s, hive_partitioning = false) LIMIT 2048)"""
+            .formatted(Sql.literal(FilePlaces.withoutWildcards(path)), options);
+    List<Boolean> filled = new ArrayList<>();
+    try (Statement statement = stop.statement(connection);
+        ResultSet row = statement.executeQuery(select)) {
+      row.next();
+      for (int column = 1; column <= row.getMetaData().getColumnCount(); column++) {
+        filled.add(row.getBoolean(column));
+      }
+      return filled;
+    } catch (SQLException unclear) {
+      return List.of();
     } finally {
       stop.runs(null);
     }

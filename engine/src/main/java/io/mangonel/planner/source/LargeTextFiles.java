@@ -94,13 +94,12 @@ public final class LargeTextFiles {
     }
     Set<FilePin> suited = ConcurrentHashMap.newKeySet();
     try {
-      if (!csv && hasUnclearDates(large.getFirst())) {
-        return table;
-      }
       ParallelCalls.each(
           large,
           file -> {
-            if (csv ? canCut(file, division.syntax()) : areJsonLines(head(file, HEAD_BYTES))) {
+            if (csv
+                ? canCut(file, division.syntax())
+                : areJsonLines(head(file, HEAD_BYTES)) && !hasUnclearDates(file)) {
               suited.add(file);
             }
           });

@@ -3,6 +3,8 @@ package io.mangonel.planner.stage;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
@@ -64,7 +66,11 @@ public final class StagePlanCodec {
   private static final byte[] STAGES = "{\"stages\":[".getBytes(StandardCharsets.UTF_8);
 
   private static final ObjectMapper MAPPER =
-      JsonMapper.builder()
+      JsonMapper.builder(
+              JsonFactory.builder()
+                  .streamReadConstraints(
+                      StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE).build())
+                  .build())
           .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
           .addMixIn(QueryPlan.class, Versioned.class)
           .addMixIn(StagePlan.class, Versioned.class)
