@@ -48,7 +48,7 @@ export function onLoginNeeded(listener) {
 }
 
 const URL_WITH_PASSWORD = /:\/\/[^/@:]*:[^/@]*@/;
-const SECRET_WORD = /passw(or)?d|identified|secret|token|key_id|access_key/i;
+const SECRET_WORD = /passw(or)?d|identified|secret|token|key_id|access_key|sig=|signature|credential/i;
 
 /**
  * Whether a statement may hold a password or a secret. The browser stores no such statement.

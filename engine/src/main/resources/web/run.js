@@ -15,25 +15,26 @@ const UNAVAILABLE = 503;
  */
 const isUnanswered = (problem) => [0, 502, 504].includes(problem.status);
 
+/**
+ * FNV-1a of 64 bits. Browsers offer no hash without TLS, and the text itself may hold a secret.
+ * @param {string} text
+ */
+const digest = (text) => new TextEncoder().encode(text)
+    .reduce((hash, octet) => BigInt.asUintN(64, (hash ^ BigInt(octet)) * 0x100000001b3n), 0xcbf29ce484222325n)
+    .toString(36);
+
 export class Run {
   /**
    * @param {string} sql
    * @param {Record<string, string>} settings
-   * @param {Run | null} last the run that this one follows
    */
-  constructor(sql, settings, last) {
+  constructor(sql, settings) {
     this.sql = sql;
     this.settings = settings;
-    const repeats = last?.undecided && last.sql === sql
-        && JSON.stringify(last.settings) === JSON.stringify(settings);
-    /**
-     * The same key finds the same job, so that a repetition writes nothing twice.
-     * @type {string}
-     */
-    this.key = repeats ? last.key
-        : session() + '-' + Date.now().toString(36) + Math.random().toString(36).slice(2, 8);
-    /** Whether the page has given up on a statement that may have run. */
-    this.undecided = false;
+    // The same key finds the same job. The tab keeps it until the page knows how the statement ended.
+    this.slot = 'mangonel-key-' + digest(JSON.stringify([sql, settings]));
+    this.key = sessionStorage.getItem(this.slot)
+        ?? session() + '-' + Date.now().toString(36) + Math.random().toString(36).slice(2, 8);
     this.phase = 'planning';
     this.startedAt = performance.now();
     this.ended = new AbortController();
@@ -55,6 +56,7 @@ export class Run {
    */
   change(phase, more = {}) {
     Object.assign(this, more, {phase});
+    if (phase === 'done') sessionStorage.removeItem(this.slot);
     if (phase === 'done' || phase === 'failed') this.tookMs ??= performance.now() - this.startedAt;
     this.onChange(this);
   }
@@ -64,6 +66,7 @@ export class Run {
   }
 
   async start() {
+    sessionStorage.setItem(this.slot, this.key);
     try {
       const body = {sql: this.sql, session: session(), settings: this.settings, idempotency_key: this.key};
       /** @type {Api['Submitted']} */
@@ -129,8 +132,8 @@ export class Run {
       if (this.page || !(problem instanceof ApiError) || problem.status !== UNAVAILABLE) throw problem;
       /** @type {Api['Job']} */
       const {state} = await get(job, this.ended.signal).catch((unknown) => {
-        throw unknown instanceof ApiError && unknown.status === UNAVAILABLE
-            ? new ApiError(problem.message, 0) : unknown;
+        if (!(unknown instanceof ApiError) || ![404, UNAVAILABLE].includes(unknown.status)) throw unknown;
+        throw new ApiError(problem.message, unknown.status === 404 ? 404 : 0);
       });
       if (state === 'FAILED' || state === 'CANCELLED') throw new ApiError(problem.message, 400);
       if (state !== 'COMPLETED') throw new ApiError(problem.message, 0);
@@ -144,17 +147,17 @@ export class Run {
       if (!this.ended.signal.aborted) throw problem;
     } else if (this.page) {
       this.change('done', {error: problem.message});
-    } else if (isUnanswered(problem) || problem.status === UNAVAILABLE) {
+    } else if (isUnanswered(problem) || problem.status >= 500 || problem.status === 401) {
       this.giveUp(problem.message);
     } else {
+      sessionStorage.removeItem(this.slot);
       this.change('failed', {error: problem.message});
     }
   }
 
   /** @param {string} why */
   giveUp(why) {
-    this.change('failed', {undecided: true,
-        error: `${why}\nIf the statement has started, it is under Jobs, and Run finds it again.`});
+    this.change('failed', {error: `${why}\nIf the statement has started, it is under Jobs, and Run finds it again.`});
   }
 
   async cancel() {

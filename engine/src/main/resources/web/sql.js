@@ -153,7 +153,7 @@ export function open(main) {
     remember(sql);
     fillPast();
     current?.ended.abort();
-    current = new Run(explain ? `EXPLAIN ${bare(sql)}` : sql, settings.read(), current);
+    current = new Run(explain ? `EXPLAIN ${bare(sql)}` : sql, settings.read());
     follow(current);
     current.start().then(tables.refresh);
   }

@@ -112,7 +112,7 @@ final class Downloads implements AutoCloseable {
       }
       HttpExchanges.send(
           exchange,
-          e instanceof SQLException || e instanceof LongDecimals.FoundException
+          e instanceof SQLException || e instanceof ParquetMisfits.FoundException
               ? HttpReply.error(
                   HttpReply.BAD_REQUEST,
                   "this result cannot be written as Parquet; download it as CSV: " + e.getMessage())

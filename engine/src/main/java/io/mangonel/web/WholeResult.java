@@ -15,7 +15,7 @@ final class WholeResult extends ArrowStreamReader {
   private volatile @Nullable IOException failure;
 
   /**
-   * @param forParquet whether it also fails for {@link LongDecimals}
+   * @param forParquet whether it also fails for {@link ParquetMisfits}
    */
   WholeResult(ResultStream result, BufferAllocator allocator, boolean forParquet) {
     super(result.arrow(), allocator);
@@ -30,7 +30,7 @@ final class WholeResult extends ArrowStreamReader {
       if (super.loadNextBatch()) {
         readRows += getVectorSchemaRoot().getRowCount();
         if (forParquet) {
-          LongDecimals.refuse(getVectorSchemaRoot());
+          ParquetMisfits.refuse(getVectorSchemaRoot());
         }
         return true;
       }

@@ -326,6 +326,7 @@ class RestApiTest {
   @ValueSource(
       strings = {
         "-INTERVAL 1 DAY",
+        "[INTERVAL 1234567 MICROSECONDS]",
         "('1' || repeat('0', 38))::HUGEINT",
         "{a: [NULL, ('-1' || repeat('0', 38))::HUGEINT]}"
       })

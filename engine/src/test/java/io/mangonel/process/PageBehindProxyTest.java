@@ -148,6 +148,9 @@ class PageBehindProxyTest {
     faults.put("/statements", CompletableFuture.completedFuture(503));
     append("again");
     page.awaitText(".error", "Run finds it again");
+    openTheEditor();
+    run("SELECT 'between'");
+    page.awaitText(".grid", "between");
     append("again");
     page.awaitVisible(".run-line .completed");
     assertRows("again", 7);
@@ -220,6 +223,7 @@ class PageBehindProxyTest {
         "SET s3_secret_access_key = 'hush'",
         "SET VARIABLE my_token = 'hush'",
         "FROM 'https://ada:hush@127.0.0.1:1/a.parquet'",
+        "FROM 'https://127.0.0.1:1/a.parquet?sig=hush'",
         "FROM 's3://b/a.parquet?s3_session_token=hush'",
         "ATTACH 'postgres://ada:hush@127.0.0.1:1/db'"
       })
