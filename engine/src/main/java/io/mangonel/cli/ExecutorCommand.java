@@ -15,6 +15,7 @@ import io.mangonel.cli.process.EndSignals;
 import io.mangonel.cli.process.Lifetime;
 import io.mangonel.executor.ExecutorConfig;
 import io.mangonel.executor.ExecutorServer;
+import io.mangonel.scheduler.SchedulerServer;
 import io.mangonel.web.ProbeServer;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -142,6 +143,8 @@ final class ExecutorCommand implements Callable<Integer> {
       QueryWarmUp.begin(QueryWarmUp.Role.EXECUTOR, server::idle, config.tls() != null);
     }
     Thread.ofVirtual().start(() -> announce(server, config, http));
+    // A supervisor restarts only a process that ends.
+    server.onDeath(() -> Runtime.getRuntime().halt(SchedulerServer.FATAL_EXIT_CODE));
     EndSignals.onFirst(server::drain);
     lifetime.await(server);
     return 0;

@@ -41,6 +41,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -78,6 +79,7 @@ public final class ExecutorServer implements AutoCloseable {
   private final UploadCleaner uploads;
   private final ExecutorMetrics metrics;
   private final AtomicReference<@Nullable String> failure = new AtomicReference<>();
+  private final CompletableFuture<String> death = new CompletableFuture<>();
   private boolean closed;
 
   /**
@@ -119,7 +121,16 @@ public final class ExecutorServer implements AutoCloseable {
     core = new AgentCore(info, limits.agent(), recovered);
     links =
         new SchedulerLinks(
-            info, config, client, directory, endpoint, work.shuffle(), agent, this::fail, clockMs);
+            info,
+            config,
+            client,
+            directory,
+            endpoint,
+            work.shuffle(),
+            agent,
+            this::fail,
+            this::accepted,
+            clockMs);
     ExecutorClient peers = new ExecutorClient(channels);
     cache = new FetchCache(work.fetched(), limits.fetchCacheBytesMax(), peers);
     exchange = new ExchangeStore(config.stores());
@@ -207,7 +218,7 @@ public final class ExecutorServer implements AutoCloseable {
       work.close();
       throw failed;
     }
-    executor.loop.start(executor.core, executor.effects::perform, executor::fail);
+    executor.loop.start(executor.core, executor.effects::perform, executor::die);
     executor.directory.start();
     executor.uploads.start();
     LOG.info(
@@ -301,6 +312,25 @@ public final class ExecutorServer implements AutoCloseable {
   private static LongSupplier monotonicClock() {
     long startedNs = System.nanoTime();
     return () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNs);
+  }
+
+  private void die(String message) {
+    death.complete(message);
+    fail(message);
+  }
+
+  /**
+   * A scheduler that refused this executor may have been replaced, as when an upgrade is undone.
+   */
+  private void accepted() {
+    if (!death.isDone()) {
+      failure.set(null);
+    }
+  }
+
+  /** Calls an action if a bug ends the agent, after which the executor takes no work. */
+  public void onDeath(Runnable action) {
+    var _ = death.thenRun(action);
   }
 
   private void fail(String message) {

@@ -171,10 +171,19 @@ final class SchedulerDirectory {
       if (before.scheduler() != null) {
         gone(address, before.scheduler());
         byAddress.put(address, new Seen(null, before.answeredAtMs(), true));
-      } else if (!seeds.contains(address)) {
+      } else if (!seeds.contains(address) && isDispensable()) {
         byAddress.remove(address);
       }
     }
+  }
+
+  /**
+   * If nobody answers, this machine may be the one that is cut off, and the seeds may be retired.
+   */
+  private boolean isDispensable() {
+    return byAddress.size() >= ExecutorLimits.SCHEDULERS_MAX
+        || byAddress.values().stream()
+            .anyMatch(seen -> !seen.complained() && seen.scheduler() != null);
   }
 
   private void gone(HostPort address, Incarnation scheduler) {

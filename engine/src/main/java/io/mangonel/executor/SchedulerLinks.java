@@ -61,6 +61,7 @@ final class SchedulerLinks {
   private final ShuffleDirectory shuffle;
   private final Consumer<AgentEvent> agent;
   private final Consumer<String> refused;
+  private final Runnable taken;
   private final LongSupplier clockMs;
   private final CountDownLatch registered = new CountDownLatch(1);
   private final Map<Route, Semaphore> routes = new ConcurrentHashMap<>();
@@ -82,6 +83,7 @@ final class SchedulerLinks {
   /**
    * @param agent takes the events that answers cause
    * @param refused is told when a scheduler will never accept this executor
+   * @param taken is run when one has accepted it
    */
   SchedulerLinks(
       ExecutorInfo self,
@@ -92,6 +94,7 @@ final class SchedulerLinks {
       ShuffleDirectory shuffle,
       Consumer<AgentEvent> agent,
       Consumer<String> refused,
+      Runnable taken,
       LongSupplier clockMs) {
     this.self = self;
     this.config = config;
@@ -101,6 +104,7 @@ final class SchedulerLinks {
     this.shuffle = shuffle;
     this.agent = agent;
     this.refused = refused;
+    this.taken = taken;
     this.clockMs = clockMs;
     int waitingMax = WireLimits.STATUSES_PER_MESSAGE_MAX;
     this.turns = new Turns<>(ExecutorLimits.STATUS_TURNS_MAX, waitingMax);
@@ -137,6 +141,7 @@ final class SchedulerLinks {
       case RegistrationAnswer.Accepted accepted -> {
         LOG.info("registered with scheduler {} at {}", accepted.scheduler(), peer);
         directory.learn(accepted.schedulers());
+        taken.run();
         registered.countDown();
       }
       case RegistrationAnswer.Refused refusal ->

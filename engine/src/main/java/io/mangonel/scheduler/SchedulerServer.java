@@ -49,7 +49,7 @@ public final class SchedulerServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SchedulerServer.class);
 
   /** {@code EX_SOFTWARE} of sysexits. */
-  private static final int FATAL_EXIT_CODE = 70;
+  public static final int FATAL_EXIT_CODE = 70;
 
   private final Parts parts;
   private final ClusterExchange exchange;

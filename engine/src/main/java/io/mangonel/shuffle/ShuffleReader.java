@@ -35,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  * in place, those of an executor on the same machine get a hard link, and all others are fetched.
  */
 public final class ShuffleReader {
+  /** How a failure begins that this process has met itself, and has not heard of from a peer. */
+  public static final String UNREADABLE = "cannot read ";
+
   private final ExecutorId self;
   private final ShuffleDirectory own;
   private final FetchCache cache;
@@ -253,7 +256,7 @@ public final class ShuffleReader {
           ? new One.Here(new LocalInput(producer, file, readAt))
           : lost(producer, "the file " + file.path() + " does not match its checksum");
     } catch (IOException unreadable) {
-      return lost(producer, "cannot read " + file.path() + ": " + unreadable.getMessage());
+      return lost(producer, UNREADABLE + file.path() + ": " + unreadable.getMessage());
     }
   }
 

@@ -492,6 +492,20 @@ final class ExecutorServerTest {
   }
 
   @Test
+  void aRefusalEndsWithTheSchedulerThatRefused() throws Exception {
+    scheduler.refusal = "it runs DuckDB v9, this cluster v8";
+    ExecutorServer executor = start("e1", false);
+    assertThatThrownBy(() -> executor.awaitRegistered(TestScheduler.PATIENCE.toMillis()))
+        .isInstanceOf(IOException.class);
+    int port = scheduler.address().port();
+    scheduler.close();
+
+    scheduler = new TestScheduler("rolled back", port);
+
+    await().atMost(TestScheduler.PATIENCE).until(executor::ready);
+  }
+
+  @Test
   void whatStopsAnExecutorIsToldInOneLine() throws Exception {
     scheduler.refusal = "it runs DuckDB v9, this cluster v8";
     ExecutorServer executor = start("e1", true);

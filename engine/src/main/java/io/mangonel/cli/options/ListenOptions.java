@@ -2,6 +2,8 @@ package io.mangonel.cli.options;
 
 import io.mangonel.tls.NodeTls;
 import io.mangonel.tls.TlsFiles;
+import io.mangonel.wire.Channels;
+import io.mangonel.wire.UnusableHostException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -117,7 +119,10 @@ public final class ListenOptions {
   public String checkedBind() {
     InetAddress address;
     try {
+      var _ = Channels.builder(bind, 0);
       address = InetAddress.getByName(bind);
+    } catch (UnusableHostException e) {
+      throw CommandFailure.usage("--bind " + e.getMessage());
     } catch (UnknownHostException e) {
       throw CommandFailure.usage("--bind " + bind + ": no such address");
     }

@@ -502,8 +502,8 @@ public final class ExecutionGraph {
             || !stages.known(producer)
             || !stages.topology.reads(stage.spec.id(), producer.stage())) {
           countFailure(stage, id, message);
-        } else if (stages.topology.reproducible(producer.stage())
-            && (stages.isInExchange(producer) || isOneOfManyLosses(producer))) {
+        } else if ((stages.isInExchange(producer) || isOneOfManyLosses(producer))
+            && stages.topology.reproducible(producer.stage())) {
           loseObject(producer, message);
         } else if (isWinner(producer)) {
           var lost = new BitSet();

@@ -5,6 +5,7 @@ import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.input.InputException;
 import io.mangonel.objectstore.ObjectStoreException;
 import io.mangonel.planner.database.DuckDbError;
+import io.mangonel.shuffle.ShuffleReader;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -101,8 +102,9 @@ final class FailureClassifier {
     return switch (failure) {
       case Failure.Io(String message) when endsWithLimit(message) ->
           new Failure.ResourceExhausted(message);
-      // The reader lacks descriptors or memory, which says nothing about the file.
-      case Failure.FetchFailed(_, String message) when endsWithLimit(message) ->
+      // The reader itself lacks descriptors or memory, which says nothing about the file.
+      case Failure.FetchFailed(_, String message)
+          when message.startsWith(ShuffleReader.UNREADABLE) && endsWithLimit(message) ->
           new Failure.ResourceExhausted(message);
       default -> failure;
     };

@@ -47,7 +47,6 @@ public final class Members implements AutoCloseable {
   private final Semaphore wake = new Semaphore(0);
   private final CountDownLatch stop = new CountDownLatch(1);
   private final List<StateBackend.Watch> watches = new ArrayList<>();
-  private final Set<JobId> cancelled = new HashSet<>();
 
   /** The schedulers whose keys are known to be deleted, so that no read is needed. */
   private final Queue<Incarnation> removed = new ConcurrentLinkedQueue<>();
@@ -64,6 +63,7 @@ public final class Members implements AutoCloseable {
   private volatile Supplier<List<Event.Orphan>> knownOrphans = List::of;
   private final AtomicLong gone = new AtomicLong();
   private volatile long goneAtNs;
+  private final long startedNs = System.nanoTime();
 
   /** A scheduler that is registered, and where it listens. */
   public record Other(Incarnation incarnation, HostPort address) {}
@@ -173,12 +173,10 @@ public final class Members implements AutoCloseable {
     lately = look.survey();
     suspected.removeAll(noted); // It shows them, or their notes are gone.
     publish(look.schedulers());
-    Set<JobId> marks = new HashSet<>(look.cancelMarks());
-    cancelled.retainAll(marks);
-    for (JobId job : marks) {
-      if (cancelled.add(job)) {
-        events.put(new Event.CancelRequested(job, "cancelled on request"));
-      }
+    // A mark is repeated while it stays, because the core ignores one for a job that is being
+    // loaded.
+    for (JobId job : look.cancelMarks()) {
+      events.put(new Event.CancelRequested(job, "cancelled on request"));
     }
   }
 
@@ -272,6 +270,12 @@ public final class Members implements AutoCloseable {
     return gone.get() > 0
         && System.nanoTime() - goneAtNs
             < TimeUnit.MILLISECONDS.toNanos(ShellLimits.REATTACH_WAIT_MS);
+  }
+
+  /** Whether this scheduler started so recently that it may still be taking jobs over. */
+  public boolean isNew() {
+    return System.nanoTime() - startedNs
+        < TimeUnit.MILLISECONDS.toNanos(ShellLimits.REATTACH_WAIT_MS);
   }
 
   /** Returns the schedulers of the last list, except {@code self}. */

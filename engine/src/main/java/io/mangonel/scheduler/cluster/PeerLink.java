@@ -6,6 +6,7 @@ import io.mangonel.core.task.Incarnation;
 import io.mangonel.scheduler.limits.ShellLimits;
 import io.mangonel.scheduler.loop.EventQueue;
 import io.mangonel.wire.HostPort;
+import io.mangonel.wire.UnusableHostException;
 import io.mangonel.wire.scheduler.Following;
 import io.mangonel.wire.scheduler.SchedulerClient;
 import java.util.concurrent.RejectedExecutionException;
@@ -75,6 +76,8 @@ final class PeerLink implements AutoCloseable {
       following = client.follow(address, self, new Following.Listener(this::heard, this::ended));
     } catch (IllegalStateException closing) {
       LOG.debug("scheduler {} is not followed: {}", peer, closing.getMessage());
+    } catch (UnusableHostException misnamed) {
+      LOG.warn("scheduler {} is not followed: {}", peer, misnamed.getMessage());
     }
   }
 

@@ -17,9 +17,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Collectors;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -72,20 +71,31 @@ public final class Reattachment {
         });
   }
 
+  /** What is known of an earlier sending of a statement. */
+  public sealed interface Earlier {
+    record None() implements Earlier {}
+
+    record Found(JobId job) implements Earlier {}
+
+    /** It writes, and its job still waits for a new owner. */
+    record Ownerless(JobId job) implements Earlier {}
+  }
+
   /**
-   * The job that the statement started when it was sent before. While its owner may be dead, and
-   * nobody has taken it over, this waits for a bounded time.
+   * Finds the job that the statement started when it was sent before. While its owner may be dead,
+   * and nobody has taken it over, this waits for a bounded time.
    */
-  public Optional<JobId> find(JobRequest request) {
+  public Earlier find(JobRequest request) {
     if (request.session().isEmpty() || !request.idempotencyKey().isEmpty()) {
-      return Optional.empty();
+      return new Earlier.None();
     }
     var session = new Session(request.principal(), request.session());
     long gone = members.gone();
     Long settledAt = settled.get(session);
     // A write must find its job even if nobody has noticed yet that its scheduler is gone.
-    if (settledAt != null && settledAt == gone && !StatementHead.writes(request.sql())) {
-      return Optional.empty();
+    boolean writes = StatementHead.writes(request.sql());
+    if (settledAt != null && settledAt == gone && !writes) {
+      return new Earlier.None();
     }
     Resent resent = LostClients.resent(request);
     long deadlineMs = clock.nowMs() + ShellLimits.REATTACH_WAIT_MS;
@@ -93,25 +103,35 @@ public final class Reattachment {
       Search search = search(resent);
       if (search.job.isPresent()) {
         LOG.info("job {} is its client's again: the statement was sent again", search.job.get());
-        return search.job;
+        return new Earlier.Found(search.job.get());
       }
-      boolean unsure = !search.silent.isEmpty() || members.isOneJustGone();
-      Set<Incarnation> owners = unsure ? owners(resent) : Set.of();
-      if (owners.isEmpty()) {
+      boolean unsure =
+          !search.silent.isEmpty() || members.isOneJustGone() || (writes && members.isNew());
+      List<StoredState.Header> open =
+          unsure || writes
+              ? open(resent, header -> unsure || isAway(header.owner(), search.silent))
+              : List.of();
+      if (open.isEmpty()) {
         if (!unsure && !search.more) {
           settled.put(session, gone);
         }
-        return Optional.empty();
+        return new Earlier.None();
       }
-      if (owners.stream().anyMatch(owner -> isAway(owner, search.silent))) {
-        inVain = 0; // Another scheduler will take the job over and hand it out.
+      Optional<StoredState.Header> ownerless =
+          open.stream().filter(header -> isAway(header.owner(), search.silent)).findFirst();
+      // A new owner hands the job out once it has loaded it.
+      if (ownerless.isPresent()
+          || (writes && open.stream().anyMatch(header -> header.epoch() > 1))) {
+        inVain = 0;
       }
       if (clock.nowMs() > deadlineMs || Thread.currentThread().isInterrupted()) {
-        return Optional.empty();
+        return writes && ownerless.isPresent()
+            ? new Earlier.Ownerless(ownerless.get().job())
+            : new Earlier.None();
       }
       LockSupport.parkNanos(ShellLimits.REATTACH_EVERY_MS * 1_000_000);
     }
-    return Optional.empty();
+    return new Earlier.None();
   }
 
   /**
@@ -141,12 +161,12 @@ public final class Reattachment {
     return new Search(Optional.empty(), more, silent);
   }
 
-  /** Returns the owners of this statement's open jobs. */
-  private Set<Incarnation> owners(Resent resent) {
+  /** Returns this statement's open jobs among those whose requests are worth reading. */
+  private List<StoredState.Header> open(Resent resent, Predicate<StoredState.Header> among) {
     return stored.headers().stream()
+        .filter(among)
         .filter(header -> resent.equals(request(header.job())))
-        .map(StoredState.Header::owner)
-        .collect(Collectors.toSet());
+        .toList();
   }
 
   private boolean isAway(Incarnation owner, List<Incarnation> silent) {

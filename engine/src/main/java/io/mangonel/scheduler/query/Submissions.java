@@ -16,6 +16,7 @@ import io.mangonel.planner.text.StatementHead;
 import io.mangonel.rights.Access;
 import io.mangonel.scheduler.access.JobTerms;
 import io.mangonel.scheduler.cluster.ClientJobs;
+import io.mangonel.scheduler.cluster.Reattachment;
 import io.mangonel.scheduler.job.JobDirectory;
 import io.mangonel.scheduler.job.Origin;
 import io.mangonel.scheduler.job.PlannedQuery;
@@ -320,11 +321,13 @@ public final class Submissions {
       StatementRequest statement, Planning.Statement asked, EarlyPlans.@Nullable Early early) {
     JobRequest request = asked.request();
     if (request.idempotencyKey().isEmpty()) {
-      return clientJobs
-          .reattachment()
-          .find(request)
-          .map(this::attach)
-          .orElseGet(() -> submitNew(statement, asked, early));
+      return switch (clientJobs.reattachment().find(request)) {
+        case Reattachment.Earlier.None() -> submitNew(statement, asked, early);
+        case Reattachment.Earlier.Found(JobId job) -> attach(job);
+        case Reattachment.Earlier.Ownerless(JobId job) ->
+            new Answer.Retryable<>(
+                "job " + job + " of this statement waits for a new scheduler; send it again later");
+      };
     }
     // This look only saves planning. The commit decides which submit is first.
     return (statement.firstSend() ? Optional.<SubmitRecord>empty() : before(request))

@@ -9,17 +9,23 @@ import io.etcd.jetcd.api.MoveLeaderRequest;
 import io.etcd.jetcd.api.StatusRequest;
 import io.etcd.jetcd.api.StatusResponse;
 import io.grpc.ManagedChannel;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
+import io.mangonel.state.StateException;
 import java.net.URI;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** What is asked of one member of etcd, and of no other; on a channel of its own. */
 final class EtcdMember implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(EtcdMember.class);
+
   /**
    * Numbers of fields of etcd's {@code StatusResponse} that are newer than jetcd's. The bytes in
    * use come from 3.4 on, the quota from 3.6 on.
@@ -29,7 +35,10 @@ final class EtcdMember implements AutoCloseable {
   private static final int QUOTA_FIELD = 12;
 
   private final URI endpoint;
-  private final ManagedChannel channel;
+  private final EtcdAccess access;
+  private final @Nullable EtcdTokens tokens;
+  private volatile ManagedChannel channel;
+  private boolean closed;
 
   /**
    * What a member says of itself.
@@ -42,13 +51,33 @@ final class EtcdMember implements AutoCloseable {
 
   EtcdMember(EtcdAccess access, @Nullable EtcdTokens tokens, URI endpoint) {
     this.endpoint = endpoint;
+    this.access = access;
+    this.tokens = tokens;
+    this.channel = connected(access, tokens, endpoint);
+  }
+
+  private static ManagedChannel connected(
+      EtcdAccess access, @Nullable EtcdTokens tokens, URI endpoint) {
     NettyChannelBuilder builder =
         NettyChannelBuilder.forAddress(endpoint.getHost(), endpoint.getPort());
     EtcdCalls.encrypt(builder, access);
     if (tokens != null) {
       builder.intercept(tokens);
     }
-    this.channel = builder.build();
+    return builder.build();
+  }
+
+  /** Reads the TLS files again, because the certificate that the channel shows may have expired. */
+  private synchronized void reconnect() {
+    ManagedChannel old = channel;
+    if (!closed && access.encrypted()) {
+      try {
+        channel = connected(access, tokens, endpoint);
+        old.shutdown();
+      } catch (StateException beingReplaced) {
+        LOG.debug("{} keeps its channel: {}", endpoint, beingReplaced.getMessage());
+      }
+    }
   }
 
   URI endpoint() {
@@ -121,6 +150,9 @@ final class EtcdMember implements AutoCloseable {
         return call.get();
       } catch (StatusRuntimeException e) {
         EtcdCalls.FailedCall failure = EtcdCalls.failed(e);
+        if (failure.code() == Status.Code.UNAVAILABLE) {
+          reconnect();
+        }
         if (!failure.ofToken() || retries == EtcdLimits.TOKEN_RETRIES_MAX) {
           throw failure;
         }
@@ -129,7 +161,8 @@ final class EtcdMember implements AutoCloseable {
   }
 
   @Override
-  public void close() {
+  public synchronized void close() {
+    closed = true;
     channel.shutdownNow();
   }
 }

@@ -1,5 +1,6 @@
 package io.mangonel.state.etcd;
 
+import io.mangonel.state.StateException;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -27,7 +28,9 @@ final class EtcdMetrics implements AutoCloseable {
   private static final List<String> NAMES = List.of(FILE, USED, QUOTA, LEADER);
   private static final int OK = 200;
 
-  private final HttpClient http;
+  private final EtcdAccess access;
+  private volatile HttpClient http;
+  private boolean closed;
 
   /**
    * @param quotaBytes negative for none
@@ -35,10 +38,28 @@ final class EtcdMetrics implements AutoCloseable {
   record Sizes(long fileBytes, long usedBytes, long quotaBytes, boolean leader) {}
 
   EtcdMetrics(EtcdAccess access) {
+    this.access = access;
+    this.http = client(access);
+  }
+
+  private static HttpClient client(EtcdAccess access) {
     HttpClient.Builder builder =
         HttpClient.newBuilder().connectTimeout(Duration.ofMillis(EtcdLimits.STATUS_MS));
     EtcdCalls.tls(access).ifPresent(builder::sslContext);
-    this.http = builder.build();
+    return builder.build();
+  }
+
+  /** Reads the TLS files again, because the certificate that the client shows may have expired. */
+  private synchronized void reconnect() {
+    HttpClient old = http;
+    if (!closed && access.encrypted()) {
+      try {
+        http = client(access);
+        old.shutdown();
+      } catch (StateException beingReplaced) {
+        LOG.debug("the client for etcd's metrics stays: {}", beingReplaced.getMessage());
+      }
+    }
   }
 
   Optional<Sizes> of(URI endpoint) {
@@ -60,6 +81,7 @@ final class EtcdMetrics implements AutoCloseable {
       LOG.debug("{} answers {} without what is looked for", request.uri(), answer.statusCode());
     } catch (IOException e) {
       LOG.debug("{} does not answer: {}", request.uri(), e.toString());
+      reconnect();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -77,7 +99,8 @@ final class EtcdMetrics implements AutoCloseable {
   }
 
   @Override
-  public void close() {
+  public synchronized void close() {
+    closed = true;
     http.shutdownNow();
   }
 }

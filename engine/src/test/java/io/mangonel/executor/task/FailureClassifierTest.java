@@ -4,10 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mangonel.core.task.Failure;
+import io.mangonel.core.task.Incarnation;
+import io.mangonel.core.task.JobId;
+import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.executor.task.IdleConnections.Setup;
 import io.mangonel.input.InputException;
 import io.mangonel.planner.database.DuckDbError;
 import io.mangonel.planner.database.Errors;
+import io.mangonel.shuffle.ShuffleReader;
 import java.io.EOFException;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -154,5 +158,16 @@ final class FailureClassifierTest {
     }
     var damaged = new InputException("a.csv.gz", "cannot be read", new EOFException());
     assertThat(FailureClassifier.ofInput(damaged)).isInstanceOf(Failure.UserError.class);
+  }
+
+  @Test
+  void aShortageCountsAgainstTheReaderOnlyIfItIsItsOwn() {
+    var producer = new TaskAttemptId(new JobId("j"), 0, 0, 0, 1, new Incarnation("s"), 0);
+    var own =
+        new Failure.FetchFailed(producer, ShuffleReader.UNREADABLE + "f: Too many open files");
+    var holders = new Failure.FetchFailed(producer, "cannot fetch f: Too many open files");
+
+    assertThat(FailureClassifier.ofFetch(own)).isInstanceOf(Failure.ResourceExhausted.class);
+    assertThat(FailureClassifier.ofFetch(holders)).isEqualTo(holders);
   }
 }

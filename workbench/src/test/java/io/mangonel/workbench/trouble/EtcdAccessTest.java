@@ -13,6 +13,8 @@ import io.mangonel.cli.demo.LocalEtcd;
 import io.mangonel.cli.options.ClientOptions.HostAndPort;
 import io.mangonel.cli.options.CommandFailure;
 import io.mangonel.flightsql.AdminActions;
+import io.mangonel.state.etcd.EtcdAccess;
+import io.mangonel.state.etcd.EtcdStateBackend;
 import io.mangonel.workbench.QuickServers;
 import io.mangonel.workbench.etcd.EtcdMembers;
 import java.io.IOException;
@@ -22,6 +24,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -142,6 +145,41 @@ class EtcdAccessTest {
       await()
           .atMost(BOUND)
           .until(() -> get(metrics).contains("mangonel_store_bytes{kind=\"quota\"}"));
+    }
+  }
+
+  @Test
+  void renewedCertificatesAreUsedForUpkeepToo(@TempDir Path own) throws Exception {
+    Certificates used = Certificates.make(own.resolve("used"));
+    var options =
+        List.of(
+            "--client-cert-auth",
+            "--trusted-ca-file=" + used.authority(),
+            "--cert-file=" + used.certificate(),
+            "--key-file=" + used.key());
+    var settings =
+        new EtcdAccess.Settings(
+            EtcdAccess.Settings.STANDARD_PREFIX,
+            null,
+            new EtcdAccess.Tls(used.authority(), used.certificate(), used.key()));
+    try (var members =
+            EtcdMembers.start(
+                RequiredEtcd.executable(),
+                own.resolve("etcd"),
+                EtcdMembers.Setup.of(1).withTls(options));
+        var store =
+            EtcdStateBackend.open(
+                new EtcdAccess(EtcdAccess.endpoints(members.endpoints()), settings))) {
+      await().atMost(BOUND).until(() -> store.space().isPresent());
+      members.kill(0);
+      Files.copy(files.authority(), used.authority(), StandardCopyOption.REPLACE_EXISTING);
+      Files.copy(files.certificate(), used.certificate(), StandardCopyOption.REPLACE_EXISTING);
+      Files.copy(files.key(), used.key(), StandardCopyOption.REPLACE_EXISTING);
+      await().atMost(BOUND).until(() -> store.space().isEmpty());
+
+      members.startAgain(0);
+
+      await().atMost(BOUND).until(() -> store.space().isPresent());
     }
   }
 

@@ -36,6 +36,7 @@ final class DurableGraph {
   private final Set<TaskAttemptId> launched = new HashSet<>();
   private final Map<String, Integer> failures = new TreeMap<>(); // Those that cost an attempt.
   private final Map<String, Integer> deaths = new TreeMap<>(); // Of executors, while it ran there.
+  private final Map<Integer, Integer> losses = new TreeMap<>(); // Of outputs, by their stage.
   private final Set<TaskAttemptId> won = new HashSet<>(); // Whatever became of them.
   private int sentPartition = -1;
   private boolean publishing;
@@ -207,7 +208,9 @@ final class DurableGraph {
     if (failure instanceof Failure.FetchFailed(var producer, _) && !publishing) {
       Winner winner = winners.get(RowOrigins.place(producer));
       if (winner != null && winner.id.equals(producer)) {
-        if (!winner.losable) {
+        int earlier = losses.getOrDefault(producer.stage(), 0);
+        if (!winner.losable
+            || (reproducible(producer.stage()) && earlier >= OwnerLimits.STAGE_ATTEMPTS_MAX / 2)) {
           failures.merge(RowOrigins.place(producer), 1, Integer::sum);
         }
         lose(producer.stage(), List.of(RowOrigins.place(producer)));
@@ -258,6 +261,7 @@ final class DurableGraph {
    * them all that read them.
    */
   private void lose(int stage, List<String> places) {
+    losses.merge(stage, 1, Integer::sum);
     if (stage == root().id() || reproducible(stage)) {
       places.forEach(winners::remove);
       return;
