@@ -3,12 +3,23 @@ package io.mangonel.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.mangonel.core.task.Incarnation;
 import io.mangonel.core.task.JobId;
 import io.mangonel.executor.task.SmallDisk;
+import io.mangonel.scheduler.cluster.LostClients;
+import io.mangonel.scheduler.cluster.Members;
+import io.mangonel.scheduler.cluster.Reattachment;
+import io.mangonel.scheduler.job.JobDirectory;
+import io.mangonel.scheduler.loop.Clock;
+import io.mangonel.scheduler.loop.EventQueue;
 import io.mangonel.scheduler.query.Answer;
 import io.mangonel.scheduler.query.JobDetail;
 import io.mangonel.scheduler.query.JobState;
 import io.mangonel.scheduler.query.Submission;
+import io.mangonel.scheduler.store.StoredState;
+import io.mangonel.state.RocksDbStateBackend;
+import io.mangonel.wire.Channels;
+import io.mangonel.wire.peer.PeerClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -201,12 +212,56 @@ class CopyTest {
           .contains("full' is not empty: OVERWRITE or APPEND");
       assertThat(fault(cluster, "COPY (SELECT 1) TO 'file' (FORMAT csv, PER_THREAD_OUTPUT)"))
           .contains("file' is a file");
+      assertThat(fault(cluster, "COPY (SELECT 1) TO '.mangonel-out/'")).contains("are reserved");
       assertThat(fault(cluster, "CREATE TABLE t AS SELECT 1")).contains("COPY");
       assertThat(fault(cluster, "INSERT INTO t VALUES (1)")).contains("COPY");
       await()
           .atMost(WAIT)
           .untilAsserted(() -> assertThat(files()).containsExactly("file", "full/there.csv"));
       assertThat(cluster.fatal()).isNull();
+    }
+  }
+
+  @Test
+  void aRepeatedWriteWhoseJobHasNoOwnerYetIsNotTakenForANewOne() throws IOException {
+    try (var cluster = cluster()) {
+      JobId copy = cluster.submit("COPY (" + ENDLESS + ") TO 'n.parquet'", Map.of());
+      cluster.restartSchedulerAfter(
+          () -> {
+            try (var store = RocksDbStateBackend.open(directory.resolve("state"), _ -> {});
+                var channels = new Channels()) {
+              var stored = new StoredState(store);
+              var clock = new Clock();
+              // This scheduler has never seen the owner, and claims nothing.
+              var reattachment =
+                  new Reattachment(
+                      new Incarnation("new"),
+                      new Members(store, stored, new EventQueue(), _ -> {}, _ -> {}),
+                      stored,
+                      new LostClients(new JobDirectory(stored), clock),
+                      new PeerClient(channels),
+                      clock);
+
+              assertThat(reattachment.find(stored.request(copy).orElseThrow()))
+                  .isEqualTo(new Reattachment.Earlier.Ownerless(copy));
+            }
+          });
+      assertThat(cluster.submit("COPY (" + ENDLESS + ") TO 'n.parquet'", Map.of())).isEqualTo(copy);
+      cluster.queries().cancel(copy);
+    }
+  }
+
+  @Test
+  void aDirectoryThatIsAVolumeIsWrittenAndReplaced() throws IOException {
+    try (var disk = SmallDisk.mount(Files.createDirectory(data.resolve("my out")), 4);
+        var cluster = cluster()) {
+      for (int rows : List.of(5, 3)) {
+        cluster.rows(
+            "COPY (FROM range(" + rows + ")) TO 'my out/' (FORMAT parquet, OVERWRITE)", Map.of());
+      }
+
+      assertThat(cluster.rows("FROM 'my out/**/*.parquet'", Map.of()).values()).hasSize(3);
+      assertThat(disk.path().toFile().list()).hasSize(1);
     }
   }
 

@@ -5,6 +5,7 @@ import io.mangonel.core.task.InputLocation;
 import io.mangonel.core.task.JobId;
 import io.mangonel.core.task.OutputFile;
 import io.mangonel.core.task.TaskAttemptId;
+import io.mangonel.files.DirectoryLock;
 import io.mangonel.planner.stage.WriteTarget;
 import io.mangonel.planner.stage.WriteTarget.IfExists;
 import io.mangonel.shuffle.ShuffleDirectory;
@@ -19,6 +20,7 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -38,6 +40,9 @@ import org.jspecify.annotations.Nullable;
 public final class Publisher {
 
   private static final int NAME_BYTES_MAX = 255;
+
+  /** The attempt that has the directory may stand still, so the next one goes on after this. */
+  private static final Duration TURN_WAIT_MAX = Duration.ofSeconds(30);
 
   private final JobId job;
   private final WriteTarget target;
@@ -88,12 +93,24 @@ public final class Publisher {
     // owner may have launched attempts that its successor does not count.
     checkVisible(attempt.attempt() > 0 || attempt.launchEpoch() != newestWriteEpoch);
     checkTarget();
-    if (target.directory()) {
-      Files.createDirectories(path);
+    if (!target.directory()) {
+      return renameAll();
+    }
+    Files.createDirectories(path);
+    // Two statements that both list the old files first would both leave their new ones.
+    try (var _ = DirectoryLock.await(path, target.ifExists() != IfExists.APPEND, TURN_WAIT_MAX)) {
+      if (target.ifExists() == IfExists.REFUSE && !foreign().isEmpty()) {
+        throw new RefusedException(
+            "the directory '" + path + "' is not empty: OVERWRITE or APPEND allows it");
+      }
       if (target.ifExists() == IfExists.OVERWRITE) {
         replace();
       }
+      return renameAll();
     }
+  }
+
+  private long renameAll() throws IOException {
     var changed = new TreeSet<Path>();
     for (var entry : names.entrySet()) {
       changed.add(rename(entry.getKey(), entry.getValue()));
@@ -119,17 +136,13 @@ public final class Publisher {
     }
   }
 
-  private void checkTarget() throws IOException, RefusedException {
+  private void checkTarget() throws RefusedException {
     for (Path name : names.values()) {
       staging.requireInside(name);
     }
     if (target.directory()) {
       if (exists(path) && !Files.isDirectory(path)) {
         throw new RefusedException("'" + path + "' is a file, not a directory");
-      }
-      if (target.ifExists() == IfExists.REFUSE && !foreign().isEmpty()) {
-        throw new RefusedException(
-            "the directory '" + path + "' is not empty: OVERWRITE or APPEND allows it");
       }
     } else if (Files.isDirectory(path)) {
       throw new RefusedException("'" + path + "' is a directory");

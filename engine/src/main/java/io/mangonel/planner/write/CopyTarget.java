@@ -1,5 +1,6 @@
 package io.mangonel.planner.write;
 
+import io.mangonel.files.Mounts;
 import io.mangonel.objectstore.ObjectStores;
 import io.mangonel.objectstore.ObjectUrl;
 import io.mangonel.planner.database.PlanningDatabase;
@@ -71,6 +72,10 @@ public record CopyTarget(WriteTarget target, String options, String partitionBy)
       path = directories.absolute(copy.target(), workingDirectory);
       if (ObjectUrl.isUrl(path)) {
         path = StoreTarget.path(path);
+      }
+      if (ObjectUrl.isHidden(ObjectUrl.isUrl(path) ? path : "/" + copy.target())) {
+        throw new RejectedException(
+            "names that begin with " + WriteTarget.HIDDEN + " are reserved: choose another");
       }
     } catch (RejectedException outside) {
       throw new RejectedException(outside.text(), at);
@@ -271,7 +276,8 @@ public record CopyTarget(WriteTarget target, String options, String partitionBy)
     }
 
     /**
-     * Beside it, where it is renamed on one file system; in it, if nothing beside it is allowed.
+     * Beside it, where it is renamed on one file system; in it, if nothing beside it is allowed or
+     * could be renamed into it.
      */
     private String parent(boolean directory) throws RejectedException {
       if (ObjectUrl.isUrl(path)) {
@@ -285,12 +291,23 @@ public record CopyTarget(WriteTarget target, String options, String partitionBy)
       }
       Path parent = Path.of(path).getParent();
       if (parent != null && directories.all().stream().anyMatch(parent::startsWith)) {
-        return parent.toString();
+        return directory && isApart(Path.of(path), parent) ? path : parent.toString();
       }
       if (copy.target().endsWith("/") || !options.isEmpty()) {
         return path;
       }
       throw new RejectedException("'" + path + "' is a data directory, not a file in one", at);
+    }
+
+    /** Whether a directory exists, and is another volume or the only place to write to. */
+    private static boolean isApart(Path directory, Path parent) {
+      try {
+        return Files.isDirectory(directory)
+            && ((Files.isWritable(directory) && !Files.isWritable(parent))
+                || !Mounts.holding(directory).equals(Mounts.holding(parent)));
+      } catch (IOException unknown) {
+        return false;
+      }
     }
 
     private String partitionBy() throws RejectedException {

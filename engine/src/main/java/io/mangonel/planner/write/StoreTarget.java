@@ -26,10 +26,6 @@ final class StoreTarget {
     if (url.isWeb()) {
       throw new RejectedException("COPY cannot write to a web server: use s3:// or gs://");
     }
-    if (ObjectUrl.isHidden(url.text())) {
-      throw new RejectedException(
-          "names that begin with " + WriteTarget.HIDDEN + " are reserved: choose another");
-    }
     return url.text().replaceFirst("/+\\z", "");
   }
 

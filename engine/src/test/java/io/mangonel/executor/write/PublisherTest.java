@@ -2,6 +2,7 @@ package io.mangonel.executor.write;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.Incarnation;
@@ -9,6 +10,7 @@ import io.mangonel.core.task.InputLocation;
 import io.mangonel.core.task.JobId;
 import io.mangonel.core.task.OutputFile;
 import io.mangonel.core.task.TaskAttemptId;
+import io.mangonel.files.DirectoryLock;
 import io.mangonel.planner.stage.WriteTarget;
 import io.mangonel.planner.stage.WriteTarget.IfExists;
 import io.mangonel.shuffle.ShuffleDirectory;
@@ -17,7 +19,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -117,6 +121,22 @@ class PublisherTest {
     assertThat(late.publish(LATER)).isEqualTo(5);
     assertThat(data.resolve("x.csv")).hasContent("newer");
     assertThat(all()).containsExactly("x.csv");
+  }
+
+  @Test
+  void anOverwriteWaitsForAnotherStatementThatPublishes() throws Exception {
+    write(1);
+    Path target = Files.createDirectory(data.resolve("dir"));
+    var publishing = new FutureTask<>(() -> publisher(files(IfExists.OVERWRITE), 1).publish(LATER));
+
+    try (var _ = DirectoryLock.await(target, false, Duration.ZERO)) {
+      Thread thread = Thread.ofPlatform().start(publishing);
+      await().until(() -> thread.getState() == Thread.State.TIMED_WAITING || !thread.isAlive());
+      Files.writeString(target.resolve("j0-00000.csv"), "of the other statement");
+    }
+
+    assertThat(publishing.get()).isEqualTo(5);
+    assertThat(all()).containsExactly("dir/j1-00000.csv");
   }
 
   @Test
