@@ -31,6 +31,7 @@ import io.mangonel.core.task.TaskLaunch;
 import io.mangonel.core.task.TaskOutcome;
 import io.mangonel.core.task.TaskStatus;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -438,24 +439,30 @@ public final class AgentCore {
   }
 
   private void repeatStatuses(long nowMs) {
-    var due = new TreeMap<Incarnation, List<TaskUpdate>>();
+    record Waiting(AgentJob job, TaskStatus status, long sendAtMs, Incarnation to) {}
+    var waiting = new ArrayList<Waiting>();
     jobs.forEachOpen(
         (job, attempt) -> {
           Incarnation to = recipient(job, nowMs);
-          if (!(attempt instanceof Attempt.Ended(var status, _, long sendAtMs))
-              || to == null
-              || sendAtMs > nowMs) {
-            return;
-          }
-          var window = due.computeIfAbsent(to, _ -> new ArrayList<>());
-          if (window.size() < limits.outboxWindow()) {
-            window.add(new TaskUpdate(status, null));
-            jobs.put(
-                job,
-                status.id(),
-                new Attempt.Ended(status, false, nowMs + AgentLimits.STATUS_RETRY_MS));
+          if (attempt instanceof Attempt.Ended(var status, _, long sendAtMs)
+              && to != null
+              && sendAtMs <= nowMs) {
+            waiting.add(new Waiting(job, status, sendAtMs, to));
           }
         });
+    // Statuses that nobody acknowledges must not keep the others out of every window.
+    waiting.sort(Comparator.comparingLong(Waiting::sendAtMs));
+    var due = new TreeMap<Incarnation, List<TaskUpdate>>();
+    for (Waiting one : waiting) {
+      var window = due.computeIfAbsent(one.to, _ -> new ArrayList<>());
+      if (window.size() < limits.outboxWindow()) {
+        window.add(new TaskUpdate(one.status, null));
+        jobs.put(
+            one.job,
+            one.status.id(),
+            new Attempt.Ended(one.status, false, nowMs + AgentLimits.STATUS_RETRY_MS));
+      }
+    }
     due.forEach((to, reports) -> send(to, new TaskUpdates(executor, incarnation, reports)));
   }
 

@@ -124,7 +124,9 @@ final class JobTable {
   }
 
   boolean outboxFull() {
-    return outbox >= limits.outboxMax() || outboxBytes >= AgentLimits.OUTBOX_BYTES_MAX;
+    // Statuses of earlier runs may be of jobs that nobody knows any more.
+    return outbox - recovered.size() >= limits.outboxMax()
+        || outboxBytes >= AgentLimits.OUTBOX_BYTES_MAX;
   }
 
   /** Attempts whose output is here. */

@@ -318,7 +318,9 @@ public final class ExecutionGraph {
   /** Adopts an ended attempt that a new owner has found, even if this graph does not know it. */
   public List<GraphTransition> adoptEnded(TaskStatus status) {
     var made = new ArrayList<GraphTransition>();
-    if (status.outcome() instanceof TaskOutcome.Succeeded && stages.consistent(status)) {
+    if (status.outcome() instanceof TaskOutcome.Succeeded
+        && !isWinner(status.id())
+        && stages.consistent(status)) {
       made.addAll(adoptRunning(status.id(), status.executor(), status.incarnation()));
     }
     made.addAll(update(status));
@@ -502,7 +504,8 @@ public final class ExecutionGraph {
             || !stages.known(producer)
             || !stages.topology.reads(stage.spec.id(), producer.stage())) {
           countFailure(stage, id, message);
-        } else if ((stages.isInExchange(producer) || isOneOfManyLosses(producer))
+        } else if ((stages.isInExchange(producer)
+                || (isWinner(producer) && isInLastAttempt(producer.stage())))
             && stages.topology.reproducible(producer.stage())) {
           loseObject(producer, message);
         } else if (isWinner(producer)) {
@@ -587,16 +590,25 @@ public final class ExecutionGraph {
     if (stage == stages.root()) {
       loseAnswer(stage, partitions, reason);
     } else if (stages.topology.reproducible(stage.spec.id())) {
-      partitions.stream().forEach(stage::takeBack);
-      nextStageAttempt(stage, reason);
+      remake(stage, partitions);
     } else {
       takeBack(stage, reason);
     }
   }
 
-  /** A deleted directory loses many files. Half of a stage's attempts are kept for deaths. */
-  private boolean isOneOfManyLosses(TaskAttemptId producer) {
-    return isWinner(producer) && stageAttempt(producer.stage()) >= limits.stageAttemptsMax() / 2;
+  /**
+   * Runs single partitions again. A wide stage may lose any number of executors, so this stays in
+   * the stage's last attempt. A task that kills executors is bounded by rule T14.
+   */
+  private void remake(Stage stage, BitSet partitions) {
+    partitions.stream().forEach(stage::takeBack);
+    if (!isInLastAttempt(stage.spec.id())) {
+      stage.nextStageAttempt();
+    }
+  }
+
+  private boolean isInLastAttempt(int stage) {
+    return stageAttempt(stage) >= limits.stageAttemptsMax() - 1;
   }
 
   /**
@@ -614,8 +626,7 @@ public final class ExecutionGraph {
     if (sent.any() && partitions.get(sent.partition()) && !root.spec.deterministic()) {
       failSent(reason);
     }
-    partitions.stream().forEach(root::takeBack);
-    nextStageAttempt(root, reason);
+    remake(root, partitions);
   }
 
   /** Takes back a stage and every stage that depends on its rows, complete or not. */

@@ -4,7 +4,8 @@ package io.mangonel.core.graph;
  * How often something may fail before the job does.
  *
  * @param attemptsMax the number of failures of one task that fails the job
- * @param stageAttemptsMax the number of attempts of one stage that fails the job
+ * @param stageAttemptsMax the number of attempts of one stage that fails the job, if the last one
+ *     would run the whole stage again
  * @param executorDeathsMax the number of executor deaths during one task that fails the job
  */
 public record GraphLimits(int attemptsMax, int stageAttemptsMax, int executorDeathsMax) {

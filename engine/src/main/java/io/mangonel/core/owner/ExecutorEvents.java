@@ -12,14 +12,17 @@ import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.ExecutorReservation;
 import io.mangonel.core.task.Failure;
 import io.mangonel.core.task.Incarnation;
+import io.mangonel.core.task.JobId;
 import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.core.task.TaskLaunch;
 import io.mangonel.core.task.TaskStatus;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Applies the messages of executors, and their silence, to their slots, tasks and jobs. Where a
@@ -78,6 +81,10 @@ final class ExecutorEvents {
 
   void register(ExecutorInfo info, List<TaskAttemptId> outputs, long nowMs) {
     announcedAtMs.remove(info.id());
+    executors
+        .info(info.id())
+        .filter(known -> !known.incarnation().equals(info.incarnation()))
+        .ifPresent(known -> stoppedIfLeaving(known.id(), outputs, nowMs));
     var before = executors.register(info, nowMs);
     if (before.isPresent() && !before.get().incarnation().equals(info.incarnation())) {
       gone(
@@ -118,6 +125,9 @@ final class ExecutorEvents {
 
   /** Gives up a dead executor with its tasks and outputs. */
   private void lose(ExecutorId id, Incarnation incarnation, String reason, long nowMs) {
+    if (executors.knows(id, incarnation)) {
+      stoppedIfLeaving(id, List.of(), nowMs);
+    }
     if (executors.remove(id, incarnation)) {
       announcedAtMs.remove(id);
       gone(id, incarnation, List.of(), reason, nowMs);
@@ -130,10 +140,13 @@ final class ExecutorEvents {
   /** Marks an incarnation's running tasks as lost, and its outputs except {@code kept}. */
   private void gone(
       ExecutorId id, Incarnation incarnation, List<TaskAttemptId> kept, String reason, long nowMs) {
+    var keptOfJobs = new TreeMap<JobId, List<TaskAttemptId>>();
+    kept.forEach(one -> keptOfJobs.computeIfAbsent(one.job(), _ -> new ArrayList<>()).add(one));
     for (Job job : tasks.open()) {
+      List<TaskAttemptId> own = keptOfJobs.getOrDefault(job.id, List.of());
       if (tasks.changed(
           job,
-          graph -> graph.executorGone(id, incarnation, stillThere(graph, id, kept), reason),
+          graph -> graph.executorGone(id, incarnation, stillThere(graph, id, own), reason),
           nowMs)) {
         jobs.settle(job, nowMs);
       }
@@ -159,9 +172,21 @@ final class ExecutorEvents {
 
   /** Stops launching on an executor, and fails its attempts if it is gone. Its outputs stay. */
   void leaving(ExecutorId id, boolean gone, long nowMs) {
-    var unreported = executors.leaving(id, gone);
-    var lost = new Failure.ExecutorLost("executor " + id + " left");
-    unreported.forEach(attempt -> attemptFailed(attempt, id, lost, nowMs));
+    stopped(id, executors.leaving(id, gone), nowMs);
+  }
+
+  /** An executor that was told to stop has not died of its tasks, however it ends (rule T14). */
+  private void stoppedIfLeaving(ExecutorId id, List<TaskAttemptId> kept, long nowMs) {
+    if (executors.isLeaving(id)) {
+      var unfinished = new TreeSet<>(executors.leaving(id, true));
+      kept.forEach(unfinished::remove);
+      stopped(id, unfinished, nowMs);
+    }
+  }
+
+  private void stopped(ExecutorId id, Collection<TaskAttemptId> attempts, long nowMs) {
+    var reason = new Failure.Killed("executor " + id + " left");
+    attempts.forEach(attempt -> attemptFailed(attempt, id, reason, nowMs));
   }
 
   void offered(ExecutorId id, List<ExecutorReservation> reservations, long nowMs) {

@@ -282,6 +282,10 @@ final class ExecutorManager {
     }
   }
 
+  boolean isLeaving(ExecutorId id) {
+    return executor(id).leaving;
+  }
+
   /** Marks the executor as leaving. If it is gone, this returns its unreported attempts. */
   List<TaskAttemptId> leaving(ExecutorId id, boolean gone) {
     Executor executor = executor(id);

@@ -337,7 +337,11 @@ final class JobLifecycle {
         committer.add(
             job, new Change.JobEnded(job.id, job.epoch, record, job.plannedAtMs, all, done), nowMs);
     tasks.refresh(job);
-    retention.keep(job.id, job.endChange, job.request.sql().length() + job.log().size(), nowMs);
+    boolean files =
+        record instanceof TerminalRecord.Finished(var parts, _)
+            && parts.stream().anyMatch(part -> !part.output().files().isEmpty());
+    retention.keep(
+        job.id, job.endChange, job.request.sql().length() + job.log().size(), files, nowMs);
     if (job.graph != null) {
       cancel(job, job.graph.running());
     }
@@ -400,7 +404,7 @@ final class JobLifecycle {
    * unknown.
    */
   void loadEnded(JobId id, long epoch, long nowMs) {
-    retention.keep(id, 0, 0, nowMs);
+    retention.keep(id, 0, 0, false, nowMs);
     endedBefore.put(id, epoch);
   }
 

@@ -21,13 +21,18 @@ import java.util.TreeSet;
  */
 final class Retention {
   private record Kept(
-      JobId job, long endChange, long sinceMs, long order, int readers, long bytes) {}
+      JobId job,
+      long endChange,
+      long sinceMs,
+      long order,
+      int readers,
+      long bytes,
+      boolean files) {}
 
   private final OwnerLimits limits;
   private final Map<JobId, Kept> jobs = new TreeMap<>();
 
-  // These indexes let a tick visit only the jobs that may be due.
-  private final NavigableSet<Kept> byOrder = new TreeSet<>(Comparator.comparingLong(Kept::order));
+  // This index lets a tick visit only the jobs that may be due.
   private final NavigableSet<Kept> byAge =
       new TreeSet<>(Comparator.comparingLong(Kept::sinceMs).thenComparingLong(Kept::order));
   private long orders;
@@ -40,16 +45,16 @@ final class Retention {
   /**
    * @param endChange the change that ends it: it is not forgotten before that is durable
    * @param jobBytes the size of what stays in memory with it
+   * @param files whether its result is so large that its client must fetch it
    */
-  void keep(JobId job, long endChange, long jobBytes, long nowMs) {
-    put(new Kept(job, endChange, nowMs, orders++, 0, jobBytes));
+  void keep(JobId job, long endChange, long jobBytes, boolean files, long nowMs) {
+    put(new Kept(job, endChange, nowMs, orders++, 0, jobBytes, files));
   }
 
   /** Removes a job without waiting for its retention. */
   void drop(JobId job) {
     Kept kept = jobs.remove(job);
     if (kept != null) {
-      byOrder.remove(kept);
       byAge.remove(kept);
       bytes -= kept.bytes;
     }
@@ -58,7 +63,6 @@ final class Retention {
   private void put(Kept kept) {
     drop(kept.job);
     jobs.put(kept.job, kept);
-    byOrder.add(kept);
     byAge.add(kept);
     bytes += kept.bytes;
   }
@@ -84,7 +88,7 @@ final class Retention {
     Kept kept = jobs.get(job);
     if (kept != null) {
       int reading = Math.max(0, kept.readers + readers);
-      put(new Kept(job, kept.endChange, nowMs, kept.order, reading, kept.bytes));
+      put(new Kept(job, kept.endChange, nowMs, kept.order, reading, kept.bytes, kept.files));
     }
   }
 
@@ -98,17 +102,15 @@ final class Retention {
     long keptMs = limits.retentionMs() / divisor;
     int over = jobs.size() - OwnerLimits.ENDED_JOBS_MAX / divisor;
     var due = new TreeSet<JobId>();
-    for (Kept kept : byOrder) {
-      if (over-- <= 0) {
-        break;
-      }
-      addIfFree(kept, durable, due);
-    }
     for (Kept kept : byAge) {
-      if (nowMs - kept.sinceMs < keptMs) {
+      long ageMs = nowMs - kept.sinceMs;
+      if (over-- <= 0 && ageMs < keptMs) {
         break;
       }
-      addIfFree(kept, durable, due);
+      // Many small queries must not push out a large result before its client comes for it.
+      if (!kept.files || ageMs >= shortestMs()) {
+        addIfFree(kept, durable, due);
+      }
     }
     due.forEach(this::drop);
     while (bytes > limits.endedBytesMax()) {
@@ -124,12 +126,15 @@ final class Retention {
 
   /** Returns the oldest job that may go early. A younger one's client may be about to read it. */
   private Optional<JobId> spare(long durable, long nowMs) {
-    long keptMs = limits.retentionMs() / SpaceLimits.RETENTION_DIVISOR;
     return byAge.stream()
-        .takeWhile(kept -> nowMs - kept.sinceMs >= keptMs)
+        .takeWhile(kept -> nowMs - kept.sinceMs >= shortestMs())
         .filter(kept -> isFree(kept, durable))
         .findFirst()
         .map(Kept::job);
+  }
+
+  private long shortestMs() {
+    return limits.retentionMs() / SpaceLimits.RETENTION_DIVISOR;
   }
 
   private static boolean isFree(Kept kept, long durable) {

@@ -59,6 +59,19 @@ final class LostObjectsTest {
   }
 
   @Test
+  void aStageOutlivesMoreExecutorsThanItHasAttempts() {
+    place = "directory/";
+    for (int lost = 0; lost < 3 * LIMITS.stageAttemptsMax(); lost++) {
+      assertThat(winners()).hasSize(TASKS);
+      assertThat(graph.executorGone(EXECUTOR, RUN, List.of(), "gone")).hasSize(1);
+    }
+
+    assertThat(winners()).allMatch(id -> id.plan() == 0);
+    assertThat(succeed().stage()).isOne();
+    assertThat(graph.finished()).isTrue();
+  }
+
+  @Test
   void aStoreThatLosesEveryAttemptFailsTheJob() {
     for (int i = 0; i < LIMITS.attemptsMax(); i++) {
       TaskAttemptId lost = i == 0 ? winners().getFirst() : succeed();
@@ -71,7 +84,7 @@ final class LostObjectsTest {
   void aDiskThatLosesEveryAttemptFailsTheJob() {
     place = "directory/";
     TaskAttemptId lost = winners().getFirst();
-    for (int i = 1; i < LIMITS.stageAttemptsMax() / 2 + LIMITS.attemptsMax(); i++) {
+    for (int i = 1; i < LIMITS.stageAttemptsMax() - 1 + LIMITS.attemptsMax(); i++) {
       graph.failed(launch(), new Failure.FetchFailed(lost, "missing"));
       lost = succeed();
     }

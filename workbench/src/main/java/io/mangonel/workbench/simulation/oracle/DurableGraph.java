@@ -210,7 +210,7 @@ final class DurableGraph {
       if (winner != null && winner.id.equals(producer)) {
         int earlier = losses.getOrDefault(producer.stage(), 0);
         if (!winner.losable
-            || (reproducible(producer.stage()) && earlier >= OwnerLimits.STAGE_ATTEMPTS_MAX / 2)) {
+            || (reproducible(producer.stage()) && earlier >= OwnerLimits.STAGE_ATTEMPTS_MAX - 1)) {
           failures.merge(RowOrigins.place(producer), 1, Integer::sum);
         }
         lose(producer.stage(), List.of(RowOrigins.place(producer)));
