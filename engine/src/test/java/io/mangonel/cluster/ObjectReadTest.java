@@ -587,6 +587,18 @@ class ObjectReadTest {
   }
 
   @Test
+  void emptyObjectsCountAmongThoseThatGiveTheColumns(@TempDir Path saved) throws Exception {
+    Path partition = Files.createDirectory(saved.resolve("d=1"));
+    for (int i = 10; i < 42; i++) {
+      Files.writeString(partition.resolve(i + ".json"), i == 11 ? "" : "{\"n\": 1}\n");
+    }
+    Files.writeString(partition.resolve("42.json"), "{\"n\": 1, \"late\": 1}\n");
+    bucket.put("gap", saved);
+
+    assertAnswer("FROM '{d}/*/*.json' LIMIT 1", saved.toString(), bucket.url("gap"), "auto");
+  }
+
+  @Test
   void aGlobMayBeginWithADot() throws Exception {
     bucket.put("dots/.hidden.csv", "a\n7\n".getBytes(StandardCharsets.UTF_8));
 

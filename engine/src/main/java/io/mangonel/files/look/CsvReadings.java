@@ -8,6 +8,7 @@ import io.mangonel.files.table.TableRewrite;
 import io.mangonel.objectstore.ParallelCalls;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -132,7 +134,8 @@ public final class CsvReadings {
     ParallelCalls.each(
         files,
         given.sheet() == null ? FILES_AT_ONCE : 1,
-        file -> found.put(file, FileLook.of(file, given, likelyEscape, headBytes)));
+        file -> found.put(file, FileLook.of(file, given, likelyEscape, headBytes, null)));
+    followModel(files, found, headBytes);
     for (FileBytes file : files) {
       FileLook look = Objects.requireNonNull(found.get(file));
       looks.put(file.path(), look);
@@ -178,6 +181,36 @@ public final class CsvReadings {
                         "the files write this column in different ways; read them one by one"));
       }
     }
+  }
+
+  /** Looks again at the files that have too few values to show a frame which another file shows. */
+  private void followModel(List<FileBytes> files, Map<FileBytes, FileLook> found, int headBytes)
+      throws IOException {
+    Function<FileBytes, Stream<TableLook>> tableOf =
+        file -> Stream.ofNullable(Objects.requireNonNull(found.get(file)).table());
+    TableLook model =
+        files.stream()
+            .flatMap(tableOf)
+            .filter(TableLook::isModel)
+            .min(Comparator.comparing(table -> !table.hasFrame()))
+            .orElse(null);
+    if (model != null) {
+      ParallelCalls.each(
+          files.stream()
+              .filter(file -> tableOf.apply(file).anyMatch(table -> table.mayFollow(model)))
+              .toList(),
+          given.sheet() == null ? FILES_AT_ONCE : 1,
+          file ->
+              found.put(file, FileLook.of(file, given, likelyEscape, headBytes, model.model())));
+    }
+  }
+
+  /** Returns the table from which DuckDB takes the order and the types of the columns. */
+  private TableLook leading() {
+    return tables.stream()
+        .filter(table -> given.union() || table.hasRows())
+        .findFirst()
+        .orElse(tables.getFirst());
   }
 
   private Stream<ColumnReading> allColumns() {
@@ -343,6 +376,10 @@ public final class CsvReadings {
     if (own == null) {
       return Optional.empty();
     }
+    TableLook leading = leading();
+    if (!leading.equals(first)) {
+      own = sniff(leading, options).filter(sniffed -> sniffed.finds(leading)).orElse(own);
+    }
     for (ColumnReading column : allColumns().toList()) {
       Optional<Sniffed.Detected> detected = own.column(column.name());
       if (column.needsRewrite(detected, given.union())
@@ -351,7 +388,10 @@ public final class CsvReadings {
       }
     }
     Sniffed found = own;
-    if (looks.size() == 1 || looks.size() > FILES_DUCKDB_SNIFFS || !isAllSeen()) {
+    if (looks.size() == 1
+        || looks.size() > FILES_DUCKDB_SNIFFS
+        || !isAllSeen()
+        || tables.stream().anyMatch(table -> table.headRows() >= ROWS_DUCKDB_SNIFFS)) {
       // DuckDB would round the fractions that lie beyond its own sample.
       options +=
           types(
@@ -359,7 +399,10 @@ public final class CsvReadings {
                   "DOUBLE".equals(column.type())
                       && found
                           .column(column.name())
-                          .filter(detected -> detected.type().equals("BIGINT"))
+                          .filter(
+                              detected ->
+                                  detected.type().equals("BIGINT")
+                                      || leading.isEmptyIn(column.name()))
                           .isPresent());
     }
     return Optional.of(reading(options, decodings(), findings(Optional.of(own))));
@@ -471,10 +514,11 @@ public final class CsvReadings {
   }
 
   private FileReading rewritten() throws IOException {
-    TableLook first = tables.getFirst();
+    TableLook first = leading();
     var conversions = new HashMap<String, Conversion>();
     tables.forEach(
-        table -> conversions.put(table.file(), lookOf(table).conversion().with(rewrite(table))));
+        table ->
+            conversions.put(table.file(), lookOf(table).conversion().with(rewrite(table, first))));
     Set<String> names =
         first.columns().stream().map(TableLook.Seen::name).collect(Collectors.toSet());
     var remarks =
@@ -530,11 +574,10 @@ public final class CsvReadings {
     return types.isEmpty() ? "" : ", types = {" + String.join(", ", types) + "}";
   }
 
-  private TableRewrite rewrite(TableLook table) {
+  private TableRewrite rewrite(TableLook table, TableLook leading) {
     Map<String, ColumnReading> ofWriter =
         Objects.requireNonNull(columns.get(table.dialect().separator()));
-    return table.rewrite(
-        tables.getFirst(), name -> Objects.requireNonNull(ofWriter.get(name)).form());
+    return table.rewrite(leading, name -> Objects.requireNonNull(ofWriter.get(name)).form());
   }
 
   private Stream<Remark> findings(Optional<Sniffed> sniffed) {
@@ -545,8 +588,7 @@ public final class CsvReadings {
                 column ->
                     column
                         .remarks(
-                            sniffed.flatMap(all -> all.column(column.name())),
-                            tables.getFirst().file())
+                            sniffed.flatMap(all -> all.column(column.name())), leading().file())
                         .stream()));
   }
 

@@ -30,7 +30,12 @@ record FileLook(
     List<Remark> remarks) {
   private static final int LINES_COUNTED_MAX = 2_048;
 
-  static FileLook of(FileBytes file, GivenOptions given, char likelyEscape, int headBytes)
+  static FileLook of(
+      FileBytes file,
+      GivenOptions given,
+      char likelyEscape,
+      int headBytes,
+      @Nullable TableModel model)
       throws IOException {
     String sheet = given.sheet();
     Excerpt excerpt;
@@ -97,7 +102,9 @@ record FileLook(
         excerpt.isWholeFile()
             ? 0
             : (int) (headBytes / Math.max(1, head.lines().limit(LINES_COUNTED_MAX).count())),
-        rows ? TableLook.of(file.path(), excerpt, given.header(), likelyEscape).orElse(null) : null,
+        rows
+            ? TableLook.of(file.path(), excerpt, given.header(), likelyEscape, model).orElse(null)
+            : null,
         remarks);
   }
 

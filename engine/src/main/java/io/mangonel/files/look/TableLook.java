@@ -39,6 +39,9 @@ final class TableLook {
   private final List<Remark> remarks = new ArrayList<>();
   private final Set<Integer> blank = new HashSet<>();
   private TableBottom bottom = TableBottom.NONE;
+  private List<String> firstRow = List.of();
+  private @Nullable List<String> units;
+  private boolean hasRows;
   private int headRows;
   private boolean irregular;
   private @Nullable List<String> misfit;
@@ -54,7 +57,11 @@ final class TableLook {
 
   /** Returns empty if the text has no rows, or quotes that fit no dialect. */
   static Optional<TableLook> of(
-      String file, Excerpt excerpt, @Nullable Boolean judgedHeader, char likelyEscape) {
+      String file,
+      Excerpt excerpt,
+      @Nullable Boolean judgedHeader,
+      char likelyEscape,
+      @Nullable TableModel model) {
     String text = excerpt.pieces().getFirst();
     boolean sheet = excerpt.book() != null;
     SplitRows head =
@@ -77,7 +84,8 @@ final class TableLook {
     if (first >= rows.size()) {
       return Optional.empty();
     }
-    TableTop top = TableTop.of(rows, first, sheet);
+    TableTop own = TableTop.of(rows, first, sheet);
+    TableTop top = model == null ? own : model.topOf(rows, own);
     // Where bare separators come first, DuckDB's header is those and not this row.
     boolean belowNulls = first > 0 && rows.get(first - 1).size() == usual;
     if (judgedHeader != null && top.start() == first && !(judgedHeader && belowNulls)) {
@@ -91,7 +99,8 @@ final class TableLook {
     int width = sheet ? rows.stream().mapToInt(List::size).max().orElse(1) : header.size();
     var look = new TableLook(file, sheet, head.dialect(), top, width);
     look.examineTop(rows, named);
-    List<List<String>> data = look.withoutFooter(look.body(head, excerpt), excerpt);
+    List<List<String>> data = look.withoutFooter(look.body(head, excerpt), excerpt, model);
+    look.hasRows = !data.isEmpty();
     look.examineRows(header, data);
     look.examineColumns(header, data);
     return Optional.of(look);
@@ -104,6 +113,8 @@ final class TableLook {
 
   private void examineTop(List<List<String>> rows, int from) {
     List<String> header = rows.get(top.start());
+    firstRow = List.copyOf(header);
+    units = top.units() ? List.copyOf(rows.get(top.start() + 1)) : null;
     List<List<String>> titles =
         rows.subList(from, top.start()).stream()
             .filter(row -> !RowSplitter.isBlank(row) && (sheet || !isComment(row, width)))
@@ -193,10 +204,12 @@ final class TableLook {
 
   private record Body(List<List<String>> rows, boolean ended) {}
 
-  private List<List<String>> withoutFooter(Body body, Excerpt excerpt) {
+  private List<List<String>> withoutFooter(Body body, Excerpt excerpt, @Nullable TableModel model) {
     List<List<String>> filled =
         body.rows.stream().filter(row -> !RowSplitter.isBlank(row)).toList();
-    if (body.ended) {
+    if (body.ended && model != null && firstRow.equals(model.header()) && model.isFooter(filled)) {
+      bottom = new TableBottom(filled, null);
+    } else if (body.ended) {
       bottom = TableBottom.of(body.rows, filled, width, excerpt.isWholeFile());
     }
     if (!bottom.footer().isEmpty()) {
@@ -323,6 +336,40 @@ final class TableLook {
         tallies.get(i).add(file, row.get(i), 0, row.get(i).length());
       }
     }
+  }
+
+  /** Returns whether it has rows of data, and they show its header. */
+  boolean isModel() {
+    return hasRows && top.isEvident();
+  }
+
+  /** Returns whether a file with its frame and without its values would be read in another way. */
+  boolean hasFrame() {
+    return top.start() > 0 || top.units() || has(Habit.SPACED) || !bottom.footer().isEmpty();
+  }
+
+  TableModel model() {
+    return new TableModel(top, firstRow, units, bottom.footer());
+  }
+
+  /** Returns whether a second look, with another table as its model, may find something else. */
+  boolean mayFollow(TableLook model) {
+    boolean few = headRows <= model.top.firstDataRow() + model.bottom.footer().size();
+    if (this == model || !(model.hasFrame() || !top.hasHeader())) {
+      return false;
+    }
+    return firstRow.equals(model.firstRow)
+        ? !top.isEvident() || few
+        : !top.isEvident() && model.top.start() > 0 && few;
+  }
+
+  boolean isEmptyIn(String column) {
+    return columns.stream().noneMatch(seen -> seen.name.equals(column) && !seen.tally.isEmpty());
+  }
+
+  /** Returns whether it has rows besides its header, units and footer. */
+  boolean hasRows() {
+    return hasRows;
   }
 
   /** Returns the names of the columns that have values, or a name in the file. */

@@ -174,12 +174,15 @@ public final class HivePartitions {
 
   /** Returns the files from which DuckDB takes the columns, which therefore are never left out. */
   static List<FilePin> first(String function, List<FilePin> files) {
-    return function.equals(FileFormats.PARQUET)
-        ? files.subList(0, 1)
-        : files.stream()
-            .filter(file -> file.bytes() > 0)
-            .limit(ReadableFiles.SNIFFED_FILES)
-            .toList();
+    if (function.equals(FileFormats.PARQUET)) {
+      return files.subList(0, 1);
+    }
+    // Empty files count towards DuckDB's sample, but may be left out of the call.
+    int end = 0;
+    for (int filled = 0; end < files.size() && filled < ReadableFiles.SNIFFED_FILES; end++) {
+      filled += files.get(end).bytes() > 0 ? 1 : 0;
+    }
+    return files.subList(0, end);
   }
 
   /** Returns the first files and one for each further value, which give DuckDB the keys' types. */
