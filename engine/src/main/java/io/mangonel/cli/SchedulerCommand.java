@@ -1,5 +1,6 @@
 package io.mangonel.cli;
 
+import com.google.common.net.InetAddresses;
 import io.mangonel.cli.logs.LogOptions;
 import io.mangonel.cli.logs.ServerLogging;
 import io.mangonel.cli.options.AttachOptions;
@@ -84,6 +85,13 @@ final class SchedulerCommand implements Callable<Integer> {
     Optional<String> cold = state.startsWith(ETCD) ? warmUpTakeovers() : Optional.empty();
     ServerLogging.toFile(logs, directory, "scheduler");
     cold.ifPresent(why -> LOG.warn("the first takeover may be slower than others: {}", why));
+    if (state.startsWith(ETCD)
+        && InetAddresses.isInetAddress(bind)
+        && InetAddresses.forString(bind).isAnyLocalAddress()) {
+      LOG.warn(
+          "--bind {} names no machine: schedulers with this address and port evict each other. Give each its own address",
+          bind);
+    }
     SchedulerProcess process = SchedulerProcess.start(config, ports);
     process.attach(catalogs);
     if (warmUp.isOn()) {

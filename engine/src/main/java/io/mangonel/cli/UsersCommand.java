@@ -19,6 +19,7 @@ import io.mangonel.scheduler.StateStores;
 import io.mangonel.state.StateBackend;
 import io.mangonel.state.StateException;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,6 +76,17 @@ final class UsersCommand {
 
     private String suffix() {
       return client.namesScheduler() ? "" : " in " + state();
+    }
+
+    /** A change of a new, empty store would look like a success. */
+    private void requireStore() {
+      String chosen = state();
+      if (chosen.startsWith(SchedulerCommand.ROCKSDB)
+          && !Files.exists(
+              Path.of(chosen.substring(SchedulerCommand.ROCKSDB.length()), "CURRENT"))) {
+        throw CommandFailure.failed(
+            "there is no store at " + chosen + ": give --url, or the scheduler's --state");
+      }
     }
 
     private void withStore(Consumer<StateBackend> work) {
@@ -225,6 +237,7 @@ final class UsersCommand {
     if (where.client.namesScheduler()) {
       SchedulerConnection.ask(where.client, AdminActions.KEYS_ROTATE, revoke ? "revoke" : "");
     } else {
+      where.requireStore();
       where.withStore(store -> new TokenKeys(store).rotate(revoke));
     }
     print(

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
@@ -28,7 +29,7 @@ public record ClusterKey(@Nullable Path file) {
   private static final int NONCE_BYTES = 12;
   private static final int TAG_BITS = 128;
   private static final String ADVICE =
-      "make one with 'openssl rand -base64 32 > secret.key' outside the data directories,"
+      "make one with '(umask 077; openssl rand -base64 32 > secret.key)' outside the data directories,"
           + " and start every scheduler with"
           + " --secret-key-file secret.key";
 
@@ -99,13 +100,21 @@ public record ClusterKey(@Nullable Path file) {
               .map(line -> Base64.getDecoder().decode(line.strip()))
               .toList();
     } catch (IOException unreadable) {
-      throw new DeniedException("the key file " + file + " cannot be read: " + ADVICE);
+      throw new DeniedException(
+          "the key file "
+              + file
+              + " cannot be read: "
+              + (unreadable instanceof NoSuchFileException
+                  ? "restore it, or if there are no secrets yet, " + ADVICE
+                  : "let the scheduler's user read it"));
     } catch (IllegalArgumentException noBase64) {
       keys = List.of();
     }
     if (keys.isEmpty() || keys.stream().anyMatch(key -> key.length != KEY_BYTES)) {
       throw new DeniedException(
-          "each line of " + file + " must be a key of 32 bytes in Base64: " + ADVICE);
+          "each line of "
+              + file
+              + " must be a key of 32 bytes in Base64: mend the file, because a new key cannot read the stored secrets");
     }
     return keys;
   }

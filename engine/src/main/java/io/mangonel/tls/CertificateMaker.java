@@ -3,10 +3,14 @@ package io.mangonel.tls;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.math.BigInteger;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
@@ -19,6 +23,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Date;
+import java.util.EnumSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -77,7 +82,10 @@ public final class CertificateMaker {
               .addExtension(Extension.basicConstraints, true, new BasicConstraints(0))
               .addExtension(
                   Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
-      write(file, signed(builder, pair.getPrivate()) + earlier, "rw-r--r--");
+      String trusted = signed(builder, pair.getPrivate()) + earlier;
+      // The key may lie on another disk, and its failure must leave no authority without a key.
+      Files.delete(temporaryBeside(authorityKey));
+      write(file, trusted, "rw-r--r--");
       writeKey(authorityKey, pair);
     } catch (GeneralSecurityException | OperatorCreationException e) {
       throw new IOException("cannot make the authority: " + e.getMessage(), e);
@@ -202,14 +210,39 @@ public final class CertificateMaker {
 
   /** Replaces a file in one step, because a server may be reading it. */
   private static void write(Path file, String text, String permissions) throws IOException {
-    Path parent = Files.createDirectories(file.toAbsolutePath().resolveSibling(""));
-    Path temporary = Files.createTempFile(parent, ".new", ""); // Only its owner can read it.
+    Path temporary = temporaryBeside(file);
     try {
       Files.writeString(temporary, text, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
       Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString(permissions));
+      if (Files.exists(file)) {
+        keepAccess(file, temporary);
+      }
       Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
     } finally {
       Files.deleteIfExists(temporary);
+    }
+  }
+
+  /** Only its owner can read it. */
+  private static Path temporaryBeside(Path file) throws IOException {
+    return Files.createTempFile(
+        Files.createDirectories(file.toAbsolutePath().resolveSibling("")), ".new", "");
+  }
+
+  /** A server must still be able to read a key that root has renewed. */
+  private static void keepAccess(Path old, Path renewed) throws IOException {
+    PosixFileAttributes before = Files.readAttributes(old, PosixFileAttributes.class);
+    var view = Files.getFileAttributeView(renewed, PosixFileAttributeView.class);
+    try {
+      view.setGroup(before.group());
+      if (before.permissions().contains(PosixFilePermission.GROUP_READ)) {
+        var permissions = EnumSet.copyOf(view.readAttributes().permissions());
+        permissions.add(PosixFilePermission.GROUP_READ);
+        view.setPermissions(permissions);
+      }
+      view.setOwner(before.owner());
+    } catch (FileSystemException notAllowed) {
+      // Only root can give a file away, so it belongs to the user who has renewed it.
     }
   }
 }

@@ -185,6 +185,7 @@ class SecureSetupTest {
     run(0, "users remove bob" + ada);
     assertThat(run(1, "jobs list" + bob)).contains("not a user");
     run(0, "users rotate-keys --revoke" + ada);
+    assertThat(run(1, "users rotate-keys --revoke --dir ~/nowhere")).contains("no store", "--url");
 
     // The admin has lost her password.
     assertThat(run(1, "users password ada --new-password-file ~/second --dir ~/server"))
