@@ -14,7 +14,8 @@ import java.util.TreeMap;
 
 /**
  * One run of rights, logins or a named session's writes, on several schedulers with one faulty
- * store. It has its own world, so it takes no random numbers from the same seed's run of a cluster.
+ * store, and then one of a session's variable. It has its own world, so it takes no random numbers
+ * from the same seed's run of a cluster.
  */
 public final class AccessSimulation {
   static final String ENGINE = "simulated";
@@ -76,6 +77,8 @@ public final class AccessSimulation {
       case 1 -> new SimulatedLogins(this).begin();
       default -> new SimulatedWrites(this).begin();
     }
+    activities.run();
+    new SimulatedCounter(this).begin();
     activities.run();
     return hash;
   }

@@ -8,6 +8,8 @@ import io.mangonel.core.owner.Event;
 import io.mangonel.core.record.TerminalRecord;
 import io.mangonel.core.task.JobId;
 import io.mangonel.workbench.simulation.store.SimulatedStore.Stored;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -20,23 +22,35 @@ final class Leavers {
 
   private final Map<JobId, Left> left = new TreeMap<>();
 
+  /** Absences that are over. An end that was decided during one may be stored after it. */
+  private final Map<JobId, List<Absence>> over = new TreeMap<>();
+
   /**
    * @param nowMs the world's time
    * @param clockMs the scheduler's
    */
   private record Left(long nowMs, long clockMs) {}
 
+  private record Absence(Left since, long untilClockMs) {}
+
   void heard(Event event, long nowMs, long clockAheadMs) {
     if (event instanceof Event.ClientsLeft(var job, boolean _)) {
       left.put(job, new Left(nowMs, nowMs + clockAheadMs));
-    } else if (event instanceof Event.ClientReturned(var job)) {
-      left.remove(job);
+    } else if (event instanceof Event.ClientReturned(var job) && left.containsKey(job)) {
+      over.computeIfAbsent(job, _ -> new ArrayList<>())
+          .add(new Absence(left.remove(job), nowMs + clockAheadMs));
     }
   }
 
   /** An end that the scheduler decided. */
   void ended(JobId job, Stored stored, TerminalRecord record, long clockAheadMs, Pauses pauses) {
     Left since = left.remove(job);
+    for (Absence absence : over.getOrDefault(job, List.of())) {
+      if (absence.since.clockMs <= record.endedAtMs()
+          && record.endedAtMs() <= absence.untilClockMs) {
+        since = absence.since;
+      }
+    }
     boolean abandoned =
         record instanceof TerminalRecord.Cancelled(String reason, long _)
             && reason.contains("its client");
