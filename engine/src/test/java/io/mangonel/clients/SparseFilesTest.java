@@ -59,6 +59,11 @@ final class SparseFilesTest {
           k,v~x,1~y,2~Total,3~          | k,v~Total,0~              | count(*) * 100 + min(v)  | 201
           Report,~,~id,v~1,5~           | Report,~,~id,v~           | count(*) * 100 + max(v)  | 105
           a;b~1,5;2~                    | b;a~                      | max(#1)                  | 1.5
+          r,y,v~EU,1,1~EU,2,2~EU,Total,3~ | r,y,v~EU,4,5~           | sum(v)                   | 8
+          k,v~~x,1~y,2~~Total,3~        | k,v~~~Total,0~            | count(*) * 100 + min(v)  | 201
+          id,v~1,5~2,6~(2 rows)~        | id,v~(0 rows)~            | count(*) * 100 + max(id) | 202
+          id,2020,2021~1,5,6~2,7,8~     | id,2020,2021~             | count(*) * 100 + max(id) | 202
+          d,n~03/25/2024,1~01/02/2024,2~ | d,n~                     | min(d)::VARCHAR          | 2024-01-02
           k,v~x,1~Total,5~              | k,v~Total,4~              | count(*)                 | 3
           """)
   void inEitherOrder(String full, String sparse, String select, String value) throws IOException {
@@ -74,6 +79,18 @@ final class SparseFilesTest {
       assertThat(read("max(v)", other, late).rows()).as(other).containsExactly("1.5");
       assertThat(read("max(v)", late, other).rows()).as(other).containsExactly("1.5");
     }
+  }
+
+  @Test
+  void filesShareDuckDbsSample() throws IOException {
+    String half = "k,v~" + "x,1~".repeat(12_000);
+
+    assertThat(read("max(v)", half, half + "y,1.5~").rows()).containsExactly("1.5");
+  }
+
+  @Test
+  void aRowOfNullsGivesTheOrderOfColumns() throws IOException {
+    assertThat(read("max(#2)", "b;a~;~", "a;b~1,5;2~").rows()).containsExactly("1.5");
   }
 
   @Test

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -74,6 +75,9 @@ public final class CsvReadings {
   private final Map<Character, Map<String, ColumnReading>> columns = new TreeMap<>();
 
   private int lookedBytes;
+
+  /** Whether a file has a header that only another shows, so that DuckDB would not find it. */
+  private boolean lendsHeader;
 
   private CsvReadings(GivenOptions given, Sniffer sniffer, char likelyEscape) {
     this.given = given;
@@ -192,17 +196,20 @@ public final class CsvReadings {
         files.stream()
             .flatMap(tableOf)
             .filter(TableLook::isModel)
-            .min(Comparator.comparing(table -> !table.hasFrame()))
+            .max(Comparator.comparing(TableLook::hasFooter).thenComparing(TableLook::hasFrame))
             .orElse(null);
-    if (model != null) {
-      ParallelCalls.each(
-          files.stream()
-              .filter(file -> tableOf.apply(file).anyMatch(table -> table.mayFollow(model)))
-              .toList(),
-          given.sheet() == null ? FILES_AT_ONCE : 1,
-          file ->
-              found.put(file, FileLook.of(file, given, likelyEscape, headBytes, model.model())));
+    if (model == null) {
+      return;
     }
+    List<FileBytes> following =
+        files.stream()
+            .filter(file -> tableOf.apply(file).anyMatch(table -> table.mayFollow(model)))
+            .toList();
+    lendsHeader = following.stream().flatMap(tableOf).anyMatch(table -> !table.top().hasHeader());
+    ParallelCalls.each(
+        following,
+        given.sheet() == null ? FILES_AT_ONCE : 1,
+        file -> found.put(file, FileLook.of(file, given, likelyEscape, headBytes, model.model())));
   }
 
   /** Returns the table from which DuckDB takes the order and the types of the columns. */
@@ -364,7 +371,7 @@ public final class CsvReadings {
       return Optional.empty();
     }
     String options = "";
-    if (own == null || !own.finds(first)) {
+    if (own == null || !own.finds(first) || lendsHeader) {
       options =
           ", header = "
               + first.top().hasHeader()
@@ -376,10 +383,6 @@ public final class CsvReadings {
     if (own == null) {
       return Optional.empty();
     }
-    TableLook leading = leading();
-    if (!leading.equals(first)) {
-      own = sniff(leading, options).filter(sniffed -> sniffed.finds(leading)).orElse(own);
-    }
     for (ColumnReading column : allColumns().toList()) {
       Optional<Sniffed.Detected> detected = own.column(column.name());
       if (column.needsRewrite(detected, given.union())
@@ -387,25 +390,42 @@ public final class CsvReadings {
         return Optional.empty();
       }
     }
-    Sniffed found = own;
-    if (looks.size() == 1
-        || looks.size() > FILES_DUCKDB_SNIFFS
-        || !isAllSeen()
-        || tables.stream().anyMatch(table -> table.headRows() >= ROWS_DUCKDB_SNIFFS)) {
-      // DuckDB would round the fractions that lie beyond its own sample.
-      options +=
-          types(
-              column ->
-                  "DOUBLE".equals(column.type())
-                      && found
-                          .column(column.name())
-                          .filter(
-                              detected ->
-                                  detected.type().equals("BIGINT")
-                                      || leading.isEmptyIn(column.name()))
-                          .isPresent());
+    Set<String> rounded = rounded(options);
+    TableLook leading = leading();
+    Sniffed typed = sniff(leading, options).filter(sniffed -> sniffed.finds(leading)).orElse(own);
+    return Optional.of(
+        reading(
+            options + types(column -> rounded.contains(column.name())),
+            decodings(),
+            findings(Optional.of(typed))));
+  }
+
+  /**
+   * Returns the columns whose fractions lie beyond DuckDB's sample, so that it would round them.
+   */
+  private Set<String> rounded(String options) throws IOException {
+    long rows =
+        tables.stream().mapToLong(table -> table.top().firstDataRow() + table.headRows()).sum();
+    var rounded = new HashSet<String>();
+    if (looks.size() > 1
+        && looks.size() <= FILES_DUCKDB_SNIFFS
+        && isAllSeen()
+        && rows < ROWS_DUCKDB_SNIFFS) {
+      return rounded;
     }
-    return Optional.of(reading(options, decodings(), findings(Optional.of(own))));
+    for (ColumnReading column : allColumns().filter(one -> "DOUBLE".equals(one.type())).toList()) {
+      String name = column.name();
+      TableLook filled =
+          tables.stream()
+              .filter(table -> !table.isEmptyIn(name))
+              .findFirst()
+              .orElse(tables.getFirst());
+      sniff(filled, options)
+          .flatMap(own -> own.column(name))
+          .filter(detected -> detected.type().equals("BIGINT"))
+          .ifPresent(_ -> rounded.add(name));
+    }
+    return rounded;
   }
 
   /**

@@ -89,6 +89,11 @@ record TableBottom(List<List<String>> footer, @Nullable List<String> suspect) {
             : amongValues && (apart || row.size() < width) && text.split(" ", -1).length > 2);
   }
 
+  /** Returns whether a row's words alone make it look like a note. */
+  static boolean isNote(List<String> row) {
+    return SplitRows.filled(row) == 1 && NOTE.matcher(cell(row, 0)).matches();
+  }
+
   /** A label that other rows have, too, is one of the column's categories. */
   private static boolean isLabel(List<String> last, int column, List<List<String>> data) {
     String label = cell(last, column);

@@ -42,6 +42,7 @@ final class TableLook {
   private List<String> firstRow = List.of();
   private @Nullable List<String> units;
   private boolean hasRows;
+  private int filledRows;
   private int headRows;
   private boolean irregular;
   private @Nullable List<String> misfit;
@@ -100,7 +101,6 @@ final class TableLook {
     var look = new TableLook(file, sheet, head.dialect(), top, width);
     look.examineTop(rows, named);
     List<List<String>> data = look.withoutFooter(look.body(head, excerpt), excerpt, model);
-    look.hasRows = !data.isEmpty();
     look.examineRows(header, data);
     look.examineColumns(header, data);
     return Optional.of(look);
@@ -234,6 +234,10 @@ final class TableLook {
                   + " is read as data, but may be a total; WHERE can leave it out"));
     }
     boolean spacers = habits.contains(Habit.SPACER_ROWS);
+    filledRows = filled.size();
+    hasRows =
+        filledRows > bottom.footer().size()
+            || (!spacers && width > 1 && body.rows.stream().anyMatch(row -> row.size() == width));
     if (!sheet
         && filled.size() < body.rows.size()
         && body.rows.stream()
@@ -345,7 +349,11 @@ final class TableLook {
 
   /** Returns whether a file with its frame and without its values would be read in another way. */
   boolean hasFrame() {
-    return top.start() > 0 || top.units() || has(Habit.SPACED) || !bottom.footer().isEmpty();
+    return top.start() > 0 || top.units() || has(Habit.SPACED) || hasFooter();
+  }
+
+  boolean hasFooter() {
+    return !bottom.footer().isEmpty();
   }
 
   TableModel model() {
@@ -354,7 +362,7 @@ final class TableLook {
 
   /** Returns whether a second look, with another table as its model, may find something else. */
   boolean mayFollow(TableLook model) {
-    boolean few = headRows <= model.top.firstDataRow() + model.bottom.footer().size();
+    boolean few = filledRows <= model.top.firstDataRow() + model.bottom.footer().size();
     if (this == model || !(model.hasFrame() || !top.hasHeader())) {
       return false;
     }

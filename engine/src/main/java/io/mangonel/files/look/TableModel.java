@@ -25,13 +25,15 @@ record TableModel(
   boolean isFooter(List<List<String>> rows) {
     return !rows.isEmpty()
         && rows.size() <= footer.size()
-        && label(rows.getFirst()).equals(label(footer.getFirst()));
+        && rows.stream().allMatch(row -> footer.stream().anyMatch(own -> isLike(own, row)));
   }
 
-  private static String label(List<String> row) {
-    return row.stream()
-        .filter(cell -> CellKind.of(cell) == CellKind.TEXT)
-        .findFirst()
-        .orElse(row.toString());
+  private static boolean isLike(List<String> own, List<String> row) {
+    return texts(own).equals(texts(row)) || (TableBottom.isNote(own) && TableBottom.isNote(row));
+  }
+
+  /** Returns the words of a row in their places, without its numbers. */
+  private static List<String> texts(List<String> row) {
+    return row.stream().map(cell -> CellKind.of(cell) == CellKind.TEXT ? cell : "").toList();
   }
 }

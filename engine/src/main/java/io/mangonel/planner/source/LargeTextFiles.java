@@ -58,6 +58,8 @@ public final class LargeTextFiles {
    */
   private static final Pattern UNCLEAR_DATE = Pattern.compile("\"\\d\\d?-\\d\\d?-\\d");
 
+  private static final Pattern ISO_DATE = Pattern.compile("\"\\d{4}-\\d\\d-\\d\\d");
+
   private static final ObjectMapper JSON =
       new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
@@ -99,7 +101,7 @@ public final class LargeTextFiles {
           file -> {
             if (csv
                 ? canCut(file, division.syntax())
-                : areJsonLines(head(file, HEAD_BYTES)) && !hasUnclearDates(file)) {
+                : canCutJson(file, file.equals(large.getFirst()))) {
               suited.add(file);
             }
           });
@@ -122,12 +124,19 @@ public final class LargeTextFiles {
             .hasStart(copies);
   }
 
-  private boolean hasUnclearDates(FilePin file) throws IOException {
+  /** A later file that begins with ISO dates is not searched further, which would take seconds. */
+  private boolean canCutJson(FilePin file, boolean first) throws IOException {
+    byte[] head = head(file, HEAD_BYTES);
+    if (!areJsonLines(head)) {
+      return false;
+    }
     return table.columns().stream()
-            .anyMatch(column -> column.type().matches("(?s).*(DATE|TIMESTAMP).*"))
-        && UNCLEAR_DATE
-            .matcher(new String(head(file, DATES_BYTES), StandardCharsets.ISO_8859_1))
-            .find();
+            .noneMatch(column -> column.type().matches("(?s).*(DATE|TIMESTAMP).*"))
+        || !has(UNCLEAR_DATE, !first && has(ISO_DATE, head) ? head : head(file, DATES_BYTES));
+  }
+
+  private static boolean has(Pattern date, byte[] text) {
+    return date.matcher(new String(text, StandardCharsets.ISO_8859_1)).find();
   }
 
   /** Without leading files, all files have the dialect of the first. */
