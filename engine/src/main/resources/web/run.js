@@ -31,8 +31,9 @@ export class Run {
   constructor(sql, settings) {
     this.sql = sql;
     this.settings = settings;
-    // The same key finds the same job. The tab keeps it until the page knows how the statement ended.
+    // The same key finds the same job. The tab keeps that of a run which the page has given up.
     this.slot = 'mangonel-key-' + digest(JSON.stringify([sql, settings]));
+    this.repeats = sessionStorage.getItem(this.slot) !== null;
     this.key = sessionStorage.getItem(this.slot)
         ?? session() + '-' + Date.now().toString(36) + Math.random().toString(36).slice(2, 8);
     this.phase = 'planning';
@@ -66,7 +67,6 @@ export class Run {
   }
 
   async start() {
-    sessionStorage.setItem(this.slot, this.key);
     try {
       const body = {sql: this.sql, session: session(), settings: this.settings, idempotency_key: this.key};
       /** @type {Api['Submitted']} */
@@ -157,7 +157,9 @@ export class Run {
 
   /** @param {string} why */
   giveUp(why) {
-    this.change('failed', {error: `${why}\nIf the statement has started, it is under Jobs, and Run finds it again.`});
+    sessionStorage.setItem(this.slot, this.key);
+    this.change('failed', {error: `${why}\nIf the statement has started, it is under Jobs, and Run finds it again.`
+        + (this.repeats ? ' To start it anew, add a comment to its text.' : '')});
   }
 
   async cancel() {

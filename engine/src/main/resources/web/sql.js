@@ -201,7 +201,8 @@ export function open(main) {
       return;
     }
     paintResult(run);
-    result.prepend(...(run.page?.notices ?? []).map((text) => h('p', {class: 'hint', role: 'note'}, text)));
+    const earlier = run.repeats ? ['If the earlier run had started, this is its answer. Run starts it anew.'] : [];
+    result.prepend(...[...earlier, ...run.page?.notices ?? []].map((text) => h('p', {class: 'hint', role: 'note'}, text)));
   }
 
   /** @param {Run} run */

@@ -255,13 +255,14 @@ class CopyTest {
   void aDirectoryThatIsAVolumeIsWrittenAndReplaced() throws IOException {
     try (var disk = SmallDisk.mount(Files.createDirectory(data.resolve("my out")), 4);
         var cluster = cluster()) {
+      Files.createDirectory(disk.path().resolve("lost+found"));
       for (int rows : List.of(5, 3)) {
         cluster.rows(
             "COPY (FROM range(" + rows + ")) TO 'my out/' (FORMAT parquet, OVERWRITE)", Map.of());
       }
 
       assertThat(cluster.rows("FROM 'my out/**/*.parquet'", Map.of()).values()).hasSize(3);
-      assertThat(disk.path().toFile().list()).hasSize(1);
+      assertThat(disk.path().toFile().list()).hasSize(2).contains("lost+found");
     }
   }
 

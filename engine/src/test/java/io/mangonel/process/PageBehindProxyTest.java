@@ -152,7 +152,7 @@ class PageBehindProxyTest {
     run("SELECT 'between'");
     page.awaitText(".grid", "between");
     append("again");
-    page.awaitVisible(".run-line .completed");
+    page.awaitText(".hint", "this is its answer");
     assertRows("again", 7);
 
     append("again");

@@ -590,7 +590,7 @@ public final class ExecutionGraph {
     if (stage == stages.root()) {
       loseAnswer(stage, partitions, reason);
     } else if (stages.topology.reproducible(stage.spec.id())) {
-      remake(stage, partitions);
+      remake(stage, partitions, reason);
     } else {
       takeBack(stage, reason);
     }
@@ -598,12 +598,13 @@ public final class ExecutionGraph {
 
   /**
    * Runs single partitions again. A wide stage may lose any number of executors, so this stays in
-   * the stage's last attempt. A task that kills executors is bounded by rule T14.
+   * the stage's last attempt. From then on only a task that keeps losing its output fails the job.
    */
-  private void remake(Stage stage, BitSet partitions) {
+  private void remake(Stage stage, BitSet partitions, String reason) {
     partitions.stream().forEach(stage::takeBack);
-    if (!isInLastAttempt(stage.spec.id())) {
-      stage.nextStageAttempt();
+    if (!isInLastAttempt(stage.spec.id())
+        || partitions.stream().anyMatch(lost -> stage.nextAttempt(lost) >= GraphLimits.RUNS_MAX)) {
+      nextStageAttempt(stage, reason);
     }
   }
 
@@ -626,7 +627,7 @@ public final class ExecutionGraph {
     if (sent.any() && partitions.get(sent.partition()) && !root.spec.deterministic()) {
       failSent(reason);
     }
-    remake(root, partitions);
+    remake(root, partitions, reason);
   }
 
   /** Takes back a stage and every stage that depends on its rows, complete or not. */

@@ -14,4 +14,7 @@ public record GraphLimits(int attemptsMax, int stageAttemptsMax, int executorDea
    * beyond that are computed again.
    */
   static final int KEPT_BYTES_MAX = 512 << 10;
+
+  /** A task that has lost its output so often may be why its executors are evicted. */
+  static final int RUNS_MAX = 64;
 }

@@ -404,7 +404,7 @@ final class JobLifecycle {
    * unknown.
    */
   void loadEnded(JobId id, long epoch, long nowMs) {
-    retention.keep(id, 0, 0, false, nowMs);
+    retention.keep(id, 0, 0, true, nowMs);
     endedBefore.put(id, epoch);
   }
 

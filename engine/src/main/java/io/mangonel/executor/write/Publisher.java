@@ -178,10 +178,7 @@ public final class Publisher {
           @Override
           public FileVisitResult visitFileFailed(Path file, IOException failure)
               throws IOException {
-            if (failure instanceof NoSuchFileException) {
-              return FileVisitResult.CONTINUE;
-            }
-            throw failure;
+            return unlessHarmless(file, failure);
           }
         });
     return files;
@@ -190,7 +187,21 @@ public final class Publisher {
   /** Hidden directories are of jobs, this one or others: what they hold is not the target's. */
   private static FileVisitResult intoUnlessHidden(Path directory) {
     boolean hidden = String.valueOf(directory.getFileName()).startsWith(WriteTarget.HIDDEN);
-    return hidden ? FileVisitResult.SKIP_SUBTREE : FileVisitResult.CONTINUE;
+    return hidden || isOfVolume(directory)
+        ? FileVisitResult.SKIP_SUBTREE
+        : FileVisitResult.CONTINUE;
+  }
+
+  private static FileVisitResult unlessHarmless(Path file, IOException failure) throws IOException {
+    if (failure instanceof NoSuchFileException || isOfVolume(file)) {
+      return FileVisitResult.CONTINUE;
+    }
+    throw failure;
+  }
+
+  /** The root of an ext4 volume has this directory, which only root may open. */
+  private static boolean isOfVolume(Path directory) {
+    return directory.endsWith("lost+found");
   }
 
   /** Moves away what was there, and the directories that are empty then. */
@@ -218,6 +229,12 @@ public final class Publisher {
           @Override
           public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes a) {
             return intoUnlessHidden(directory);
+          }
+
+          @Override
+          public FileVisitResult visitFileFailed(Path file, IOException failure)
+              throws IOException {
+            return unlessHarmless(file, failure);
           }
 
           @Override

@@ -99,6 +99,7 @@ public final class Reattachment {
     }
     Resent resent = LostClients.resent(request);
     long deadlineMs = clock.nowMs() + ShellLimits.REATTACH_WAIT_MS;
+    Earlier late = new Earlier.None();
     for (int inVain = 0; inVain < ShellLimits.REATTACH_SEARCHES_MAX; inVain++) {
       Search search = search(resent);
       if (search.job.isPresent()) {
@@ -109,7 +110,9 @@ public final class Reattachment {
           !search.silent.isEmpty() || members.isOneJustGone() || (writes && members.isNew());
       List<StoredState.Header> open =
           unsure || writes
-              ? open(resent, header -> unsure || isAway(header.owner(), search.silent))
+              ? open(
+                  resent,
+                  header -> unsure || header.epoch() > 1 || isAway(header.owner(), search.silent))
               : List.of();
       if (open.isEmpty()) {
         if (!unsure && !search.more) {
@@ -119,15 +122,16 @@ public final class Reattachment {
       }
       Optional<StoredState.Header> ownerless =
           open.stream().filter(header -> isAway(header.owner(), search.silent)).findFirst();
+      if (writes && ownerless.isPresent()) {
+        late = new Earlier.Ownerless(ownerless.get().job());
+      }
       // A new owner hands the job out once it has loaded it.
       if (ownerless.isPresent()
           || (writes && open.stream().anyMatch(header -> header.epoch() > 1))) {
         inVain = 0;
       }
       if (clock.nowMs() > deadlineMs || Thread.currentThread().isInterrupted()) {
-        return writes && ownerless.isPresent()
-            ? new Earlier.Ownerless(ownerless.get().job())
-            : new Earlier.None();
+        return late;
       }
       LockSupport.parkNanos(ShellLimits.REATTACH_EVERY_MS * 1_000_000);
     }

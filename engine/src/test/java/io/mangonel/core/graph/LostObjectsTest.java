@@ -72,6 +72,17 @@ final class LostObjectsTest {
   }
 
   @Test
+  void aTaskThatKeepsLosingItsExecutorFailsTheJob() {
+    place = "directory/";
+    for (int lost = 0; lost < GraphLimits.RUNS_MAX; lost++) {
+      assertThat(succeed().partition()).isZero();
+      assertThat(graph.executorGone(EXECUTOR, RUN, List.of(), "evicted")).hasSize(1);
+    }
+
+    assertThat(graph.failure().orElseThrow().message()).contains("lost too often", "evicted");
+  }
+
+  @Test
   void aStoreThatLosesEveryAttemptFailsTheJob() {
     for (int i = 0; i < LIMITS.attemptsMax(); i++) {
       TaskAttemptId lost = i == 0 ? winners().getFirst() : succeed();
