@@ -86,6 +86,8 @@ final class SparseFilesTest {
     String half = "k,v~" + "x,1~".repeat(12_000);
 
     assertThat(read("max(v)", half, half + "y,1.5~").rows()).containsExactly("1.5");
+    assertThat(read("max(v)", half.replace("1", ""), half + "y,1.5~").rows())
+        .containsExactly("1.5");
   }
 
   @Test

@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -383,16 +382,20 @@ public final class CsvReadings {
     if (own == null) {
       return Optional.empty();
     }
+    // DuckDB takes the formats of dates from the first file, and the types from the first with
+    // rows.
+    TableLook leading = leading();
+    Sniffed typed =
+        leading.equals(first)
+            ? own
+            : sniff(leading, options).filter(sniffed -> sniffed.finds(leading)).orElse(own);
     for (ColumnReading column : allColumns().toList()) {
-      Optional<Sniffed.Detected> detected = own.column(column.name());
-      if (column.needsRewrite(detected, given.union())
-          || (wary && column.isSurprisedBy(detected))) {
+      if (column.needsRewrite(own.column(column.name()), given.union())
+          || (wary && column.isSurprisedBy(typed.column(column.name())))) {
         return Optional.empty();
       }
     }
-    Set<String> rounded = rounded(options);
-    TableLook leading = leading();
-    Sniffed typed = sniff(leading, options).filter(sniffed -> sniffed.finds(leading)).orElse(own);
+    Set<String> rounded = rounded(typed);
     return Optional.of(
         reading(
             options + types(column -> rounded.contains(column.name())),
@@ -403,29 +406,29 @@ public final class CsvReadings {
   /**
    * Returns the columns whose fractions lie beyond DuckDB's sample, so that it would round them.
    */
-  private Set<String> rounded(String options) throws IOException {
+  private Set<String> rounded(Sniffed ofLeading) {
     long rows =
         tables.stream().mapToLong(table -> table.top().firstDataRow() + table.headRows()).sum();
-    var rounded = new HashSet<String>();
     if (looks.size() > 1
         && looks.size() <= FILES_DUCKDB_SNIFFS
         && isAllSeen()
         && rows < ROWS_DUCKDB_SNIFFS) {
-      return rounded;
+      return Set.of();
     }
-    for (ColumnReading column : allColumns().filter(one -> "DOUBLE".equals(one.type())).toList()) {
-      String name = column.name();
-      TableLook filled =
-          tables.stream()
-              .filter(table -> !table.isEmptyIn(name))
-              .findFirst()
-              .orElse(tables.getFirst());
-      sniff(filled, options)
-          .flatMap(own -> own.column(name))
-          .filter(detected -> detected.type().equals("BIGINT"))
-          .ifPresent(_ -> rounded.add(name));
-    }
-    return rounded;
+    // A column that is empty in a short first file gets its type from the heads of later ones.
+    TableLook leading = leading();
+    boolean looksFurther = lookOf(leading).whole() && leading.headRows() < ROWS_DUCKDB_SNIFFS;
+    return allColumns()
+        .filter(column -> "DOUBLE".equals(column.type()))
+        .map(ColumnReading::name)
+        .filter(
+            name ->
+                (looksFurther && leading.isEmptyIn(name))
+                    || ofLeading
+                        .column(name)
+                        .filter(found -> found.type().equals("BIGINT"))
+                        .isPresent())
+        .collect(Collectors.toSet());
   }
 
   /**

@@ -97,7 +97,10 @@ final class KnownPlans {
 
   private Plan asked(DescribeKey statement, Source source) throws SQLException {
     String json = source.plan(statement.sql());
-    if (!Json.isError(json) && json.length() <= PlannerLimits.CACHED_PLAN_CHARACTERS_MAX) {
+    // A text that is compared with such a time gets the offset that its zone has today.
+    if (!Json.isError(json)
+        && json.length() <= PlannerLimits.CACHED_PLAN_CHARACTERS_MAX
+        && !json.contains("\"TIME WITH TIME ZONE\"")) {
       plans.put(statement, json);
     }
     return new Plan(json);

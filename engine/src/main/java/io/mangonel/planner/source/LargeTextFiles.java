@@ -96,6 +96,9 @@ public final class LargeTextFiles {
     }
     Set<FilePin> suited = ConcurrentHashMap.newKeySet();
     try {
+      if (!csv && hasDates() && has(UNCLEAR_DATE, head(large.getFirst(), DATES_BYTES))) {
+        return table;
+      }
       ParallelCalls.each(
           large,
           file -> {
@@ -127,12 +130,15 @@ public final class LargeTextFiles {
   /** A later file that begins with ISO dates is not searched further, which would take seconds. */
   private boolean canCutJson(FilePin file, boolean first) throws IOException {
     byte[] head = head(file, HEAD_BYTES);
-    if (!areJsonLines(head)) {
-      return false;
-    }
+    return areJsonLines(head)
+        && (first
+            || !hasDates()
+            || !has(UNCLEAR_DATE, has(ISO_DATE, head) ? head : head(file, DATES_BYTES)));
+  }
+
+  private boolean hasDates() {
     return table.columns().stream()
-            .noneMatch(column -> column.type().matches("(?s).*(DATE|TIMESTAMP).*"))
-        || !has(UNCLEAR_DATE, !first && has(ISO_DATE, head) ? head : head(file, DATES_BYTES));
+        .anyMatch(column -> column.type().matches("(?s).*(DATE|TIMESTAMP).*"));
   }
 
   private static boolean has(Pattern date, byte[] text) {

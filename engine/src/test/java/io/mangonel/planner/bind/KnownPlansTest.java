@@ -111,6 +111,15 @@ class KnownPlansTest {
   }
 
   @Test
+  void aPlanWithTodaysOffsetIsNotKept() throws SQLException {
+    duckDb.execute("CREATE TABLE zoned (opens TIMETZ)");
+    for (int times = 0; times < 2; times++) {
+      assertPlan("FROM zoned WHERE opens > '12:00'");
+    }
+    assertThat(questions).isEqualTo(2);
+  }
+
+  @Test
   void aKeyOutsideItsColumnsTypeIsPlannedByDuckDb() throws SQLException {
     for (String key : List.of("100", "101", "127", "128", "'1'", "102")) {
       assertPlan("FROM t WHERE tiny = " + key);
