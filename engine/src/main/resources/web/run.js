@@ -31,7 +31,7 @@ export class Run {
   constructor(sql, settings) {
     this.sql = sql;
     this.settings = settings;
-    // The same key finds the same job. The tab keeps that of a run which the page has given up.
+    // The same key finds the same job. The tab keeps it until the page knows how the statement ended.
     this.slot = 'mangonel-key-' + digest(JSON.stringify([sql, settings]));
     this.repeats = sessionStorage.getItem(this.slot) !== null;
     this.key = sessionStorage.getItem(this.slot)
@@ -67,6 +67,7 @@ export class Run {
   }
 
   async start() {
+    sessionStorage.setItem(this.slot, this.key);
     try {
       const body = {sql: this.sql, session: session(), settings: this.settings, idempotency_key: this.key};
       /** @type {Api['Submitted']} */
@@ -157,7 +158,6 @@ export class Run {
 
   /** @param {string} why */
   giveUp(why) {
-    sessionStorage.setItem(this.slot, this.key);
     this.change('failed', {error: `${why}\nIf the statement has started, it is under Jobs, and Run finds it again.`
         + (this.repeats ? ' To start it anew, add a comment to its text.' : '')});
   }

@@ -89,7 +89,8 @@ final class SchedulerCommand implements Callable<Integer> {
         && InetAddresses.isInetAddress(bind)
         && InetAddresses.forString(bind).isAnyLocalAddress()) {
       LOG.warn(
-          "--bind {} names no machine: schedulers with this address and port evict each other. Give each its own address",
+          "--bind {} names no machine: schedulers with this address and port evict each other."
+              + " Give each its own address",
           bind);
     }
     SchedulerProcess process = SchedulerProcess.start(config, ports);

@@ -114,7 +114,8 @@ public record ClusterKey(@Nullable Path file) {
       throw new DeniedException(
           "each line of "
               + file
-              + " must be a key of 32 bytes in Base64: mend the file, because a new key cannot read the stored secrets");
+              + " must be a key of 32 bytes in Base64: mend the file,"
+              + " because a new key cannot read the stored secrets");
     }
     return keys;
   }

@@ -243,7 +243,7 @@ class CopyTest {
                       clock);
 
               assertThat(reattachment.find(stored.request(copy).orElseThrow()))
-                  .isEqualTo(new Reattachment.Earlier.Ownerless(copy));
+                  .isEqualTo(new Reattachment.Earlier.Unsettled(copy));
             }
           });
       assertThat(cluster.submit("COPY (" + ENDLESS + ") TO 'n.parquet'", Map.of())).isEqualTo(copy);

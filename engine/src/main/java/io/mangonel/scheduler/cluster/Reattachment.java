@@ -77,8 +77,8 @@ public final class Reattachment {
 
     record Found(JobId job) implements Earlier {}
 
-    /** It writes, and its job still waits for a new owner. */
-    record Ownerless(JobId job) implements Earlier {}
+    /** It writes, and its job has lost its first owner and has been handed out by no other. */
+    record Unsettled(JobId job) implements Earlier {}
   }
 
   /**
@@ -99,7 +99,6 @@ public final class Reattachment {
     }
     Resent resent = LostClients.resent(request);
     long deadlineMs = clock.nowMs() + ShellLimits.REATTACH_WAIT_MS;
-    Earlier late = new Earlier.None();
     for (int inVain = 0; inVain < ShellLimits.REATTACH_SEARCHES_MAX; inVain++) {
       Search search = search(resent);
       if (search.job.isPresent()) {
@@ -120,18 +119,19 @@ public final class Reattachment {
         }
         return new Earlier.None();
       }
-      Optional<StoredState.Header> ownerless =
-          open.stream().filter(header -> isAway(header.owner(), search.silent)).findFirst();
-      if (writes && ownerless.isPresent()) {
-        late = new Earlier.Ownerless(ownerless.get().job());
-      }
       // A new owner hands the job out once it has loaded it.
-      if (ownerless.isPresent()
-          || (writes && open.stream().anyMatch(header -> header.epoch() > 1))) {
+      Optional<StoredState.Header> awaited =
+          open.stream()
+              .filter(
+                  header -> isAway(header.owner(), search.silent) || (writes && header.epoch() > 1))
+              .findFirst();
+      if (awaited.isPresent()) {
         inVain = 0;
       }
       if (clock.nowMs() > deadlineMs || Thread.currentThread().isInterrupted()) {
-        return late;
+        return writes && awaited.isPresent()
+            ? new Earlier.Unsettled(awaited.get().job())
+            : new Earlier.None();
       }
       LockSupport.parkNanos(ShellLimits.REATTACH_EVERY_MS * 1_000_000);
     }

@@ -324,9 +324,9 @@ public final class Submissions {
       return switch (clientJobs.reattachment().find(request)) {
         case Reattachment.Earlier.None() -> submitNew(statement, asked, early);
         case Reattachment.Earlier.Found(JobId job) -> attach(job);
-        case Reattachment.Earlier.Ownerless(JobId job) ->
+        case Reattachment.Earlier.Unsettled(JobId job) ->
             new Answer.Retryable<>(
-                "job " + job + " of this statement waits for a new scheduler; send it again later");
+                "job " + job + " of the same statement is still open; send it again later");
       };
     }
     // This look only saves planning. The commit decides which submit is first.
