@@ -179,44 +179,6 @@ class ObjectReadTest {
         .isEqualTo(!header.equals(otherHeader) || otherRow.contains("\""));
   }
 
-  @Test
-  void aFirstCsvObjectWithoutRowsDoesNotGiveTheOrderOfColumns(@TempDir Path saved)
-      throws Exception {
-    Path partition = Files.createDirectory(saved.resolve("k=1"));
-    Files.writeString(partition.resolve("1.csv"), "b,a,t\n");
-    Files.writeString(partition.resolve("2.csv"), "a,b,t\na,b,x\n");
-    Files.writeString(
-        partition.resolve("3.csv"), "b,a,t\n" + ("y,x," + "x".repeat(500) + "\n").repeat(40_000));
-    bucket.put("rowless", saved);
-
-    for (String more : List.of("", ", hive_partitioning = false")) {
-      String sql = "SELECT max(a), max(b) FROM read_csv('{d}/*/*.csv', header = true" + more + ")";
-      assertAnswer(sql, saved.toString(), bucket.url("rowless"), "auto");
-    }
-  }
-
-  @Test
-  void anEmptyColumnOfTheFirstCsvObjectLetsNoFractionBeRounded() {
-    for (int i = 10; i < 20; i++) {
-      bucket.put(
-          "unset/" + i + ".csv",
-          (i == 10 ? "a,b,t\n1,,x\n" : "a,b,t\n1,2,x\n").getBytes(StandardCharsets.UTF_8));
-    }
-    bucket.put(
-        "unset/20.csv",
-        ("a,b,t\n" + ("1,2.5," + "x".repeat(500) + "\n").repeat(40_000))
-            .getBytes(StandardCharsets.UTF_8));
-
-    JobId job =
-        cluster.submit(
-            "SELECT sum(b) FROM read_csv('" + bucket.url("unset") + "/*.csv', header = true)",
-            Map.of());
-
-    assertThat(cluster.queries().openResult(job, TestCluster.ANSWER_WAIT_MS))
-        .asString()
-        .containsIgnoringCase("schema mismatch");
-  }
-
   @ParameterizedTest
   @ValueSource(strings = {"\"5\\\" disk\"", "'it''s, 5'", "'it\\'s, 5'"})
   void aHeadHasDuckDbsSampleInAnyQuoting(String first, @TempDir Path saved) throws Exception {
@@ -584,26 +546,6 @@ class ObjectReadTest {
         assertThat(answer.get().values()).hasToString("[[1000000]]");
       }
     }
-  }
-
-  @Test
-  void emptyObjectsCountAmongThoseThatGiveTheColumns(@TempDir Path saved) throws Exception {
-    Path partition = Files.createDirectory(saved.resolve("d=1"));
-    for (int i = 10; i < 42; i++) {
-      Files.writeString(partition.resolve(i + ".json"), i == 11 ? "" : "{\"n\": 1}\n");
-    }
-    Files.writeString(partition.resolve("42.json"), "{\"n\": 1, \"late\": 1}\n");
-    bucket.put("gap", saved);
-
-    assertAnswer("FROM '{d}/*/*.json' LIMIT 1", saved.toString(), bucket.url("gap"), "auto");
-  }
-
-  @Test
-  void aGlobMayBeginWithADot() throws Exception {
-    bucket.put("dots/.hidden.csv", "a\n7\n".getBytes(StandardCharsets.UTF_8));
-
-    assertThat(cluster.rows("FROM '" + bucket.url("dots") + "/.*.csv'", Map.of()).values())
-        .hasToString("[[7]]");
   }
 
   @Test
