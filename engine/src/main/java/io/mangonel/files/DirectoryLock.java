@@ -50,6 +50,7 @@ public final class DirectoryLock implements AutoCloseable {
     try (Arena arena = Arena.ofConfined()) {
       lock = new DirectoryLock(call(OPEN, arena.allocateFrom(directory.toString()), READ_ONLY));
     }
+    // This polls, because a blocking flock has no time limit and ignores Java's interrupts.
     int kind = (exclusive ? EXCLUSIVE : SHARED) | NO_WAIT;
     try {
       while (call(FLOCK, lock.descriptor, kind) == -WOULD_BLOCK

@@ -93,9 +93,12 @@ final class PreparedStatementCommands {
           .withDescription("a query runs with one row of parameters, not with " + rows.size())
           .toRuntimeException();
     }
-    Handle.Prepared unchanged =
-        isEmptyBatch(prepared, stream) ? prepared.withValues(List.of()) : prepared;
-    Handle.Prepared bound = rows.isEmpty() ? unchanged : prepared.withValues(rows.getFirst());
+    Handle.Prepared bound = prepared;
+    if (!rows.isEmpty()) {
+      bound = prepared.withValues(rows.getFirst());
+    } else if (isEmptyBatch(prepared, stream)) {
+      bound = prepared.withValues(List.of());
+    }
     return DoPutPreparedStatementResult.newBuilder()
         .setPreparedStatementHandle(bound.encode())
         .build();

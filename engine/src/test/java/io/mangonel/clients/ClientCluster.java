@@ -1,5 +1,6 @@
 package io.mangonel.clients;
 
+import io.mangonel.client.MangonelClient;
 import io.mangonel.executor.ExecutorConfig;
 import io.mangonel.executor.ExecutorServer;
 import io.mangonel.flightsql.FlightSqlService;
@@ -102,6 +103,12 @@ final class ClientCluster implements AutoCloseable {
   /** Ends an executor for good, with all that it has made. */
   void loseExecutor(int index) {
     executors.remove(index).close();
+  }
+
+  /** Connects a client whose relative paths begin in this directory. */
+  MangonelClient connect(Path directory) {
+    return MangonelClient.connect(
+        "127.0.0.1:" + port(), MangonelClient.Options.DEFAULTS.withDirectory(directory));
   }
 
   int port() {

@@ -73,10 +73,7 @@ final class SavedFilesTest {
   }
 
   private MangonelClient connect(String setting) {
-    var made =
-        MangonelClient.connect(
-            "127.0.0.1:" + cluster.port(),
-            MangonelClient.Options.DEFAULTS.withDirectory(directory));
+    var made = cluster.connect(directory);
     run(made, setting);
     return made;
   }

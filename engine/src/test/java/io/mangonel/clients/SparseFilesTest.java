@@ -26,10 +26,7 @@ final class SparseFilesTest {
   void start(@TempDir Path temporary) throws IOException {
     directory = temporary;
     cluster = new ClientCluster(directory);
-    client =
-        MangonelClient.connect(
-            "127.0.0.1:" + cluster.port(),
-            MangonelClient.Options.DEFAULTS.withDirectory(directory));
+    client = cluster.connect(directory);
     SavedFilesTest.run(client, "SET mangonel_join_mode = 'hash'");
   }
 

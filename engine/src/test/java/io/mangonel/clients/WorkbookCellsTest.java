@@ -30,10 +30,7 @@ final class WorkbookCellsTest {
   void start(@TempDir Path temporary) throws IOException {
     directory = temporary;
     cluster = new ClientCluster(directory);
-    client =
-        MangonelClient.connect(
-            "127.0.0.1:" + cluster.port(),
-            MangonelClient.Options.DEFAULTS.withDirectory(directory));
+    client = cluster.connect(directory);
   }
 
   @AfterAll

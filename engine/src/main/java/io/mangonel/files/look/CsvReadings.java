@@ -395,7 +395,7 @@ public final class CsvReadings {
         return Optional.empty();
       }
     }
-    Set<String> rounded = rounded(typed);
+    Set<String> rounded = rounded(leading, typed);
     return Optional.of(
         reading(
             options + types(column -> rounded.contains(column.name())),
@@ -406,7 +406,7 @@ public final class CsvReadings {
   /**
    * Returns the columns whose fractions lie beyond DuckDB's sample, so that it would round them.
    */
-  private Set<String> rounded(Sniffed ofLeading) {
+  private Set<String> rounded(TableLook leading, Sniffed ofLeading) {
     long rows =
         tables.stream().mapToLong(table -> table.top().firstDataRow() + table.headRows()).sum();
     if (looks.size() > 1
@@ -416,7 +416,6 @@ public final class CsvReadings {
       return Set.of();
     }
     // A column that is empty in a short first file gets its type from the heads of later ones.
-    TableLook leading = leading();
     boolean looksFurther = lookOf(leading).whole() && leading.headRows() < ROWS_DUCKDB_SNIFFS;
     return allColumns()
         .filter(column -> "DOUBLE".equals(column.type()))
@@ -604,14 +603,14 @@ public final class CsvReadings {
   }
 
   private Stream<Remark> findings(Optional<Sniffed> sniffed) {
+    String leading = tables.isEmpty() ? "" : leading().file();
     return Stream.concat(
         tables.stream().flatMap(table -> table.remarks().stream()),
         allColumns()
             .flatMap(
                 column ->
                     column
-                        .remarks(
-                            sniffed.flatMap(all -> all.column(column.name())), leading().file())
+                        .remarks(sniffed.flatMap(all -> all.column(column.name())), leading)
                         .stream()));
   }
 

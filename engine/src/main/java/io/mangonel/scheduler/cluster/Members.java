@@ -63,7 +63,6 @@ public final class Members implements AutoCloseable {
   private volatile Supplier<List<Event.Orphan>> knownOrphans = List::of;
   private final AtomicLong gone = new AtomicLong();
   private volatile long goneAtNs;
-  private final long startedNs = System.nanoTime();
 
   /** A scheduler that is registered, and where it listens. */
   public record Other(Incarnation incarnation, HostPort address) {}
@@ -270,12 +269,6 @@ public final class Members implements AutoCloseable {
     return gone.get() > 0
         && System.nanoTime() - goneAtNs
             < TimeUnit.MILLISECONDS.toNanos(ShellLimits.REATTACH_WAIT_MS);
-  }
-
-  /** Whether this scheduler started so recently that it may still be taking jobs over. */
-  public boolean isNew() {
-    return System.nanoTime() - startedNs
-        < TimeUnit.MILLISECONDS.toNanos(ShellLimits.REATTACH_WAIT_MS);
   }
 
   /** Returns the schedulers of the last list, except {@code self}. */

@@ -105,8 +105,7 @@ public final class Reattachment {
         LOG.info("job {} is its client's again: the statement was sent again", search.job.get());
         return new Earlier.Found(search.job.get());
       }
-      boolean unsure =
-          !search.silent.isEmpty() || members.isOneJustGone() || (writes && members.isNew());
+      boolean unsure = !search.silent.isEmpty() || members.isOneJustGone();
       List<StoredState.Header> open =
           unsure || writes
               ? open(

@@ -45,6 +45,15 @@ record Certificates(Path authority, Path certificate, Path key, Path stranger) {
         certificate(keys, "stranger", directory));
   }
 
+  /** Returns the options of an etcd that shows this certificate and asks its clients for one. */
+  List<String> etcdOptions() {
+    return List.of(
+        "--client-cert-auth",
+        "--trusted-ca-file=" + authority,
+        "--cert-file=" + certificate,
+        "--key-file=" + key);
+  }
+
   private static void generate(Path store, String name, String... options) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());

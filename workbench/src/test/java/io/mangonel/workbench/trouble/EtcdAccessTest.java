@@ -58,12 +58,7 @@ class EtcdAccessTest {
   static void start() throws Exception {
     Path executable = RequiredEtcd.executable();
     files = Certificates.make(directory.resolve("certificates"));
-    List<String> options =
-        List.of(
-            "--client-cert-auth",
-            "--trusted-ca-file=" + files.authority(),
-            "--cert-file=" + files.certificate(),
-            "--key-file=" + files.key());
+    List<String> options = files.etcdOptions();
     EtcdMembers started =
         EtcdMembers.start(
             executable, directory.resolve("etcd"), EtcdMembers.Setup.of(1).withTls(options));
@@ -151,12 +146,7 @@ class EtcdAccessTest {
   @Test
   void renewedCertificatesAreUsedForUpkeepToo(@TempDir Path own) throws Exception {
     Certificates used = Certificates.make(own.resolve("used"));
-    var options =
-        List.of(
-            "--client-cert-auth",
-            "--trusted-ca-file=" + used.authority(),
-            "--cert-file=" + used.certificate(),
-            "--key-file=" + used.key());
+    List<String> options = used.etcdOptions();
     var settings =
         new EtcdAccess.Settings(
             EtcdAccess.Settings.STANDARD_PREFIX,
