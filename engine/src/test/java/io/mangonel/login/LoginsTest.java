@@ -490,7 +490,6 @@ class LoginsTest {
   @Test
   void aBrowserLogsInAndOut() throws Exception {
     try (Browser browser = Browser.start(directory.resolve("profile"))) {
-      browser.acceptAnyCertificate();
       browser.open(cluster.page() + "/#/sql");
       browser.click("#login-user");
       browser.type("ada");

@@ -81,7 +81,6 @@ final class UserTotalsTest {
   @Test
   void thePageShowsAllUsersOnlyToAnAdmin() throws Exception {
     try (Browser browser = Browser.start(cluster.file("profile"))) {
-      browser.acceptAnyCertificate();
       browser.open(cluster.page() + "/#/jobs");
       assertThat(shown(browser, "root"))
           .containsPattern("Bytes read\\s+ada\t1\t1\t[1-4]\t")

@@ -86,6 +86,9 @@ public final class Browser implements AutoCloseable {
                 "--disable-background-networking",
                 "--disable-component-update",
                 "--no-first-run",
+                // Tests make their own authority. The protocol's command for this holds for one
+                // tab, and would serve a second only while that finds an idle connection.
+                "--ignore-certificate-errors",
                 "--force-color-profile=srgb",
                 "--remote-debugging-port=0",
                 "--window-size=1280,900",
@@ -199,11 +202,6 @@ public final class Browser implements AutoCloseable {
     } catch (InterruptedException | ExecutionException | TimeoutException e) {
       throw new IllegalStateException(method + " was not answered", e);
     }
-  }
-
-  /** Lets it open a server whose authority the test has made. */
-  public void acceptAnyCertificate() {
-    call("Security.setIgnoreCertificateErrors", JSON.createObjectNode().put("ignore", true));
   }
 
   /** Opens an address; does not wait for what it shows. */
