@@ -44,7 +44,7 @@ public final class Checksums {
   }
 
   /** Whether {@code path} has the size and checksum of {@code file}. */
-  boolean isIntact(Path path, OutputFile file) throws IOException {
+  public boolean isIntact(Path path, OutputFile file) throws IOException {
     return Files.size(path) == file.bytes() && isIntact(path, file.checksum());
   }
 

@@ -2,7 +2,10 @@ package io.mangonel.web;
 
 import io.mangonel.files.NamedPipe;
 import io.mangonel.files.ScratchDirectory;
+import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Sql;
+import io.mangonel.planner.ir.TypeText;
+import io.mangonel.planner.ir.Types;
 import io.mangonel.planner.stage.QueryPlan.ResultColumn;
 import java.io.FileInputStream;
 import java.io.IOException;
@@ -18,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.stream.Stream;
 import org.apache.arrow.c.ArrowArrayStream;
 import org.apache.arrow.c.Data;
 import org.apache.arrow.memory.BufferAllocator;
@@ -28,8 +32,9 @@ import org.duckdb.DuckDBConnection;
  * pipe: a download takes no room on the scheduler's disk, and goes at the pace of its client.
  */
 final class ParquetStream {
-  /** Arrow carries these types as text, also in lists, but Parquet has them. */
-  private static final Set<String> RESTORED_TYPES = Set.of("UUID", "JSON");
+  /** Arrow carries these types as text, also in lists and structs, but Parquet has them. */
+  private static final Set<DataType> RESTORED_TYPES =
+      Set.of(new DataType.Simple("UUID"), new DataType.Simple("JSON"));
 
   private ParquetStream() {}
 
@@ -108,10 +113,50 @@ final class ParquetStream {
   private static String selected(List<ResultColumn> columns) {
     List<String> selected = new ArrayList<>();
     for (ResultColumn column : columns) {
-      String cast =
-          RESTORED_TYPES.contains(column.type().replace("[]", "")) ? "::" + column.type() : "";
+      DataType type = TypeText.parse(column.clientType());
+      String cast = needsCast(type) ? "::" + exact(type).sql() : "";
       selected.add("#" + (selected.size() + 1) + cast + " AS " + Sql.identifier(column.name()));
     }
     return String.join(", ", selected);
+  }
+
+  /** Parquet needs the names that Arrow has given to the fields of an unnamed struct. */
+  private static boolean needsCast(DataType type) {
+    return withParts(type).anyMatch(RESTORED_TYPES::contains)
+        && withParts(type).noneMatch(ParquetStream::isUnnamed);
+  }
+
+  private static boolean isUnnamed(DataType type) {
+    return type instanceof DataType.Struct(var fields)
+        && fields.stream().allMatch(field -> field.name().isEmpty());
+  }
+
+  private static Stream<DataType> withParts(DataType type) {
+    Stream<DataType> parts =
+        switch (type) {
+          case DataType.Simple _, DataType.Decimal _, DataType.EnumOf _, DataType.Union _ ->
+              Stream.empty();
+          case DataType.ListOf list -> Stream.of(list.element());
+          case DataType.ArrayOf array -> Stream.of(array.element());
+          case DataType.MapOf map -> Stream.of(map.key(), map.value());
+          case DataType.Struct struct -> struct.fields().stream().map(DataType.Field::type);
+        };
+    return Stream.concat(Stream.of(type), parts.flatMap(ParquetStream::withParts));
+  }
+
+  /** Leaves each HUGEINT the decimal that it is in Arrow, because DuckDB would write a double. */
+  private static DataType exact(DataType type) {
+    return switch (type) {
+      case DataType.Simple _ when type.equals(Types.HUGEINT) -> new DataType.Decimal(38, 0);
+      case DataType.Simple _, DataType.Decimal _, DataType.EnumOf _, DataType.Union _ -> type;
+      case DataType.ListOf list -> new DataType.ListOf(exact(list.element()));
+      case DataType.ArrayOf array -> new DataType.ArrayOf(exact(array.element()), array.size());
+      case DataType.MapOf map -> new DataType.MapOf(exact(map.key()), exact(map.value()));
+      case DataType.Struct struct ->
+          new DataType.Struct(
+              struct.fields().stream()
+                  .map(field -> new DataType.Field(field.name(), exact(field.type())))
+                  .toList());
+    };
   }
 }

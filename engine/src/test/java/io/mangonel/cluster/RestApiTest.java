@@ -297,7 +297,9 @@ class RestApiTest {
     String sql =
         """
     SELECT i, i AS i, md5(i::VARCHAR)::UUID AS "it's ""a"" %s", 0.1::DECIMAL(38,20) AS d,
-      [i, NULL] AS l, {a: 'é', b: true} AS s, to_timestamp(i) AS t, '[1]'::JSON AS j, [j] AS js
+      [i, NULL] AS l, {a: 'é', b: true} AS s, to_timestamp(i) AS t, '[1]'::JSON AS j, [j] AS js,
+      {u: md5('a')::UUID, j: j, "n, o": 1.5, t: t} AS su,
+      MAP {md5('a')::UUID: {j: js}} AS m
     """
             + "FROM range("
             + count
@@ -306,6 +308,18 @@ class RestApiTest {
     assertThat(client.send(download(job(sql), "parquet"), BodyHandlers.ofFile(file)).statusCode())
         .isEqualTo(200);
     assertThat(digest("FROM '" + file + "'")).isEqualTo(digest(sql));
+  }
+
+  @Test
+  void aParquetDownloadKeepsWhatStandsBesideAUuid() throws Exception {
+    String uuid = "md5('a')::UUID";
+    String sql = "SELECT {u: %s, n: 9007199254740993::%s} AS s";
+    Path file = directory.resolve("beside.parquet");
+    client.send(
+        download(job(sql.formatted(uuid, "HUGEINT")), "parquet"), BodyHandlers.ofFile(file));
+    assertThat(digest("FROM '" + file + "'")).isEqualTo(digest(sql.formatted(uuid, "DECIMAL(38)")));
+    assertThat(send(download(job("SELECT row(1, " + uuid + ")"), "parquet")).statusCode())
+        .isEqualTo(200);
   }
 
   /** The columns and a hash of the rows in their order, as a plain DuckDB reads them. */

@@ -190,12 +190,13 @@ final class OutputWriter {
     }
     List<OutputFile> files = new ArrayList<>();
     long bytes = 0;
+    // Only its content tells one local file from the one that it replaces.
+    boolean keepsItsName = !output.target().inStore() && !output.target().directory();
     for (Path path : written.stream().sorted().toList()) {
       long size = Files.size(path);
       long rows = files.isEmpty() ? count : 0; // DuckDB tells their sum.
-      files.add(
-          new OutputFile(
-              OutputFile.ALL_PARTITIONS, path.toString(), rows, size, OutputFile.NO_CHECKSUM));
+      long checksum = keepsItsName ? Checksums.of(path) : OutputFile.NO_CHECKSUM;
+      files.add(new OutputFile(OutputFile.ALL_PARTITIONS, path.toString(), rows, size, checksum));
       bytes += size;
     }
     TaskOutput made = profile.output(files, Bytes.EMPTY, count, bytes);

@@ -8,6 +8,7 @@ import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.files.DirectoryLock;
 import io.mangonel.planner.stage.WriteTarget;
 import io.mangonel.planner.stage.WriteTarget.IfExists;
+import io.mangonel.shuffle.Checksums;
 import io.mangonel.shuffle.ShuffleDirectory;
 import io.mangonel.shuffle.StagedFiles;
 import java.io.IOException;
@@ -22,11 +23,8 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -49,10 +47,11 @@ public final class Publisher {
   private final Staging staging;
   private final ExecutorId self;
   private final Path path;
-  private final Map<Path, Path> names = new LinkedHashMap<>(); // From staged to last.
-  private final Map<Path, ExecutorId> writers = new TreeMap<>();
+  private final List<Written> files = new ArrayList<>();
   private long rows;
   private long newestWriteEpoch;
+
+  private record Written(Path staged, Path last, ExecutorId writer, OutputFile output) {}
 
   /**
    * @param inputs what the winners wrote, in order of partition
@@ -69,8 +68,8 @@ public final class Publisher {
       for (OutputFile file : input.files()) {
         Path staged = Path.of(file.path());
         Path inJob = staging.root().relativize(staged);
-        names.put(staged, Path.of(finalNames.next(inJob.subpath(1, inJob.getNameCount()))));
-        writers.put(staged, input.executor());
+        Path last = Path.of(finalNames.next(inJob.subpath(1, inJob.getNameCount())));
+        files.add(new Written(staged, last, input.executor(), file));
         rows += file.rows();
       }
     }
@@ -89,10 +88,10 @@ public final class Publisher {
    *     to be seen from here
    */
   public long publish(TaskAttemptId attempt) throws IOException, RefusedException {
+    checkTarget();
     // Unless another attempt may have come first, a file at a last name is the old one. A former
     // owner may have launched attempts that its successor does not count.
     checkVisible(attempt.attempt() > 0 || attempt.launchEpoch() != newestWriteEpoch);
-    checkTarget();
     if (!target.directory()) {
       return renameAll();
     }
@@ -112,8 +111,8 @@ public final class Publisher {
 
   private long renameAll() throws IOException {
     var changed = new TreeSet<Path>();
-    for (var entry : names.entrySet()) {
-      changed.add(rename(entry.getKey(), entry.getValue()));
+    for (Written file : files) {
+      changed.add(rename(file.staged(), file.last()));
     }
     for (Path directory : changed) {
       Staging.forceOne(directory);
@@ -124,21 +123,39 @@ public final class Publisher {
     return rows;
   }
 
-  private void checkVisible(boolean mayBeRenamed) throws RefusedException {
-    for (var entry : names.entrySet()) {
-      if (!exists(entry.getKey()) && !(mayBeRenamed && exists(entry.getValue()))) {
+  private void checkVisible(boolean mayBeRenamed) throws IOException, RefusedException {
+    for (Written file : files) {
+      if (!exists(file.staged()) && !(mayBeRenamed && isRenamed(file))) {
         throw new RefusedException(
             """
             executor %s does not see %s, which executor %s wrote: what a statement writes to \
             (--data-dirs) has to be one directory for all executors"""
-                .formatted(self, entry.getKey(), writers.get(entry.getKey())));
+                .formatted(self, file.staged(), file.writer()));
       }
     }
   }
 
+  /**
+   * Returns whether a staged file has its last name. In a directory no other job gives that name,
+   * but a target that is one file may still be the old one.
+   */
+  private boolean isRenamed(Written file) throws IOException, RefusedException {
+    if (!exists(file.last())) {
+      return false;
+    }
+    if (target.directory() || new Checksums().isIntact(file.last(), file.output())) {
+      return true;
+    }
+    throw new RefusedException(
+        """
+        '%s' does not hold this statement's rows: another writer has replaced them, or executor \
+        %s does not see what executor %s wrote (--data-dirs has to be one directory for all)"""
+            .formatted(file.last(), self, file.writer()));
+  }
+
   private void checkTarget() throws RefusedException {
-    for (Path name : names.values()) {
-      staging.requireInside(name);
+    for (Written file : files) {
+      staging.requireInside(file.last());
     }
     if (target.directory()) {
       if (exists(path) && !Files.isDirectory(path)) {
@@ -155,9 +172,9 @@ public final class Publisher {
 
   /** What is in the directory and is not of this job; hidden directories of other jobs stay. */
   private List<Path> foreign() throws IOException {
-    var files = new ArrayList<Path>();
+    var found = new ArrayList<Path>();
     if (!exists(path)) {
-      return files;
+      return found;
     }
     Files.walkFileTree(
         path.toRealPath(),
@@ -170,7 +187,7 @@ public final class Publisher {
           @Override
           public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
             if (!isOurs(file)) {
-              files.add(file);
+              found.add(file);
             }
             return FileVisitResult.CONTINUE;
           }
@@ -181,7 +198,7 @@ public final class Publisher {
             return unlessHarmless(file, failure);
           }
         });
-    return files;
+    return found;
   }
 
   /** Hidden directories are of jobs, this one or others: what they hold is not the target's. */

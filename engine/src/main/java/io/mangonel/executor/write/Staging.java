@@ -14,6 +14,7 @@ import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
@@ -31,6 +32,8 @@ import org.slf4j.LoggerFactory;
 public final class Staging {
   /** No statement writes nothing for so long. */
   static final long ABANDONED_MS = Duration.ofDays(7).toMillis();
+
+  private static final int CREATE_TRIES_MAX = 100;
 
   private static final Logger LOG = LoggerFactory.getLogger(Staging.class);
 
@@ -107,10 +110,23 @@ public final class Staging {
     StagedFiles.note(own, staged);
     try {
       ShuffleDirectory.delete(staged);
-      return Files.createDirectories(staged);
+      return createBesideOthers(staged);
     } catch (IOException failed) {
       String why = FileProblem.reason(root, failed);
       throw new IOException("cannot write to " + target.parent() + ": " + why, failed);
+    }
+  }
+
+  /** Another attempt that is discarded removes the job's directory if it finds that empty. */
+  private static Path createBesideOthers(Path staged) throws IOException {
+    for (int tries = 1; ; tries++) {
+      try {
+        return Files.createDirectories(staged);
+      } catch (NoSuchFileException removed) {
+        if (tries == CREATE_TRIES_MAX) {
+          throw removed;
+        }
+      }
     }
   }
 

@@ -16,14 +16,17 @@ import io.mangonel.planner.stage.WriteTarget.IfExists;
 import io.mangonel.shuffle.ShuffleDirectory;
 import io.mangonel.shuffle.StagedFiles;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -68,15 +71,25 @@ class PublisherTest {
                                 OutputFile.ALL_PARTITIONS,
                                 hidden.resolve(p + ".0/rows").toString(),
                                 5,
-                                1,
-                                OutputFile.NO_CHECKSUM))))
+                                rows(p).length,
+                                checksum(rows(p))))))
             .toList());
+  }
+
+  private static byte[] rows(int task) {
+    return ("rows of " + task).getBytes(StandardCharsets.UTF_8);
+  }
+
+  private static long checksum(byte[] content) {
+    var checksum = new CRC32C();
+    checksum.update(content);
+    return checksum.getValue();
   }
 
   private void write(int tasks) throws IOException {
     for (int p = 0; p < tasks; p++) {
       Path attempt = Files.createDirectories(data.resolve(".mangonel-j1/" + p + ".0"));
-      Files.writeString(attempt.resolve("rows"), "rows of " + p);
+      Files.write(attempt.resolve("rows"), rows(p));
     }
     Path loser = Files.createDirectories(data.resolve(".mangonel-j1/0.1"));
     Files.writeString(loser.resolve("rows"), "other rows of 0");
@@ -117,8 +130,9 @@ class PublisherTest {
     assertThat(publisher(file(), 1).publish(LATER)).isEqualTo(5);
     assertThat(data.resolve("x.csv")).hasContent("rows of 0");
 
-    Files.writeString(data.resolve("x.csv"), "newer");
     assertThat(late.publish(LATER)).isEqualTo(5);
+    Files.writeString(data.resolve("x.csv"), "newer");
+    assertThatThrownBy(() -> late.publish(LATER)).hasMessageContaining("another writer");
     assertThat(data.resolve("x.csv")).hasContent("newer");
     assertThat(all()).containsExactly("x.csv");
   }
@@ -208,14 +222,45 @@ class PublisherTest {
   }
 
   @Test
-  void anOldFileIsNotTakenForTheNewOneUnlessAnEarlierAttemptMayHaveRenamedThat() throws Exception {
-    Files.writeString(data.resolve("x.csv"), "old");
+  void anOldFileIsNotTakenForTheNewOne() throws Exception {
+    Files.writeString(data.resolve("x.csv"), "rows of 9");
 
     assertThatThrownBy(() -> publisher(file(), 1).publish(publishing(1, 0)))
         .isInstanceOf(RefusedException.class)
         .hasMessageContaining("executor e1 does not see");
     for (TaskAttemptId later : List.of(publishing(1, 1), publishing(2, 0))) {
+      Files.writeString(data.resolve("x.csv"), "rows of 9");
+      assertThatThrownBy(() -> publisher(file(), 1).publish(later))
+          .isInstanceOf(RefusedException.class)
+          .hasMessageContaining("does not hold this statement's rows");
+      Files.write(data.resolve("x.csv"), rows(0));
       assertThat(publisher(file(), 1).publish(later)).isEqualTo(5);
+    }
+  }
+
+  @Test
+  void anAttemptMakesItsDirectoryWhileOthersAreDiscarded() throws Exception {
+    var shuffle = ShuffleDirectory.open(directory.resolve("shuffle"));
+    var staging = new Staging(file(), JOB, List.of(data));
+    var done = new AtomicBoolean();
+    var discarding =
+        new FutureTask<>(
+            () -> {
+              while (!done.get()) {
+                StagedFiles.discard(data.resolve(".mangonel-j1/other"));
+              }
+              return true;
+            });
+    Thread.ofPlatform().start(discarding);
+    try {
+      for (int i = 0; i < 300; i++) {
+        Path staged = staging.create(LATER, shuffle);
+        assertThat(staged).isDirectory();
+        StagedFiles.discard(staged);
+      }
+    } finally {
+      done.set(true);
+      discarding.get();
     }
   }
 
