@@ -129,7 +129,7 @@
           <version>3.5.5</version>
           <configuration>
             <!-- The tests' files stay out of Surefire's own directory: it fails if one vanishes while it cleans up. -->
-            <argLine>-Xmx3g ${test.compiler.options} ${test.archive.options} ${mangonel.jvm.options} ${format.jvm.options} -Djava.io.tmpdir=${project.build.directory}/tmp</argLine>
+            <argLine>-Xmx3g ${test.compiler.options} ${test.archive.options} ${mangonel.jvm.options} ${format.jvm.options} "-Djava.io.tmpdir=${project.build.directory}/tmp"</argLine>
             <forkedProcessTimeoutInSeconds>${mangonel.tests.maxSeconds}</forkedProcessTimeoutInSeconds>
             <forkedProcessExitTimeoutInSeconds>60</forkedProcessExitTimeoutInSeconds>
             <properties>

@@ -12,7 +12,7 @@
 
   <properties>
     <!-- Servers inherit these options from the tests' JVM. QuickServers makes the archive. -->
-    <test.archive.options>-XX:SharedArchiveFile=${project.build.directory}/servers.jsa -Xlog:cds*=off,aot*=off</test.archive.options>
+    <test.archive.options>"-XX:SharedArchiveFile=${project.build.directory}/servers.jsa" -Xlog:cds*=off,aot*=off</test.archive.options>
   </properties>
 
   <dependencies>

@@ -6,7 +6,7 @@ import {badge, cancel, confirmCancel} from './jobs.js';
 import {bytes, cancellable, count, counted, duration, jobDuration, running, shortId, shownState, time}
     from './format.js';
 import {failed, Graph, stageState} from './graph.js';
-import {stageColour, Timeline} from './timeline.js';
+import {attemptNumbers, stageColour, Timeline} from './timeline.js';
 import {sqlBlock} from './highlight.js';
 import {downloads} from './download.js';
 import {usagePanel} from './usage.js';
@@ -133,8 +133,9 @@ export function open(main, id) {
     }
     incomplete.hidden = job.history_complete || job.attempts.length === 0;
     if (job.stages.length === 0) {
-      show(graphHost, h('p', {class: 'note'},
-          running(job.state) ? 'It is being planned.' : 'Its stages are no longer kept, or it was never planned.'));
+      const why = job.started_ms !== null ? 'Its stages are no longer kept, or not shown to you.' :
+        running(job.state) ? 'It is being planned.' : 'Its stages are no longer kept, or it was never planned.';
+      show(graphHost, h('p', {class: 'note'}, why));
       graph.shape = '';
     } else {
       const broken = job.state === 'FAILED' && job.attempts.findLast(failed);
@@ -191,19 +192,21 @@ export function open(main, id) {
       (row, task) => {
         const attempt = last.get(task.partition);
         const timed = attempt && attempt.started_ms !== null && task.state !== 'waiting';
-        const values = [task.partition, task.state, task.executor ? shortId(task.executor) : '',
+        const state = task.state === 'running' && job.ended_ms !== null ? 'stopped' : task.state;
+        const values = [task.partition, state, task.executor ? shortId(task.executor) : '',
           timed ? duration((attempt.ended_ms ?? Math.max(serverNow(),
               attempt.started_ms)) - attempt.started_ms) : '',
           task.state === 'done' ? count(task.rows) : '', task.state === 'done' ? bytes(task.bytes) : '',
               task.failed_attempts || ''];
         values.forEach((value, i) => text(row.children[i], value));
-        row.dataset.state = task.state;
+        row.dataset.state = state;
       });
   }
 
   function paintFailures() {
     const broken = job.attempts.filter(failed);
-    const again = job.attempts.filter((attempt) => attempt.attempt > 0).length;
+    const numbers = attemptNumbers(job.attempts);
+    const again = [...numbers.values()].filter((number) => number > 1).length;
     failures.hidden = broken.length === 0;
     if (broken.length === 0 || failures.dataset.count === `${broken.length} ${again}`) return;
     failures.dataset.count = `${broken.length} ${again}`;
@@ -213,7 +216,7 @@ export function open(main, id) {
         h('thead', null, h('tr', null,
             ['Task', 'Attempt', 'Why', 'Executor', 'Message'].map((name) => h('th', {scope: 'col'}, name)))),
         h('tbody', null, broken.slice(-FAILURES_SHOWN).reverse().map((attempt) => h('tr', null,
-          h('td', null, `${attempt.stage}.${attempt.partition}`), h('td', null, attempt.attempt + 1),
+          h('td', null, `${attempt.stage}.${attempt.partition}`), h('td', null, numbers.get(attempt)),
           h('td', null, attempt.outcome.toLowerCase().replaceAll('_', ' ')),
               h('td', null, shortId(attempt.executor)), h('td', {class: 'wrap'}, attempt.message ?? '')))))));
   }

@@ -9,7 +9,6 @@ const LABEL_NARROW = 96;
 const TOP = 46;
 const GROUP_GAP = 8;
 const OWNER_LABEL = 180;
-const DRAWN_MAX = 1500;
 const BAR_MIN = 2;
 const STAGE_COLOURS = 8;
 
@@ -50,13 +49,27 @@ function lanes(attempts, end) {
 const words = {SUCCEEDED: 'done', RUNNING: 'running', JOB_ENDED: 'stopped with the job'};
 
 /**
+ * Numbers the attempts of each task from 1. Their ids count on across a job's plans.
+ * @param {Api['Attempt'][]} attempts
+ */
+export function attemptNumbers(attempts) {
+  const seen = new Map();
+  return new Map(attempts.map((attempt) => {
+    const task = `${attempt.stage} ${attempt.partition}`;
+    seen.set(task, (seen.get(task) ?? 0) + 1);
+    return [attempt, Number(seen.get(task))];
+  }));
+}
+
+/**
  * @param {Timed} attempt
+ * @param {number | undefined} number
  * @param {number} now
  */
-function describe(attempt, now) {
+function describe(attempt, number, now) {
   const end = attempt.ended_ms ?? now;
   const how = words[attempt.outcome] ?? attempt.outcome.toLowerCase().replaceAll('_', ' ');
-  return `Stage ${attempt.stage}, task ${attempt.partition}, attempt ${attempt.attempt + 1}: ${how}, ${duration(end - attempt.started_ms)}` +
+  return `Stage ${attempt.stage}, task ${attempt.partition}, attempt ${number}: ${how}, ${duration(end - attempt.started_ms)}` +
     `, started by scheduler ${shortId(attempt.launcher)}` + (attempt.message ? `\n${attempt.message}` : '');
 }
 
@@ -70,6 +83,7 @@ export class Timeline {
     this.onSelect = onSelect;
     this.width = 0;
     this.now = 0;
+    this.numbers = attemptNumbers([]);
     this.watch = new ResizeObserver(() => {
       if (this.job && Math.abs(host.clientWidth - this.width) > 1) this.draw();
     });
@@ -87,16 +101,19 @@ export class Timeline {
   update(job, now) {
     this.job = job;
     this.now = now;
+    this.numbers = attemptNumbers(job.attempts);
     this.draw();
   }
 
   draw() {
     const {job, now} = this;
     if (!job) return;
-    const timed = job.attempts.filter(isTimed).slice(-DRAWN_MAX);
+    const timed = job.attempts.filter(isTimed);
     this.width = this.host.clientWidth;
     if (timed.length === 0) {
-      show(this.host, h('p', {class: 'note'}, 'No task has run yet.'));
+      const ran = job.done_tasks > 0 || job.state === 'COMPLETED';
+      const none = job.ended_ms === null ? 'No task has run yet.' : 'No attempt of a task is known.';
+      show(this.host, h('p', {class: 'note'}, ran ? 'Its attempts are no longer kept, or not shown to you.' : none));
       return;
     }
     const begin = Math.min(job.submitted_ms, ...timed.map((attempt) => attempt.started_ms));
@@ -195,6 +212,6 @@ export class Timeline {
       x: start, y: y + 2, width, height: LANE - 4, rx: 2,
       class: `attempt ${failed ? 'failed' : stageColour(attempt.stage)} ${attempt.outcome === 'RUNNING' ? 'live' : ''} ${attempt.outcome === 'JOB_ENDED' ? 'stopped' : ''}`,
       onclick: () => this.onSelect(attempt.stage),
-    }, s('title', null, describe(attempt, now)));
+    }, s('title', null, describe(attempt, this.numbers.get(attempt), now)));
   }
 }

@@ -18,6 +18,9 @@ public final class StagedFiles {
   /** The directory beside the staged files into which OVERWRITE moves the old ones. */
   public static final String REPLACED = "replaced";
 
+  /** The file beside that directory which stops a late attempt of a job that has failed. */
+  public static final String ENDED = "ended";
+
   private StagedFiles() {}
 
   /**
@@ -50,10 +53,17 @@ public final class StagedFiles {
    */
   static void deleteJob(Path attempt) throws IOException {
     Path staged = of(attempt).orElse(null);
-    if (staged != null
-        && staged.getParent() != null
-        && !Files.exists(staged.resolveSibling(REPLACED))) {
+    if (staged == null || staged.getParent() == null) {
+      return;
+    }
+    if (!Files.exists(staged.resolveSibling(REPLACED))) {
       ShuffleDirectory.delete(staged.getParent());
+      return;
+    }
+    try {
+      Files.write(staged.resolveSibling(ENDED), new byte[0]);
+    } catch (IOException unwritable) {
+      // The fault that failed the job may last, and must not keep its other files from going.
     }
   }
 

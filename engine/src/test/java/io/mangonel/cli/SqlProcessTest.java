@@ -129,6 +129,20 @@ class SqlProcessTest {
   }
 
   @Test
+  void tablesOfMarkdownStandApart() throws Exception {
+    Files.writeString(directory.resolve("two.sql"), "SELECT 1 AS a; SELECT 2 AS b;");
+    assertThat(finished("sql", "--format", "markdown", "-f", "two.sql").output())
+        .isEqualTo("| a |\n|---:|\n| 1 |\n\n| b |\n|---:|\n| 2 |\n");
+  }
+
+  @Test
+  void aStatementIsNotTakenForPartOfAFilesName() throws Exception {
+    MangonelProcess refused = finished("sql", "-c", "\\o out.csv; SELECT 42");
+    assertThat(refused.process().exitValue()).isEqualTo(2);
+    assertThat(refused.errors()).contains("on the next line");
+  }
+
+  @Test
   void standardInputIsAScriptToo() throws Exception {
     MangonelProcess piped = start("sql", "--format", "ndjson");
     try (Writer in = piped.process().outputWriter()) {

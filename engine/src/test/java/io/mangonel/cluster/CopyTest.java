@@ -104,7 +104,7 @@ class CopyTest {
     try (var cluster = cluster()) {
       cluster.rows(
           "COPY (SELECT 1 AS n, 1 AS k) TO 'old' (FORMAT parquet, PARTITION_BY k)", Map.of());
-      String rows = "SELECT 2 AS n, 2 AS k, * FROM (" + SlowStatement.of("long", 3) + ")";
+      String rows = "SELECT 2 AS n, 2 AS k, * FROM (" + SlowStatement.of("long", 8) + ")";
       JobId copy =
           cluster.submit("COPY (" + rows + ") TO 'new' (FORMAT parquet, PARTITION_BY k)", Map.of());
       List<JobId> endless =

@@ -401,6 +401,44 @@ class LauncherTest {
   }
 
   @Test
+  void aSourceThatComesBackWithAnOldTimeIsCompiled() throws Exception {
+    prepared();
+    shell("cd checkout/engine/src/main; echo another >Source; touch -d yesterday Source");
+    assertThat(run(Map.of(), "sql").code()).isZero();
+    assertThat(takeWork()).containsExactly("compile engine");
+  }
+
+  @Test
+  void aLibraryThatIsGoneIsFetchedAgain() throws Exception {
+    prepared();
+    shell("rm user/rocksdbjni-11.jar");
+    assertThat(run(Map.of(), "sql").err()).contains("building");
+  }
+
+  @Test
+  void aLockThatCannotBeHadIsNotWaitedFor() throws Exception {
+    fresh();
+    shell("mkdir -p checkout/target/launcher/build.lock");
+    assertThat(run(Map.of(), "sql").err()).contains("cannot lock", "build.lock");
+  }
+
+  @Test
+  void aJavaHomeWithoutJavaIsNamed() throws Exception {
+    jdk("25");
+    built();
+    Outcome outcome = run(Map.of("MANGONEL_JAVA_HOME", "/nowhere"), "sql");
+    assertThat(outcome.err()).contains("there is no /nowhere/bin/java");
+    assertThat(outcome.out()).startsWith("java 25");
+  }
+
+  @Test
+  void aRelativeStartWorksWithCdpath() throws Exception {
+    jdk("25");
+    built();
+    shell("env -i PATH=$PWD/tools CDPATH=. MANGONEL_ARCHIVE=off checkout/mangonel sql | grep Main");
+  }
+
+  @Test
   void aFailedBuildShowsItsErrorsAndDoesNotCount() throws Exception {
     prepared();
     shell("echo another >checkout/engine/src/main/Source; touch user/fail");

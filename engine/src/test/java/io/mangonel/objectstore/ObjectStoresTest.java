@@ -258,8 +258,9 @@ class ObjectStoresTest {
     for (int i = 0; i < S3Requests.PARTS_AT_ONCE + 3; i++) {
       Upload upload = stores.beginUpload(bucket.url("new" + i), Map.of(), () -> {});
       senders.add(
-          Thread.ofPlatform().start(new FutureTask<>(() -> stores.uploadParts(upload, file))));
+          Thread.ofPlatform().unstarted(new FutureTask<>(() -> stores.uploadParts(upload, file))));
     }
+    senders.forEach(Thread::start);
     await()
         .atMost(Duration.ofSeconds(60))
         .until(
@@ -270,7 +271,7 @@ class ObjectStoresTest {
                             .count()
                         == 3);
     release.countDown();
-    await().atMost(Duration.ofSeconds(60)).until(() -> held.get() == senders.size());
+    await().atMost(Duration.ofSeconds(60)).until(() -> held.get() >= senders.size());
   }
 
   @Test

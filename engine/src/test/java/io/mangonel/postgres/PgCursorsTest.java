@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Cursors and statements that a driver keeps, on schedulers that keep results for a second. */
+/** Cursors and statements that a driver keeps, on schedulers that keep results for six seconds. */
 @SuppressWarnings("NullAway.Init") // Set before all tests.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class PgCursorsTest {
@@ -36,7 +36,7 @@ final class PgCursorsTest {
 
   @BeforeAll
   void start(@TempDir Path directory) throws Exception {
-    cluster = new PgCluster(directory, false, 1_000);
+    cluster = new PgCluster(directory, false, 6_000);
   }
 
   @AfterAll

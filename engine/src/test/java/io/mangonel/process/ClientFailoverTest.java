@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.apache.arrow.flight.FlightInfo;
 import org.apache.arrow.flight.FlightRuntimeException;
@@ -220,7 +221,12 @@ class ClientFailoverTest {
       byte[] job = first.start(sql).getAppMetadata();
       cluster.awaitRunning(1, sql);
       cluster.scheduler(0).pause();
-      FlightInfo again = second.start(sql);
+      // A takeover that is slow has the client told to send it again.
+      FlightInfo again =
+          await()
+              .atMost(BOUND)
+              .ignoreExceptionsMatching(e -> String.valueOf(e.getMessage()).contains("still open"))
+              .until(() -> second.start(sql), Objects::nonNull);
       assertThat(again.getAppMetadata()).isEqualTo(job);
       assertThat(second.read(again)).isEqualTo(1);
     } finally {

@@ -66,8 +66,12 @@ final class FetchCacheTest {
                 method,
                 ServerCalls.<FetchPartitionRequest, FetchPartitionResponse>asyncServerStreamingCall(
                     (request, observer) -> {
-                      calls.incrementAndGet();
+                      int call = calls.incrementAndGet();
                       if (request.getPath().startsWith("elsewhere")) {
+                        // However slow the test's thread is, not all fetches fail ahead of it.
+                        if (call > 100) {
+                          awaitRelease();
+                        }
                         observer.onError(Status.FAILED_PRECONDITION.asRuntimeException());
                         return;
                       }

@@ -52,9 +52,8 @@ final class JsonWriter implements RowWriter {
   @Override
   public void write(VectorSchemaRoot batch) throws IOException {
     for (int row = 0; row < batch.getRowCount(); row++) {
-      switch (shape) {
-        case ARRAY -> json.writeRaw(begun ? ",\n" : "[");
-        case LINES -> json.writeRaw(begun ? "\n" : "");
+      if (shape == Shape.ARRAY) {
+        json.writeRaw(begun ? ",\n" : "[");
       }
       begun = true;
       json.writeStartObject();
@@ -63,6 +62,9 @@ final class JsonWriter implements RowWriter {
         ValueText.write(ArrowValues.read(batch.getVector(column), row), json);
       }
       json.writeEndObject();
+      if (shape == Shape.LINES) {
+        json.writeRaw('\n');
+      }
     }
   }
 
@@ -73,12 +75,20 @@ final class JsonWriter implements RowWriter {
 
   @Override
   public void end(Footer footer) throws IOException {
-    switch (shape) {
-      case ARRAY -> json.writeRaw(begun ? "]\n" : "[]\n");
-      case LINES -> json.writeRaw(begun ? "\n" : "");
+    if (shape == Shape.ARRAY) {
+      json.writeRaw(begun ? "]\n" : "[]\n");
     }
     json.flush();
     out.flush();
+  }
+
+  /** An array stays open, so that no parser takes it for the whole answer. */
+  @Override
+  public void breakOff() throws IOException {
+    if (shape == Shape.ARRAY && begun) {
+      json.writeRaw('\n');
+    }
+    json.flush();
   }
 
   private static List<String> distinct(List<String> names) {

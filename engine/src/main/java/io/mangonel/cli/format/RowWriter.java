@@ -23,4 +23,7 @@ public sealed interface RowWriter
   default void end() throws IOException {
     end(Footer.PLAIN);
   }
+
+  /** Ends the last line of an answer that has failed. It is called in place of {@link #end}. */
+  default void breakOff() throws IOException {}
 }

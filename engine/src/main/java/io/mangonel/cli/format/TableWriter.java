@@ -116,16 +116,20 @@ final class TableWriter implements RowWriter {
   private void line(List<Cell> cells) throws IOException {
     StringBuilder line = new StringBuilder();
     int blanks = 0;
+    int spare = rows > measuredRows ? widths.spare(layout.columnsMax()) : 0;
     for (int i = 0; i < widths.widths().size(); i++) {
       Cell cell = cells.get(i);
       int width = widths.widths().get(i);
       boolean right = Cells.isNumber(fields.get(i));
-      // A number that is wider than those of the measured rows shifts its line.
+      // A value that is wider than those of the measured rows shifts its line: a text as far as
+      // the terminal has room, and a number in any case.
       String text =
           layout.columnsMax() == Integer.MAX_VALUE || (right && rows > measuredRows)
               ? cell.text()
-              : TextWidth.cut(cell.text(), width);
-      int padding = Math.max(0, width - TextWidth.width(text));
+              : TextWidth.cut(cell.text(), width + spare);
+      int taken = TextWidth.width(text);
+      spare = Math.max(0, spare - Math.max(0, taken - width));
+      int padding = Math.max(0, width - taken);
       separator(line, i == 0 ? " " : " | ", blanks);
       line.append(" ".repeat(right ? padding : 0));
       line.append(cell.absent() && layout.colored() ? Cells.dimmed(text) : text);

@@ -28,6 +28,15 @@ record Widths(List<Integer> widths, int columns) {
     return widths.size() == columns;
   }
 
+  /** Returns how much of a terminal's width the table leaves. */
+  int spare(int totalMax) {
+    int taken = frame(widths.size()) + (isWhole() ? 0 : MORE);
+    for (int width : widths) {
+      taken += width;
+    }
+    return Math.max(0, totalMax - taken);
+  }
+
   /**
    * Makes the table fit: long texts are cut first, then columns are left out from the right.
    *

@@ -7,7 +7,6 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.OutputStreamAppender;
 import ch.qos.logback.core.encoder.Encoder;
-import ch.qos.logback.core.rolling.FixedWindowRollingPolicy;
 import ch.qos.logback.core.rolling.RollingFileAppender;
 import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
 import ch.qos.logback.core.util.FileSize;
@@ -102,14 +101,10 @@ public final class ServerLogging {
   }
 
   /** A server lives for months: at a size the file is put aside, and the oldest of those goes. */
-  private static void bound(
-      LoggerContext context, RollingFileAppender<ILoggingEvent> appender, Path file) {
-    FixedWindowRollingPolicy window = new FixedWindowRollingPolicy();
+  static void bound(LoggerContext context, RollingFileAppender<ILoggingEvent> appender, Path file) {
+    var window = new NumberedFiles(file, OLD_FILES_MAX);
     window.setContext(context);
     window.setParent(appender);
-    window.setFileNamePattern(file.toString().replace("%", "\\%") + ".%i");
-    window.setMinIndex(1);
-    window.setMaxIndex(OLD_FILES_MAX);
     window.start();
     SizeBasedTriggeringPolicy<ILoggingEvent> size = new SizeBasedTriggeringPolicy<>();
     size.setContext(context);

@@ -32,8 +32,11 @@ public final class Fragments {
   /** The end of the last line. After a CR it is not yet known whether an LF follows. */
   private char lineEnd = '\n';
 
-  /** The start of a token in {@link #open}, ahead of which no statement ends. */
+  /** A place between the tokens of {@link #open}, ahead of which no statement ends. */
   private int scanned;
+
+  /** What must come before the string or comment at {@link #scanned} can end, if one is open. */
+  private String awaited = "";
 
   /** Number of the line on which {@link #open} begins. */
   private int openLine = 1;
@@ -88,8 +91,11 @@ public final class Fragments {
       openLine = linesRead;
     }
     open.append(line).append(lineEnd);
+    if (line.contains(awaited)) {
+      awaited = "";
+    }
     // Nothing else can end one.
-    if (line.indexOf(';') >= 0 && endsStatement()) {
+    if (awaited.isEmpty() && line.indexOf(';') >= 0 && endsStatement()) {
       takeStatements(false);
     }
   }
@@ -97,6 +103,7 @@ public final class Fragments {
   private void clear() {
     open.setLength(0);
     scanned = 0;
+    awaited = "";
   }
 
   /**
@@ -104,8 +111,17 @@ public final class Fragments {
    * string.
    */
   private boolean endsStatement() {
-    List<Token> tokens = Tokens.of(open.substring(scanned));
-    scanned += tokens.isEmpty() ? 0 : tokens.getLast().start();
+    Tokens.Scan scan = Tokens.scan(open.substring(scanned));
+    List<Token> tokens = scan.tokens();
+    awaited =
+        switch (scan.open()) {
+          case NOTHING -> "";
+          case STRING -> "'";
+          case QUOTED_IDENTIFIER -> "\"";
+          case DOLLAR_QUOTE -> "$";
+          case COMMENT -> "*/";
+        };
+    scanned = awaited.isEmpty() ? open.length() : scanned + tokens.getLast().start();
     return tokens.stream().anyMatch(token -> token.isSymbol(';'));
   }
 
@@ -116,7 +132,9 @@ public final class Fragments {
       if (range.ended || all) {
         String sql = text.substring(range.start, range.end).strip();
         int end = range.end + (range.ended ? 1 : 0);
-        ready.add(new Fragment.Statement(sql, openLine + lines(text, taken, range.content)));
+        int line = openLine + lines(text, taken, range.content);
+        boolean command = isCommand(sql) && lines(sql, 0, sql.length()) == 0;
+        ready.add(command ? new Fragment.Command(sql, line) : new Fragment.Statement(sql, line));
         openLine += lines(text, taken, end);
         taken = end;
       }

@@ -171,7 +171,7 @@ public final class Interpreter {
 
   private void confirm(String text) {
     if (interactive) {
-      output.say(text);
+      err.println(text);
     }
   }
 
@@ -254,6 +254,11 @@ public final class Interpreter {
   }
 
   private static Path path(String argument) {
+    if (unquoted(argument).equals(argument) && argument.contains(";")) {
+      throw CommandFailure.usage(
+          "a command takes the rest of its line: put what follows the semicolon on the next line,"
+              + " or the file's name in quotes");
+    }
     return Path.of(unquoted(argument));
   }
 

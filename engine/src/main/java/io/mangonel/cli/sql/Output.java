@@ -1,6 +1,7 @@
 package io.mangonel.cli.sql;
 
 import io.mangonel.cli.format.Format;
+import io.mangonel.cli.format.RowWriter;
 import io.mangonel.cli.format.TableLayout;
 import io.mangonel.cli.options.CommandFailure;
 import io.mangonel.cli.terminal.Printable;
@@ -14,6 +15,7 @@ import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
+import org.apache.arrow.vector.types.pojo.Schema;
 import org.jspecify.annotations.Nullable;
 
 /** Where answers go, and in what form; a shell changes both as it goes. */
@@ -36,6 +38,7 @@ public final class Output implements AutoCloseable {
   private Format format;
   private Timing timing;
   private boolean expanded;
+  private boolean belowTable;
   private long rowsMax;
 
   public Output(Screen screen, Format format, Timing timing) {
@@ -44,6 +47,17 @@ public final class Output implements AutoCloseable {
     this.format = format;
     this.timing = timing;
     this.rowsMax = terminal ? TERMINAL_ROWS_MAX : Long.MAX_VALUE;
+  }
+
+  /** Returns the writer of the next answer. */
+  RowWriter beginAnswer(Schema schema) throws IOException {
+    boolean markdown = format == Format.markdown && !schema.getFields().isEmpty();
+    // Markdown reads a table right below another as further rows of that one.
+    if (markdown && belowTable) {
+      writer().write('\n');
+    }
+    belowTable |= markdown;
+    return format.writer(schema, rows(), layout());
   }
 
   /**
@@ -82,6 +96,7 @@ public final class Output implements AutoCloseable {
   void redirect(@Nullable Path to) {
     Writer before = file;
     file = null;
+    belowTable &= to == null;
     try {
       if (before != null) {
         before.close();

@@ -35,8 +35,10 @@ record RunReport(long rows, long elapsedMs, int stages, int tasks, int executors
         }
       }
     }
+    // A job that is read while it runs reports no rows until it has completed.
+    boolean completed = detail.path("state").asText().equals("COMPLETED");
     return new RunReport(
-        detail.path("rows").asLong(-1),
+        completed ? detail.path("rows").asLong(-1) : -1,
         elapsedMs,
         detail.path("stages").size(),
         tasks,

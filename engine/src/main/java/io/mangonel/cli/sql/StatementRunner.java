@@ -81,8 +81,13 @@ public final class StatementRunner implements AutoCloseable {
       Schema schema = info.getSchemaOptional().orElse(new Schema(List.of()));
       boolean rows = !schema.getFields().isEmpty() && print != Print.NOTHING;
       if (rows || print == Print.ALWAYS) {
-        RowWriter writer = output.format().writer(schema, output.rows(), output.layout());
-        read(info, writer, shown);
+        RowWriter writer = output.beginAnswer(schema);
+        try {
+          read(info, writer, shown);
+        } catch (RuntimeException e) {
+          flushAfter(e, writer);
+          throw e;
+        }
         RunReport report = report(job, startNs, rows && (output.isTimed() || writer.isFull()));
         end(writer, report, shown);
       } else {
@@ -96,17 +101,15 @@ public final class StatementRunner implements AutoCloseable {
       }
     } catch (IOException e) {
       throw output.failure(e);
-    } catch (RuntimeException e) {
-      flushAfter(e);
-      throw e;
     } finally {
       progress = null;
     }
   }
 
   /** Rows that stayed in the buffer would be printed above the next answer. */
-  private void flushAfter(RuntimeException failure) {
+  private void flushAfter(RuntimeException failure, RowWriter writer) {
     try {
+      writer.breakOff();
       output.rows().flush();
     } catch (IOException unwritable) {
       failure.addSuppressed(unwritable);

@@ -551,9 +551,7 @@ public final class ExecutionGraph {
               + limits.attemptsMax()
               + " attempts; the last error was: "
               + message
-              + (publishing
-                  ? ". Some of the job's files may be visible: check the target before you write again"
-                  : ""),
+              + (publishing ? Failure.PARTLY_PUBLISHED : ""),
           !publishing);
     }
   }

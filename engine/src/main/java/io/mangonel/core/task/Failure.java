@@ -6,6 +6,10 @@ import io.mangonel.core.UnreadableRecordException;
 
 /** Why a task attempt did not succeed. The kind alone decides what happens next. */
 public sealed interface Failure {
+  /** Ends the message of a job that fails after it may have begun to publish. */
+  String PARTLY_PUBLISHED =
+      ". Some of the job's files may be visible: check the target before you write again";
+
   /** Returns a one-line message for the user. */
   String message();
 

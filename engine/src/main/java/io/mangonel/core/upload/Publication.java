@@ -31,6 +31,7 @@ public final class Publication {
   private final SortedMap<String, Long> doubtedAtMs = new TreeMap<>();
 
   private boolean hasSeenHalfway;
+  private boolean hasNotedWinners;
   private List<String> foreign = List.of();
 
   /** What becomes of other objects in the target. */
@@ -67,9 +68,12 @@ public final class Publication {
   public record Inspect() implements Step {}
 
   /**
-   * Notes the winners for {@link #mayDiscard} and deletes the listed versions of these objects,
-   * then calls {@link #deleted}.
+   * Notes the winners for {@link #mayDiscard}, and then looks for the note of the job's end for
+   * {@link #winnersNoted}.
    */
+  public record NoteWinners() implements Step {}
+
+  /** Deletes the listed versions of these objects, then calls {@link #deleted}. */
   public record Delete(List<String> urls) implements Step {}
 
   /** Completes these uploads for {@link #completed}. */
@@ -83,6 +87,9 @@ public final class Publication {
 
   /** The job fails because the target has other objects. */
   public record NotEmpty() implements Step {}
+
+  /** The job has failed without this attempt, and the other objects may be a later job's. */
+  public record Outlived() implements Step {}
 
   /** The job fails because this object cannot be published. */
   public record Lost(String url, Fate fate) implements Step {}
@@ -149,9 +156,22 @@ public final class Publication {
     // come since.
     boolean untouched = urls.isEmpty() ? noted : open.size() == urls.size();
     if (untouched && !foreign.isEmpty()) {
-      return others == Others.REFUSE ? new NotEmpty() : new Delete(foreign);
+      if (others == Others.REFUSE) {
+        return new NotEmpty();
+      }
+      return hasNotedWinners ? new Delete(foreign) : new NoteWinners();
     }
     return open.isEmpty() ? new Done() : new Complete(open);
+  }
+
+  /**
+   * The uploads are inspected again, because they may have been aborted until the note was there.
+   *
+   * @param ended whether the clean-up of the job has spared its uploads, which are no fence then
+   */
+  public Step winnersNoted(boolean ended) {
+    hasNotedWinners = true;
+    return ended ? new Outlived() : new Inspect();
   }
 
   public Step paused() {

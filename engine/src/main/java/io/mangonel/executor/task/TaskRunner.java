@@ -186,7 +186,10 @@ public final class TaskRunner {
   private TaskOutcome runWithInputs(
       TaskLaunch launch, TaskWork task, InputLinks links, TaskStop stop) throws IOException {
     if (!task.refusal().isEmpty()) {
-      return failed(new Failure.UserError(task.refusal()));
+      boolean publishes = task.plan().output() instanceof StageOutput.Publish;
+      return publishes
+          ? notPublished(launch, task.refusal())
+          : failed(new Failure.UserError(task.refusal()));
     }
     if (task.plan().output() instanceof StageOutput.Publish(WriteTarget target)) {
       return publish(launch, task.plan(), target, stop);
@@ -218,7 +221,7 @@ public final class TaskRunner {
               ? completeUploads(launch, target, stop)
               : files.call(() -> publish(launch, target), publishMs, stop);
     } catch (RefusedException refused) {
-      return failed(new Failure.UserError(String.valueOf(refused.getMessage())));
+      return notPublished(launch, String.valueOf(refused.getMessage()));
     } catch (IOException failed) {
       last = false;
       String why = String.valueOf(failed.getMessage());
@@ -247,6 +250,11 @@ public final class TaskRunner {
     }
   }
 
+  private static TaskOutcome notPublished(TaskLaunch launch, String why) {
+    boolean halfway = Publisher.mayFollowAnother(launch.id(), launch.inputs());
+    return failed(new Failure.UserError(halfway ? why + Failure.PARTLY_PUBLISHED : why));
+  }
+
   private long publish(TaskLaunch launch, WriteTarget target) throws IOException, RefusedException {
     Staging staging = new Staging(target, launch.id().job(), directories.all());
     try {
@@ -259,6 +267,7 @@ public final class TaskRunner {
 
   private long completeUploads(TaskLaunch launch, WriteTarget target, TaskStop stop)
       throws IOException, RefusedException {
+    directories.stores().keepForCleanup(target.parent());
     stop.waits();
     try {
       return new UploadPublisher(directories.stores(), target, launch.id().job(), launch.inputs())

@@ -46,10 +46,10 @@ public final class Publisher {
   private final WriteTarget target;
   private final Staging staging;
   private final ExecutorId self;
+  private final List<InputLocation> inputs;
   private final Path path;
   private final List<Written> files = new ArrayList<>();
   private long rows;
-  private long newestWriteEpoch;
 
   private record Written(Path staged, Path last, ExecutorId writer, OutputFile output) {}
 
@@ -61,9 +61,9 @@ public final class Publisher {
     this.target = staging.target();
     this.staging = staging;
     this.self = self;
+    this.inputs = List.copyOf(inputs);
     this.path = Path.of(target.path());
     for (InputLocation input : inputs) {
-      newestWriteEpoch = Math.max(newestWriteEpoch, input.producer().launchEpoch());
       var finalNames = new FinalNames(target, job, input.producer().partition());
       for (OutputFile file : input.files()) {
         Path staged = Path.of(file.path());
@@ -73,6 +73,16 @@ public final class Publisher {
         rows += file.rows();
       }
     }
+  }
+
+  /**
+   * Returns whether another attempt may have begun to publish these inputs. A former owner may have
+   * launched attempts that its successor does not count.
+   */
+  public static boolean mayFollowAnother(TaskAttemptId attempt, List<InputLocation> inputs) {
+    return attempt.attempt() > 0
+        || inputs.stream()
+            .noneMatch(input -> input.producer().launchEpoch() == attempt.launchEpoch());
   }
 
   private boolean isOurs(Path file) {
@@ -89,20 +99,23 @@ public final class Publisher {
    */
   public long publish(TaskAttemptId attempt) throws IOException, RefusedException {
     checkTarget();
-    // Unless another attempt may have come first, a file at a last name is the old one. A former
-    // owner may have launched attempts that its successor does not count.
-    checkVisible(attempt.attempt() > 0 || attempt.launchEpoch() != newestWriteEpoch);
+    // Unless another attempt may have come first, a file at a last name is the old one.
+    boolean mayBeRenamed = mayFollowAnother(attempt, inputs);
+    checkVisible(mayBeRenamed);
     if (!target.directory()) {
       return renameAll();
     }
     Files.createDirectories(path);
     // Two statements that both list the old files first would both leave their new ones.
     try (var _ = DirectoryLock.await(path, target.ifExists() != IfExists.APPEND, TURN_WAIT_MAX)) {
-      if (target.ifExists() == IfExists.REFUSE && !foreign().isEmpty()) {
+      checkVisible(mayBeRenamed); // Who had the turn may have replaced what is renamed already.
+      // An attempt that renamed a file had dealt with the others. Any that are there came since.
+      boolean untouched = files.stream().allMatch(file -> exists(file.staged()));
+      if (untouched && target.ifExists() == IfExists.REFUSE && !foreign().isEmpty()) {
         throw new RefusedException(
             "the directory '" + path + "' is not empty: OVERWRITE or APPEND allows it");
       }
-      if (target.ifExists() == IfExists.OVERWRITE) {
+      if (untouched && target.ifExists() == IfExists.OVERWRITE) {
         replace();
       }
       return renameAll();
@@ -222,10 +235,13 @@ public final class Publisher {
   }
 
   /** Moves away what was there, and the directories that are empty then. */
-  private void replace() throws IOException {
+  private void replace() throws IOException, RefusedException {
     List<Path> foreign = foreign();
     if (foreign.isEmpty() || !exists(staging.root())) {
       return;
+    }
+    if (exists(staging.root().resolve(StagedFiles.ENDED))) {
+      throw new RefusedException("job " + job + " has ended");
     }
     Path replaced = staging.root().resolve(StagedFiles.REPLACED);
     if (!exists(replaced)) {

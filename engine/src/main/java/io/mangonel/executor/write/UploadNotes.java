@@ -35,7 +35,8 @@ import org.slf4j.LoggerFactory;
  *   <li>{@code ATTEMPT/intent} names objects for which the attempt may have uploads of unknown ids;
  *   <li>{@code ATTEMPT/uploads} names its uploads, before any of them has a part;
  *   <li>{@code publishing} marks a job that the sweep leaves alone;
- *   <li>{@code winners} names the uploads for which old objects are deleted.
+ *   <li>{@code winners} names the uploads for which old objects are deleted;
+ *   <li>{@code ended} says that the job is over, although those uploads are open.
  * </ul>
  */
 final class UploadNotes {
@@ -44,6 +45,7 @@ final class UploadNotes {
   private static final String UPLOADS = "uploads";
   private static final String MARK = "publishing";
   private static final String WINNERS = "winners";
+  private static final String ENDED = "ended";
   private static final String HIDDEN = "/" + WriteTarget.HIDDEN;
 
   /** An upload that began longer after an intent is somebody else's. */
@@ -112,6 +114,10 @@ final class UploadNotes {
     write(job + WINNERS, winners);
   }
 
+  boolean hasEnded(String job) throws IOException {
+    return stores.head(job + ENDED).isPresent();
+  }
+
   private void write(String note, List<Upload> uploads) throws IOException {
     stores.put(
         note,
@@ -145,7 +151,8 @@ final class UploadNotes {
     notes.removeIf(
         note ->
             !note.url().contains(HIDDEN)
-                || Stream.of(INTENT, UPLOADS, MARK, WINNERS).noneMatch(name -> is(note, name)));
+                || Stream.of(INTENT, UPLOADS, MARK, WINNERS, ENDED)
+                    .noneMatch(name -> is(note, name)));
     return notes;
   }
 
@@ -175,6 +182,9 @@ final class UploadNotes {
       LOG.warn(
           "the uploads in {} stay open, because they replace deleted objects",
           jobOf(prefix) + WINNERS);
+      if (prefix.equals(jobOf(prefix))) {
+        write(prefix + ENDED, List.of());
+      }
       return;
     }
     ParallelCalls.each(

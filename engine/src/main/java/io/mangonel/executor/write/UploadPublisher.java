@@ -125,10 +125,12 @@ public final class UploadPublisher {
         pause(ms);
         yield publication.paused();
       }
+      case Publication.NoteWinners _ -> {
+        String prefix = UploadNotes.prefix(target, job);
+        notes.noteWinners(prefix, written.values().stream().map(Written::upload).toList());
+        yield publication.winnersNoted(notes.hasEnded(prefix));
+      }
       case Publication.Delete(var urls) -> {
-        notes.noteWinners(
-            UploadNotes.prefix(target, job),
-            written.values().stream().map(Written::upload).toList());
         ParallelCalls.each(
             urls, DELETES_AT_ONCE, url -> stores.delete(Objects.requireNonNull(listed.get(url))));
         yield publication.deleted();
@@ -138,6 +140,7 @@ public final class UploadPublisher {
       case Publication.NotEmpty _ ->
           throw new RefusedException(
               "the directory '" + target.path() + "' is not empty: OVERWRITE or APPEND allows it");
+      case Publication.Outlived _ -> throw new RefusedException("job " + job + " has ended");
       case Publication.Lost(String url, Fate fate) ->
           throw new RefusedException(
               fate == Fate.FOREIGN

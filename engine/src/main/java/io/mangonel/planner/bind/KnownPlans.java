@@ -73,7 +73,7 @@ final class KnownPlans {
       }
       case Shape.SeenOnce() -> {
         Plan plan = asked(statement, source);
-        if (!Json.isError(plan.json) && plan.json.length() <= TEMPLATE_CHARACTERS_MAX) {
+        if (lasts(plan.json) && plan.json.length() <= TEMPLATE_CHARACTERS_MAX) {
           shapes.put(key, shape(lookUp, plan.json, source));
         }
         yield plan;
@@ -97,12 +97,14 @@ final class KnownPlans {
 
   private Plan asked(DescribeKey statement, Source source) throws SQLException {
     String json = source.plan(statement.sql());
-    // A text that is compared with such a time gets the offset that its zone has today.
-    if (!Json.isError(json)
-        && json.length() <= PlannerLimits.CACHED_PLAN_CHARACTERS_MAX
-        && !json.contains("\"TIME WITH TIME ZONE\"")) {
+    if (lasts(json) && json.length() <= PlannerLimits.CACHED_PLAN_CHARACTERS_MAX) {
       plans.put(statement, json);
     }
     return new Plan(json);
+  }
+
+  /** A text that is compared with a time with a zone gets the offset that the zone has today. */
+  private static boolean lasts(String json) {
+    return !Json.isError(json) && !json.contains("\"TIME WITH TIME ZONE\"");
   }
 }

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -100,6 +100,8 @@ public final class Reattachment {
     Resent resent = LostClients.resent(request);
     long deadlineMs = clock.nowMs() + ShellLimits.REATTACH_WAIT_MS;
     for (int inVain = 0; inVain < ShellLimits.REATTACH_SEARCHES_MAX; inVain++) {
+      // A job can be taken over, and end, while the search waits for its silent owner.
+      List<StoredState.Header> ahead = writes ? stored.headers() : List.of();
       Search search = search(resent);
       if (search.job.isPresent()) {
         LOG.info("job {} is its client's again: the statement was sent again", search.job.get());
@@ -107,11 +109,11 @@ public final class Reattachment {
       }
       boolean unsure = !search.silent.isEmpty() || members.isOneJustGone();
       List<StoredState.Header> open =
-          unsure || writes
-              ? open(
-                  resent,
+          Stream.concat(ahead.stream(), unsure ? stored.headers().stream() : Stream.empty())
+              .filter(
                   header -> unsure || header.epoch() > 1 || isAway(header.owner(), search.silent))
-              : List.of();
+              .filter(header -> resent.equals(request(header.job())))
+              .toList();
       if (open.isEmpty()) {
         if (!unsure && !search.more) {
           settled.put(session, gone);
@@ -162,14 +164,6 @@ public final class Reattachment {
       }
     }
     return new Search(Optional.empty(), more, silent);
-  }
-
-  /** Returns this statement's open jobs among those whose requests are worth reading. */
-  private List<StoredState.Header> open(Resent resent, Predicate<StoredState.Header> among) {
-    return stored.headers().stream()
-        .filter(among)
-        .filter(header -> resent.equals(request(header.job())))
-        .toList();
   }
 
   private boolean isAway(Incarnation owner, List<Incarnation> silent) {

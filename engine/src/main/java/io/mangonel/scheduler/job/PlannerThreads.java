@@ -34,6 +34,27 @@ final class PlannerThreads implements AutoCloseable {
   private final long deadlineMs;
   private int slowStatements;
 
+  /** A step for which a statement waits. */
+  private record Awaited(
+      Supplier<Outcome> step,
+      AtomicBoolean started,
+      CompletableFuture<Outcome> result,
+      CompletableFuture<Boolean> ended)
+      implements Runnable {
+    @Override
+    public void run() {
+      started.set(true);
+      // A result that was cancelled meanwhile skips the step.
+      var _ = result.completeAsync(step, Runnable::run);
+      ended.complete(true);
+    }
+
+    void drop() {
+      result.complete(shuttingDown());
+      ended.complete(false);
+    }
+  }
+
   PlannerThreads(long deadlineMs) {
     this.deadlineMs = deadlineMs;
   }
@@ -59,7 +80,7 @@ final class PlannerThreads implements AutoCloseable {
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      return new Outcome.Overloaded("the scheduler is shutting down");
+      return shuttingDown();
     }
     var _ = ended.thenRun(() -> turns.end(user.name()));
     return onPlannerThread(sql, step, ended);
@@ -73,13 +94,7 @@ final class PlannerThreads implements AutoCloseable {
     var started = new AtomicBoolean();
     var result = new CompletableFuture<Outcome>();
     try {
-      threads.execute(
-          () -> {
-            started.set(true);
-            // A result that was cancelled meanwhile skips the step.
-            var _ = result.completeAsync(step, Runnable::run);
-            ended.complete(true);
-          });
+      threads.execute(new Awaited(step, started, result, ended));
     } catch (RejectedExecutionException e) {
       ended.complete(false);
       return new Outcome.Overloaded("too many statements wait to be planned; try again later");
@@ -92,7 +107,7 @@ final class PlannerThreads implements AutoCloseable {
     } catch (InterruptedException e) {
       result.cancel(false);
       Thread.currentThread().interrupt();
-      return new Outcome.Overloaded("the scheduler is shutting down");
+      return shuttingDown();
     } catch (ExecutionException e) {
       throw new IllegalStateException(
           "planning failed: " + Confidential.redacted(sql), e.getCause());
@@ -120,6 +135,10 @@ final class PlannerThreads implements AutoCloseable {
     return Waits.get(result, leftMs);
   }
 
+  private static Outcome shuttingDown() {
+    return new Outcome.Overloaded("the scheduler is shutting down");
+  }
+
   private synchronized void countSlow(int change) {
     slowStatements += change;
     int size = ShellLimits.PLANNERS + Math.min(slowStatements, PlannerLimits.SLOW_STATEMENTS_MAX);
@@ -130,7 +149,12 @@ final class PlannerThreads implements AutoCloseable {
 
   @Override
   public void close() {
-    threads.shutdownNow();
+    // A fenced scheduler comes back in this process, whose clients are still connected.
+    for (Runnable queued : threads.shutdownNow()) {
+      if (queued instanceof Awaited awaited) {
+        awaited.drop();
+      }
+    }
     try {
       // Native code does not hear the interrupt: the planner must not be closed under it.
       var _ = threads.awaitTermination(ShellLimits.CLOSE_GRACE_MS, TimeUnit.MILLISECONDS);

@@ -118,6 +118,15 @@ class FormatTest {
   }
 
   @Test
+  void jsonThatBreaksOffEndsWithAWholeLine() throws Exception {
+    String sql = "FROM range(2) t(i)";
+    assertThat(formatted("UTC", Format.ndjson, TableLayout.WHOLE, sql, false))
+        .isEqualTo("{\"i\":0}\n{\"i\":1}\n");
+    assertThat(formatted("UTC", Format.json, TableLayout.WHOLE, sql, false))
+        .isEqualTo("[{\"i\":0},\n{\"i\":1}\n");
+  }
+
+  @Test
   void markdownShowsMarkupAsText() throws Exception {
     assertThat(
             formatted(
@@ -183,6 +192,16 @@ class FormatTest {
     assertThat(formatted(Format.table, layout, "SELECT i FROM range(2000) t(i)"))
         .contains(" 1999\n")
         .doesNotContain("…");
+  }
+
+  @Test
+  void aTextBelowTheMeasuredRowsIsCutOnlyAtTheTerminalsEdge() throws Exception {
+    TableLayout layout = new TableLayout(40, 5_000, false, false);
+    String sql =
+        "SELECT 'row ' || i AS r, repeat('x', if(i = 1999, 99, 1)) AS x FROM range(2000) t(i)";
+    String table = formatted(Format.table, layout, sql);
+    assertThat(table).contains(" row 1998 | x\n").containsOnlyOnce("…");
+    assertThat(table.lines()).allMatch(line -> line.length() <= 40);
   }
 
   @Test
@@ -350,6 +369,12 @@ class FormatTest {
 
   private String formatted(String zone, Format format, TableLayout layout, String sql)
       throws SQLException, IOException {
+    return formatted(zone, format, layout, sql, true);
+  }
+
+  private String formatted(
+      String zone, Format format, TableLayout layout, String sql, boolean whole)
+      throws SQLException, IOException {
     try (DuckDBConnection connection = connect(zone);
         Statement statement = connection.createStatement();
         BufferAllocator allocator = new RootAllocator(ARROW_BYTES_MAX);
@@ -360,7 +385,11 @@ class FormatTest {
       while (reader.loadNextBatch()) {
         writer.write(reader.getVectorSchemaRoot());
       }
-      writer.end();
+      if (whole) {
+        writer.end();
+      } else {
+        writer.breakOff();
+      }
       return out.toString();
     }
   }

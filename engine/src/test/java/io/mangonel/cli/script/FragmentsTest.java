@@ -134,4 +134,20 @@ class FragmentsTest {
     assertThat(fragments.next()).contains(new Fragment.Statement(values, 1));
     assertThat(fragments.next()).contains(new Fragment.Statement("SELECT 2", 100_003));
   }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"-- %s", "/* %s */", "'%s'", "\"%s\"", "$x$%s$x$"})
+  @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void semicolonsInALongCommentOrStringAreReadOnce(String form) throws IOException {
+    String first = "SELECT " + form.formatted("\n-- DELETE FROM t;".repeat(200_000)) + "\n1";
+    var fragments = new Fragments(new StringReader(first + ";\nSELECT 2;"));
+    assertThat(fragments.next()).contains(new Fragment.Statement(first, 1));
+    assertThat(fragments.next()).contains(new Fragment.Statement("SELECT 2", 200_003));
+  }
+
+  @Test
+  void aCommandBehindAStatementMayEndWithASemicolon() throws IOException {
+    assertThat(fragments("SELECT 1; \\x;"))
+        .containsExactly(new Fragment.Statement("SELECT 1", 1), new Fragment.Command("\\x", 1));
+  }
 }

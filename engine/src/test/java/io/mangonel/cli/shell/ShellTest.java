@@ -166,8 +166,7 @@ class ShellTest {
     shell.type("\\format table\n");
     awaitText(shell, "the format is table");
     awaitPrompt(shell);
-    assertThat(directory.resolve("out.csv"))
-        .hasContent("the format is csv\nname,age\nAda,36\nGrace,\n");
+    assertThat(directory.resolve("out.csv")).hasContent("name,age\nAda,36\nGrace,\n");
     shell.type("\\jobs\n");
     awaitText(shell, "COMPLETED");
     awaitPrompt(shell);
@@ -189,6 +188,9 @@ class ShellTest {
     assertThat(shell.text()).contains("xxxxxxx… | 1 |");
     shell.type("FROM range(1000);\n");
     awaitText(shell, "(1000 rows, 100 shown)");
+    awaitPrompt(shell);
+    shell.type("FROM range(200000000000);\n");
+    awaitText(shell, "(more than 100 rows, 100 shown)");
     awaitPrompt(shell);
   }
 

@@ -30,6 +30,8 @@ import java.util.zip.CRC32C;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class PublisherTest {
   private static final JobId JOB = new JobId("j1");
@@ -293,5 +295,39 @@ class PublisherTest {
     shuffle.removeJob(JOB);
 
     assertThat(all()).contains(".mangonel-j1/0.0/rows", ".mangonel-j1/replaced/old.csv.old");
+    Files.writeString(data.resolve("dir/j2-00000.csv"), "of the statement's second run");
+    assertThatThrownBy(() -> publisher.publish(LATER)).hasMessageContaining("has ended");
+    assertThat(data.resolve("dir/j2-00000.csv")).exists();
+  }
+
+  @ParameterizedTest
+  @EnumSource(IfExists.class)
+  void whatCameAfterTheFirstRenamingStays(IfExists ifExists) throws Exception {
+    renameHalf();
+    Files.writeString(data.resolve("dir/j2-00000.csv"), "appended meanwhile");
+
+    assertThat(publisher(files(ifExists), 2).publish(LATER)).isEqualTo(10);
+
+    assertThat(all()).containsExactly("dir/j1-00000.csv", "dir/j1-00001.csv", "dir/j2-00000.csv");
+  }
+
+  @Test
+  void anOverwriteThatWasOverwrittenHalfWayFailsAndRemovesNothing() throws Exception {
+    renameHalf();
+    var publishing = new FutureTask<>(() -> publisher(files(IfExists.OVERWRITE), 2).publish(LATER));
+    try (var _ = DirectoryLock.await(data.resolve("dir"), true, Duration.ZERO)) {
+      Thread thread = Thread.ofPlatform().start(publishing);
+      await().until(() -> thread.getState() == Thread.State.TIMED_WAITING || !thread.isAlive());
+      Files.move(data.resolve("dir/j1-00000.csv"), data.resolve("dir/j2-00000.csv"));
+    }
+
+    assertThatThrownBy(publishing::get).hasCauseInstanceOf(RefusedException.class);
+    assertThat(data.resolve("dir").toFile().list()).containsExactly("j2-00000.csv");
+  }
+
+  private void renameHalf() throws IOException {
+    write(2);
+    Files.createDirectory(data.resolve("dir"));
+    Files.move(data.resolve(".mangonel-j1/0.0/rows"), data.resolve("dir/j1-00000.csv"));
   }
 }

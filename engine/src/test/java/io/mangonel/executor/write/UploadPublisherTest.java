@@ -324,6 +324,42 @@ class UploadPublisherTest {
   }
 
   @Test
+  void aLateAttemptDeletesNothingForUploadsThatWereAbortedMeanwhile() throws Exception {
+    bucket.put("d/old.csv", "old");
+    InputLocation winner = write(overwritten, "j", "new");
+    var wake = new CountDownLatch(1);
+    var held =
+        relay.disturb(
+            Integer.MAX_VALUE,
+            request -> request.method().equals("PUT") && request.target().endsWith("/winners"),
+            new Relay.Hold(wake));
+    var late = new FutureTask<>(() -> publish(overwritten, winner));
+    Thread.startVirtualThread(late);
+    await().atMost(Duration.ofMinutes(1)).until(() -> held.get() > 0);
+    notes.discard(UploadNotes.prefix(overwritten, new JobId("j")), Set.of());
+    wake.countDown();
+
+    assertThatThrownBy(late::get).hasMessageContaining("is missing");
+    assertThat(bucket.text("d/old.csv")).isEqualTo("old");
+  }
+
+  @Test
+  void aLateAttemptOfAFailedJobLeavesTheNextJobsObjects() throws Exception {
+    bucket.put("d/old.csv", "old");
+    InputLocation winner = write(overwritten, "j", "failed");
+    relay.disturb(1, Request::completesUpload, new Relay.Refuse(403, "AccessDenied"));
+    assertThatThrownBy(() -> publish(overwritten, winner)).isInstanceOf(ObjectStoreException.class);
+    notes.discard(UploadNotes.prefix(overwritten, new JobId("j")), Set.of());
+    publish(overwritten, write(overwritten, "k", "again"));
+
+    assertThatThrownBy(() -> publish(overwritten, winner)).hasMessageContaining("has ended");
+    assertThat(bucket.keys())
+        .filteredOn(key -> key.startsWith("d/"))
+        .map(bucket::text)
+        .containsExactly("again");
+  }
+
+  @Test
   void tooManyObjectsAreRefusedBeforeAnyIsSent() {
     assertThatThrownBy(
             () -> write(overwritten, "j", Collections.nCopies(5_000, "x").toArray(String[]::new)))

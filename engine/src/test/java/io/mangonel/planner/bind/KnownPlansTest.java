@@ -120,6 +120,15 @@ class KnownPlansTest {
   }
 
   @Test
+  void aLookUpWithTodaysOffsetSharesNoPlan() throws SQLException {
+    duckDb.execute("CREATE TABLE shops (id INTEGER, opens TIMETZ)");
+    for (int id = 10; id < 15; id++) {
+      assertPlan("FROM shops WHERE id = " + id + " AND opens > '12:00'");
+    }
+    assertThat(questions).isEqualTo(5);
+  }
+
+  @Test
   void aKeyOutsideItsColumnsTypeIsPlannedByDuckDb() throws SQLException {
     for (String key : List.of("100", "101", "127", "128", "'1'", "102")) {
       assertPlan("FROM t WHERE tiny = " + key);

@@ -5,8 +5,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.mangonel.rights.Asker;
 import io.mangonel.scheduler.job.Planning.Outcome;
+import io.mangonel.scheduler.limits.ShellLimits;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
@@ -41,6 +46,31 @@ class PlannerThreadsTest {
         endless.complete(DONE);
       }
       await().until(() -> threads.run(ANN, "", () -> DONE).equals(DONE));
+    }
+  }
+
+  @Test
+  void statementsThatWaitAreAnsweredWhenItCloses() throws Exception {
+    var busy = new CountDownLatch(1);
+    var threads = new PlannerThreads(Duration.ofHours(1).toMillis());
+    for (int i = 0; i < ShellLimits.PLANNERS; i++) {
+      var _ = threads.start(() -> isInterruptedAt(busy));
+    }
+    var waiting = new FutureTask<>(() -> threads.run(ANN, "", () -> DONE));
+    Thread.startVirtualThread(waiting);
+    await().atMost(Duration.ofMinutes(1)).until(() -> threads.waiting() == 1);
+
+    threads.close();
+
+    assertThat(waiting.get(1, TimeUnit.MINUTES)).asString().contains("shutting down");
+  }
+
+  private static boolean isInterruptedAt(CountDownLatch latch) {
+    try {
+      latch.await();
+      return false;
+    } catch (InterruptedException stopped) {
+      return true;
     }
   }
 }

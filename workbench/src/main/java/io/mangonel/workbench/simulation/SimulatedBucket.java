@@ -49,6 +49,7 @@ final class SimulatedBucket {
 
   private Set<TaskAttemptId> notedWinners = Set.of();
   private boolean marked;
+  private boolean notedEnd;
   private boolean tampered;
   private boolean ended;
 
@@ -89,12 +90,14 @@ final class SimulatedBucket {
   void discardAll() {
     if (!Publication.mayDiscard(
         !notedWinners.isEmpty(), notedWinners.stream().anyMatch(open::contains))) {
+      notedEnd = true;
       return;
     }
     notedWinners = Set.of();
     open.clear();
     notes.clear();
     marked = false;
+    notedEnd = false;
   }
 
   /** The job's end is durable. If it succeeded, its client goes on to write to the same place. */
@@ -136,15 +139,23 @@ final class SimulatedBucket {
 
   /**
    * The store fails every attempt from a random moment on, and the job is cleaned up afterwards.
+   * Then the attempt goes on, or a twin begins after another job has written to the same place.
    */
   private void publishUntilGivenUp(TaskLaunch launch) {
     launch.inputs().forEach(input -> begin(input.producer()));
     Set<String> old = Set.copyOf(objects.keySet());
     var attempt = new Attempt(launch);
-    for (int i = random.nextInt(16); i > 0; i--) {
+    for (int i = random.nextInt(24); i > 0; i--) {
       attempt.advance();
     }
     discardAll();
+    ended(false);
+    if (random.nextBoolean()) {
+      attempt.finish();
+    } else if (others == Others.DELETE) {
+      objects.put(LATER, LATER);
+      new Attempt(launch).finish();
+    }
     check(
         objects.keySet().containsAll(old)
             || open.size() + completed.size() == attempt.winners.size(),
@@ -243,8 +254,11 @@ final class SimulatedBucket {
           pausedMs += ms;
           plan(publication.paused());
         }
-        case Publication.Delete(var urls) -> {
+        case Publication.NoteWinners _ -> {
           requests.add(() -> notedWinners = new TreeSet<>(winners.values()));
+          requests.add(() -> plan(publication.winnersNoted(notedEnd)));
+        }
+        case Publication.Delete(var urls) -> {
           urls.forEach(url -> requests.add(() -> delete(url)));
           requests.add(() -> plan(publication.deleted()));
         }
@@ -256,6 +270,7 @@ final class SimulatedBucket {
         }
         case Publication.Done _ -> requests.add(this::succeed);
         case Publication.NotEmpty _ -> check(false, "was refused a target that was empty");
+        case Publication.Outlived _ -> check(ended, "was taken for ended");
         case Publication.Lost lost -> check(tampered || ended, "lost the upload of " + lost.url());
       }
     }
