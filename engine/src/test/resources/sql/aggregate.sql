@@ -76,3 +76,4 @@ PIVOT (SELECT name, id, salary FROM emp) ON name IN ('ann', 'eve', 'NULL', NULL)
 PIVOT void ON id IN (1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21) USING count(name);
 -- whole: PIVOT of many values with entropy
 PIVOT emp ON id IN (1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21) USING entropy(name) GROUP BY dept;
+SELECT arg_max(DISTINCT (id / 7)::INT, id / 7 ORDER BY id / 7)::VARCHAR FROM emp;

@@ -76,6 +76,34 @@ class RandomConditionsTest {
         rows.replace("$totals", "(SELECT i, count(*) OVER (PARTITION BY g) AS n FROM $t)"));
   }
 
+  /** Rows that are drawn ahead of a join come with all their partners. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "$drawn JOIN range(40) r(x) ON g = x % 10",
+        "range(40) r(x) JOIN $drawn ON g = x % 10",
+        "$drawn JOIN (SELECT k AS x FROM $t) ON i // 4 = x",
+        "$drawn LEFT JOIN range(40) r(x) ON g = x % 10",
+        "range(40) r(x) RIGHT JOIN $drawn ON g = x % 10",
+        "$drawn, range(4)",
+        "$drawn, unnest([i, 1, 2, 3])",
+        "$drawn, range(g, g + 4)",
+        "$drawn JOIN range(10) r(x) ON g = x JOIN range(40) s(y) ON x = y % 10"
+      })
+  void aJoinDoesNotDrawAgainForEachPartner(String rows) throws Exception {
+    String drawn = rows.replace("$drawn", "(SELECT i, g FROM $t WHERE random() < 0.0025)");
+    assertKeepsAThousand("(SELECT i FROM " + drawn + " GROUP BY i HAVING count(*) = 4)");
+  }
+
+  @Test
+  void aRandomColumnIsDrawnOnceForAllMembersOfAList() throws Exception {
+    String sql =
+        "(SELECT r IN (0, 1) AS ok FROM (SELECT floor(random() * 2)::INT AS r FROM $t)) WHERE NOT ok";
+    assertThat(count(cluster.rows(counting(sql), Map.of()))).isZero();
+    String filtered = "SELECT count(*) FILTER (NOT ok) FROM " + sql.replace("WHERE NOT ok", "");
+    assertThat(count(cluster.rows(inFiles(filtered), Map.of()))).isZero();
+  }
+
   @Test
   void theStepOfARecursionKeepsItInPlace() throws Exception {
     assertKeepsAThousand(

@@ -217,6 +217,7 @@ public sealed interface Expression {
                   argument instanceof Cast cast
                           && !keys.contains(cast)
                           && keys.contains(cast.operand())
+                          && !arguments.contains(cast.operand())
                       ? cast.operand()
                       : argument)
           .toList();

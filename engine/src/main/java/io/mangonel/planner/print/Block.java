@@ -84,6 +84,9 @@ final class Block {
   /** Whether WHERE has a cast or a call, which DuckDB may test after a later one. */
   boolean filtersByCalls;
 
+  /** Whether WHERE has a random condition, which a join would draw again for each partner. */
+  boolean filtersByChance;
+
   /** A query that the block only passes on: a UNION needs no SELECT around it. */
   private @Nullable String body;
 

@@ -60,6 +60,16 @@ final class Inline {
         .anyMatch(each -> !(each instanceof Column) && bindsConstant(each, true, block));
   }
 
+  /**
+   * Whether a random column would go into a computed one. DuckDB rewrites some expressions into
+   * forms that repeat their operand, such as IN into OR, and would draw it again each time.
+   */
+  static boolean computesOfRandom(Block block, List<Expression> expressions) {
+    return Columns.read(expressions.stream().filter(each -> !(each instanceof Column)).toList())
+        .stream()
+        .anyMatch(column -> block.outputs.get(column).kind() == Kind.VOLATILE);
+  }
+
   private static void count(Expression expression, int times, Map<Integer, Integer> uses) {
     if (expression instanceof Column column) {
       uses.merge(column.index(), times, Integer::sum);

@@ -71,12 +71,15 @@ final class JoinPrinter {
     };
   }
 
-  /** A condition that may fail must not meet the rows that a side's filter drops. */
+  /**
+   * A condition that may fail must not meet the rows that a side's filter drops, and a random
+   * filter must stay ahead of the join.
+   */
   private Block side(Join join, Relation rows) {
     Block side = printer.block(rows);
-    return side.filtersLate && !expressions(join).stream().allMatch(Barrier::cannotFail)
-        ? printer.nest(side)
-        : side;
+    boolean meetsDropped =
+        side.filtersLate && !expressions(join).stream().allMatch(Barrier::cannotFail);
+    return meetsDropped || side.filtersByChance ? printer.nest(side) : side;
   }
 
   private Block right(Join join) {

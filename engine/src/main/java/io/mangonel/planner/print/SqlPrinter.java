@@ -207,6 +207,7 @@ public final class SqlPrinter {
     block.soleSource = true;
     ExpressionPrinter printer = over(block);
     scan.filters().forEach(condition -> block.where.add(conjunct(printer, condition)));
+    block.filtersByChance = !scan.filters().stream().allMatch(Expression::isStable);
     block.filtersByCalls = !scan.filters().stream().allMatch(Barrier::cannotFail);
     return block;
   }
@@ -276,6 +277,7 @@ public final class SqlPrinter {
     block.filtersLate |=
         Columns.read(conditions).stream()
             .anyMatch(column -> block.outputs.get(column).kind() == Kind.SUBQUERY);
+    block.filtersByChance |= !conditions.stream().allMatch(Expression::isStable);
     block.filtersByCalls |= !conditions.stream().allMatch(Barrier::cannotFail);
     ExpressionPrinter printer = over(block);
     List<String> clause = block.phase == Phase.GROUPED ? block.having : block.where;
@@ -329,6 +331,7 @@ public final class SqlPrinter {
     Block block =
         open
                 && !Inline.computesOfConstant(input, expressions)
+                && !Inline.computesOfRandom(input, expressions)
                 && Inline.fits(input, expressions, Kind.VOLATILE)
                 && keepsOrder(input, expressions)
                 && keepsDistinct(input, expressions)
