@@ -2,6 +2,7 @@ package io.mangonel.shuffle;
 
 import io.mangonel.core.task.OutputFile;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -16,6 +17,8 @@ import java.util.zip.CRC32C;
  * changed. It is thread-safe.
  */
 public final class Checksums {
+  private static final int SAMPLES = 1024;
+
   /** The verified files, least recently used first. The map is its own lock. */
   private final Map<Path, Seen> seen = new LinkedHashMap<>(16, 0.75f, true);
 
@@ -31,6 +34,27 @@ public final class Checksums {
       while (channel.read(buffer) >= 0) {
         checksum.update(buffer.flip());
         buffer.clear();
+      }
+    }
+    return checksum.getValue();
+  }
+
+  /**
+   * Returns a checksum that tells a file from another of its size in bounded time. It covers a
+   * small file whole, and evenly spread blocks of a large one, among them the first and the last.
+   */
+  public static long ofSamples(Path file) throws IOException {
+    long bytes = Files.size(file);
+    var block = new byte[ShuffleLimits.CHECKSUM_BUFFER_BYTES];
+    if (bytes <= (long) SAMPLES * block.length) {
+      return of(file);
+    }
+    var checksum = new CRC32C();
+    try (var in = new RandomAccessFile(file.toFile(), "r")) {
+      for (long sample = 0; sample < SAMPLES; sample++) {
+        in.seek((bytes - block.length) * sample / (SAMPLES - 1));
+        in.readFully(block);
+        checksum.update(block);
       }
     }
     return checksum.getValue();

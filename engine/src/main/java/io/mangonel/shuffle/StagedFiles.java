@@ -2,8 +2,11 @@ package io.mangonel.shuffle;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
@@ -56,15 +59,26 @@ public final class StagedFiles {
     if (staged == null || staged.getParent() == null) {
       return;
     }
-    if (!Files.exists(staged.resolveSibling(REPLACED))) {
-      ShuffleDirectory.delete(staged.getParent());
-      return;
-    }
+    Path root = staged.getParent();
     try {
-      Files.write(staged.resolveSibling(ENDED), new byte[0]);
+      // A late attempt makes its directory for old files first, and then looks for this file.
+      Files.write(root.resolve(ENDED), new byte[0]);
     } catch (IOException unwritable) {
       // The fault that failed the job may last, and must not keep its other files from going.
     }
+    if (Files.exists(root.resolve(REPLACED))) {
+      return;
+    }
+    try (var children = Files.newDirectoryStream(root, child -> !child.endsWith(ENDED))) {
+      for (Path child : children) {
+        ShuffleDirectory.delete(child);
+      }
+    } catch (NoSuchFileException | NotDirectoryException gone) {
+      return;
+    } catch (DirectoryIteratorException unreadable) {
+      throw unreadable.getCause();
+    }
+    ShuffleDirectory.delete(root);
   }
 
   /** Deletes the files of an attempt, and their job's hidden directory if they were its last. */

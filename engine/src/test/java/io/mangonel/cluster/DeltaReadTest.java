@@ -18,6 +18,7 @@ import java.nio.file.attribute.FileTime;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -197,6 +198,9 @@ class DeltaReadTest {
     assertThat(lake.rows(count.formatted("timestamp = '1970-01-03 12:00:00'")))
         .containsExactly("[17996]");
     assertThat(lake.rows(count.formatted("timestamp = now()"))).containsExactly("[0]");
+    String instant = count.formatted("timestamp = to_timestamp(216000)");
+    assertThat(lake.cluster.rows(instant, Map.of("Calendar", "buddhist")).values())
+        .hasToString("[[17996]]");
     lake.assertRefused(count.formatted("version = 7"), "version 7");
   }
 
@@ -372,5 +376,26 @@ class DeltaReadTest {
     String scan = "FROM delta_scan('%s') WHERE ".formatted(log.root);
     assertThat(lake.rows(scan + "x IS NULL")).containsExactly("[null]");
     assertThat(lake.rows(scan + "x = 'pé'")).containsExactly("[pé]");
+  }
+
+  @Test
+  void boundsThatSparkHasCutPruneNoMatchingFile() throws Exception {
+    var log = Log.of("cut");
+    String time = "'t':'1900-01-01T00:00:00.000+08:05'";
+    log.commit(
+        0,
+        protocol(""),
+        metadata("none", "", field(1, "x", "'string'"), field(2, "t", "'timestamp'")),
+        log.add(
+            "a",
+            "SELECT 'a😀x' AS x, TIMESTAMPTZ '1899-12-31 15:54:17+00' AS t",
+            "",
+            "",
+            "'numRecords':1,'minValues':{'x':'a😀',%s},'maxValues':{'x':'a?\uFFFD',%1$s}"
+                .formatted(time)));
+
+    String scan = "SELECT x FROM delta_scan('%s') WHERE ".formatted(log.root);
+    assertThat(lake.rows(scan + "x = 'a😀x'")).hasSize(1);
+    assertThat(lake.rows(scan + "t = TIMESTAMPTZ '1899-12-31 15:54:17+00'")).hasSize(1);
   }
 }

@@ -420,4 +420,24 @@ class IcebergCatalogTest {
       assertThat(catalog.loads).containsOnly("of-ann");
     }
   }
+
+  /** The scheduler gives a launch up after ten seconds, and the next attempt takes the answer. */
+  @Test
+  void aCatalogueThatIsSlowerThanALaunchIsWaitedFor() throws Exception {
+    remote("slow", false);
+    answers("ann", "SELECT 1", "1"); // A scheduler that has missed a change of rights plans twice.
+    var loads = new AtomicInteger();
+    catalog.onLoad =
+        answer -> {
+          vend(answer);
+          if (loads.incrementAndGet() > 1) {
+            await()
+                .pollDelay(Duration.ofSeconds(12))
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> true);
+          }
+        };
+
+    answers("ann", "SELECT sum(id) FROM lake.remote.slow", "36");
+  }
 }

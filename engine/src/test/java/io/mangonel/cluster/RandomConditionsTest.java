@@ -95,6 +95,25 @@ class RandomConditionsTest {
     assertKeepsAThousand("(SELECT i FROM " + drawn + " GROUP BY i HAVING count(*) = 4)");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "(SELECT x FROM $t JOIN range(1000) r(x) ON i = floor(random() * 399000)::BIGINT + x"
+            + " GROUP BY x HAVING count(*) = 1)",
+        "(SELECT x FROM $t JOIN (SELECT a.x FROM range(2000) a(x) JOIN range(2000) b(x)"
+            + " ON a.x = b.x AND random() * (a.x + b.x + 1) < 0.5 * (a.x + b.x + 1))"
+            + " ON i % 2000 = x GROUP BY x HAVING count(*) = 200)",
+        "(SELECT i FROM $t LEFT JOIN range(10) r(x) ON g = x AND random() * (i + x + 1) < 0.0025 *"
+            + " (i + x + 1) JOIN range(40) s(y) ON g = y % 10 GROUP BY i HAVING count(x) = 4)"
+      })
+  void keysAndPairsOfAJoinAreDrawnOnce(String rows) throws Exception {
+    for (String mode : List.of("auto", "hash", "broadcast")) {
+      assertThat(count(cluster.rows(counting(rows), Map.of("mangonel_join_mode", mode))))
+          .as(mode)
+          .isBetween(ROWS_MIN, ROWS_MAX);
+    }
+  }
+
   @Test
   void aRandomColumnIsDrawnOnceForAllMembersOfAList() throws Exception {
     String sql =

@@ -195,7 +195,7 @@ final class OutputWriter {
     for (Path path : written.stream().sorted().toList()) {
       long size = Files.size(path);
       long rows = files.isEmpty() ? count : 0; // DuckDB tells their sum.
-      long checksum = keepsItsName ? Checksums.of(path) : OutputFile.NO_CHECKSUM;
+      long checksum = keepsItsName ? Checksums.ofSamples(path) : OutputFile.NO_CHECKSUM;
       files.add(new OutputFile(OutputFile.ALL_PARTITIONS, path.toString(), rows, size, checksum));
       bytes += size;
     }

@@ -221,7 +221,10 @@ public final class TaskRunner {
               ? completeUploads(launch, target, stop)
               : files.call(() -> publish(launch, target), publishMs, stop);
     } catch (RefusedException refused) {
-      return notPublished(launch, String.valueOf(refused.getMessage()));
+      String why = String.valueOf(refused.getMessage());
+      return refused.leavesTarget()
+          ? failed(new Failure.UserError(why))
+          : notPublished(launch, why);
     } catch (IOException failed) {
       last = false;
       String why = String.valueOf(failed.getMessage());

@@ -110,16 +110,19 @@ public final class Publisher {
     try (var _ = DirectoryLock.await(path, target.ifExists() != IfExists.APPEND, TURN_WAIT_MAX)) {
       checkVisible(mayBeRenamed); // Who had the turn may have replaced what is renamed already.
       // An attempt that renamed a file had dealt with the others. Any that are there came since.
-      boolean untouched = files.stream().allMatch(file -> exists(file.staged()));
+      boolean untouched = isUntouched();
       if (untouched && target.ifExists() == IfExists.REFUSE && !foreign().isEmpty()) {
-        throw new RefusedException(
-            "the directory '" + path + "' is not empty: OVERWRITE or APPEND allows it");
+        throw RefusedException.ofFullDirectory(target);
       }
       if (untouched && target.ifExists() == IfExists.OVERWRITE) {
         replace();
       }
       return renameAll();
     }
+  }
+
+  private boolean isUntouched() {
+    return files.stream().allMatch(file -> exists(file.staged()));
   }
 
   private long renameAll() throws IOException {
@@ -142,8 +145,12 @@ public final class Publisher {
         throw new RefusedException(
             """
             executor %s does not see %s, which executor %s wrote: what a statement writes to \
-            (--data-dirs) has to be one directory for all executors"""
-                .formatted(self, file.staged(), file.writer()));
+            (--data-dirs) has to be one directory for all executors%s"""
+                .formatted(
+                    self,
+                    file.staged(),
+                    file.writer(),
+                    mayBeRenamed ? ", or else another writer has replaced the file" : ""));
       }
     }
   }
@@ -156,7 +163,7 @@ public final class Publisher {
     if (!exists(file.last())) {
       return false;
     }
-    if (target.directory() || new Checksums().isIntact(file.last(), file.output())) {
+    if (target.directory() || holds(file.last(), file.output())) {
       return true;
     }
     throw new RefusedException(
@@ -164,6 +171,13 @@ public final class Publisher {
         '%s' does not hold this statement's rows: another writer has replaced them, or executor \
         %s does not see what executor %s wrote (--data-dirs has to be one directory for all)"""
             .formatted(file.last(), self, file.writer()));
+  }
+
+  /** An executor of an earlier version reports no checksum. */
+  private static boolean holds(Path file, OutputFile written) throws IOException {
+    return Files.size(file) == written.bytes()
+        && (written.checksum() == OutputFile.NO_CHECKSUM
+            || written.checksum() == Checksums.ofSamples(file));
   }
 
   private void checkTarget() throws RefusedException {
@@ -240,12 +254,16 @@ public final class Publisher {
     if (foreign.isEmpty() || !exists(staging.root())) {
       return;
     }
-    if (exists(staging.root().resolve(StagedFiles.ENDED))) {
-      throw new RefusedException("job " + job + " has ended");
-    }
     Path replaced = staging.root().resolve(StagedFiles.REPLACED);
     if (!exists(replaced)) {
       Files.createDirectory(replaced);
+    }
+    // A clean-up that has missed that directory deletes the staged files ahead of its own mark.
+    if (exists(staging.root().resolve(StagedFiles.ENDED))) {
+      throw new RefusedException("job " + job + " has ended");
+    }
+    if (!isUntouched()) {
+      return;
     }
     Path real = path.toRealPath(); // The target may be a symbolic link to a directory.
     for (Path file : foreign) {

@@ -6,8 +6,25 @@ import io.mangonel.planner.stage.WriteTarget;
 public final class RefusedException extends Exception {
   private static final long serialVersionUID = 1;
 
+  private final boolean leavesTarget;
+
   RefusedException(String message) {
+    this(message, false);
+  }
+
+  private RefusedException(String message, boolean leavesTarget) {
     super(message);
+    this.leavesTarget = leavesTarget;
+  }
+
+  /** Returns whether it is certain that no attempt has published a file. */
+  public boolean leavesTarget() {
+    return leavesTarget;
+  }
+
+  static RefusedException ofFullDirectory(WriteTarget target) {
+    return new RefusedException(
+        "the directory '" + target.path() + "' is not empty: OVERWRITE or APPEND allows it", true);
   }
 
   /** Returns the refusal of a task whose status could not name all of its files. */

@@ -77,7 +77,7 @@ public final class UploadCleaner implements AutoCloseable {
 
   private void clean(String prefix) throws IOException {
     try (var _ = stores.cleaning()) {
-      notes.discard(prefix, Set.of());
+      notes.abandon(prefix);
     } catch (ObjectStoreException failed) {
       if (failed.kind() == ObjectStoreException.Kind.UNAVAILABLE) {
         throw failed;

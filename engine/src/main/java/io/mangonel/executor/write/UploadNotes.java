@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  *   <li>{@code ATTEMPT/uploads} names its uploads, before any of them has a part;
  *   <li>{@code publishing} marks a job that the sweep leaves alone;
  *   <li>{@code winners} names the uploads for which old objects are deleted;
- *   <li>{@code ended} says that the job is over, although those uploads are open.
+ *   <li>{@code ended} says that the job is over, although uploads of it may be open.
  * </ul>
  */
 final class UploadNotes {
@@ -171,6 +171,29 @@ final class UploadNotes {
   }
 
   /**
+   * Discards what a job that is over, or an attempt that has lost, left behind. A job's end is
+   * noted ahead of the look for its winners, and a late attempt does the reverse, so one sees the
+   * other.
+   */
+  void abandon(String prefix) throws IOException {
+    if (prefix.equals(jobOf(prefix))) {
+      if (list(prefix).isEmpty()) {
+        return;
+      }
+      try {
+        write(prefix + ENDED, List.of());
+      } catch (ObjectStoreException refused) {
+        if (refused.kind() == ObjectStoreException.Kind.UNAVAILABLE) {
+          throw refused;
+        }
+        // A bucket that is full has room again only if the uploads are aborted.
+        LOG.warn("cannot note the end of {}: {}", prefix, refused.getMessage());
+      }
+    }
+    discard(prefix, Set.of());
+  }
+
+  /**
    * Aborts the uploads of a job or of an attempt, and then deletes their notes.
    *
    * @param completed uploads that need no request
@@ -182,13 +205,12 @@ final class UploadNotes {
       LOG.warn(
           "the uploads in {} stay open, because they replace deleted objects",
           jobOf(prefix) + WINNERS);
-      if (prefix.equals(jobOf(prefix))) {
-        write(prefix + ENDED, List.of());
-      }
       return;
     }
+    List<StoredObject> notes = list(prefix);
+    boolean ended = notes.removeIf(note -> is(note, ENDED));
     ParallelCalls.each(
-        list(prefix),
+        notes,
         note -> {
           List<Upload> uploads = read(note).orElse(List.of());
           if (!is(note, INTENT)) {
@@ -200,6 +222,9 @@ final class UploadNotes {
           }
           stores.delete(note.url());
         });
+    if (ended) {
+      stores.delete(prefix + ENDED); // Last, because it is the fence while an upload is open.
+    }
   }
 
   private boolean anyIsOpen(StoredObject note, Set<Upload> completed) throws IOException {
@@ -275,7 +300,7 @@ final class UploadNotes {
       boolean marked = notes.size() > 1 && notes.stream().anyMatch(note -> is(note, MARK));
       if (Publication.isAbandoned(nowMs - newestMs(notes), marked)) {
         LOG.info("aborting the uploads of {}, which has been silent for days", other.getKey());
-        discard(other.getKey(), Set.of());
+        abandon(other.getKey());
       }
     }
   }

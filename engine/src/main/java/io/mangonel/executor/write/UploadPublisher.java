@@ -137,9 +137,7 @@ public final class UploadPublisher {
       }
       case Publication.Complete(var urls) ->
           publication.completed(!ParallelCalls.map(urls, this::complete).contains(false));
-      case Publication.NotEmpty _ ->
-          throw new RefusedException(
-              "the directory '" + target.path() + "' is not empty: OVERWRITE or APPEND allows it");
+      case Publication.NotEmpty _ -> throw RefusedException.ofFullDirectory(target);
       case Publication.Outlived _ -> throw new RefusedException("job " + job + " has ended");
       case Publication.Lost(String url, Fate fate) ->
           throw new RefusedException(

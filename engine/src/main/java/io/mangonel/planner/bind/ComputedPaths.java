@@ -38,9 +38,14 @@ final class ComputedPaths {
     this.context = context;
   }
 
+  /** Returns whether a path was computed, so that a rewritten text holds for this moment only. */
+  boolean hasValues() {
+    return !values.isEmpty();
+  }
+
   /**
-   * Returns the calls of a text that turn out to read objects, tables or Parquet. There are none
-   * for a user with grants, whose rights were checked for the written paths only.
+   * Returns the calls of a text whose paths are known, with those paths. There are none for a user
+   * with grants, whose rights were checked for the written paths only.
    */
   List<FileReference> of(ParsedStatement parsed) throws RejectedException, SQLException {
     if (context.settings().containsKey(SessionSettings.UNTRUSTED)) {
@@ -54,17 +59,21 @@ final class ComputedPaths {
         paths = evaluate(expression);
         values.put(expression, paths);
       }
-      boolean ours =
-          FileFormats.isOfTable(call.function())
-              || isLocalParquet(call, paths)
-              || (FileFormats.canonicalFunction(call.function()).isPresent()
-                  ? paths.stream().anyMatch(ObjectUrl::isUrl)
-                  : paths.stream().allMatch(ObjectUrl::isUrl));
-      if (ours && !paths.isEmpty()) {
+      if (!paths.isEmpty()) {
         found.add(call.withPatterns(paths));
       }
     }
     return found;
+  }
+
+  /** Returns whether a call reads objects, tables or Parquet, which the planner opens itself. */
+  static boolean isOurs(FileReference call) {
+    List<String> paths = call.patterns();
+    return FileFormats.isOfTable(call.function())
+        || isLocalParquet(call, paths)
+        || (FileFormats.canonicalFunction(call.function()).isPresent()
+            ? paths.stream().anyMatch(ObjectUrl::isUrl)
+            : paths.stream().allMatch(ObjectUrl::isUrl));
   }
 
   /**

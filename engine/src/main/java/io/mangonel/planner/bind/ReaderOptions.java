@@ -34,12 +34,17 @@ final class ReaderOptions {
       String name = tokens.get(i).value().toLowerCase(Locale.ROOT);
       if (tokens.get(i).isIdentifier()
           && (tokens.get(i + 1).isSymbol('(')
-              ? name.equals(GET_VARIABLE) || isMacro(name, context)
-              : parameters.contains(name) && !isLabel(tokens, i))) {
+              ? name.equals(GET_VARIABLE) || isMacro(name, context) || SubmitTime.isClock(name)
+              : (parameters.contains(name) || isClockWord(name)) && !isLabel(tokens, i))) {
         return Optional.empty();
       }
     }
     return Optional.of(known);
+  }
+
+  /** A column may be named {@code age} or {@code today}, which are the clock only in a call. */
+  private static boolean isClockWord(String name) {
+    return SubmitTime.isClock(name) && (name.startsWith("current_") || name.startsWith("local"));
   }
 
   private static boolean isMacro(String name, StatementContext context) {

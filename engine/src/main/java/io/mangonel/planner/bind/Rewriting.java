@@ -137,6 +137,7 @@ final class Rewriting {
   boolean keepsCalls() {
     return reports.isEmpty()
         && globs.isEmpty()
+        && (computed == null || !computed.hasValues())
         && used.values().stream().allMatch(shadow -> shadow.reading().asWritten());
   }
 
@@ -205,7 +206,13 @@ final class Rewriting {
       leaveToDuckDb(call);
     }
     if (naming != null && computed != null) {
-      references.addAll(computed.of(parsed));
+      for (FileReference call : computed.of(parsed)) {
+        if (ComputedPaths.isOurs(call)) {
+          references.add(call);
+        } else if (anchors) {
+          anchor(edits, call, workingDirectory);
+        }
+      }
     }
     for (FileReference file : references) {
       if (isView(file)) {
@@ -266,7 +273,8 @@ final class Rewriting {
         && (context.settings().containsKey(SessionSettings.UNTRUSTED)
             || paths.stream().anyMatch(ObjectUrl::isUrl))) {
       throw new RejectedException(
-          "here a reader's options cannot come from a macro: use constants or getvariable('name')",
+          "here a reader's options cannot come from a macro or the clock: use constants or"
+              + " getvariable('name')",
           new Range(written.start(), written.end()));
     }
     List<String> patterns = FileListing.belowDirectories(written.function(), paths);

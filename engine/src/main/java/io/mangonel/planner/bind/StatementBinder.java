@@ -1,7 +1,6 @@
 package io.mangonel.planner.bind;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.google.common.collect.Maps;
 import io.mangonel.planner.bind.Binding.Bound;
 import io.mangonel.planner.bind.Binding.Invalid;
 import io.mangonel.planner.bind.Workspace.DescribeKey;
@@ -232,16 +231,13 @@ public final class StatementBinder implements AutoCloseable {
       String name, String expression, SortedMap<String, String> settings) {
     try {
       return with(
-          (here, connection) -> {
-            connection.apply(Maps.filterKeys(settings, SessionSettings::isVariable));
-            connection.execute("SET SESSION " + name + " = " + expression);
-            String value =
-                connection
-                    .rows("SELECT current_setting('" + name + "')::VARCHAR")
-                    .getFirst()
-                    .getFirst();
-            connection.execute(SessionSettings.resetStatement(name));
-            return new SettingValue(value, null);
+          (here, _) -> {
+            try (PlanningConnection connection = here.database.connect()) {
+              connection.apply(settings);
+              connection.execute("SET SESSION " + name + " = " + expression);
+              String query = "SELECT current_setting('" + name + "')::VARCHAR";
+              return new SettingValue(connection.rows(query).getFirst().getFirst(), null);
+            }
           });
     } catch (RejectedException e) {
       return new SettingValue(null, e.text());

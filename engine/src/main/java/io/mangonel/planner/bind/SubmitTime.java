@@ -77,10 +77,11 @@ final class SubmitTime {
   }
 
   static boolean isAsked(ParsedStatement parsed) {
-    return parsed.functions().stream()
-        .anyMatch(
-            function ->
-                MACROS.containsKey(function.name()) || OTHER_NAMES.contains(function.name()));
+    return parsed.functions().stream().anyMatch(function -> isClock(function.name()));
+  }
+
+  static boolean isClock(String lowerCaseName) {
+    return MACROS.containsKey(lowerCaseName) || OTHER_NAMES.contains(lowerCaseName);
   }
 
   /** What makes the macros, in a schema of the statement's own. */

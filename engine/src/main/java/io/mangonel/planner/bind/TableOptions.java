@@ -3,6 +3,7 @@ package io.mangonel.planner.bind;
 import io.mangonel.planner.database.Errors;
 import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.database.PlanningDatabase;
+import io.mangonel.planner.database.Variables;
 import io.mangonel.planner.source.FileCall;
 import io.mangonel.planner.table.TableException;
 import io.mangonel.planner.text.StatementHead;
@@ -75,7 +76,7 @@ record TableOptions(Map<String, String> values) {
       for (Scopes.Scope.Step macro : SubmitTime.steps()) {
         connection.execute(macro.sql().replace("CREATE MACRO main.", "CREATE TEMP MACRO "));
       }
-      var rows = connection.rows("SELECT CAST((" + expression + "\n) AS VARCHAR) LIMIT 2");
+      var rows = connection.rows(Variables.textsOf(expression) + " LIMIT 2");
       String value = rows.size() == 1 ? rows.getFirst().getFirst() : null;
       if (value == null) {
         throw new TableException(expression + " must have one value that is not NULL");

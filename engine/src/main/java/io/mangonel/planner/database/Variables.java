@@ -17,6 +17,9 @@ public final class Variables {
       "coalesce(CASE WHEN t = 'TIMESTAMP WITH TIME ZONE' THEN system.main.make_timestamp("
           + "system.main.epoch_us(TRY_CAST(v AS TIMESTAMPTZ)))::VARCHAR || '+00' END, v::VARCHAR)";
 
+  private static final String FROM_VALUE =
+      " FROM (SELECT v, system.main.typeof(v) AS t FROM (SELECT ";
+
   /** With an expression and {@link #LITERAL_END}, the query of a variable's value as a literal. */
   public static final String LITERAL_OF =
       "SELECT CASE WHEN t = system.main.typeof(NULL) THEN 'NULL'"
@@ -24,11 +27,16 @@ public final class Variables {
           + " ELSE 'CAST(''' || system.main.replace("
           + TEXT_OF_V
           + ", '''', '''''') || ''' AS ' || t || ')' END"
-          + " FROM (SELECT v, system.main.typeof(v) AS t FROM (SELECT ";
+          + FROM_VALUE;
 
   public static final String LITERAL_END = "\n) AS computed(v) LIMIT 1)";
 
   private Variables() {}
+
+  /** Returns the query of an expression's values as texts that no setting changes. */
+  public static String textsOf(String expression) {
+    return "SELECT " + TEXT_OF_V + FROM_VALUE + "(" + expression + "\n)) AS computed(v))";
+  }
 
   /** Returns a text with the value of each {@code getvariable('name')} in its place. */
   public static String inlined(String sql, SortedMap<String, String> settings) {

@@ -33,6 +33,12 @@ record DeltaBounds(
   /** The statistics have timestamps in milliseconds. */
   private static final long TRUNCATED_MICROS = 1_000;
 
+  /** Spark writes a zone's offset without its seconds. */
+  private static final long OFFSET_MICROS = 60_000_000;
+
+  /** From 1973 on, every zone's offset is whole minutes. */
+  private static final long WHOLE_OFFSETS_MICROS = 94_694_400_000_000L;
+
   DeltaBounds(Map<Integer, @Nullable String> constants, JsonNode statistics) {
     this(constants, statistics, new HashMap<>());
   }
@@ -86,7 +92,8 @@ record DeltaBounds(
     }
     if (high instanceof String text) {
       // The largest text may be cut off, and may end with a mark that is not above every character.
-      String kept = text.replaceFirst("[\\x{FFFD}\\x{7F}]+\\z", "");
+      // Spark writes a question mark for a character that it has cut in half.
+      String kept = text.replaceFirst("\\??[\\x{FFFD}\\x{7F}]*\\z", "");
       return overlaps(
           check,
           low,
@@ -103,8 +110,12 @@ record DeltaBounds(
   private @Nullable Object widened(String name, List<TableField> path, int direction) {
     Object bound = bound(name, path);
     return bound instanceof Long micros && path.getLast().type().startsWith("TIMESTAMP")
-        ? Long.valueOf(micros + direction * TRUNCATED_MICROS)
+        ? Long.valueOf(micros + direction * errorMicros(micros))
         : bound;
+  }
+
+  private static long errorMicros(long micros) {
+    return TRUNCATED_MICROS + (micros < WHOLE_OFFSETS_MICROS ? OFFSET_MICROS : 0);
   }
 
   private @Nullable Object bound(String name, List<TableField> path) {

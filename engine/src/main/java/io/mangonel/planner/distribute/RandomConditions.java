@@ -24,11 +24,20 @@ final class RandomConditions {
       case Relation.Filter(var input, var conditions)
           when !conditions.stream().allMatch(Expression::isStable) ->
           new Relation.Filter(input, conditions.stream().map(RandomConditions::barred).toList());
-      case Join join when !Determinism.hasStableConditions(join) -> withClosedSides(join);
+      case Join join when hasRandomJoin(join) -> withClosedSides(join);
       case Relation.Recursive(var all, var step, var inputs) ->
           new Relation.Recursive(all, pinned(step), inputs);
       case Relation other -> other;
     };
+  }
+
+  /** A later join that went first would have a pair drawn again for each of its partners. */
+  private static boolean hasRandomJoin(Relation rows) {
+    return (rows instanceof Join join && !Determinism.hasStableConditions(join))
+        || (rows instanceof Relation.Filter(var input, var conditions)
+            && input.joins() > 0
+            && !Determinism.areStable(conditions))
+        || rows.inputs().stream().anyMatch(RandomConditions::hasRandomJoin);
   }
 
   private static Expression barred(Expression condition) {

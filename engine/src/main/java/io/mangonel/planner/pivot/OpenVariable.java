@@ -23,6 +23,10 @@ public record OpenVariable(String name, TextEdits query, boolean namesDefinition
   /** It explains the query in lists of jobs. */
   private static final String TITLE = "/* the value of a variable */ ";
 
+  /** Only a query knows where names are looked up. */
+  private static final List<String> SESSION =
+      List.of("CURRENT_SCHEMA", "CURRENT_SCHEMAS", "CURRENT_DATABASE", "CURRENT_CATALOG");
+
   private static final Pattern KEYWORD =
       Pattern.compile("\\bvariable\\b", Pattern.CASE_INSENSITIVE);
 
@@ -41,6 +45,7 @@ public record OpenVariable(String name, TextEdits query, boolean namesDefinition
     }
     List<Token> tokens = Tokens.of(value);
     Definitions known = Definitions.of(definitions);
+    boolean asksSession = tokens.stream().anyMatch(token -> SESSION.stream().anyMatch(token::is));
     boolean names =
         tokens.size() > 1
             && tokens.stream()
@@ -49,7 +54,7 @@ public record OpenVariable(String name, TextEdits query, boolean namesDefinition
                         token.isIdentifier()
                             && known.named(token.value()).stream()
                                 .anyMatch(OpenVariable::hasContent));
-    if (!names && tokens.stream().noneMatch(token -> token.is("FROM"))) {
+    if (!names && !asksSession && tokens.stream().noneMatch(token -> token.is("FROM"))) {
       return Optional.empty();
     }
     int start = sql.lastIndexOf(value);

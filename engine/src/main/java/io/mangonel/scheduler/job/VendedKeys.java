@@ -43,14 +43,17 @@ final class VendedKeys {
       Duration.ofMillis(StoreSettings.Patience.DEFAULTS.retryMs());
 
   /** A repeated task does not get the credentials with which it has failed. */
-  private record Key(JobRequest job, TableRead.Vending table, int attempt) {}
+  private record Key(Subject subject, int attempt) {}
+
+  /** A request outlasts the attempt that made it, which is given up after a few seconds. */
+  private record Subject(JobRequest job, TableRead.Vending table) {}
 
   private record Request(Future<List<ScopedKeys>> answer, long sinceNs) {}
 
   private final RestCatalogs catalogs = new RestCatalogs();
   private final Cache<Key, List<ScopedKeys>> recent =
       CacheBuilder.newBuilder().expireAfterWrite(SHARED).build();
-  private final Cache<Key, Request> pending =
+  private final Cache<Subject, Request> pending =
       CacheBuilder.newBuilder().expireAfterAccess(PATIENCE).build();
 
   /**
@@ -63,27 +66,27 @@ final class VendedKeys {
     List<ScopedKeys> keys = new ArrayList<>();
     Map<Key, Request> asked = new HashMap<>();
     for (TableRead.Vending table : tables) {
-      var key = new Key(job, table, attempt);
+      var key = new Key(new Subject(job, table), attempt);
       Optional.ofNullable(recent.getIfPresent(key))
-          .ifPresentOrElse(keys::addAll, () -> asked.put(key, ask(key, access.get())));
+          .ifPresentOrElse(keys::addAll, () -> asked.put(key, ask(key.subject, access.get())));
     }
     Map<Key, List<ScopedKeys>> answers = new HashMap<>();
     for (var request : asked.entrySet()) {
       answers.put(request.getKey(), await(request.getValue()));
     }
     recent.putAll(answers);
-    pending.invalidateAll(answers.keySet());
+    answers.keySet().forEach(key -> pending.invalidate(key.subject));
     answers.values().forEach(keys::addAll);
     return keys;
   }
 
-  private Request ask(Key key, Access user) {
+  private Request ask(Subject subject, Access user) {
     return pending
         .asMap()
         .computeIfAbsent(
-            key,
+            subject,
             _ -> {
-              var answer = new FutureTask<>(() -> renew(key.table, user));
+              var answer = new FutureTask<>(() -> renew(subject.table, user));
               Thread.startVirtualThread(answer);
               return new Request(answer, System.nanoTime());
             });
@@ -93,7 +96,6 @@ final class VendedKeys {
     try {
       return request.answer.get(
           request.sinceNs + LAUNCH_WAIT.toNanos() - System.nanoTime(), TimeUnit.NANOSECONDS);
-
     } catch (ExecutionException refused) {
       throw new DeniedException(String.valueOf(Throwables.getRootCause(refused).getMessage()));
     } catch (TimeoutException slow) {

@@ -5,11 +5,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.mangonel.cli.MangonelProcess;
 import io.mangonel.cli.demo.FreePorts;
+import io.mangonel.cluster.Rows;
 import io.mangonel.process.Build;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -181,7 +183,7 @@ class ShellTest {
     awaitPrompt(shell);
   }
 
-  private void wideTables(PseudoTerminal shell) {
+  private void wideTables(PseudoTerminal shell) throws IOException, SQLException {
     shell.type("SELECT repeat('x', 99) AS x, 1 AS n, " + columns(30) + ";\n");
     awaitText(shell, "of 32 columns shown");
     awaitPrompt(shell);
@@ -189,7 +191,13 @@ class ShellTest {
     shell.type("FROM range(1000);\n");
     awaitText(shell, "(1000 rows, 100 shown)");
     awaitPrompt(shell);
-    shell.type("FROM range(200000000000);\n");
+    Rows.ofPlainDuckDb(
+        "COPY (FROM range(1200000) r(i)) TO '%s/rows.parquet' (ROW_GROUP_SIZE 100000)"
+            .formatted(directory),
+        "SELECT 1");
+    shell.type(
+        "SELECT i, 'text ' || i, CASE WHEN i = 1199999 THEN sleep_ms(3600000) END AS late"
+            + " FROM 'rows.parquet';\n");
     awaitText(shell, "(more than 100 rows, 100 shown)");
     awaitPrompt(shell);
   }

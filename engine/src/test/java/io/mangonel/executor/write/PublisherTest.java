@@ -13,9 +13,11 @@ import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.files.DirectoryLock;
 import io.mangonel.planner.stage.WriteTarget;
 import io.mangonel.planner.stage.WriteTarget.IfExists;
+import io.mangonel.shuffle.Checksums;
 import io.mangonel.shuffle.ShuffleDirectory;
 import io.mangonel.shuffle.StagedFiles;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -192,7 +194,8 @@ class PublisherTest {
     Files.writeString(data.resolve("dir/g=1/old.csv"), "old");
     assertThatThrownBy(() -> publisher(files(IfExists.REFUSE), 2).publish(LATER))
         .isInstanceOf(RefusedException.class)
-        .hasMessageContaining("not empty");
+        .hasMessageContaining("not empty")
+        .matches(refused -> ((RefusedException) refused).leavesTarget());
     assertThat(data.resolve("dir/g=1/old.csv")).exists();
 
     publisher(files(IfExists.OVERWRITE), 2).publish(LATER);
@@ -244,25 +247,39 @@ class PublisherTest {
   void anAttemptMakesItsDirectoryWhileOthersAreDiscarded() throws Exception {
     var shuffle = ShuffleDirectory.open(directory.resolve("shuffle"));
     var staging = new Staging(file(), JOB, List.of(data));
-    var done = new AtomicBoolean();
-    var discarding =
-        new FutureTask<>(
-            () -> {
-              while (!done.get()) {
-                StagedFiles.discard(data.resolve(".mangonel-j1/other"));
-              }
-              return true;
-            });
-    Thread.ofPlatform().start(discarding);
-    try {
-      for (int i = 0; i < 300; i++) {
+    Path root = data.resolve(".mangonel-j1");
+    for (int round = 0; round < 300; round++) {
+      var done = new AtomicBoolean();
+      var discarding =
+          new FutureTask<>(
+              () -> {
+                // One attempt removes the job's directory once at most.
+                for (int removals = 0; !done.get() && removals < 10; ) {
+                  removals += root.toFile().delete() ? 1 : 0;
+                }
+                return true;
+              });
+      Thread.ofPlatform().start(discarding);
+      try {
         Path staged = staging.create(LATER, shuffle);
         assertThat(staged).isDirectory();
         StagedFiles.discard(staged);
+      } finally {
+        done.set(true);
+        discarding.get();
       }
-    } finally {
-      done.set(true);
-      discarding.get();
+    }
+  }
+
+  @Test
+  void aHugeFileIsToldFromAnotherByItsSamples() throws Exception {
+    Path file = data.resolve("huge");
+    try (var out = new RandomAccessFile(file.toFile(), "rw")) {
+      out.setLength(5L << 30); // The file is sparse.
+      long empty = Checksums.ofSamples(file);
+      out.seek(out.length() - 1);
+      out.write(1);
+      assertThat(Checksums.ofSamples(file)).isNotEqualTo(empty);
     }
   }
 

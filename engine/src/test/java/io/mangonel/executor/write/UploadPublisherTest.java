@@ -317,7 +317,7 @@ class UploadPublisherTest {
     assertThatThrownBy(() -> publish(overwritten, winner)).isInstanceOf(ObjectStoreException.class);
 
     notes.discard(UploadNotes.prefix(overwritten, winner.producer()), Set.of());
-    notes.discard(UploadNotes.prefix(overwritten, new JobId("j")), Set.of());
+    notes.abandon(UploadNotes.prefix(overwritten, new JobId("j")));
 
     assertThat(publish(overwritten, winner)).isOne();
     assertOnly("new");
@@ -336,11 +336,40 @@ class UploadPublisherTest {
     var late = new FutureTask<>(() -> publish(overwritten, winner));
     Thread.startVirtualThread(late);
     await().atMost(Duration.ofMinutes(1)).until(() -> held.get() > 0);
-    notes.discard(UploadNotes.prefix(overwritten, new JobId("j")), Set.of());
+    notes.abandon(UploadNotes.prefix(overwritten, new JobId("j")));
     wake.countDown();
 
     assertThatThrownBy(late::get).hasMessageContaining("is missing");
     assertThat(bucket.text("d/old.csv")).isEqualTo("old");
+  }
+
+  @Test
+  void anAttemptInTheMidstOfTheCleanUpDeletesNothing() throws Exception {
+    bucket.put("d/old.csv", "old");
+    InputLocation winner = write(overwritten, "j", "new");
+    var wake = new CountDownLatch(1);
+    var held =
+        relay.disturb(
+            1,
+            request -> request.method().equals("DELETE") && request.target().contains("uploadId"),
+            new Relay.Hold(wake));
+    var cleaning =
+        new FutureTask<>(
+            () -> {
+              notes.abandon(UploadNotes.prefix(overwritten, new JobId("j")));
+              return true;
+            });
+    Thread.startVirtualThread(cleaning);
+    await().atMost(Duration.ofMinutes(1)).until(() -> held.get() > 0);
+
+    try {
+      assertThatThrownBy(() -> publish(overwritten, winner)).hasMessageContaining("has ended");
+    } finally {
+      wake.countDown();
+    }
+    cleaning.get();
+    assertThat(bucket.text("d/old.csv")).isEqualTo("old");
+    assertThat(bucket.keys()).noneMatch(key -> key.endsWith("/ended"));
   }
 
   @Test
@@ -349,7 +378,7 @@ class UploadPublisherTest {
     InputLocation winner = write(overwritten, "j", "failed");
     relay.disturb(1, Request::completesUpload, new Relay.Refuse(403, "AccessDenied"));
     assertThatThrownBy(() -> publish(overwritten, winner)).isInstanceOf(ObjectStoreException.class);
-    notes.discard(UploadNotes.prefix(overwritten, new JobId("j")), Set.of());
+    notes.abandon(UploadNotes.prefix(overwritten, new JobId("j")));
     publish(overwritten, write(overwritten, "k", "again"));
 
     assertThatThrownBy(() -> publish(overwritten, winner)).hasMessageContaining("has ended");

@@ -88,11 +88,20 @@ final class SimulatedBucket {
 
   /** An executor cleans up after the job. */
   void discardAll() {
+    discardAll(() -> {});
+  }
+
+  /**
+   * @param meanwhile what happens between the clean-up's requests
+   */
+  private void discardAll(Runnable meanwhile) {
+    notedEnd = true;
+    meanwhile.run();
     if (!Publication.mayDiscard(
         !notedWinners.isEmpty(), notedWinners.stream().anyMatch(open::contains))) {
-      notedEnd = true;
       return;
     }
+    meanwhile.run();
     notedWinners = Set.of();
     open.clear();
     notes.clear();
@@ -148,8 +157,13 @@ final class SimulatedBucket {
     for (int i = random.nextInt(24); i > 0; i--) {
       attempt.advance();
     }
-    discardAll();
     ended(false);
+    discardAll(
+        () -> {
+          for (int i = random.nextInt(12); i > 0; i--) {
+            attempt.advance();
+          }
+        });
     if (random.nextBoolean()) {
       attempt.finish();
     } else if (others == Others.DELETE) {
