@@ -198,8 +198,8 @@ class DeltaReadTest {
     assertThat(lake.rows(count.formatted("timestamp = '1970-01-03 12:00:00'")))
         .containsExactly("[17996]");
     assertThat(lake.rows(count.formatted("timestamp = now()"))).containsExactly("[0]");
-    String instant = count.formatted("timestamp = to_timestamp(216000)");
-    assertThat(lake.cluster.rows(instant, Map.of("Calendar", "buddhist")).values())
+    String instant = count.formatted("timestamp = make_timestamptz(216000000000)");
+    assertThat(lake.cluster.rows(instant, Map.of("Calendar", "persian")).values())
         .hasToString("[[17996]]");
     lake.assertRefused(count.formatted("version = 7"), "version 7");
   }
