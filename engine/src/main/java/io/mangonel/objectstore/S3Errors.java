@@ -52,6 +52,9 @@ final class S3Errors {
   static IOException explain(ObjectUrl url, String permission, S3Exception failed) {
     int status = failed.statusCode();
     String code = code(failed);
+    if (status == 507) {
+      return ObjectStoreException.denied(url, "the store is full (" + code + "): make room in it");
+    }
     if (Retries.isPassing(status) || PASSING.contains(code)) {
       return new IOException(code);
     }

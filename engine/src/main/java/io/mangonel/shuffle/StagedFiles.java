@@ -78,7 +78,11 @@ public final class StagedFiles {
     } catch (DirectoryIteratorException unreadable) {
       throw unreadable.getCause();
     }
-    ShuffleDirectory.delete(root);
+    try {
+      ShuffleDirectory.delete(root);
+    } catch (DirectoryNotEmptyException marked) {
+      // Another executor has begun the same clean-up, and ends it.
+    }
   }
 
   /** Deletes the files of an attempt, and their job's hidden directory if they were its last. */

@@ -12,6 +12,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Local paths and readers' options that are expressions get their values in each statement. */
 class ComputedPathsTest {
@@ -51,9 +53,10 @@ class ComputedPathsTest {
     assertThat(text("FROM read_parquet([lower('B') || '/0.parquet'])")).isEqualTo("[[b]]");
   }
 
-  @Test
-  void anOptionFollowsTheClock() throws IOException {
-    String sql = "FROM read_csv('a.csv', names = [epoch_ms(now())::VARCHAR])";
+  @ParameterizedTest
+  @ValueSource(strings = {"epoch_ms(now())", "current_timestamp"})
+  void anOptionFollowsTheClock(String time) throws IOException {
+    String sql = "FROM read_csv('a.csv', names = [" + time + "::VARCHAR])";
     List<String> first = cluster.rows(sql, Map.of()).names();
 
     await().until(() -> !cluster.rows(sql, Map.of()).names().equals(first));

@@ -103,6 +103,9 @@ class RandomConditionsTest {
         "(SELECT x FROM $t JOIN (SELECT a.x FROM range(2000) a(x) JOIN range(2000) b(x)"
             + " ON a.x = b.x AND random() * (a.x + b.x + 1) < 0.5 * (a.x + b.x + 1))"
             + " ON i % 2000 = x GROUP BY x HAVING count(*) = 200)",
+        "$t SEMI JOIN range(1000) r(x) ON i = x * 400 + floor(random() * 400)::BIGINT",
+        "$t JOIN range(1000) r(x) ON i // 4 * 4 = x * 400 + floor(random() * 100)::BIGINT * 4"
+            + " AND (i + x) % 4 = 0",
         "(SELECT i FROM $t LEFT JOIN range(10) r(x) ON g = x AND random() * (i + x + 1) < 0.0025 *"
             + " (i + x + 1) JOIN range(40) s(y) ON g = y % 10 GROUP BY i HAVING count(x) = 4)"
       })

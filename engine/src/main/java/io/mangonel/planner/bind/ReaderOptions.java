@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * Makes the options of a file reader mean the same outside their statement. Shadow tables are
@@ -15,6 +16,7 @@ import java.util.Set;
  */
 final class ReaderOptions {
   private static final String GET_VARIABLE = "getvariable";
+  private static final Pattern MAY_VARY = Pattern.compile("(?i)\\(|current_|localtime");
 
   private ReaderOptions() {}
 
@@ -25,7 +27,7 @@ final class ReaderOptions {
    * @param parameters of the macro in which they stand, in lower case
    */
   static Optional<String> alone(String options, Set<String> parameters, StatementContext context) {
-    if (parameters.isEmpty() && options.indexOf('(') < 0) {
+    if (parameters.isEmpty() && areConstant(options)) {
       return Optional.of(options);
     }
     String known = Variables.inlined(options, context.settings());
@@ -40,6 +42,11 @@ final class ReaderOptions {
       }
     }
     return Optional.of(known);
+  }
+
+  /** Returns false also for some that are. */
+  static boolean areConstant(String options) {
+    return !MAY_VARY.matcher(options).find();
   }
 
   /** A column may be named {@code age} or {@code today}, which are the clock only in a call. */

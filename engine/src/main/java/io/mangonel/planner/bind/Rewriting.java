@@ -545,7 +545,7 @@ final class Rewriting {
     try {
       for (FileReference file : all) {
         if (!isView(file)
-            && file.options().indexOf('(') < 0
+            && ReaderOptions.areConstant(file.options())
             && FileFormats.canonicalFunction(file.function())
                 .equals(Optional.of(FileFormats.PARQUET))) {
           List<String> patterns =

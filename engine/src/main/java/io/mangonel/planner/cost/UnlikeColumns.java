@@ -16,7 +16,8 @@ public record UnlikeColumns(Set<String> all, Set<String> united) {
     united = Set.copyOf(united);
   }
 
+  /** A later file may spell a column otherwise that the reader adds, such as {@code filename}. */
   public boolean contains(String column) {
-    return all.contains(column);
+    return all.contains(column) || all.stream().anyMatch(column::equalsIgnoreCase);
   }
 }

@@ -17,7 +17,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
@@ -107,10 +106,6 @@ final class JoinDistribution {
   private Located joined(Join join, Sides sides) {
     Located left = sides.left();
     Located right = sides.right();
-    if (drawsInEachTask(join, left, JoinCondition::left)
-        || drawsInEachTask(join, right, JoinCondition::right)) {
-      throw new Undistributable("a random join key of rows that every task has");
-    }
     Estimate estimate = cardinality.join(join, left.estimate(), right.estimate());
     Join relation =
         join.over(
@@ -124,16 +119,6 @@ final class JoinDistribution {
         reduced,
         JoinedRows.distribution(join, left.distribution(), right.distribution()),
         estimate);
-  }
-
-  /** A random key is drawn once for a row, and not by every task that has a copy of it. */
-  private static boolean drawsInEachTask(
-      Join join, Located side, Function<JoinCondition, Expression> key) {
-    return side.distribution() instanceof Distribution.Broadcast && !hasStableKeys(join, key);
-  }
-
-  private static boolean hasStableKeys(Join join, Function<JoinCondition, Expression> key) {
-    return join.conditions().stream().map(key).allMatch(Expression::isStable);
   }
 
   private Located place(Join join, Located left, Located right, GroupsAbove groups) {
@@ -240,7 +225,6 @@ final class JoinDistribution {
       Join join, Located left, Located right, GroupsAbove groups, List<Candidate> candidates) {
     var whole = new Distribution.Broadcast();
     if (left.isPartitioned()
-        && hasStableKeys(join, JoinCondition::right)
         && (mayBroadcastRight(join.joinType()) || mayPadInEachTask(join, right, left, groups))) {
       candidates.add(
           new Candidate(
@@ -252,7 +236,6 @@ final class JoinDistribution {
               () -> new Sides(left, exchanges.broadcast(right))));
     }
     if (right.isPartitioned()
-        && hasStableKeys(join, JoinCondition::left)
         && (mayBroadcastLeft(join.joinType()) || mayPadInEachTask(join, left, right, groups))) {
       candidates.add(
           new Candidate(

@@ -348,7 +348,8 @@ public final class QueryDistributor {
     if (tasks == 1) {
       return cutWithRewrites(asked, tasks);
     }
-    DistributeRequest request = asked.of(EarlyValues.in(ImpliedKeys.droppedFrom(asked.relation())));
+    Relation drawn = RandomKeys.drawnAhead(asked.relation());
+    DistributeRequest request = asked.of(EarlyValues.in(ImpliedKeys.droppedFrom(drawn)));
     Optional<Distributed> unsorted =
         UnusedSorts.removedFrom(request.relation())
             .map(rows -> cutWithRewrites(request.of(rows), tasks));

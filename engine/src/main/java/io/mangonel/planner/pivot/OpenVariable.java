@@ -17,7 +17,8 @@ import java.util.regex.Pattern;
  * A {@code SET VARIABLE} whose expression reads rows or definitions, so that a job finds its value.
  *
  * @param query makes of the statement the query of the value, as a literal
- * @param namesDefinition whether it may need a view, macro or type, which only a query sees
+ * @param namesDefinition whether it may need a view, macro, type or the current schema, which only
+ *     a query sees
  */
 public record OpenVariable(String name, TextEdits query, boolean namesDefinition) {
   /** It explains the query in lists of jobs. */
@@ -61,7 +62,7 @@ public record OpenVariable(String name, TextEdits query, boolean namesDefinition
     var query = new TextEdits(sql);
     query.replace(0, start, TITLE + Variables.LITERAL_OF);
     query.replace(start + value.length(), sql.length(), Variables.LITERAL_END);
-    return Optional.of(new OpenVariable(set.name(), query, names));
+    return Optional.of(new OpenVariable(set.name(), query, names || asksSession));
   }
 
   private static boolean hasContent(Definition named) {

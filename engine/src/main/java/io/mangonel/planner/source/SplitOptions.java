@@ -10,6 +10,7 @@ import io.mangonel.planner.source.FileListing.Stamp;
 import io.mangonel.planner.stage.StageInput.Column;
 import io.mangonel.planner.text.Token;
 import io.mangonel.planner.text.Tokens;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -134,9 +135,7 @@ record SplitOptions(String options, @Nullable String whole) {
     // DuckDB takes directories for partitions only if all files have the same keys.
     Set<String> keys = all.size() == 1 ? all.iterator().next() : Set.of();
     if (call.hasOption("hive_types")) {
-      return Tokens.of(call.options()).stream().map(Token::value).toList().containsAll(keys)
-          ? Optional.of("")
-          : Optional.empty();
+      return typedKeys(call).containsAll(keys) ? Optional.of("") : Optional.empty();
     }
     String types =
         columns.stream()
@@ -151,6 +150,22 @@ record SplitOptions(String options, @Nullable String whole) {
     }
     return Optional.of(
         types.isEmpty() ? ", hive_partitioning = false" : ", hive_partitioning = true" + typed);
+  }
+
+  /** Returns the names in {@code hive_types}. A type, too, may be spelt like a key. */
+  private static Set<String> typedKeys(FileCall call) {
+    Set<String> names = new HashSet<>();
+    for (String option : call.writtenOptions()) {
+      List<Token> tokens = Tokens.of(option);
+      if (tokens.get(1).value().equalsIgnoreCase("hive_types")) {
+        for (int i = 2; i + 2 < tokens.size(); i++) {
+          if (tokens.get(i + 1).isSymbol(':') && !tokens.get(i + 2).isSymbol(':')) {
+            names.add(tokens.get(i).value());
+          }
+        }
+      }
+    }
+    return names;
   }
 
   private static Set<String> hiveKeys(Stamp file) {

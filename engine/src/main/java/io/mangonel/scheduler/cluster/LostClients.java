@@ -31,6 +31,9 @@ public final class LostClients {
   private final LruCache<List<String>, Long> movedOnMs =
       new LruCache<>(ShellLimits.LOST_CLIENTS_MAX);
 
+  private final LruCache<String, Reattached> handedOut =
+      new LruCache<>(ShellLimits.LOST_CLIENTS_MAX);
+
   private final Map<JobId, Resent> waiting = new TreeMap<>();
 
   public LostClients(JobDirectory jobs, Clock clock) {
@@ -55,6 +58,19 @@ public final class LostClients {
   /** Returns the parts of a request by which a resent statement is recognized. */
   static Resent resent(JobRequest request) {
     return new Resent(request.principal(), request.session(), SubmitRecord.hash(request));
+  }
+
+  /**
+   * Works like {@link #reattach(Resent)} for another scheduler, which may miss the answer.
+   *
+   * @param question gets the same job when it is repeated, unless it is empty
+   */
+  public synchronized Reattached reattach(Resent resent, String question) {
+    Reattached answer = handedOut.get(question).orElseGet(() -> reattach(resent));
+    if (!question.isEmpty() && answer.job().isPresent()) {
+      handedOut.put(question, answer);
+    }
+    return answer;
   }
 
   /** Hands out the oldest job of this statement, which no other client then gets. */

@@ -102,7 +102,7 @@ public final class Reattachment {
     for (int inVain = 0; inVain < ShellLimits.REATTACH_SEARCHES_MAX; inVain++) {
       // A job can be taken over, and end, while the search waits for its silent owner.
       List<StoredState.Header> ahead = writes ? stored.headers() : List.of();
-      Search search = search(resent);
+      Search search = search(resent, writes);
       if (search.job.isPresent()) {
         LOG.info("job {} is its client's again: the statement was sent again", search.job.get());
         return new Earlier.Found(search.job.get());
@@ -145,7 +145,7 @@ public final class Reattachment {
    */
   private record Search(Optional<JobId> job, boolean more, List<Incarnation> silent) {}
 
-  private Search search(Resent resent) {
+  private Search search(Resent resent, boolean writes) {
     Reattached here = lost.reattach(resent);
     boolean more = here.more();
     List<Incarnation> silent = new ArrayList<>();
@@ -153,7 +153,7 @@ public final class Reattachment {
       return new Search(here.job(), more, silent);
     }
     for (Members.Other other : members.others(self)) {
-      if (client.reattach(other.address(), resent)
+      if (client.reattach(other.address(), resent, writes)
           instanceof Reply.Answered<Reattached>(var found)) {
         more |= found.more();
         if (found.job().isPresent()) {

@@ -20,6 +20,7 @@ import io.mangonel.wire.proto.ReattachResponse;
 import io.mangonel.wire.proto.Received;
 import io.mangonel.wire.server.Calls;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
 /** Asks other schedulers. Each method blocks up to its deadline: call it on a virtual thread. */
@@ -59,12 +60,24 @@ public final class PeerClient {
     return Calls.ask(peer, () -> stub(peer, WireLimits.CONTROL_DEADLINE_MS).readResult(request));
   }
 
-  public Reply<Reattached> reattach(HostPort peer, Resent resent) {
+  /**
+   * Asks for the job of a statement that was sent again.
+   *
+   * @param insists whether to ask once more without an answer, which may have held the job
+   */
+  public Reply<Reattached> reattach(HostPort peer, Resent resent, boolean insists) {
+    String question = UUID.randomUUID().toString();
+    Reply<Reattached> reply = reattach(peer, resent, question);
+    return insists && !(reply instanceof Reply.Answered) ? reattach(peer, resent, question) : reply;
+  }
+
+  private Reply<Reattached> reattach(HostPort peer, Resent resent, String question) {
     var request =
         ReattachRequest.newBuilder()
             .setPrincipal(resent.principal())
             .setSession(resent.session())
             .setHash(resent.hash())
+            .setQuestion(question)
             .build();
     return Calls.ask(
         peer,

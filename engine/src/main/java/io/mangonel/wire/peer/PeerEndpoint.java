@@ -4,6 +4,7 @@ import io.mangonel.core.task.Incarnation;
 import io.mangonel.core.task.JobId;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -13,13 +14,13 @@ import java.util.function.Function;
  *
  * @param awaitJob waits a while for the end of a job
  * @param readResult keeps a result that is being read through another scheduler
- * @param reattach a statement is sent again
+ * @param reattach takes a statement that is sent again, and the name of the question
  * @param moveOn takes a principal and a session whose later statements must start new jobs
  */
 public record PeerEndpoint(
     Function<Awaited, JobProgress> awaitJob,
     Consumer<JobId> readResult,
-    Function<Resent, Reattached> reattach,
+    BiFunction<Resent, String, Reattached> reattach,
     BiConsumer<String, String> moveOn) {
 
   /**

@@ -77,7 +77,7 @@ public final class PeerService implements PeerServiceGrpc.AsyncService {
         observer,
         () -> {
           var resent = new Resent(request.getPrincipal(), request.getSession(), request.getHash());
-          Reattached answer = endpoint.get().reattach().apply(resent);
+          Reattached answer = endpoint.get().reattach().apply(resent, request.getQuestion());
           return ReattachResponse.newBuilder()
               .setJob(answer.job().map(JobId::value).orElse(""))
               .setMore(answer.more())

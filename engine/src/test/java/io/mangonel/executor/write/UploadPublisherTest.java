@@ -373,6 +373,20 @@ class UploadPublisherTest {
   }
 
   @Test
+  void aFullStoreHasItsUploadsAborted() throws Exception {
+    InputLocation winner = write(overwritten, "j", "new");
+    relay.disturb(
+        1_000,
+        request -> request.target().endsWith("/ended"),
+        new Relay.Refuse(507, "StorageFull"));
+
+    notes.abandon(UploadNotes.prefix(overwritten, new JobId("j")));
+
+    assertThat(bucket.keys()).isEmpty();
+    assertThatThrownBy(() -> publish(overwritten, winner)).hasMessageContaining("is missing");
+  }
+
+  @Test
   void aLateAttemptOfAFailedJobLeavesTheNextJobsObjects() throws Exception {
     bucket.put("d/old.csv", "old");
     InputLocation winner = write(overwritten, "j", "failed");

@@ -152,6 +152,9 @@ class OddFilesTest {
     assertThat(planned.answersAsDuckDb(read + "hive_partitioning=0)")).isTrue();
     assertThat(planned.answersAsDuckDb(read + "hive_types = {n: INT, d: VARCHAR})")).isTrue();
     planned.answersAsDuckDb(read + "hive_types = {n: INT})");
+    write("SELECT 1 AS a", "y/n=2024-02-01/date=2024-1-5/t.parquet");
+    write("SELECT 2 AS a", "y/n=2024-02-01/date=unknown/t.parquet");
+    planned.answersAsDuckDb("FROM read_parquet('{dir}/y/*/*/*', hive_types = {n: 'date'})");
     planned.answersAsDuckDb(read + "hive_partitioning = true, hive_types_autocast = false)");
   }
 
@@ -159,6 +162,13 @@ class OddFilesTest {
   void aStoredColumnIsNoRowNumber() throws Exception {
     write("SELECT i * 2 AS file_row_number FROM range(300000) t(i)", "t.parquet");
     planned.answersAsDuckDb("SELECT count(*), sum(file_row_number) FROM '{dir}/t.parquet'");
+  }
+
+  @Test
+  void aLaterFilesColumnMayBeSpeltLikeAnAddedOne() throws Exception {
+    write("SELECT 1 AS a", "0.parquet");
+    write("SELECT 2 AS a, 'stored' AS FILENAME", "1.parquet");
+    planned.answersAsDuckDb("SELECT a, filename FROM '{dir}/*.parquet'");
   }
 
   @Test
