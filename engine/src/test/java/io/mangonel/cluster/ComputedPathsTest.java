@@ -62,6 +62,16 @@ class ComputedPathsTest {
     await().until(() -> !cluster.rows(sql, Map.of()).names().equals(first));
   }
 
+  @Test
+  void aViewKeepsTheClockInItsOptions() throws IOException {
+    cluster.execute(
+        "CREATE VIEW marked AS FROM read_csv('a.csv', header = true, nullstr = [today()::VARCHAR])");
+
+    assertThat(text("FROM marked")).isEqualTo("[[a]]");
+    assertThat(text("SELECT sql FROM duckdb_views() WHERE view_name = 'marked'"))
+        .contains("today()");
+  }
+
   private static String text(String sql) throws IOException {
     return cluster.rows(sql, Map.of()).values().toString();
   }

@@ -2,6 +2,7 @@ package io.mangonel.planner.bind;
 
 import io.mangonel.planner.database.Variables;
 import io.mangonel.planner.text.DefinitionKind;
+import io.mangonel.planner.text.TextEdits;
 import io.mangonel.planner.text.Token;
 import io.mangonel.planner.text.Tokens;
 import java.util.List;
@@ -21,8 +22,8 @@ final class ReaderOptions {
   private ReaderOptions() {}
 
   /**
-   * Returns the options with the values of their variables, or nothing if only their statement can
-   * tell what they are.
+   * Returns the options with the values of their variables and of the clock, or nothing if only
+   * their statement can tell what they are.
    *
    * @param parameters of the macro in which they stand, in lower case
    */
@@ -30,14 +31,14 @@ final class ReaderOptions {
     if (parameters.isEmpty() && areConstant(options)) {
       return Optional.of(options);
     }
-    String known = Variables.inlined(options, context.settings());
+    String known = withTime(Variables.inlined(options, context.settings()), parameters, context);
     List<Token> tokens = Tokens.of(known + ",,");
     for (int i = 0; i < tokens.size(); i++) {
       String name = tokens.get(i).value().toLowerCase(Locale.ROOT);
       if (tokens.get(i).isIdentifier()
           && (tokens.get(i + 1).isSymbol('(')
               ? name.equals(GET_VARIABLE) || isMacro(name, context) || SubmitTime.isClock(name)
-              : (parameters.contains(name) || isClockWord(name)) && !isLabel(tokens, i))) {
+              : parameters.contains(name) && !isLabel(tokens, i))) {
         return Optional.empty();
       }
     }
@@ -49,9 +50,26 @@ final class ReaderOptions {
     return !MAY_VARY.matcher(options).find();
   }
 
-  /** A column may be named {@code age} or {@code today}, which are the clock only in a call. */
-  private static boolean isClockWord(String name) {
-    return SubmitTime.isClock(name) && (name.startsWith("current_") || name.startsWith("local"));
+  private static String withTime(String options, Set<String> parameters, StatementContext context) {
+    List<Token> tokens = Tokens.of(options + "\n,,");
+    var edits = new TextEdits(options);
+    for (int i = 1; i < tokens.size() - 2; i++) {
+      Token token = tokens.get(i);
+      String name = token.value().toLowerCase(Locale.ROOT);
+      if (!token.isIdentifier() || tokens.get(i - 1).isSymbol('.') || !SubmitTime.isClock(name)) {
+        continue;
+      }
+      Token close = tokens.get(i + 2);
+      if (tokens.get(i + 1).isSymbol('(')) {
+        SubmitTime.ofCall(name, context.submittedAtMs())
+            .filter(_ -> close.isSymbol(')') && !isMacro(name, context))
+            .ifPresent(value -> edits.replace(token.start(), close.end(), value));
+      } else if (!parameters.contains(name) && !isLabel(tokens, i)) {
+        SubmitTime.ofWord(name, context.submittedAtMs())
+            .ifPresent(value -> edits.replace(token.start(), token.end(), value));
+      }
+    }
+    return edits.edited();
   }
 
   private static boolean isMacro(String name, StatementContext context) {

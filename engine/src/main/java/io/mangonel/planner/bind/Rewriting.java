@@ -273,8 +273,7 @@ final class Rewriting {
         && (context.settings().containsKey(SessionSettings.UNTRUSTED)
             || paths.stream().anyMatch(ObjectUrl::isUrl))) {
       throw new RejectedException(
-          "here a reader's options cannot come from a macro or the clock: use constants or"
-              + " getvariable('name')",
+          "here a reader's options cannot come from a macro: use constants or getvariable('name')",
           new Range(written.start(), written.end()));
     }
     List<String> patterns = FileListing.belowDirectories(written.function(), paths);

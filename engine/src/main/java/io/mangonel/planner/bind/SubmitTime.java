@@ -6,6 +6,7 @@ import io.mangonel.planner.names.ParsedStatement;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -48,16 +49,20 @@ final class SubmitTime {
               "age",
               age()));
 
-  /** What DuckDB makes of those: columns that no table has, and macros of its own. */
+  private static final String WITHOUT_ARGUMENTS = "() AS ";
+
+  /** DuckDB takes these for calls of those, where no table has such a column. */
+  private static final Map<String, String> WORDS =
+      Map.of(
+          "current_date", "current_date",
+          "current_time", "get_current_time",
+          "current_timestamp", "now",
+          "localtime", "current_localtime",
+          "localtimestamp", "current_localtimestamp");
+
+  /** DuckDB's own macros that call those. */
   private static final Set<String> OTHER_NAMES =
-      Set.of(
-          "current_time",
-          "current_timestamp",
-          "localtime",
-          "localtimestamp",
-          "ago",
-          "pg_conf_load_time",
-          "pg_postmaster_start_time");
+      Set.of("ago", "pg_conf_load_time", "pg_postmaster_start_time");
 
   private SubmitTime() {}
 
@@ -81,7 +86,9 @@ final class SubmitTime {
   }
 
   static boolean isClock(String lowerCaseName) {
-    return MACROS.containsKey(lowerCaseName) || OTHER_NAMES.contains(lowerCaseName);
+    return MACROS.containsKey(lowerCaseName)
+        || WORDS.containsKey(lowerCaseName)
+        || OTHER_NAMES.contains(lowerCaseName);
   }
 
   /** What makes the macros, in a schema of the statement's own. */
@@ -96,10 +103,26 @@ final class SubmitTime {
 
   /** What a connection needs before the macros give a time. */
   static String statement(long submittedAtMs) {
-    return "SET VARIABLE "
-        + Sql.identifier(VARIABLE)
-        + " = CAST("
-        + Sql.literal(Instant.ofEpochMilli(submittedAtMs).toString())
+    return "SET VARIABLE " + Sql.identifier(VARIABLE) + " = " + instant(submittedAtMs);
+  }
+
+  /** Returns the value of a function of the clock without arguments, as a constant expression. */
+  static Optional<String> ofCall(String function, long submittedAtMs) {
+    return Optional.ofNullable(MACROS.get(function))
+        .filter(macro -> macro.startsWith(WITHOUT_ARGUMENTS))
+        .map(macro -> macro.substring(WITHOUT_ARGUMENTS.length()))
+        .map(body -> body.replace(NOW, instant(submittedAtMs)));
+  }
+
+  /** Does so for a word such as {@code current_date}. */
+  static Optional<String> ofWord(String word, long submittedAtMs) {
+    return Optional.ofNullable(WORDS.get(word))
+        .flatMap(function -> ofCall(function, submittedAtMs));
+  }
+
+  private static String instant(long ms) {
+    return "CAST("
+        + Sql.literal(Instant.ofEpochMilli(ms).toString())
         + " AS TIMESTAMP WITH TIME ZONE)";
   }
 }
