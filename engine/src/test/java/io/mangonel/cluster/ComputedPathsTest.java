@@ -3,6 +3,7 @@ package io.mangonel.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.mangonel.scheduler.query.Answer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,6 +71,40 @@ class ComputedPathsTest {
     assertThat(text("FROM marked")).isEqualTo("[[a]]");
     assertThat(text("SELECT sql FROM duckdb_views() WHERE view_name = 'marked'"))
         .contains("today()");
+  }
+
+  /** The percentages make tasks read a copy of the file, whose path must not show. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "filename = 'true'::BOOLEAN",
+        "\"FileName\" := NOT false",
+        "filename => getvariable('named')",
+        "filename = \"filename\"",
+        "filename = 'file' || 'name'",
+        "filename = false",
+        "filename = 1, union_by_name = 'no'"
+      })
+  void aSwitchMayBeSpeltInManyWays(String options) throws IOException {
+    Files.writeString(data.resolve("rates0.csv"), "id,rate\n1,5%\n2,7%\n");
+    Files.writeString(data.resolve("rates1.csv"), "id,rate,more\n3,5%,1%\n4,7%,2%\n");
+    cluster.execute("SET VARIABLE named = true");
+
+    assertThat(text("SELECT min(filename), count(*) FROM read_csv('rates*.csv', " + options + ")"))
+        .isEqualTo("[[" + data + "/rates0.csv, 4]]");
+  }
+
+  @Test
+  void aSwitchThatDuckDbRefusesIsRefused() {
+    for (String options :
+        List.of("header = 'maybe'", "header = (SELECT true)", "header = nope(1)")) {
+      assertThat(
+              cluster
+                  .queries()
+                  .submit(cluster.request("FROM read_csv('a.csv', " + options + ")", Map.of())))
+          .as(options)
+          .isInstanceOf(Answer.UserFault.class);
+    }
   }
 
   private static String text(String sql) throws IOException {

@@ -2,6 +2,7 @@ package io.mangonel.planner.bind;
 
 import io.mangonel.planner.database.Variables;
 import io.mangonel.planner.text.DefinitionKind;
+import io.mangonel.planner.text.StatementHead;
 import io.mangonel.planner.text.TextEdits;
 import io.mangonel.planner.text.Token;
 import io.mangonel.planner.text.Tokens;
@@ -43,6 +44,15 @@ final class ReaderOptions {
       }
     }
     return Optional.of(known);
+  }
+
+  static boolean hasSubquery(List<Token> value) {
+    return value.stream()
+        .anyMatch(
+            token ->
+                StatementHead.QUERY_KEYWORDS.stream().anyMatch(token::is)
+                    || token.is("PIVOT_WIDER")
+                    || token.is("PIVOT_LONGER"));
   }
 
   /** Returns false also for some that are. */

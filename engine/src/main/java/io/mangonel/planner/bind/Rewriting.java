@@ -276,6 +276,10 @@ final class Rewriting {
           "here a reader's options cannot come from a macro: use constants or getvariable('name')",
           new Range(written.start(), written.end()));
     }
+    if (options.isPresent() && FileFormats.canonicalFunction(written.function()).isPresent()) {
+      var call = new FileCall(written.function(), paths, options.get());
+      options = Optional.of(ReaderSwitches.plain(call, here.database));
+    }
     List<String> patterns = FileListing.belowDirectories(written.function(), paths);
     if (options.isEmpty()
         || (!patterns.equals(paths)

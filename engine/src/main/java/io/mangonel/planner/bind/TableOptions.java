@@ -6,7 +6,6 @@ import io.mangonel.planner.database.PlanningDatabase;
 import io.mangonel.planner.database.Variables;
 import io.mangonel.planner.source.FileCall;
 import io.mangonel.planner.table.TableException;
-import io.mangonel.planner.text.StatementHead;
 import io.mangonel.planner.text.Token;
 import io.mangonel.planner.text.Tokens;
 import java.sql.SQLException;
@@ -62,12 +61,7 @@ record TableOptions(Map<String, String> values) {
     if (tokens.size() == 1 && expression.matches("'[^']*'|\\d+|true|false")) {
       return tokens.getFirst().value();
     }
-    if (tokens.stream()
-        .anyMatch(
-            token ->
-                StatementHead.QUERY_KEYWORDS.stream().anyMatch(token::is)
-                    || token.is("PIVOT_WIDER")
-                    || token.is("PIVOT_LONGER"))) {
+    if (ReaderOptions.hasSubquery(tokens)) {
       throw new TableException("the version of a table is chosen by a constant, not by a subquery");
     }
     try (PlanningConnection connection = database.connect()) {
