@@ -82,6 +82,7 @@ class ComputedPathsTest {
         "filename => getvariable('named')",
         "filename = \"filename\"",
         "filename = 'file' || 'name'",
+        "filename = now() IS DISTINCT FROM NULL",
         "filename = false",
         "filename = 1, union_by_name = 'no'"
       })

@@ -197,6 +197,15 @@ class CopyTest {
     }
   }
 
+  @Test
+  void aTemporaryNameIsCompressedLikeTheLastOne() throws IOException {
+    try (var cluster = cluster()) {
+      cluster.rows("COPY (SELECT 1) TO 'x.csv.gz.tmp'", Map.of());
+
+      assertThat(Files.readAllBytes(data.resolve("x.csv.gz.tmp"))).startsWith(0x1f, 0x8b);
+    }
+  }
+
   /** One line each, that names the path. */
   @Test
   void saysWhereItCannotWrite() throws IOException {
@@ -210,6 +219,8 @@ class CopyTest {
       assertThat(fault(cluster, "COPY (SELECT 1) TO 'full'")).contains("is a directory");
       assertThat(fault(cluster, "COPY (SELECT 1) TO 'full' (FORMAT csv, PER_THREAD_OUTPUT)"))
           .contains("full' is not empty: OVERWRITE or APPEND");
+      assertThat(fault(cluster, "COPY (SELECT 1) TO 'full/' (FORMAT csv, OVERWRITE '')"))
+          .contains("OVERWRITE is true or false");
       assertThat(fault(cluster, "COPY (SELECT 1) TO 'file' (FORMAT csv, PER_THREAD_OUTPUT)"))
           .contains("file' is a file");
       assertThat(fault(cluster, "COPY (SELECT 1) TO '.mangonel-out/'")).contains("are reserved");

@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /**
  * Makes the options of a file reader mean the same outside their statement. Shadow tables are
@@ -47,12 +48,9 @@ final class ReaderOptions {
   }
 
   static boolean hasSubquery(List<Token> value) {
-    return value.stream()
-        .anyMatch(
-            token ->
-                StatementHead.QUERY_KEYWORDS.stream().anyMatch(token::is)
-                    || token.is("PIVOT_WIDER")
-                    || token.is("PIVOT_LONGER"));
+    return IntStream.range(0, value.size())
+        .filter(at -> at == 0 || value.get(at - 1).isSymbol('('))
+        .anyMatch(at -> StatementHead.QUERY_KEYWORDS.stream().anyMatch(value.get(at)::is));
   }
 
   /** Returns false also for some that are. */

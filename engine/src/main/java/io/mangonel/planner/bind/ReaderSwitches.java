@@ -8,10 +8,12 @@ import io.mangonel.planner.source.FileCall;
 import io.mangonel.planner.text.Token;
 import io.mangonel.planner.text.Tokens;
 import java.sql.SQLException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 
 /**
  * Spells the switches of a file reader in one way, because the planner reads them from their text.
@@ -39,17 +41,27 @@ final class ReaderSwitches {
   private static final String READINGS =
       "SELECT typeof(v), v::VARCHAR, TRY_CAST(v AS BOOLEAN)::VARCHAR FROM (SELECT (%s\n)) t(v) LIMIT 1";
 
-  private ReaderSwitches() {}
+  private final PlanningDatabase database;
+  private final SortedMap<String, String> settings;
+
+  ReaderSwitches(PlanningDatabase database, SortedMap<String, String> settings) {
+    this.database = database;
+    this.settings = settings;
+  }
 
   /** Returns the options of a call, with those unchanged that DuckDB will refuse. */
-  static String plain(FileCall call, PlanningDatabase database) throws SQLException {
+  String plain(FileCall call) throws SQLException {
     var options = new StringBuilder();
+    Set<String> names = new HashSet<>();
     for (String written : call.writtenOptions()) {
       List<Token> tokens = Tokens.of(written);
       String name = tokens.get(1).value().toLowerCase(Locale.ROOT);
+      if (!names.add(name)) {
+        return call.options();
+      }
       Optional<String> value =
           OFF_BY_DEFAULT.contains(name) || OTHERS.contains(name)
-              ? value(name, written, tokens, database)
+              ? value(name, written, tokens)
               : Optional.empty();
       if (value.isEmpty()) {
         options.append(written);
@@ -60,8 +72,7 @@ final class ReaderSwitches {
     return options.toString();
   }
 
-  private static Optional<String> value(
-      String name, String written, List<Token> tokens, PlanningDatabase database)
+  private Optional<String> value(String name, String written, List<Token> tokens)
       throws SQLException {
     List<Token> value =
         tokens.stream()
@@ -77,14 +88,14 @@ final class ReaderSwitches {
       return Optional.of(String.valueOf(first.is("TRUE")));
     }
     // DuckDB takes a name for a text.
-    boolean text =
-        value.size() == 1
-            && (first.kind() == Token.Kind.STRING || (first.isIdentifier() && !first.is("NULL")));
-    if (text && name.equals(FILENAME)) {
-      return Optional.of(Sql.literal(first.value()));
+    boolean named = value.size() == 1 && first.isIdentifier() && !first.is("NULL");
+    String expression = named ? Sql.literal(first.value()) : written.substring(first.start());
+    if (name.equals(FILENAME) && value.size() == 1 && expression.startsWith("'")) {
+      return Optional.of(expression);
     }
-    String expression = text ? Sql.literal(first.value()) : written.substring(first.start());
     try (PlanningConnection connection = database.connect()) {
+      connection.apply(settings);
+      connection.limitTime(settings);
       return connection.rows(READINGS.formatted(expression)).stream()
           .findFirst()
           .flatMap(

@@ -278,7 +278,7 @@ final class Rewriting {
     }
     if (options.isPresent() && FileFormats.canonicalFunction(written.function()).isPresent()) {
       var call = new FileCall(written.function(), paths, options.get());
-      options = Optional.of(ReaderSwitches.plain(call, here.database));
+      options = Optional.of(switches().plain(call));
     }
     List<String> patterns = FileListing.belowDirectories(written.function(), paths);
     if (options.isEmpty()
@@ -298,6 +298,10 @@ final class Rewriting {
     String table = naming.apply(shadow);
     String alias = file.alias() ? "" : " AS " + Sql.identifier(file.defaultAlias());
     edits.replace(file.start(), file.end(), file.argument() ? Sql.literal(table) : table + alias);
+  }
+
+  private ReaderSwitches switches() {
+    return new ReaderSwitches(here.database, context.settings());
   }
 
   private void leaveToDuckDb(FileReference file) throws SQLException {
@@ -539,7 +543,8 @@ final class Rewriting {
    * Looks at the Parquet files of a statement and its definitions side by side. Text files take
    * turns, because sniffing takes much memory.
    */
-  void lookAhead(List<ParsedStatement> texts, String workingDirectory) throws RejectedException {
+  void lookAhead(List<ParsedStatement> texts, String workingDirectory)
+      throws RejectedException, SQLException {
     List<FileReference> all = texts.stream().flatMap(text -> text.files().stream()).toList();
     if (all.size() < 2) {
       return;
@@ -554,7 +559,9 @@ final class Rewriting {
           List<String> patterns =
               FileListing.belowDirectories(FileFormats.PARQUET, absolute(file, workingDirectory));
           if (!patterns.isEmpty()) {
-            calls.add(new FileCall(FileFormats.PARQUET, patterns, file.options(), false));
+            String options =
+                switches().plain(new FileCall(FileFormats.PARQUET, patterns, file.options()));
+            calls.add(new FileCall(FileFormats.PARQUET, patterns, options, false));
           }
         }
       }

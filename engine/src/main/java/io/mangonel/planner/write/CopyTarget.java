@@ -196,11 +196,12 @@ public record CopyTarget(WriteTarget target, String options, String partitionBy)
       String compression = text("COMPRESSION").orElse("");
       var passed = new ArrayList<String>();
       passed.add("FORMAT " + form.word());
-      // Tasks write under other names, so DuckDB cannot tell the compression from the ending.
+      // Tasks write under other names, so DuckDB cannot tell the compression from the ending. It
+      // would look ahead of a last .tmp.
       boolean byEnding =
           form != FileForm.PARQUET && compression.matches("(?i)|auto|auto_detect|infer");
       if (byEnding) {
-        FileForm.compressionOf(directory ? ending.orElse("") : path)
+        FileForm.compressionOf(directory ? ending.orElse("") : path.replaceFirst("\\.tmp$", ""))
             .ifPresent(known -> passed.add("COMPRESSION " + known));
       } else if (form != FileForm.PARQUET
           && directory
@@ -329,11 +330,11 @@ public record CopyTarget(WriteTarget target, String options, String partitionBy)
 
     private boolean flag(String name) throws RejectedException {
       CopyOption option = options.get(name);
-      if (option == null) {
-        return false;
+      if (option == null || option.value().isEmpty()) {
+        return option != null;
       }
       return switch (unquoted(option.value()).toLowerCase(Locale.ROOT)) {
-        case "", "true", "1", "on", "yes" -> true;
+        case "true", "1", "on", "yes" -> true;
         case "false", "0", "off", "no" -> false;
         default -> throw new RejectedException(name + " is true or false", range(option));
       };
