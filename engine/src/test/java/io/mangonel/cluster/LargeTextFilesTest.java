@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
 import java.util.regex.Pattern;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tasks share one large CSV or JSON file, and read it as one DuckDB does. */
 class LargeTextFilesTest {
@@ -123,6 +125,7 @@ class LargeTextFilesTest {
           true  | FROM read_json('$/k=07/a.json', columns = {id: 'INT', n: 'TEXT'})
           true  | FROM read_json_objects('$/k=07/a.json')
           false | FROM read_csv('$/k=07/a.csv', ignore_errors = true)
+          true  | FROM read_csv('$/k=07/a.csv', dateformat = auto)
           false | FROM read_csv('$/k=07/a.csv', comment = '#')
           false | SELECT id FROM '$/pretty.json'
           false | SELECT id, d FROM '$/us.json'
@@ -244,5 +247,18 @@ class LargeTextFilesTest {
             .containsExactly((long) ROWS);
       }
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"types = {a: 'INT'}, ignore_errors = true", "force_not_null = ['a']"})
+  void aSortThatIsOfNoUseStillHasItsKeyRead(String options) throws Exception {
+    for (String name : List.of("dirty/0.csv", "dirty/1.csv")) {
+      write(name, "a,u\n", i -> (i % 7 == 0 ? "bad," : "1,") + (i % 3 == 0 ? "" : "u") + "\n");
+    }
+    String sql =
+        "SELECT count(*), count(u) FROM (SELECT u FROM read_csv('%s/dirty/*.csv', %s) ORDER BY a)"
+            .formatted(data, options);
+
+    cluster.rows(sql, IN_STAGES).assertSameAs(Rows.ofPlainDuckDb(sql));
   }
 }

@@ -8,6 +8,7 @@ import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.Column;
 import io.mangonel.planner.ir.Relation;
+import io.mangonel.planner.source.TextOptions;
 import io.mangonel.planner.split.Colocation;
 import io.mangonel.planner.split.FirstGroups;
 import io.mangonel.planner.split.ScanDemands;
@@ -244,7 +245,7 @@ public final class QueryDistributor {
   /** Returns a statement of one stage with {@link SharedScans}, if they clearly save work. */
   private static DistributeRequest withSharedScans(DistributeRequest request) {
     Optional<DistributeRequest> shared =
-        request.relation().joins() > 1
+        request.relation().joins() > 1 && !needsItsScans(request)
             ? SharedScans.in(request.relation()).map(request::of)
             : Optional.empty();
     try {
@@ -345,10 +346,13 @@ public final class QueryDistributor {
    * @throws Undistributable when it has to run whole
    */
   static Distributed cut(DistributeRequest asked, int tasks) {
+    Relation drawn = tasks == 1 ? asked.relation() : RandomKeys.drawnAhead(asked.relation());
+    if (needsItsScans(asked)) {
+      return cutByKeys(asked.of(drawn), tasks);
+    }
     if (tasks == 1) {
       return cutWithRewrites(asked, tasks);
     }
-    Relation drawn = RandomKeys.drawnAhead(asked.relation());
     DistributeRequest request = asked.of(EarlyValues.in(ImpliedKeys.droppedFrom(drawn)));
     Optional<Distributed> unsorted =
         UnusedSorts.removedFrom(request.relation())
@@ -356,6 +360,11 @@ public final class QueryDistributor {
     return unsorted
         .filter(_ -> !request.savesStages() || request.hasRunOutOfMemory())
         .orElseGet(() -> cutWithRewrites(request, tasks).orQuicker(unsorted));
+  }
+
+  /** Rewrites change the columns that a scan reads. */
+  private static boolean needsItsScans(DistributeRequest request) {
+    return request.tables().sources().values().stream().anyMatch(TextOptions::dependOnColumns);
   }
 
   /**

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 record CallOptions(List<Written> all) {
   /**
    * @param name in lower case
-   * @param text the value if it is one string, or null
+   * @param text the value if it is one string or the word auto, or null
    * @param sql the whole option with its leading comma
    */
   record Written(String name, @Nullable String text, String sql) {}
@@ -47,7 +47,7 @@ record CallOptions(List<Written> all) {
             .dropWhile(token -> token.kind() == Token.Kind.SYMBOL && ":=>".contains(token.value()))
             .toList();
     return Tokens.constant(value)
-        .filter(token -> token.kind() == Token.Kind.STRING)
+        .filter(token -> token.kind() == Token.Kind.STRING || token.is("AUTO"))
         .map(Token::value)
         .orElse(null);
   }

@@ -1,6 +1,7 @@
 package io.mangonel.planner.source;
 
 import com.google.common.collect.Sets;
+import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.stage.LeadingFiles;
 import io.mangonel.planner.stage.StageInput.Scan;
 import java.util.Set;
@@ -54,6 +55,9 @@ public final class TextOptions {
   /** DuckDB 2.0.0.1 applies this by a column's place among those that are read. */
   private static final Set<String> BY_PLACE = Set.of("force_not_null");
 
+  /** These drop a row for a bad value only in a column that is read. */
+  private static final Set<String> OF_BAD_ROWS = Set.of("ignore_errors", "store_rejects");
+
   private TextOptions() {}
 
   /**
@@ -70,5 +74,11 @@ public final class TextOptions {
             .without(OF_BYTES)
             .without(FileCall.OF_PATHS)
             .isEmpty();
+  }
+
+  /** Returns whether a table's rows or values depend on which of its columns a scan reads. */
+  public static boolean dependOnColumns(TableSource table) {
+    return FileFormats.isText(table.function())
+        && !CallOptions.of(table.options()).only(Sets.union(BY_PLACE, OF_BAD_ROWS)).isEmpty();
   }
 }

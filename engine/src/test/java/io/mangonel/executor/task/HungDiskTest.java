@@ -86,7 +86,7 @@ final class HungDiskTest {
 
   private static InputLocation written(Path staged) {
     var file =
-        new OutputFile(OutputFile.ALL_PARTITIONS, staged.toString(), 3, 1, OutputFile.NO_CHECKSUM);
+        new OutputFile(OutputFile.ALL_PARTITIONS, staged.toString(), 1, 3, OutputFile.NO_CHECKSUM);
     return new InputLocation(Plans.id("j", 0, 0), new ExecutorId("e2"), List.of(file));
   }
 
