@@ -10,6 +10,7 @@ import io.mangonel.planner.ir.TableNames;
 import io.mangonel.planner.prune.ColumnPruning;
 import io.mangonel.planner.prune.NearTime;
 import io.mangonel.planner.source.ManyFiles;
+import io.mangonel.planner.source.TextOptions;
 import io.mangonel.planner.split.FilterChances;
 import io.mangonel.planner.split.KeyLimits;
 import io.mangonel.planner.split.KeyLimits.Bound;
@@ -288,7 +289,8 @@ final class DynamicFilterWriter {
             .map(Relation.Scan::table)
             .filter(table -> !source(table).function().equals(TaskSql.READ_PARQUET))
             .toList();
-    if (Set.copyOf(texts).size() < texts.size()) {
+    if (Set.copyOf(texts).size() < texts.size()
+        || texts.stream().map(this::source).anyMatch(TextOptions::dependOnColumns)) {
       return Optional.empty();
     }
     double readNs =

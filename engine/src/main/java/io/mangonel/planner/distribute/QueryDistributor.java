@@ -8,7 +8,6 @@ import io.mangonel.planner.ir.DataType;
 import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.Column;
 import io.mangonel.planner.ir.Relation;
-import io.mangonel.planner.source.TextOptions;
 import io.mangonel.planner.split.Colocation;
 import io.mangonel.planner.split.FirstGroups;
 import io.mangonel.planner.split.ScanDemands;
@@ -245,7 +244,7 @@ public final class QueryDistributor {
   /** Returns a statement of one stage with {@link SharedScans}, if they clearly save work. */
   private static DistributeRequest withSharedScans(DistributeRequest request) {
     Optional<DistributeRequest> shared =
-        request.relation().joins() > 1 && !needsItsScans(request)
+        request.relation().joins() > 1 && !FixedScans.areIn(request)
             ? SharedScans.in(request.relation()).map(request::of)
             : Optional.empty();
     try {
@@ -346,25 +345,19 @@ public final class QueryDistributor {
    * @throws Undistributable when it has to run whole
    */
   static Distributed cut(DistributeRequest asked, int tasks) {
-    Relation drawn = tasks == 1 ? asked.relation() : RandomKeys.drawnAhead(asked.relation());
-    if (needsItsScans(asked)) {
-      return cutByKeys(asked.of(drawn), tasks);
-    }
     if (tasks == 1) {
       return cutWithRewrites(asked, tasks);
     }
-    DistributeRequest request = asked.of(EarlyValues.in(ImpliedKeys.droppedFrom(drawn)));
+    Relation drawn = RandomKeys.drawnAhead(asked.relation());
+    Relation early = EarlyValues.in(ImpliedKeys.droppedFrom(drawn));
+    DistributeRequest request = asked.of(FixedScans.areKeptBy(early, asked) ? early : drawn);
     Optional<Distributed> unsorted =
         UnusedSorts.removedFrom(request.relation())
+            .filter(rows -> FixedScans.areKeptBy(rows, request))
             .map(rows -> cutWithRewrites(request.of(rows), tasks));
     return unsorted
         .filter(_ -> !request.savesStages() || request.hasRunOutOfMemory())
         .orElseGet(() -> cutWithRewrites(request, tasks).orQuicker(unsorted));
-  }
-
-  /** Rewrites change the columns that a scan reads. */
-  private static boolean needsItsScans(DistributeRequest request) {
-    return request.tables().sources().values().stream().anyMatch(TextOptions::dependOnColumns);
   }
 
   /**
@@ -374,6 +367,9 @@ public final class QueryDistributor {
    */
   private static Distributed cutWithRewrites(DistributeRequest request, int tasks) {
     Distributed usual = cutByKeys(request, tasks);
+    if (FixedScans.areIn(request)) {
+      return usual;
+    }
     Distributed best =
         SharedScans.in(request.relation())
             .map(shared -> cutByKeys(request.of(shared), tasks))

@@ -78,7 +78,10 @@ public final class TextOptions {
 
   /** Returns whether a table's rows or values depend on which of its columns a scan reads. */
   public static boolean dependOnColumns(TableSource table) {
-    return FileFormats.isText(table.function())
-        && !CallOptions.of(table.options()).only(Sets.union(BY_PLACE, OF_BAD_ROWS)).isEmpty();
+    if (!FileFormats.isText(table.function())) {
+      return false;
+    }
+    CallOptions options = CallOptions.of(table.options());
+    return !options.only(BY_PLACE).isEmpty() || OF_BAD_ROWS.stream().anyMatch(options::isOn);
   }
 }

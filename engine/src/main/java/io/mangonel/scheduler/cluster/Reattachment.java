@@ -99,6 +99,7 @@ public final class Reattachment {
     }
     Resent resent = LostClients.resent(request);
     long deadlineMs = clock.nowMs() + ShellLimits.REATTACH_WAIT_MS;
+    boolean hasWaited = false;
     for (int inVain = 0; inVain < ShellLimits.REATTACH_SEARCHES_MAX; inVain++) {
       // A job can be taken over, and end, while the search waits for its silent owner.
       List<StoredState.Header> ahead = writes ? stored.headers() : List.of();
@@ -129,12 +130,14 @@ public final class Reattachment {
       if (awaited.isPresent()) {
         inVain = 0;
       }
-      if (clock.nowMs() > deadlineMs || Thread.currentThread().isInterrupted()) {
+      // Silent schedulers can make the first search outlast the wait.
+      if ((hasWaited && clock.nowMs() > deadlineMs) || Thread.currentThread().isInterrupted()) {
         return writes && awaited.isPresent()
             ? new Earlier.Unsettled(awaited.get().job())
             : new Earlier.None();
       }
       LockSupport.parkNanos(ShellLimits.REATTACH_EVERY_MS * 1_000_000);
+      hasWaited = true;
     }
     return new Earlier.None();
   }

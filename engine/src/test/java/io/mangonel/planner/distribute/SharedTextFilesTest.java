@@ -129,7 +129,7 @@ class SharedTextFilesTest {
           true  | FROM read_json_objects($F)
           true  | SELECT a.n, b.day FROM read_json($F) a JOIN read_json($F) b USING (t)
           false | FROM read_json($F, records = false)
-          false | FROM read_json($F, filename = false)
+          true  | FROM read_json($F, filename = false)
           """)
   void optionsOfJsonKeepTheirMeaning(boolean shared, String sql) throws Exception {
     for (int i = 10; i < 46; i++) {
