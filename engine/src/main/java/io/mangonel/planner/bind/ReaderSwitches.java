@@ -38,9 +38,6 @@ final class ReaderSwitches {
           "hive_types_autocast",
           "ignore_errors");
 
-  private static final String READINGS =
-      "SELECT typeof(v), v::VARCHAR, TRY_CAST(v AS BOOLEAN)::VARCHAR FROM (SELECT (%s\n)) t(v) LIMIT 1";
-
   private final PlanningDatabase database;
   private final SortedMap<String, String> settings;
 
@@ -93,10 +90,14 @@ final class ReaderSwitches {
     if (name.equals(FILENAME) && value.size() == 1 && expression.startsWith("'")) {
       return Optional.of(expression);
     }
+    String readings =
+        "SELECT typeof(v), v::VARCHAR, TRY_CAST(v AS BOOLEAN)::VARCHAR FROM (SELECT ("
+            + expression
+            + "\n)) t(v) LIMIT 1";
     try (PlanningConnection connection = database.connect()) {
       connection.apply(settings);
       connection.limitTime(settings);
-      return connection.rows(READINGS.formatted(expression)).stream()
+      return connection.rows(readings).stream()
           .findFirst()
           .flatMap(
               row ->
