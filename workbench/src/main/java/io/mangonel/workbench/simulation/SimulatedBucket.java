@@ -158,9 +158,11 @@ final class SimulatedBucket {
       attempt.advance();
     }
     ended(false);
+    // An attempt may also stand still until the note of the end is gone again.
+    int stepsMax = random.nextInt(3) == 0 ? 12 : 1;
     discardAll(
         () -> {
-          for (int i = random.nextInt(12); i > 0; i--) {
+          for (int i = random.nextInt(stepsMax); i > 0; i--) {
             attempt.advance();
           }
         });
