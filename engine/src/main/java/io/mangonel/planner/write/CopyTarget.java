@@ -197,7 +197,7 @@ public record CopyTarget(WriteTarget target, String options, String partitionBy)
       var passed = new ArrayList<String>();
       passed.add("FORMAT " + form.word());
       // Tasks write under other names, so DuckDB cannot tell the compression from the ending. It
-      // would look ahead of a last .tmp.
+      // ignores a final .tmp there.
       boolean byEnding =
           form != FileForm.PARQUET && compression.matches("(?i)|auto|auto_detect|infer");
       if (byEnding) {
