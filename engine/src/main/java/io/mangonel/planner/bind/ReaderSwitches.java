@@ -8,9 +8,11 @@ import io.mangonel.planner.source.FileCall;
 import io.mangonel.planner.text.Token;
 import io.mangonel.planner.text.Tokens;
 import java.sql.SQLException;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -41,6 +43,9 @@ final class ReaderSwitches {
   private final PlanningDatabase database;
   private final SortedMap<String, String> settings;
 
+  /** A statement has several texts, for all of which its options are spelt once. */
+  private final Map<String, String> known = new HashMap<>();
+
   ReaderSwitches(PlanningDatabase database, SortedMap<String, String> settings) {
     this.database = database;
     this.settings = settings;
@@ -48,6 +53,15 @@ final class ReaderSwitches {
 
   /** Returns the options of a call, with those unchanged that DuckDB will refuse. */
   String plain(FileCall call) throws SQLException {
+    String plain = known.get(call.options());
+    if (plain == null) {
+      plain = spelt(call);
+      known.put(call.options(), plain);
+    }
+    return plain;
+  }
+
+  private String spelt(FileCall call) throws SQLException {
     var options = new StringBuilder();
     Set<String> names = new HashSet<>();
     for (String written : call.writtenOptions()) {

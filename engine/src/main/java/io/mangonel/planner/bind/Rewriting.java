@@ -55,6 +55,7 @@ final class Rewriting {
   private final Workspace here;
   private final StatementContext context;
   private final ResolvedFiles files;
+  private final ReaderSwitches switches;
   private final DefinitionSet definitions;
   private final List<String> retired;
 
@@ -104,6 +105,7 @@ final class Rewriting {
     this.globs = new HashMap<>();
     this.computed = new ComputedPaths(here, connection, context);
     this.files = new ResolvedFiles(here, connection, retired);
+    this.switches = new ReaderSwitches(here.database, context.settings());
     this.definitions = definitions;
     this.retired = retired;
   }
@@ -118,6 +120,7 @@ final class Rewriting {
     this.reports = shared.reports;
     this.seen = shared.seen;
     this.files = shared.files;
+    this.switches = shared.switches;
     this.definitions = shared.definitions;
     this.retired = shared.retired;
     this.resolved = shared.resolved;
@@ -278,7 +281,7 @@ final class Rewriting {
     }
     if (options.isPresent() && FileFormats.canonicalFunction(written.function()).isPresent()) {
       var call = new FileCall(written.function(), paths, options.get());
-      options = Optional.of(switches().plain(call));
+      options = Optional.of(switches.plain(call));
     }
     List<String> patterns = FileListing.belowDirectories(written.function(), paths);
     if (options.isEmpty()
@@ -298,10 +301,6 @@ final class Rewriting {
     String table = naming.apply(shadow);
     String alias = file.alias() ? "" : " AS " + Sql.identifier(file.defaultAlias());
     edits.replace(file.start(), file.end(), file.argument() ? Sql.literal(table) : table + alias);
-  }
-
-  private ReaderSwitches switches() {
-    return new ReaderSwitches(here.database, context.settings());
   }
 
   private void leaveToDuckDb(FileReference file) throws SQLException {
@@ -560,7 +559,7 @@ final class Rewriting {
               FileListing.belowDirectories(FileFormats.PARQUET, absolute(file, workingDirectory));
           if (!patterns.isEmpty()) {
             String options =
-                switches().plain(new FileCall(FileFormats.PARQUET, patterns, file.options()));
+                switches.plain(new FileCall(FileFormats.PARQUET, patterns, file.options()));
             calls.add(new FileCall(FileFormats.PARQUET, patterns, options, false));
           }
         }

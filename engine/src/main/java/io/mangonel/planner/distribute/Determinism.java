@@ -126,9 +126,12 @@ final class Determinism {
   }
 
   static boolean hasStableConditions(Relation.Join join) {
-    return isStable(join.residual())
-        && join.conditions().stream()
-            .allMatch(each -> isStable(each.left()) && isStable(each.right()));
+    return isStable(join.residual()) && hasStableKeys(join);
+  }
+
+  static boolean hasStableKeys(Relation.Join join) {
+    return join.conditions().stream()
+        .allMatch(each -> isStable(each.left()) && isStable(each.right()));
   }
 
   private static boolean isExact(Relation.Join join) {

@@ -19,13 +19,7 @@ final class RandomKeys {
 
   static Relation drawnAhead(Relation original) {
     Relation rows = Inputs.replaced(original, RandomKeys::drawnAhead);
-    return rows instanceof Join join && !join.conditions().stream().allMatch(RandomKeys::isStable)
-        ? byColumns(join)
-        : rows;
-  }
-
-  private static boolean isStable(JoinCondition key) {
-    return key.left().isStable() && key.right().isStable();
+    return rows instanceof Join join && !Determinism.hasStableKeys(join) ? byColumns(join) : rows;
   }
 
   private static Relation byColumns(Join join) {

@@ -34,10 +34,12 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -333,9 +335,7 @@ class UploadPublisherTest {
             Integer.MAX_VALUE,
             request -> request.method().equals("PUT") && request.target().endsWith("/winners"),
             new Relay.Hold(wake));
-    var late = new FutureTask<>(() -> publish(overwritten, winner));
-    Thread.startVirtualThread(late);
-    await().atMost(Duration.ofMinutes(1)).until(() -> held.get() > 0);
+    var late = runUntilHeld(held::get, () -> publish(overwritten, winner));
     notes.abandon(UploadNotes.prefix(overwritten, new JobId("j")));
     wake.countDown();
 
@@ -354,13 +354,12 @@ class UploadPublisherTest {
             request -> request.method().equals("DELETE") && request.target().contains("uploadId"),
             new Relay.Hold(wake));
     var cleaning =
-        new FutureTask<>(
+        runUntilHeld(
+            held::get,
             () -> {
               notes.abandon(UploadNotes.prefix(overwritten, new JobId("j")));
               return true;
             });
-    Thread.startVirtualThread(cleaning);
-    await().atMost(Duration.ofMinutes(1)).until(() -> held.get() > 0);
 
     try {
       assertThatThrownBy(() -> publish(overwritten, winner)).hasMessageContaining("has ended");
@@ -408,5 +407,13 @@ class UploadPublisherTest {
             () -> write(overwritten, "j", Collections.nCopies(5_000, "x").toArray(String[]::new)))
         .hasMessageContaining("partition by fewer values");
     assertThat(relay.requests()).isEmpty();
+  }
+
+  /** Starts work on a thread of its own, and returns when the relay holds a request. */
+  private static <T> FutureTask<T> runUntilHeld(IntSupplier held, Callable<T> work) {
+    var task = new FutureTask<>(work);
+    Thread.startVirtualThread(task);
+    await().atMost(Duration.ofMinutes(1)).until(() -> held.getAsInt() > 0);
+    return task;
   }
 }
