@@ -74,7 +74,8 @@ final class Layout {
           Map.entry("wire", List.of()),
           Map.entry("wire.server", List.of("wire", "wire.proto", "core.*")),
           Map.entry("wire.proto", List.of()),
-          Map.entry("wire.executor", List.of("wire", "wire.server", "wire.proto", "core.*")),
+          Map.entry(
+              "wire.executor", List.of("wire", "wire.server", "wire.proto", "core.*", "files")),
           Map.entry("wire.peer", List.of("wire", "wire.server", "wire.proto", "core.*")),
           Map.entry("wire.scheduler", List.of("wire.*", "core.*")),
           Map.entry("shuffle", List.of("core.*", "planner.*", "wire.*", "objectstore")),

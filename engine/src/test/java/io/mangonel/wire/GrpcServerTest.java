@@ -63,6 +63,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -290,6 +291,14 @@ final class GrpcServerTest {
     assertThat(fetch(new FileRequest(new ExecutorId("e9"), "nothing")))
         .isEqualTo(
             new Reply.Rejected<>(peer + " FAILED_PRECONDITION: this is executor e1, not e9"));
+  }
+
+  @Test
+  void aHolderThatLacksDescriptorsHasNotLostItsFile() throws IOException {
+    assertThat(fetch(new FileRequest(EXECUTOR, "failing/Too many open files", INTACT, 0)))
+        .isInstanceOf(Reply.Unreachable.class);
+    assertThat(fetch(new FileRequest(EXECUTOR, "failing/Structure needs cleaning", INTACT, 0)))
+        .isInstanceOf(Reply.Broken.class);
   }
 
   private Reply<Long> fetch(FileRequest request) throws IOException {
@@ -559,7 +568,10 @@ final class GrpcServerTest {
     }
 
     @Override
-    public boolean isIntact(Path file, long checksum) {
+    public boolean isIntact(Path file, long checksum) throws IOException {
+      if (file.startsWith(directory.resolve("failing"))) {
+        throw new FileSystemException(file.toString(), null, String.valueOf(file.getFileName()));
+      }
       return checksum == INTACT;
     }
   }

@@ -2,6 +2,7 @@ package io.mangonel.executor.task;
 
 import io.mangonel.core.task.Failure;
 import io.mangonel.core.task.TaskAttemptId;
+import io.mangonel.files.Shortage;
 import io.mangonel.input.InputException;
 import io.mangonel.objectstore.ObjectStoreException;
 import io.mangonel.planner.database.DuckDbError;
@@ -18,15 +19,6 @@ import org.jspecify.annotations.Nullable;
  * only the parts count that cannot be a user's value or file name.
  */
 final class FailureClassifier {
-  /** The system's words for a limit of this machine. They end the text of an IO error. */
-  private static final List<String> EXHAUSTED =
-      List.of(
-          "No space left on device",
-          "Disk quota exceeded",
-          "Too many open files",
-          "Too many open files in system",
-          "Cannot allocate memory");
-
   /** The system's words for an input that the user has to put right. */
   private static final List<String> MISSING =
       List.of("No such file or directory", "Permission denied", "Is a directory");
@@ -58,7 +50,7 @@ final class FailureClassifier {
       case "INTERRUPT" -> new Failure.Killed(message);
       case "Out of Memory" -> new Failure.ResourceExhausted(message);
       case "IO", "" ->
-          hasCause(error, EXHAUSTED)
+          Shortage.isCauseIn(error.text())
               ? new Failure.ResourceExhausted(message)
               : ofShuffle.orElse(
                   isMissing(error) ? new Failure.UserError(message) : new Failure.Io(message));
@@ -100,11 +92,11 @@ final class FailureClassifier {
   /** Tells a limit of this machine from other failures to get an earlier stage's file. */
   static Failure ofFetch(Failure failure) {
     return switch (failure) {
-      case Failure.Io(String message) when endsWithLimit(message) ->
+      case Failure.Io(String message) when Shortage.isCauseIn(message) ->
           new Failure.ResourceExhausted(message);
       // The reader itself lacks descriptors or memory, which says nothing about the file.
       case Failure.FetchFailed(_, String message)
-          when message.startsWith(ShuffleReader.UNREADABLE) && endsWithLimit(message) ->
+          when message.startsWith(ShuffleReader.UNREADABLE) && Shortage.isCauseIn(message) ->
           new Failure.ResourceExhausted(message);
       default -> failure;
     };
@@ -112,22 +104,12 @@ final class FailureClassifier {
 
   private static boolean isShortage(@Nullable Throwable cause) {
     return cause instanceof OutOfMemoryError
-        || (cause instanceof IOException && endsWithLimit(String.valueOf(cause.getMessage())));
-  }
-
-  /** The classes of {@code java.io} put the system's words in parentheses. */
-  private static boolean endsWithLimit(String message) {
-    return EXHAUSTED.stream()
-        .anyMatch(limit -> message.endsWith(limit) || message.endsWith("(" + limit + ")"));
+        || (cause instanceof IOException && Shortage.isCauseIn(String.valueOf(cause.getMessage())));
   }
 
   private static boolean isMissing(DuckDbError error) {
     return error.kind().equals("IO")
-        && (hasCause(error, MISSING) || error.text().startsWith("No files found that match"));
-  }
-
-  /** A file's name stands in quotes in front of the cause. */
-  private static boolean hasCause(DuckDbError error, List<String> causes) {
-    return causes.stream().anyMatch(error.text().strip()::endsWith);
+        && (MISSING.stream().anyMatch(error.text().strip()::endsWith)
+            || error.text().startsWith("No files found that match"));
   }
 }

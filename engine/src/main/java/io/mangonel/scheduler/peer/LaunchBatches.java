@@ -16,6 +16,7 @@ import io.mangonel.wire.executor.ExecutorMessages.Peer;
 import io.mangonel.wire.executor.ExecutorMessages.PlanBytes;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -62,6 +63,7 @@ public final class LaunchBatches {
     List<LaunchBatch> batches = new ArrayList<>();
     List<TaskLaunch> launches = new ArrayList<>();
     Map<String, PlanBytes> plans = new LinkedHashMap<>();
+    Map<String, Integer> attempts = new HashMap<>();
     int bytes = 0;
     for (TaskLaunch launch : message.launches()) {
       Optional<PlanBytes> plan = plan(launch);
@@ -70,13 +72,17 @@ public final class LaunchBatches {
       }
       launches.add(launch);
       bytes += LAUNCH_BYTES + bytesOfInputs(launch);
-      if (plans.putIfAbsent(launch.id().job() + "/" + launch.id().stage(), plan.get()) == null) {
-        bytes += plan.get().plan().length();
+      // A stage's tasks share one plan, and that of the latest attempt has new credentials.
+      String stage = launch.id().job() + "/" + launch.id().stage();
+      if (launch.id().attempt() > attempts.getOrDefault(stage, -1)) {
+        attempts.put(stage, launch.id().attempt());
+        bytes += plans.put(stage, plan.get()) == null ? plan.get().plan().length() : 0;
       }
       if (bytes >= WireLimits.BATCH_BYTES_MAX) {
         batches.add(batch(to, message, launches, plans));
         launches.clear();
         plans.clear();
+        attempts.clear();
         bytes = 0;
       }
     }

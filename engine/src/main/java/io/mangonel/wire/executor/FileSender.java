@@ -3,6 +3,7 @@ package io.mangonel.wire.executor;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
+import io.mangonel.files.Shortage;
 import io.mangonel.wire.WireLimits;
 import io.mangonel.wire.proto.FetchPartitionResponse;
 import java.io.IOException;
@@ -96,8 +97,10 @@ final class FileSender {
     }
   }
 
+  /** A reader tries again while this process lacks descriptors or memory: the file is not lost. */
   static RuntimeException failure(IOException unreadable) {
-    return Status.DATA_LOSS
+    boolean passing = Shortage.isCauseIn(String.valueOf(unreadable.getMessage()));
+    return (passing ? Status.UNAVAILABLE : Status.DATA_LOSS)
         .withDescription("cannot read the shuffle file: " + unreadable.getMessage())
         .asRuntimeException();
   }
