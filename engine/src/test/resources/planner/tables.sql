@@ -33,6 +33,8 @@ INSERT INTO nest VALUES
   (4, [3, 1, 3], [['b', NULL]], {'a': 2, 'b': 'y'}, MAP {'k': 5}, [9, 8, 7], 'mid', '00000000-0000-0000-0000-000000000000', '{"a": null}', 'abc'::BLOB, '1111', 8);
 CREATE TABLE ev (ts TIMESTAMP, sym VARCHAR, v INTEGER);
 INSERT INTO ev VALUES ('2024-01-01 00:00:01', 'x', 1), ('2024-01-01 00:00:05', 'x', 2), ('2024-01-01 00:00:03', 'y', 3), ('2024-01-01 00:00:09', NULL, 4);
+CREATE TABLE marks (id INTEGER, t0 STRUCT(id INTEGER));
+INSERT INTO marks VALUES (1, {'id': 2}), (2, {'id': 2}), (3, NULL);
 CREATE TABLE px (ts TIMESTAMP, sym VARCHAR, price DECIMAL(6,2));
 INSERT INTO px VALUES ('2024-01-01 00:00:00', 'x', 10.0), ('2024-01-01 00:00:04', 'x', 11.5), ('2024-01-01 00:00:04', 'y', 99.99), ('2024-01-01 00:00:08', 'z', 1.0);
 CREATE TABLE void (id INTEGER, name VARCHAR);

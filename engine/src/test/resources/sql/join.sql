@@ -44,3 +44,4 @@ SELECT a.k, b.k FROM nest a JOIN nest b ON a.l = b.l;
 SELECT a.k, b.k FROM tim a JOIN tim b ON a.ts = b.ts AND a.tz <= b.tz;
 SELECT a.id, b.id FROM emp a FULL JOIN emp b ON a.dept = b.dept AND a.id < b.id;
 SELECT a.dept, b.dept FROM (SELECT dept, count(*) n FROM emp GROUP BY dept) a JOIN (SELECT dept, count(*) n FROM emp GROUP BY dept) b ON a.n <= b.n;
+SELECT e.v, p.price FROM ev e ASOF LEFT JOIN px p ON e.ts >= p.ts AND e.sym = p.sym AND NOT (e.v >= p.price);

@@ -61,6 +61,7 @@ class PivotValuesTest {
         List.of(
             "CREATE VIEW t AS FROM '" + data + "/t*.parquet'",
             "CREATE VIEW u AS SELECT g, k, v FROM t",
+            "CREATE MACRO decode(x, a, b, otherwise) AS if(x = a, b, otherwise)",
             "CREATE TYPE few AS ENUM ('5', '0', '7')")) {
       cluster.execute(sql);
       inPlain(sql);
@@ -136,6 +137,10 @@ class PivotValuesTest {
         "PIVOT t ON day USING max(v) GROUP BY g",
         "PIVOT t ON len(s), k IN (5, 7), (r).union GROUP BY g",
         "PIVOT u ON (k, g) USING sum(v)",
+        ";WITH u AS (SELECT g, v % 5 AS k, v FROM t) PIVOT u ON k USING sum(v)",
+        "WITH w AS (FROM u), SELECT 1 AS one, abs(2) AS two, * FROM (PIVOT w ON k USING sum(v))",
+        "PIVOT u ON k * 1. USING sum(v) * 2. UNION ALL BY NAME PIVOT u ON -k USING sum(v)",
+        "PIVOT u ON k::UNION(a BIGINT) USING sum(v)",
         "PIVOT u ON k + 1 IN (1, 6), g NOT IN (1) USING sum(v)",
         "PIVOT u ON k IN (SELECT k FROM u ORDER BY k DESC) USING sum(v)",
         "PIVOT u ON k IN (SELECT 1 WHERE false) USING sum(v)",

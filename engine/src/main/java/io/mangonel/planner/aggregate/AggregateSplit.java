@@ -40,6 +40,8 @@ public record AggregateSplit(
     List<DataType> carried,
     IntFunction<List<AggregateCall>> combine,
     IntFunction<Expression> finish) {
+  /** DuckDB's {@code grouping} takes no more columns. */
+  public static final int GROUPING_KEYS_MAX = 63;
 
   /** The opaque type of a state in DuckDB. Such a value never leaves its stage. */
   private static final DataType STATE = new DataType.Simple("AGGREGATE_STATE");

@@ -17,6 +17,7 @@ import io.mangonel.planner.ir.Expression.Operation;
 import io.mangonel.planner.text.Token;
 import io.mangonel.planner.text.Tokens;
 import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -34,6 +35,7 @@ import java.util.regex.Pattern;
  * @param type of the result for one fraction
  */
 public record CountedQuantile(Kind kind, List<Double> fractions, boolean isList, DataType type) {
+  private static final DataType HUGEINT = new DataType.Simple("HUGEINT");
   private static final DataType FLOAT = new DataType.Simple("FLOAT");
 
   /** Groups, sorts and quantiles compare these alike, as they do decimals. */
@@ -47,9 +49,14 @@ public record CountedQuantile(Kind kind, List<Double> fractions, boolean isList,
   /** Wider decimals are interpolated in another way. */
   private static final int DECIMAL_DIGITS_MAX = 18;
 
+  /** A fraction of so many digits is told by its nearest DOUBLE. */
+  private static final int FRACTION_DIGITS_MAX = 15;
+
   /** What is made of the two values around a position. */
   public enum Kind {
     DISCRETE,
+    /** Its fractions are decimals, with which DuckDB finds the position exactly. */
+    DISCRETE_EXACT,
     MEDIAN,
     CONTINUOUS
   }
@@ -98,8 +105,14 @@ public record CountedQuantile(Kind kind, List<Double> fractions, boolean isList,
 
   private static Optional<CountedQuantile> withFractions(Kind kind, AggregateCall call) {
     if (call.arguments().size() != 2
-        || !(call.arguments().getLast() instanceof Constant(String sql, DataType given))
-        || !element(given).equals(DOUBLE)) {
+        || !(call.arguments().getLast() instanceof Constant(String sql, DataType given))) {
+      return Optional.empty();
+    }
+    boolean exact =
+        kind == Kind.DISCRETE
+            && element(given) instanceof DataType.Decimal(int _, int scale)
+            && scale <= FRACTION_DIGITS_MAX;
+    if (!exact && !element(given).equals(DOUBLE)) {
       return Optional.empty();
     }
     List<Double> fractions =
@@ -112,7 +125,11 @@ public record CountedQuantile(Kind kind, List<Double> fractions, boolean isList,
             && fractions.stream().allMatch(fraction -> Math.abs(fraction) <= 1)
             && fractions.stream().map(CountedQuantile::descends).distinct().count() == 1
         ? Optional.of(
-            new CountedQuantile(kind, fractions, !given.equals(DOUBLE), element(call.type())))
+            new CountedQuantile(
+                exact ? Kind.DISCRETE_EXACT : kind,
+                fractions,
+                given instanceof DataType.ListOf,
+                element(call.type())))
         : Optional.empty();
   }
 
@@ -139,12 +156,16 @@ public record CountedQuantile(Kind kind, List<Double> fractions, boolean isList,
           index -> aggregated.apply(valueAt(index, descends(fraction), counts));
       Expression share = number(Math.abs(fraction));
       quantiles.add(
-          kind == Kind.DISCRETE
-              ? at.apply(discreteIndex(counts.all, share))
-              : between(
-                  at.apply(call("floor", position(counts.all, share))),
-                  at.apply(call("ceil", position(counts.all, share))),
-                  call("%", position(all, share), number(1))));
+          switch (kind) {
+            case DISCRETE -> at.apply(indexAheadOf(rowsBehind(counts.all, share), counts.all));
+            case DISCRETE_EXACT ->
+                at.apply(indexAheadOf(rowsExactlyBehind(counts.all, fraction), counts.all));
+            case MEDIAN, CONTINUOUS ->
+                between(
+                    at.apply(call("floor", position(counts.all, share))),
+                    at.apply(call("ceil", position(counts.all, share))),
+                    call("%", position(all, share), number(1)));
+          });
     }
     return isList
         ? Expression.Case.orNull(Operation.isNotNull(all), list(quantiles))
@@ -165,8 +186,20 @@ public record CountedQuantile(Kind kind, List<Double> fractions, boolean isList,
     return call("*", lastIndex(all), share);
   }
 
-  private static Expression discreteIndex(Column all, Expression share) {
-    Expression behind = call("floor", call("-", real(all), call("*", real(all), share)));
+  private static Expression rowsBehind(Column all, Expression share) {
+    return call("floor", call("-", real(all), call("*", real(all), share)));
+  }
+
+  private static Expression rowsExactlyBehind(Column all, double fraction) {
+    BigDecimal rest = BigDecimal.ONE.subtract(BigDecimal.valueOf(Math.abs(fraction)));
+    Expression parts = constant(rest.unscaledValue().toString(), HUGEINT);
+    Expression whole = constant(BigInteger.TEN.pow(rest.scale()).toString(), HUGEINT);
+    Expression scaled =
+        new Call("*", List.of(new Cast(all, false, HUGEINT), parts), List.of(), true, HUGEINT);
+    return real(new Call("//", List.of(scaled, whole), List.of(), true, HUGEINT));
+  }
+
+  private static Expression indexAheadOf(Expression behind, Column all) {
     return call("greatest", number(0), call("-", lastIndex(all), behind));
   }
 

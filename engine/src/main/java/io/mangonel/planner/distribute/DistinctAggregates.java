@@ -55,9 +55,6 @@ record DistinctAggregates(
 
   private static final int ARGUMENTS_MAX = 8;
 
-  /** DuckDB's {@code grouping} takes no more columns. */
-  private static final int KEYS_MAX = 63;
-
   private static final AggregateCall COUNT =
       new AggregateCall("count_star", List.of(), List.of(), false, null, List.of(), false, BIGINT);
   private static final Constant ZERO = new Constant("CAST(0 AS BIGINT)", BIGINT);
@@ -73,7 +70,7 @@ record DistinctAggregates(
     return arguments.isEmpty()
             || arguments.size() > ARGUMENTS_MAX
             || aggregate.groupingSets().size() * (arguments.size() + 1) > SETS_MAX
-            || aggregate.groups().size() + arguments.size() > KEYS_MAX
+            || aggregate.groups().size() + arguments.size() > AggregateSplit.GROUPING_KEYS_MAX
             || !AggregateDistribution.hasDifferentSets(aggregate)
             || !Determinism.areStable(aggregate.groups())
             || !Determinism.areStable(arguments)

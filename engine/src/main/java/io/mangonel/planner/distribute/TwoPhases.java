@@ -35,10 +35,11 @@ final class TwoPhases {
 
   /**
    * Splits the aggregates into partial and final steps. The result is empty if one needs all rows
-   * at once, or if a repeated grouping set would be lost.
+   * at once, if a repeated grouping set would be lost, or if the sets cannot be numbered.
    */
   static Optional<TwoPhases> of(Aggregate aggregate) {
-    if (!AggregateDistribution.hasDifferentSets(aggregate)) {
+    if (!AggregateDistribution.hasDifferentSets(aggregate)
+        || (!aggregate.isPlain() && aggregate.groups().size() > AggregateSplit.GROUPING_KEYS_MAX)) {
       return Optional.empty();
     }
     List<AggregateSplit> splits = new ArrayList<>();

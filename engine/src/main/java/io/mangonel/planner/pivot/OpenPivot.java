@@ -72,7 +72,7 @@ public record OpenPivot(TextEdits query, Range expression, int end) {
 
   private static String constant(String value) {
     return FRAGILE.matcher(value).find()
-        ? "decode(from_hex('%s'))"
+        ? "system.main.decode(system.main.from_hex('%s'))"
             .formatted(HexFormat.of().formatHex(value.getBytes(StandardCharsets.UTF_8)))
         : Sql.literal(value);
   }

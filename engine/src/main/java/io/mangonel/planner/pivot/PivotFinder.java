@@ -27,6 +27,8 @@ public final class PivotFinder {
   private static final List<String> BEFORE_QUERY =
       List.of("EXPLAIN", "ANALYZE", "ANALYSE", "DESCRIBE", "DESC", "SHOW", "SUMMARIZE");
 
+  private static final List<String> QUERY_STARTS = List.of("SELECT", "FROM", "PIVOT", "UNPIVOT");
+
   /** It explains the query in lists of jobs. */
   private static final String TITLE = "/* the values of a PIVOT */ ";
 
@@ -145,9 +147,11 @@ public final class PivotFinder {
         subquery.start(),
         TITLE
             + "SELECT * EXCLUDE (mangonel_row) FROM (SELECT CAST(COLUMNS(*) AS VARCHAR),"
-            + " row_number() OVER () AS mangonel_row FROM ");
+            + " system.main.row_number() OVER () AS mangonel_row FROM ");
     query.replace(
-        subquery.end(), sql.length(), ") GROUP BY ALL ORDER BY min(mangonel_row) ASC" + LIMIT);
+        subquery.end(),
+        sql.length(),
+        ") GROUP BY ALL ORDER BY system.main.min(mangonel_row) ASC" + LIMIT);
     return new OpenPivot(query, range(start, bracket - 1), subquery.end());
   }
 
@@ -185,7 +189,10 @@ public final class PivotFinder {
     List<Range> clauses = new ArrayList<>();
     for (int i = token - 1; i >= 0; i = Math.min(i, partners[i]) - 1) {
       if (tokens.get(i).is("WITH")
-          && (i == 0 || tokens.get(i - 1).opens() || isKeyword(i - 1, BEFORE_QUERY))) {
+          && (i == 0
+              || tokens.get(i - 1).opens()
+              || tokens.get(i - 1).isSymbol(';')
+              || isKeyword(i - 1, BEFORE_QUERY))) {
         int end = endOfDefinitions(i, token);
         if (end > i) {
           clauses.addFirst(range(i, end));
@@ -197,7 +204,8 @@ public final class PivotFinder {
 
   private int endOfDefinitions(int with, int limit) {
     int end = with;
-    while (end == with || tokens.get(end).isSymbol(',')) {
+    // The last definition may have a comma, too.
+    while (end == with || (tokens.get(end).isSymbol(',') && !isKeyword(end + 1, QUERY_STARTS))) {
       int body = next(end, List.of("AS"));
       while (body < limit && !tokens.get(body).opens()) {
         body++;
@@ -228,7 +236,18 @@ public final class PivotFinder {
 
   /** In these places a reserved word is a name. */
   private boolean isName(int i) {
-    return i > 0 && (tokens.get(i - 1).isSymbol('.') || isKeyword(i - 1, List.of("AS")));
+    return i > 0 && (isField(i) || isType(i) || isKeyword(i - 1, List.of("AS")));
+  }
+
+  /** The point of {@code 100.} belongs to the number. */
+  private boolean isField(int i) {
+    return i > 1
+        && tokens.get(i - 1).isSymbol('.')
+        && tokens.get(i - 2).kind() != Token.Kind.NUMBER;
+  }
+
+  private boolean isType(int i) {
+    return i > 1 && tokens.get(i - 1).isSymbol(':') && tokens.get(i - 2).isSymbol(':');
   }
 
   private boolean isOpen(String query) throws RejectedException, SQLException {

@@ -169,9 +169,16 @@ final class JoinPrinter {
       conditions.add(comparison(condition, width));
     }
     if (join.residual() != null) {
-      conditions.add(join.residual());
+      conditions.add(residual(join, join.residual()));
     }
     return conditions;
+  }
+
+  /** An ASOF join would bind a bare comparison as a key, or as a second inequality. */
+  private static Expression residual(Join join, Expression residual) {
+    return join.joinType() == JoinType.ASOF || join.joinType() == JoinType.ASOF_LEFT
+        ? Expression.Case.orNull(residual, new Expression.Constant("true", BOOLEAN))
+        : residual;
   }
 
   private static Expression comparison(JoinCondition condition, int leftWidth) {
@@ -316,7 +323,9 @@ final class JoinPrinter {
     Block right = side(join, join.right());
     List<Expression> read = new ArrayList<>(values);
     correlation.forEach(condition -> read.add(condition.right()));
-    if (right.phase != Phase.ROWS || !Inline.fits(right, read, Kind.COMPUTED)) {
+    // DuckDB would take the outer t0.a for a field of a table's own column t0.
+    boolean hides = !correlation.isEmpty() && !join.right().scans().isEmpty();
+    if (hides || right.phase != Phase.ROWS || !Inline.fits(right, read, Kind.COMPUTED)) {
       right = printer.nest(right);
     }
     List<Output> both = Lists.concat(left.outputs, right.outputs);

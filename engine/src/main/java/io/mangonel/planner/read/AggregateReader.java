@@ -76,7 +76,8 @@ final class AggregateReader {
           default -> throw new UnsupportedPlan("aggregate " + fields.text("aggregate_type"));
         };
     JsonNode filter = fields.optional("filter");
-    List<Expression> arguments = expressions.readAll(fields.elements("children"));
+    List<Expression> arguments =
+        ExactFractions.in(name, expressions.readAll(fields.elements("children")), fields);
     requireOwnBounds(name, arguments.size());
     AggregateCall call =
         new AggregateCall(

@@ -46,10 +46,11 @@ final class WindowReader {
     JsonNode filter = fields.optional("filters");
     var range = new RangeOffsets(orderBy);
     WindowFrame frame = frame(fields, range);
+    String name = name(fields);
     WindowCall call =
         new WindowCall(
-            name(fields),
-            expressions.readAll(fields.elements("children")),
+            name,
+            ExactFractions.in(name, expressions.readAll(fields.elements("children")), fields),
             fields.bool("distinct"),
             fields.bool("ignore_nulls"),
             filter == null ? null : expressions.read(filter),

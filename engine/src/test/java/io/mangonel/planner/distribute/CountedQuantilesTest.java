@@ -7,6 +7,7 @@ import io.mangonel.planner.cost.Tables;
 import io.mangonel.planner.stage.QueryPlan;
 import java.io.IOException;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -25,6 +26,7 @@ class CountedQuantilesTest {
               "times",
               """
       SELECT nullif(floor(sqrt(i))::INTEGER, 9) AS g, i % 2 AS half, hash(i) AS token,
+        i // 100 AS hundred, least(greatest(i % 100, 53), 57) AS place,
         if(i % 7 = 3 OR i BETWEEN 4 AND 8, NULL, (hash(i) % 41)::INTEGER * 5 - 97) AS n
       FROM range({f}, 3600, 3) r(i)\
       """));
@@ -95,6 +97,28 @@ class CountedQuantilesTest {
         percentile_disc(0) WITHIN GROUP (ORDER BY v DESC)\
         """,
         value);
+  }
+
+  /** As DOUBLEs, 0.55 and 0.56 of a hundred rows give the next row. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "0.55",
+        "[0.56, 0, 0.55, 1]",
+        "-0.55",
+        "[0, -0.56]",
+        "0.55::DOUBLE",
+        "0.5500000000000000001",
+        "0.0",
+        "0.0000001"
+      })
+  void aFractionKeepsItsType(String fraction) throws SQLException, IOException {
+    String rows = " FROM (SELECT hundred AS h, place AS v FROM times)";
+    String call = "quantile_disc(v, " + fraction + ")";
+    assertThat(counts(answered("SELECT h, " + call + rows + " GROUP BY h")))
+        .isEqualTo(!List.of("[0, -0.56]", "0.5500000000000000001").contains(fraction));
+    answered("SELECT h, mad(v), " + call + rows + " GROUP BY h");
+    answered("SELECT h, " + call + " OVER (PARTITION BY h)" + rows);
   }
 
   @ParameterizedTest

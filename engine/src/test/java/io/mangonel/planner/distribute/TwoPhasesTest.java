@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -57,5 +59,14 @@ class TwoPhasesTest {
             + " GROUP BY ROLLUP (c)";
     assertThat(MADE.answerAsIf(sql, 2, Map.of("lines", 1e8)).stages())
         .anyMatch(stage -> stage.sql().contains("combine_aggr"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {63, 64})
+  void setsMayHaveMoreKeysThanDuckDbCanNumber(int count) throws SQLException, IOException {
+    String keys =
+        IntStream.range(0, count).mapToObj(i -> "a % " + (i + 2)).collect(Collectors.joining(", "));
+    MADE.answerAsDuckDb(
+        "SELECT count(*) FROM lines GROUP BY GROUPING SETS ((" + keys + "), ())", 2);
   }
 }
