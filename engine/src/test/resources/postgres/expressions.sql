@@ -36,3 +36,6 @@ count, t.* FROM (SELECT count(*), max(id), to_char(min(placed), 'YYYY') FROM ord
 numeric '1.23456' AS a, float '16777217' = 16777216 AS b, to_timestamp('2024-01-02 01:02 PM', 'YYYY-MM-DD HH24:MI AM')
 'a_' LIKE max(x) OVER () AS a, 'a_b' LIKE max(x) FILTER (WHERE true) OVER () || '%' AS b, 'a_' LIKE 'a\_' COLLATE "C" AS c FROM (VALUES ('a\_')) t(x)
 rank FROM (SELECT rank() OVER ()) s
+'a_b' LIKE text AS a, 'a_b' LIKE lower(upper) AS b, 'a_b' LIKE 'a\_b' "ok" FROM (VALUES ('a\_b', 'A\_B')) t(text, upper)
+count(*) FROM (VALUES (2)) t(length), LATERAL (SELECT length(w) FROM (VALUES ('a'), ('ab')) u(w) WHERE length(w) = length) s
+coalesce(json_object_agg(column_name, data_type), '{}')::text AS a, '{}'::json AS b, CAST('{1}' AS text) AS c FROM information_schema.columns WHERE table_name = 'nosuch'

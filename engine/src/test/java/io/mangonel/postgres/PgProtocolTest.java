@@ -12,6 +12,8 @@ import io.mangonel.executor.task.SmallDisk;
 import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.iceberg.IcebergWriter;
 import io.mangonel.planner.iceberg.TestCatalog;
+import io.mangonel.planner.postgres.PgCatalog;
+import io.mangonel.planner.postgres.PgTokens;
 import io.mangonel.postgres.frame.PgLimits;
 import io.mangonel.scheduler.query.JobSummary;
 import java.io.DataInputStream;
@@ -339,6 +341,50 @@ class PgProtocolTest {
       assertThat(error(client, "SELECT set_config('a.b', '3', false) WHERE false"))
           .startsWith("0A000");
       assertThat(run(client, "SELECT current_setting('a.b', true)")).containsExactly("null");
+    }
+  }
+
+  @Test
+  void namesThatLookLikeKeywordsAreNames() throws Exception {
+    try (Connection client = cluster.connect("ada", "")) {
+      for (String name :
+          List.of("app.authorization", "app.names", "session.id", "local.id", "transaction.id")) {
+        run(client, "SET " + name + " = 'x'");
+        assertThat(run(client, "SELECT current_setting('" + name + "')")).containsExactly("x");
+      }
+      run(
+          client,
+          "CREATE VIEW variable AS SELECT 'A' AS regtype, from_hex('01ff') AS user_settings");
+      assertThat(
+              error(
+                  client,
+                  "SELECT set_config('a.b', '3', false) FROM variable WHERE user_settings IS NULL"))
+          .startsWith("0A000");
+      assertThat(error(client, "BEGIN READ ONLY; COPY variable TO 'variable.csv'"))
+          .startsWith("25006");
+    }
+    assertThat(PgCatalog.isNamedIn(new PgTokens("FROM variable v WHERE v.regtype = 'A'")))
+        .isFalse();
+    assertThat(PgCatalog.isNamedIn(new PgTokens("SELECT 23::regtype"))).isTrue();
+  }
+
+  @Test
+  void aUsersMacroIsNotTranslated() throws Exception {
+    try (Connection client = cluster.connect("ada", "")) {
+      run(client, "CREATE SCHEMA Own; SET search_path TO nowhere, OWN");
+      run(client, "CREATE MACRO IF NOT EXISTS btrim(x) AS upper(x)");
+      assertThat(run(client, "SELECT btrim(' a') || trim(' b')")).containsExactly(" Ab");
+      run(client, "SET search_path TO public, own");
+      assertThat(run(client, "SELECT btrim(' a')")).containsExactly("a");
+    }
+  }
+
+  @Test
+  void aSettingWithTwoNamesIsOne() throws Exception {
+    try (Connection client = cluster.connect("ada", "")) {
+      run(client, "SET null_order = 'nulls_first'; RESET default_null_order");
+      assertThat(run(client, "FROM (VALUES (1), (NULL)) t(x) ORDER BY x"))
+          .containsExactly("1", "null");
     }
   }
 

@@ -118,7 +118,7 @@ public final class PgCatalog implements AutoCloseable {
               || name.endsWith("_privilege")
               || name.startsWith("to_reg")
               || OTHER_NAMES.contains(name);
-      if (PgCasts.OBJECT_TYPES.contains(name)
+      if ((PgCasts.OBJECT_TYPES.contains(name) && tokens.mayBeType(i))
           || (likely && PgFacts.knows(tokens.at(i + 1, "(") ? name + "(" : name))) {
         return true;
       }

@@ -8,13 +8,17 @@ import io.mangonel.planner.text.Parameters;
 import io.mangonel.planner.text.TextEdits;
 import io.mangonel.planner.text.Token.Kind;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,7 +52,30 @@ public final class PgDialect {
       String user,
       int processId,
       Function<String, Optional<String>> setting,
-      Supplier<List<Definition>> definitions) {}
+      Supplier<List<Definition>> definitions) {
+    /** Returns those schemas of the setting search_path that exist, as they are spelt. */
+    public List<String> searchPath() {
+      String path = setting.apply("search_path").orElse(Definition.MAIN);
+      if (path.equals(Definition.MAIN)) {
+        return List.of(path);
+      }
+      var schemas = new TreeMap<String, String>(String.CASE_INSENSITIVE_ORDER);
+      schemas.putAll(Map.of(Definition.MAIN, Definition.MAIN, "public", Definition.MAIN));
+      definitions.get().stream()
+          .filter(each -> each.kind() == DefinitionKind.SCHEMA)
+          .forEach(each -> schemas.put(each.name(), each.name()));
+      return Arrays.stream(path.split(",", -1))
+          .map(name -> name.strip().replace("\"", "").replace("$user", user))
+          .flatMap(name -> Stream.ofNullable(schemas.get(name)))
+          .distinct()
+          .toList();
+    }
+
+    /** Returns the only schema beside main in which names are looked up. */
+    public String schema() {
+      return searchPath().stream().findFirst().orElse(Definition.MAIN);
+    }
+  }
 
   /** A call of set_config, which the connection carries out. */
   public record Assignment(String name, String value, boolean local) {}
@@ -104,6 +131,7 @@ public final class PgDialect {
     // A statement that expands columns, or names one as DuckDB does, keeps DuckDB's names.
     return item
             && !hasNamesake(i)
+            && !hidesOuterColumn(i)
             && IntStream.range(0, tokens.size())
                 .noneMatch(
                     n ->
@@ -129,6 +157,21 @@ public final class PgDialect {
                 tokens.name(item.to() - 1).equalsIgnoreCase(tokens.word(call))
                     || (item.from() > call
                         && (tokens.at(item.from(), "*") || tokens.at(item.from() + 1, ".", "*"))));
+  }
+
+  /** In the WHERE of a lateral subquery, DuckDB prefers an alias to a column from outside. */
+  private boolean hidesOuterColumn(int call) {
+    int open = tokens.enclosing(call);
+    if (!tokens.at(open - 1, "lateral")) {
+      return false;
+    }
+    Part query = tokens.inside(open);
+    return IntStream.range(call, tokens.find(query, "by"))
+        .anyMatch(
+            n ->
+                tokens.name(n).equals(tokens.word(call))
+                    && !tokens.at(n - 1, ".")
+                    && !tokens.at(n + 1, "("));
   }
 
   private String translated(Part part) {
@@ -259,7 +302,8 @@ public final class PgDialect {
     if (!tokens.at(i + 1, "(")
         || end == i + 2
         || tokens.at(start - 1, "macro")
-        || tokens.at(start - 1, "function")) {
+        || tokens.at(start - 1, "function")
+        || tokens.at(start - 3, "if", "not", "exists")) {
       return null;
     }
     Part inside = tokens.inside(i + 1);
@@ -311,13 +355,7 @@ public final class PgDialect {
                     each.kind() == DefinitionKind.MACRO
                         && each.name().equalsIgnoreCase(tokens.word(i))
                         && (each.schema().equals(Definition.MAIN)
-                            || List.of(
-                                    surroundings
-                                        .setting
-                                        .apply("search_path")
-                                        .orElse("")
-                                        .split(", *", -1))
-                                .contains(each.schema())));
+                            || each.schema().equalsIgnoreCase(surroundings.schema())));
   }
 
   /** DuckDB's JSON aggregates are macros, which take neither ORDER BY, FILTER nor OVER. */
@@ -401,7 +439,9 @@ public final class PgDialect {
         IntStream.range(0, tokens.size())
             .anyMatch(i -> tokens.word(i).matches("case|where|having|limit"));
     // pgAdmin sets a value if the setting exists.
-    if (conditional && !tokens.sql().contains("_settings")) {
+    if (conditional
+        && IntStream.range(0, tokens.size())
+            .noneMatch(i -> tokens.name(i).matches("pg_(show_all_)?settings"))) {
       throw new PgException(
           SqlState.NOT_SUPPORTED, "set_config cannot depend on a condition: use SET");
     }
@@ -465,6 +505,9 @@ public final class PgDialect {
         || tokens.at(i + 3, ".")
         || tokens.at(i - 1, ".")
         || tokens.at(i - 1, "view")
+        || (tokens.at(i - 1, "on")
+            && tokens.enclosing(i) < 0
+            && tokens.word(i - 3).matches("policy|mask"))
         || tokens.at(0, "grant")
         || tokens.at(0, "revoke")
         || IntStream.range(0, tokens.size())
@@ -540,37 +583,14 @@ public final class PgDialect {
     return renamed.equals(type) ? null : new Replacement(end, "AS " + renamed);
   }
 
-  /** A backslash escapes in PostgreSQL's patterns, and not in DuckDB's. */
   private @Nullable Replacement like(int i) {
-    int end = i - 1;
-    do {
-      end += 2;
-      int cases = 0;
-      do {
-        cases += tokens.at(end, "case") ? 1 : tokens.at(end, "end") ? -1 : 0;
-        end = cases > 0 ? end + 1 : tokens.callEnd(end);
-      } while (cases > 0 && end < tokens.size());
-      while (tokens.at(end, ":", ":")) {
-        end = tokens.typeEnd(end + 2);
-      }
-      if (tokens.at(end, "collate")) {
-        end = tokens.operandEnd(end + 1);
-      }
-    } while (tokens.at(end, "|", "|"));
-    var pattern = new Part(i + 1, Math.min(end, tokens.size()));
-    boolean complete =
-        end == tokens.size() || tokens.word(end).matches("[,)\\]}=<>!]|(?!escape)\\w+");
-    boolean mayEscape =
-        tokens.text(pattern).contains("\\")
-            || IntStream.range(i + 1, end)
-                .anyMatch(n -> !tokens.name(n).matches("|cast|as|text|varchar|lower|upper|concat"));
-    return complete
-            && mayEscape
-            && !tokens.at(i + 1, "any")
-            && !tokens.at(i + 1, "some")
-            && !tokens.at(i - 1, "as")
-        ? new Replacement(end, tokens.word(i) + " " + translated(pattern) + " ESCAPE '\\'")
-        : null;
+    return new PgPatterns(tokens)
+        .needingEscape(i)
+        .map(
+            pattern ->
+                new Replacement(
+                    pattern.to(), tokens.word(i) + " " + translated(pattern) + " ESCAPE '\\'"))
+        .orElse(null);
   }
 
   /**
@@ -612,8 +632,22 @@ public final class PgDialect {
     return locks && ofQuery ? new Replacement(end, "") : null;
   }
 
+  /** Braces are also an empty JSON object, and a place in DuckDB's {@code format}. */
+  private boolean mayBeArray(int string) {
+    if (tokens.at(string + 1, ":", ":") || tokens.at(string - 2, "cast", "(")) {
+      int type = string + (tokens.at(string + 1, "as") ? 2 : 3);
+      return !tokens.name(tokens.typeEnd(type) - 1).matches("jsonb?|text|varchar");
+    }
+    int open = tokens.enclosing(string);
+    String function = tokens.word(open - 1);
+    return !function.equals("format")
+        && !(function.equals("coalesce") && tokens.word(open + 1).startsWith("json"));
+  }
+
   private @Nullable Replacement ofCatalog(int i) {
-    if (tokens.get(i).kind() == Kind.STRING && tokens.string(i).matches("\\{[\\d,]*}")) {
+    if (tokens.get(i).kind() == Kind.STRING
+        && tokens.string(i).matches("\\{[\\d,]*}")
+        && mayBeArray(i)) {
       return new Replacement(
           i + 1, PgLiterals.quoted(tokens.string(i).replace('{', '[').replace('}', ']')));
     }

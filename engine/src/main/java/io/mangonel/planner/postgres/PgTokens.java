@@ -268,6 +268,15 @@ public final class PgTokens {
     }
   }
 
+  /** Returns false for a name that stands where only a column can. */
+  boolean mayBeType(int i) {
+    return at(i - 1, ":")
+        || at(i - 1, "as")
+        || at(i - 2, "pg_catalog", ".")
+        || at(i + 1, "(")
+        || get(i + 1).kind() == Kind.STRING;
+  }
+
   /** Returns where the qualified name starts whose last part is at the index. */
   int nameStart(int last) {
     int start = last;

@@ -49,7 +49,7 @@ final class PgCommandParser {
       case "release" -> new PgCommand.Release(skip("savepoint").name());
       case "set" -> set();
       case "reset" ->
-          accept("variable")
+          !isDotted() && accept("variable")
               ? FORWARDED
               : accept("all") ? new PgCommand.ResetAll() : new Assign(setting(), null, false);
       case "use" ->
@@ -106,14 +106,14 @@ final class PgCommandParser {
   }
 
   private PgCommand set() {
-    if (accept("variable") || accept("global")) {
+    if (!isDotted() && (accept("variable") || accept("global"))) {
       return FORWARDED;
     }
     if (accept("session", "characteristics", "as")) {
       return new PgCommand.SetModes(modes(false));
     }
-    boolean local = accept("local");
-    if (tokens.at(at, "transaction") || accept("session", "transaction")) {
+    boolean local = !isDotted() && accept("local");
+    if (!isDotted() && (tokens.at(at, "transaction") || accept("session", "transaction"))) {
       return new PgCommand.SetModes(modes(true));
     }
     String name = setting();
@@ -141,21 +141,30 @@ final class PgCommandParser {
   }
 
   private String setting() {
-    skip("session");
+    if (!isDotted()) {
+      skip("session");
+    }
+    if (isDotted()) {
+      var name = new StringJoiner(".");
+      do {
+        name.add(name());
+      } while (accept("."));
+      return name.toString();
+    }
     if (accept("time", "zone")) {
       return "timezone";
     }
     if (accept("transaction", "isolation", "level")) {
       return "transaction_isolation";
     }
-    var name = new StringJoiner(".");
-    do {
-      name.add(
-          accept("authorization")
-              ? "session_authorization"
-              : accept("names") ? "client_encoding" : name());
-    } while (accept("."));
-    return name.toString();
+    return accept("authorization")
+        ? "session_authorization"
+        : accept("names") ? "client_encoding" : name();
+  }
+
+  /** In a name like {@code session.user_id} no word is a keyword. */
+  private boolean isDotted() {
+    return tokens.at(at + 1, ".");
   }
 
   private PgCommand declare() {

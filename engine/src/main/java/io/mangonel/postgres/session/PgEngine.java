@@ -19,7 +19,6 @@ import io.mangonel.planner.postgres.PgTokens;
 import io.mangonel.planner.postgres.PgType;
 import io.mangonel.planner.postgres.SqlState;
 import io.mangonel.planner.stage.QueryPlan.ResultColumn;
-import io.mangonel.planner.text.DefinitionKind;
 import io.mangonel.planner.text.ErrorText;
 import io.mangonel.planner.text.StatementHead;
 import io.mangonel.planner.text.TextEdits;
@@ -42,10 +41,8 @@ import java.sql.ParameterMetaData;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -53,7 +50,6 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.vector.FieldVector;
 import org.apache.arrow.vector.ipc.ArrowReader;
@@ -369,24 +365,11 @@ final class PgEngine {
 
   /** Returns the schemas of the search path that exist. */
   List<String> searchPath() {
-    String path = settings.get(PgSettings.SEARCH_PATH);
-    if (path.equals(Definition.MAIN)) {
-      return List.of(path);
-    }
-    var schemas = new TreeMap<String, String>(String.CASE_INSENSITIVE_ORDER);
-    schemas.putAll(Map.of(Definition.MAIN, Definition.MAIN, "public", Definition.MAIN));
-    definitions().stream()
-        .filter(each -> each.kind() == DefinitionKind.SCHEMA)
-        .forEach(each -> schemas.put(each.name(), each.name()));
-    return Arrays.stream(path.split(",", -1))
-        .map(name -> name.strip().replace("\"", "").replace("$user", identity.name()))
-        .flatMap(name -> Stream.ofNullable(schemas.get(name)))
-        .distinct()
-        .toList();
+    return surroundings().searchPath();
   }
 
   private String schema() {
-    return searchPath().stream().findFirst().orElse(Definition.MAIN);
+    return surroundings().schema();
   }
 
   private PgDialect.Surroundings surroundings() {

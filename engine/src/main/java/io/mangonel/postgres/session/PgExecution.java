@@ -291,7 +291,7 @@ final class PgExecution {
             .limit(2)
             .toArray();
     boolean ofObject = OF_OBJECTS.contains(tokens.word(0));
-    boolean variable = tokens.at(1, "variable");
+    boolean variable = tokens.at(0, "set", "variable") || tokens.at(0, "reset", "variable");
     String tag = keyword(tokens, 0) + (ofObject ? " " + keyword(tokens, words[0]) : "");
     if (!variable && settings.get(PgSettings.READ_ONLY).equals("on")) {
       throw new PgException(

@@ -87,9 +87,14 @@ final class PgSettings {
   }
 
   Optional<String> find(String name) {
-    String key = name.toLowerCase(Locale.ROOT);
+    String key = key(name);
     return Optional.ofNullable(values.local.getOrDefault(key, values.session.get(key)))
         .or(() -> unset(key));
+  }
+
+  /** A setting of DuckDB's may have two names. */
+  private static String key(String name) {
+    return SessionSettings.canonicalName(name).orElse(name).toLowerCase(Locale.ROOT);
   }
 
   private Optional<String> unset(String key) {
@@ -131,7 +136,7 @@ final class PgSettings {
    * @param engineCheck throws if the scheduler would refuse a SET statement
    */
   void set(PgCommand.Assign assign, Consumer<String> engineCheck) {
-    String name = assign.name().toLowerCase(Locale.ROOT);
+    String name = key(assign.name());
     String given = assign.value();
     String value = given == null ? first.get(name) : checked(name, given, engineCheck);
     var session = new HashMap<>(values.session);
