@@ -225,7 +225,10 @@ public final class Privileges {
     var masks = new TreeMap<String, String>();
     for (ViewPolicy policy : policies) {
       if (applies(policy) && policy.isMask()) {
-        masks.putIfAbsent(Ascii.toLowerCase(policy.column()), policy.expression());
+        if (masks.keySet().stream()
+            .noneMatch(name -> Ascii.equalsIgnoreCase(name, policy.column()))) {
+          masks.put(policy.column(), policy.expression());
+        }
       } else if (applies(policy)) {
         filters.add(policy.expression());
       }

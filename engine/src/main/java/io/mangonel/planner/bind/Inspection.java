@@ -17,6 +17,7 @@ import io.mangonel.rights.ClusterKey;
 import io.mangonel.rights.Rights;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.TreeMap;
 
@@ -63,6 +64,13 @@ public final class Inspection {
   public boolean asksCatalog(String sql, Definitions definitions, String schema)
       throws RejectedException, SQLException {
     return new DefinitionSet(here.parser, connection, definitions, schema).asksCatalog(parse(sql));
+  }
+
+  /** Returns whether a macro may pass a text to a function that reads the table of that name. */
+  public boolean mayTakeTable(Definition macro, Definitions definitions, String schema)
+      throws RejectedException, SQLException {
+    return new DefinitionSet(here.parser, connection, definitions, schema)
+        .mayTakeTable(macro, new HashSet<>());
   }
 
   /** Returns the text with the paths that DuckDB will get. */

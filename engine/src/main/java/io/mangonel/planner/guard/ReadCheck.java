@@ -267,7 +267,7 @@ final class ReadCheck {
     boolean ofCatalog =
         CatalogNames.isTable(
             new Reference(path.size() > 1 ? path.get(path.size() - 2) : "", path.getLast()));
-    if (!words || !(ofCatalog ? question : table.shown() && path.size() == 1)) {
+    if (!words || !(ofCatalog ? question : table.mayBeOther())) {
       throw new RejectedException(
           ofCatalog
               ? "only a statement of its own can read the catalogue"
@@ -354,9 +354,8 @@ final class ReadCheck {
     if (FileFormats.isOfTable(name)) {
       return; // DuckDB has no such function, so it reads only what the binder opens.
     }
-    if (site.reader.isAdmin()) {
-      for (List<String> mention :
-          AllowedFunctions.readsFiles(name) ? List.<List<String>>of() : call.mentions()) {
+    if (site.reader.isAdmin() && mayTakeTable(call, site)) {
+      for (List<String> mention : call.mentions()) {
         table(new TextUses.Table(mention), site);
       }
     }
@@ -389,10 +388,29 @@ final class ReadCheck {
     }
   }
 
+  /** Other functions take a text or a column for what it is, although a view has its name. */
+  private boolean mayTakeTable(TextUses.Call call, Site site)
+      throws RejectedException, SQLException {
+    List<Definition> macros = find(call.path(), DefinitionKind.TABLE_MACRO, site);
+    if (macros.isEmpty()) {
+      return !AllowedFunctions.readsFiles(call.name()) && !AllowedFunctions.computes(call.name());
+    }
+    for (Definition macro : macros) {
+      if (inspection.mayTakeTable(macro, session.definitions(), site.names.schema())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   private void function(List<String> path, Site site) throws RejectedException, SQLException {
     String name = TextUses.folded(path.getLast());
     if (AllowedFunctions.reveals(name) || (!question && AllowedFunctions.readsCatalog(name))) {
       site.reader.requireAdmin("call " + name);
+    }
+    // A policy is checked as its view's owner, but is about the statement's user.
+    if (!question && !user.isAdmin() && find(path, DefinitionKind.MACRO, site).isEmpty()) {
+      UserMacros.requireNoConstant(path);
     }
     for (DefinitionKind kind : List.of(DefinitionKind.MACRO, DefinitionKind.TABLE_MACRO)) {
       List<Definition> found = find(path, kind, site);

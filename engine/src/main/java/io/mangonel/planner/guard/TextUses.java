@@ -31,9 +31,10 @@ final class TextUses {
    * A table that is no common table expression.
    *
    * @param start where its name starts, in characters; negative if DuckDB does not tell
-   * @param shown whether it follows SHOW, and so may be a setting
+   * @param mayBeOther whether it is something else if there is no such table: a setting after SHOW,
+   *     or the rows that a recursion has so far
    */
-  record Table(List<String> path, int start, boolean alias, boolean shown) {
+  record Table(List<String> path, int start, boolean alias, boolean mayBeOther) {
     Table(List<String> path) {
       this(path, -1, false, false);
     }
@@ -180,8 +181,14 @@ final class TextUses {
               path,
               bytes < 0 || shown ? -1 : ErrorText.characterOf(sql, bytes),
               !node.path("alias").asText().isEmpty(),
-              shown));
+              path.size() == 1 ? shown : isRecurring(path, seen)));
     }
+  }
+
+  private static boolean isRecurring(List<String> path, Set<String> seen) {
+    return path.size() == 2
+        && folded(path.getFirst()).equals("recurring")
+        && seen.contains(folded(path.getLast()));
   }
 
   private void option(JsonNode argument) {

@@ -7,12 +7,16 @@ import io.mangonel.planner.names.Definition;
 import io.mangonel.planner.text.DefinitionKind;
 import io.mangonel.planner.text.StatementHead;
 import io.mangonel.planner.text.TextEdits;
+import io.mangonel.planner.text.Token;
 import io.mangonel.planner.text.Tokens;
+import io.mangonel.rights.DeniedException;
 import io.mangonel.rights.ViewRestriction;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * A view as one reader gets it. A statement has several versions of a view if, say, its user reads
@@ -65,6 +69,11 @@ final class ViewVersion {
               .collect(Collectors.joining(", ", " REPLACE (", ")")));
     }
     sql.append(" FROM ").append(table);
+    if (restriction.filters().stream().filter(ViewVersion::expandsColumns).count() > 1) {
+      // DuckDB would repeat both for each column, and pass a row that fails each of them.
+      throw DeniedException.because(
+          "two filters of one view use COLUMNS for one reader: list the columns in one of them");
+    }
     if (!restriction.filters().isEmpty()) {
       sql.append(" WHERE (").append(String.join(") OR (", restriction.filters())).append(')');
     }
@@ -78,20 +87,24 @@ final class ViewVersion {
                 sql);
   }
 
+  private static boolean expandsColumns(String filter) {
+    List<Token> tokens = Tokens.of(filter);
+    return IntStream.range(1, tokens.size())
+        .anyMatch(i -> tokens.get(i - 1).is("COLUMNS") && tokens.get(i).opens());
+  }
+
   /** Returns the definition that the binder gets, once all versions have their names. */
   Definition definition() {
     var edits = new TextEdits(query);
     reads.forEach(
         (table, version) -> {
           if (!version.name.equals(version.view.name())) {
-            int end =
-                table.start()
-                    + Tokens.of(query.substring(table.start()))
-                        .get(2 * (table.path().size() - 1))
-                        .end();
+            List<Token> rest = Tokens.of(query.substring(table.start()));
+            // An alias may stand in front, with a colon.
+            int first = rest.size() > 2 && rest.get(1).isSymbol(':') ? 2 : 0;
             edits.replace(
-                table.start(),
-                end,
+                table.start() + rest.get(first).start(),
+                table.start() + rest.get(first + 2 * (table.path().size() - 1)).end(),
                 Sql.identifier(version.view.schema())
                     + "."
                     + Sql.identifier(version.name)

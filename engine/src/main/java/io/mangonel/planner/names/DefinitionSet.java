@@ -245,14 +245,25 @@ public final class DefinitionSet {
   private boolean mayTakeTable(Reference macro, String schema, Set<Definition> seen)
       throws RejectedException, SQLException {
     for (Definition definition : macros(macro, schema)) {
-      for (Body body : seen.add(definition) ? parse(definition).bodies() : List.<Body>of()) {
-        for (Reference called : body.parsed().functions()) {
-          if (TableArguments.isTableNamed(called)
-              || TableArguments.isQuery(called)
-              || mayTakeTable(called, definition.schema(), seen)
-              || mayTakeTable(called, currentSchema, seen)) {
-            return true;
-          }
+      if (mayTakeTable(definition, seen)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * @param seen the macros that need no second look
+   */
+  public boolean mayTakeTable(Definition macro, Set<Definition> seen)
+      throws RejectedException, SQLException {
+    for (Body body : seen.add(macro) ? parse(macro).bodies() : List.<Body>of()) {
+      for (Reference called : body.parsed().functions()) {
+        if (TableArguments.isTableNamed(called)
+            || TableArguments.isQuery(called)
+            || mayTakeTable(called, macro.schema(), seen)
+            || mayTakeTable(called, currentSchema, seen)) {
+          return true;
         }
       }
     }

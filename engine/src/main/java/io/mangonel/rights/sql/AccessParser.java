@@ -156,7 +156,7 @@ public final class AccessParser {
 
   private @Nullable AccessStatement alter() {
     if (in.contains("RENAME")
-        && !in.contains("OWNER")
+        && !in.contains("OWNER", "TO")
         && (in.accept("VIEW") || in.accept("TABLE"))) {
       boolean ifExists = in.accept("IF", "EXISTS");
       Target view = target(Kind.VIEW, false);
@@ -258,6 +258,10 @@ public final class AccessParser {
   }
 
   private Kind kind() {
+    // A schema or view may be named like a kind.
+    if (in.seesSecond(".", ",", "TO", "FROM")) {
+      return Kind.VIEW;
+    }
     if (in.accept("MACRO") || in.accept("FUNCTION")) {
       return in.accept("TABLE") ? Kind.TABLE_MACRO : Kind.MACRO;
     }

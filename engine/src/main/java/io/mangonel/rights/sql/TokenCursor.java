@@ -1,6 +1,5 @@
 package io.mangonel.rights.sql;
 
-import com.google.common.base.Ascii;
 import io.mangonel.planner.text.Token;
 import io.mangonel.planner.text.Tokens;
 import io.mangonel.rights.DeniedException;
@@ -10,6 +9,8 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Reads the tokens of one statement. Its errors never quote the text, which may hold a password.
@@ -48,6 +49,14 @@ final class TokenCursor {
     return true;
   }
 
+  /** Returns whether one of these keywords or symbols follows the next token. */
+  boolean seesSecond(String... choices) {
+    at++;
+    boolean found = Stream.of(choices).anyMatch(this::sees);
+    at--;
+    return found;
+  }
+
   boolean accept(String... words) {
     boolean found = sees(words);
     at += found ? words.length : 0;
@@ -66,8 +75,13 @@ final class TokenCursor {
     return found;
   }
 
-  boolean contains(String keyword) {
-    return tokens.stream().anyMatch(token -> token.is(keyword));
+  /** Returns whether these keywords stand together anywhere. */
+  boolean contains(String... keywords) {
+    return IntStream.rangeClosed(0, tokens.size() - keywords.length)
+        .anyMatch(
+            start ->
+                IntStream.range(0, keywords.length)
+                    .allMatch(i -> tokens.get(start + i).is(keywords[i])));
   }
 
   boolean atEnd() {
@@ -92,10 +106,10 @@ final class TokenCursor {
     return quoted ? name : name.toLowerCase(Locale.ROOT);
   }
 
-  /** Reads the name of a column or a view, in which DuckDB folds only ASCII. */
+  /** Reads the name of a column or a view as it is written, because DuckDB keeps its capitals. */
   String nameInDuckDb() {
     if (isAt(Token.Kind.WORD)) {
-      return Ascii.toLowerCase(tokens.get(at++).value());
+      return tokens.get(at++).value();
     }
     if (!isAt(Token.Kind.QUOTED_IDENTIFIER) || tokens.get(at).value().isEmpty()) {
       throw expected("a name");

@@ -21,7 +21,6 @@ import io.mangonel.rights.Securable;
 import io.mangonel.rights.ViewPolicy;
 import io.mangonel.rights.sql.AccessStatement;
 import java.util.List;
-import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 
 /**
@@ -58,14 +57,13 @@ public final class AccessControl {
    * Commits a change, unless it was committed under the same idempotency key before.
    *
    * @param request with a text that holds no secret
-   * @param trial plans a query, and throws {@link DeniedException} if it is rejected
    */
   public CatalogOutcome change(
       AccessStatement statement,
       JobRequest request,
       Definitions catalogs,
       Access asked,
-      BiConsumer<String, Access> trial) {
+      Trial trial) {
     boolean keyed = !request.idempotencyKey().isEmpty();
     String digest =
         Hashing.sha256()

@@ -1,5 +1,6 @@
 package io.mangonel.scheduler.access;
 
+import com.google.common.base.Ascii;
 import io.mangonel.identity.StoredUser;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.names.Definition;
@@ -21,17 +22,14 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
  * Works out the rights after a statement about grants, owners, policies or secrets. Its refusals
  * are {@link DeniedException}s.
- *
- * @param trial plans a query, and throws if it is rejected
  */
-record ObjectChanges(AccessNames names, Access access, BiConsumer<String, Access> trial) {
+record ObjectChanges(AccessNames names, Access access, Trial trial) {
   /** No real user can have this name. */
   private static final Asker READER = new Asker("(a reader)", Asker.Standing.RESTRICTED, List.of());
 
@@ -230,10 +228,18 @@ record ObjectChanges(AccessNames names, Access access, BiConsumer<String, Access
                 new ViewPolicy(
                     view,
                     create.name(),
-                    create.column(),
+                    create.column().isEmpty() ? "" : asInView(create.column(), view),
                     create.expression(),
                     names.grantees(create.to()),
                     names.grantees(create.except()))));
+  }
+
+  /** The readers of a mask get its column under the name that the mask has for it. */
+  private String asInView(String column, Securable view) {
+    return trial.accept(from(view), access).stream()
+        .filter(name -> Ascii.equalsIgnoreCase(name, column))
+        .findFirst()
+        .orElse(column);
   }
 
   Rights dropPolicy(AccessStatement.DropPolicy drop) {

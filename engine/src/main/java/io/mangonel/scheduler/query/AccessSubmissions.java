@@ -13,6 +13,7 @@ import io.mangonel.rights.DeniedException;
 import io.mangonel.rights.sql.AccessParser;
 import io.mangonel.rights.sql.AccessStatement;
 import io.mangonel.scheduler.access.AccessControl;
+import io.mangonel.scheduler.access.Trial;
 import io.mangonel.scheduler.job.Planning;
 import java.util.Collections;
 import java.util.List;
@@ -103,7 +104,7 @@ final class AccessSubmissions {
                         asked.request(),
                         Definitions.of(asked.definitions()),
                         asked.access(),
-                        (sql, access) -> trial(statement, sql, access))));
+                        new Trial((sql, access) -> trial(statement, sql, access)))));
   }
 
   private <T> Optional<Answer<T>> answer(
@@ -158,7 +159,7 @@ final class AccessSubmissions {
         .toList();
   }
 
-  private void trial(StatementRequest statement, String sql, Access access) {
+  private List<String> trial(StatementRequest statement, String sql, Access access) {
     if (!(requests.apply(statement, sql) instanceof Answer.Ok<Planning.Statement>(var asked))) {
       throw new DeniedException("the statement is too large to be checked");
     }
@@ -172,5 +173,8 @@ final class AccessSubmissions {
     if (outcome instanceof Planning.Outcome.Overloaded(String message)) {
       throw new DeniedException(message);
     }
+    return outcome instanceof Planning.Outcome.Planned(PlanResult.Query(QueryPlan plan))
+        ? plan.columns().stream().map(QueryPlan.ResultColumn::name).toList()
+        : List.of();
   }
 }
