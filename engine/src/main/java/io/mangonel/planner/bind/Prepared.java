@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * @param time what has to run first where {@code now()} or one of its kind is asked, else null
  * @param repeatable whether nothing but texts, tables and settings makes its plan
  * @param fixedColumns whether that holds at least for its columns
- * @param namesRowId whether a name could mean the row ids of a shadow table, which files lack
+ * @param misread a name that would mean something else over shadow tables than over files, or null
  * @param used the tables that stand for its files
  * @param absolute the statement with absolute paths and nothing else replaced
  * @param overLogs the statement over views of its logs; null if it reads no log
@@ -55,7 +55,7 @@ record Prepared(
     @Nullable String time,
     boolean repeatable,
     boolean fixedColumns,
-    boolean namesRowId,
+    @Nullable String misread,
     List<Shadow> used,
     String absolute,
     @Nullable Form overLogs) {
@@ -116,7 +116,10 @@ record Prepared(
         !rewriting.leavesFiles() && !names.asks(parsed, statement -> !statement.repeatable()),
         !rewriting.leavesFiles() && !names.asks(parsed, Prepared::bindsToOutside),
         names.asks(parsed, ParsedStatement::namesRowId)
-            && used.stream().anyMatch(Prepared::hasRowIds),
+                && used.stream()
+                    .anyMatch(table -> Rewriting.lacks(table, ParsedStatement.ROW_ID.name()))
+            ? ParsedStatement.ROW_ID.name()
+            : rewriting.lackingColumn(),
         used,
         rewriting.keepsCalls() && !Rewriting.executes(parsed)
             ? executable.text.edited()
@@ -140,11 +143,6 @@ record Prepared(
     return SubmitTime.isAsked(statement)
         || statement.functions().stream()
             .anyMatch(function -> READING_OUTSIDE.contains(function.name()));
-  }
-
-  private static boolean hasRowIds(Shadow table) {
-    return table.source().columns().stream()
-        .noneMatch(column -> column.name().equalsIgnoreCase(ParsedStatement.ROW_ID.name()));
   }
 
   private static Form form(
@@ -358,7 +356,7 @@ record Prepared(
         time,
         repeatable,
         fixedColumns,
-        namesRowId,
+        misread,
         used,
         absolute,
         null);

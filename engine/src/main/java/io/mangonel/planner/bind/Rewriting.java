@@ -42,6 +42,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -77,6 +79,9 @@ final class Rewriting {
   /** The calls whose files DuckDB may open as it binds, for lack of a shadow table. */
   private final Set<FileReference> unshadowed;
 
+  /** The hidden columns that a text means, and that their shadow tables lack. */
+  private final SortedSet<String> lacking;
+
   /** Those of the macro whose body is rewritten. */
   private final Set<String> parameters;
 
@@ -93,6 +98,7 @@ final class Rewriting {
       SeenVersions seen) {
     this.resolved = new HashMap<>();
     this.unshadowed = new HashSet<>();
+    this.lacking = new TreeSet<>();
     this.parameters = Set.of();
     this.used = new LinkedHashMap<>();
     this.anchors = context.access().asker().standing() != Asker.Standing.RESTRICTED;
@@ -113,6 +119,7 @@ final class Rewriting {
   private Rewriting(Rewriting shared, NeededDefinition needed) {
     Definition definition = needed.definition();
     this.unshadowed = shared.unshadowed;
+    this.lacking = shared.lacking;
     this.parameters = needed.parameters();
     this.directories = shared.directories;
     this.here = shared.here;
@@ -147,6 +154,11 @@ final class Rewriting {
   /** Returns whether the texts so far read files that no table stands for. */
   boolean leavesFiles() {
     return !unshadowed.isEmpty();
+  }
+
+  /** Returns a column of the texts so far that only the files have, or null. */
+  @Nullable String lackingColumn() {
+    return lacking.isEmpty() ? null : lacking.first();
   }
 
   /** The tables that stand for the files of all statements rewritten so far. */
@@ -297,6 +309,10 @@ final class Rewriting {
       return;
     }
     Shadow shadow = shadow(file, patterns, edits);
+    boolean parquet = shadow.call().function().equals(FileFormats.PARQUET);
+    file.hidden().hiding().stream()
+        .filter(name -> (parquet || !name.startsWith("file_row")) && lacks(shadow, name))
+        .forEach(lacking::add);
     used.put(shadow.source().name(), shadow);
     String table = naming.apply(shadow);
     String alias = file.alias() ? "" : " AS " + Sql.identifier(file.defaultAlias());
@@ -473,11 +489,7 @@ final class Rewriting {
 
     List<String> hidden =
         file.hidden().names().stream()
-            .filter(name -> takes(shadow.call(), name))
-            .filter(
-                name ->
-                    shadow.source().columns().stream()
-                        .noneMatch(column -> column.name().equalsIgnoreCase(name)))
+            .filter(name -> takes(shadow.call(), name) && lacks(shadow, name))
             .toList();
     if (hidden.isEmpty()) {
       return shadow;
@@ -497,6 +509,10 @@ final class Rewriting {
       edits.replace(star, star + 1, "* EXCLUDE (" + String.join(", ", hidden) + ")");
     }
     return wider;
+  }
+
+  static boolean lacks(Shadow table, String column) {
+    return table.source().columns().stream().noneMatch(own -> own.name().equalsIgnoreCase(column));
   }
 
   /** Returns whether a call can be given the option for a hidden column. */

@@ -447,8 +447,8 @@ public final class StatementBinder implements AutoCloseable {
       throws RejectedException, SQLException {
     Prepared prepared = prepare(here, connection, sql, context);
     prepared.apply(connection, context.settings());
-    if (prepared.namesRowId()) {
-      return bindFiles(here, connection, prepared, context, "it has a name rowid");
+    if (prepared.misread() != null) {
+      return bindFiles(here, connection, prepared, context, "it has a name " + prepared.misread());
     }
     String scope;
     try {

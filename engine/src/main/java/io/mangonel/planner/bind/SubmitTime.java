@@ -71,11 +71,11 @@ final class SubmitTime {
    * DuckDB cannot choose between macros by the type of an aggregate.
    */
   private static String age() {
-    return "(since) AS CASE WHEN typeof(since) = 'TIMESTAMP WITH TIME ZONE'"
-        + " THEN system.main.age(date_trunc('day', "
+    return "(since) AS CASE WHEN system.main.typeof(since) = 'TIMESTAMP WITH TIME ZONE'"
+        + " THEN system.main.age(system.main.date_trunc('day', "
         + NOW
         + "), CAST(since AS TIMESTAMP WITH TIME ZONE))"
-        + " ELSE system.main.age(date_trunc('day', timezone('UTC', "
+        + " ELSE system.main.age(system.main.date_trunc('day', system.main.timezone('UTC', "
         + NOW
         + ")), CAST(since AS TIMESTAMP)) END,"
         + " (later, earlier) AS system.main.age(later, earlier)";

@@ -19,7 +19,7 @@ final class ScanNames {
 
   /** The names of stages' outputs, and what SQL would read as something else. */
   private static final Pattern TAKEN =
-      Pattern.compile("(s|t|c|cte)[0-9]+|s[0-9]+p[0-9]+|cte[0-9]+c[0-9]+|task|carried");
+      Pattern.compile("(s|t|c|cte|rounds_t)[0-9]+|s[0-9]+p[0-9]+|cte[0-9]+c[0-9]+|task|carried");
 
   private static final String REPLICATED = "_all";
 

@@ -17,11 +17,18 @@ import java.util.stream.Collectors;
  * @param stars the positions of the stars that then have to exclude them
  * @param renamed how many of the first columns the table's alias names, which must keep their
  *     places
+ * @param hiding those that hide an alias or an outer column of their name. A table that lacks one
+ *     would give the SELECT another meaning
  */
-public record HiddenColumns(List<String> names, List<Integer> stars, int renamed) {
-  static final HiddenColumns NONE = new HiddenColumns(List.of(), List.of(), 0);
+public record HiddenColumns(
+    List<String> names, List<Integer> stars, int renamed, List<String> hiding) {
+  static final HiddenColumns NONE = new HiddenColumns(List.of(), List.of(), 0, List.of());
 
+  /** An option of the reader makes each of these an ordinary column. */
   private static final List<String> NAMES = List.of("filename", "file_row_number");
+
+  private static final List<String> ALL_NAMES =
+      List.of("filename", "file_row_number", "file_index", "file_row_group_number");
   private static final List<String> STAR_PARTS =
       List.of("exclude_list", "qualified_exclude_list", "replace_list", "rename_list", "expr");
 
@@ -42,6 +49,7 @@ public record HiddenColumns(List<String> names, List<Integer> stars, int renamed
     for (JsonNode expression : expressions) {
       JsonNode path = expression.path("column_names");
       named.add(path.path(path.size() - 1).asText());
+      named.add(receiver(expression));
       allStars += isStar(expression) ? 1 : 0;
     }
 
@@ -55,7 +63,7 @@ public record HiddenColumns(List<String> names, List<Integer> stars, int renamed
             .toList();
     return stars.size() + ordersByAll(select) < allStars || named.contains(alias)
         ? NONE
-        : new HiddenColumns(NAMES.stream().filter(named::contains).toList(), stars, 0);
+        : new HiddenColumns(NAMES.stream().filter(named::contains).toList(), stars, 0, List.of());
   }
 
   /**
@@ -73,6 +81,7 @@ public record HiddenColumns(List<String> names, List<Integer> stars, int renamed
                     .valueStream()
                     .map(JsonNode::asText)
                     .collect(Collectors.joining("."))));
+    expressions.forEach(expression -> named.add(receiver(expression)));
     return expressions.stream().filter(HiddenColumns::isStar).count() > ordersByAll(select)
             || named.contains(alias)
             || select.findValuesAsText("ref_type").contains("NATURAL")
@@ -80,7 +89,49 @@ public record HiddenColumns(List<String> names, List<Integer> stars, int renamed
         : new HiddenColumns(
             NAMES.stream().filter(name -> named.contains(alias + "." + name)).toList(),
             List.of(),
-            0);
+            0,
+            List.of());
+  }
+
+  /** A call {@code t.f()} passes the row of t, which the parser takes for a schema. */
+  private static String receiver(JsonNode expression) {
+    JsonNode path = expression.at("/qualified_name/path");
+    return path.path(path.size() - 2).asText();
+  }
+
+  /**
+   * Returns these with the hidden columns that a SELECT names without their table.
+   *
+   * @param alone whether the file is its only table
+   * @param correlated whether it sees the columns of another SELECT
+   */
+  HiddenColumns hidingIn(JsonNode select, boolean alone, boolean correlated) {
+    Set<String> bare = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+    Set<String> aliases = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+    select.forEach(clause -> collectBare(clause, bare));
+    select.path("select_list").forEach(item -> aliases.add(item.path("alias").asText()));
+    // In a join, such a name usually is an ordinary column of another table.
+    return new HiddenColumns(
+        names,
+        stars,
+        renamed,
+        ALL_NAMES.stream()
+            .filter(name -> bare.contains(name) && (alone || correlated || aliases.contains(name)))
+            .toList());
+  }
+
+  /** Leaves out other queries, the options of readers, and sort keys, in which an alias wins. */
+  private static void collectBare(JsonNode node, Set<String> names) {
+    String type = node.path("type").asText();
+    if (type.endsWith("_NODE")
+        || type.equals("TABLE_FUNCTION")
+        || (node.has("null_order") && node.path("expression").has("column_names"))) {
+      return;
+    }
+    if (node.path("column_names").size() == 1) {
+      names.add(node.at("/column_names/0").asText());
+    }
+    node.forEach(child -> collectBare(child, names));
   }
 
   /**
@@ -97,7 +148,10 @@ public record HiddenColumns(List<String> names, List<Integer> stars, int renamed
     return select.findValuesAsText("class").contains("POSITIONAL_REFERENCE")
         ? NONE
         : new HiddenColumns(
-            names.stream().filter(name -> !aliases.contains(name)).toList(), stars, aliases.size());
+            names.stream().filter(name -> !aliases.contains(name)).toList(),
+            stars,
+            aliases.size(),
+            hiding);
   }
 
   /** ORDER BY ALL is parsed as a star, but means the columns that are selected. */
@@ -128,7 +182,7 @@ public record HiddenColumns(List<String> names, List<Integer> stars, int renamed
 
   /** Returns whether a text may name a hidden column. */
   static boolean mayBeIn(String sql) {
-    return NAMES.stream().anyMatch(sql.toLowerCase(Locale.ROOT)::contains);
+    return ALL_NAMES.stream().anyMatch(sql.toLowerCase(Locale.ROOT)::contains);
   }
 
   /** Adds the remedy to DuckDB's message about a hidden column that a view lacks. */

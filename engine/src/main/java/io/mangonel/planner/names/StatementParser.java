@@ -34,6 +34,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds what a statement refers to, in the tree that DuckDB's own parser makes of it. */
@@ -158,6 +159,10 @@ public final class StatementParser {
     private final SortedSet<Reference> types = new TreeSet<>();
     private final List<TableCall> calls = new ArrayList<>();
     private final List<Token> queries = new ArrayList<>();
+
+    /** The columns whose names begin with that of the database. */
+    private final List<JsonNode> inDatabase = new ArrayList<>();
+
     private boolean asksCatalog;
     private boolean asksSession;
     private final Set<Common> read = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -165,6 +170,9 @@ public final class StatementParser {
     private boolean summarizes;
     private boolean parameters;
     private boolean repeatable = true;
+
+    /** How many places around the present node may give it columns. */
+    private int outerScopes;
 
     Walk(String sql, Set<String> ownFunctions) {
       this.sql = sql;
@@ -187,7 +195,18 @@ public final class StatementParser {
         parameters |= !statement.path("named_param_map").isEmpty();
       }
       visit(tree, null);
+      inDatabase.stream().filter(this::hasItsTable).forEach(node -> unqualify(tokenAt(node), ""));
       return result(null, null, true, tree.path("statements").size());
+    }
+
+    /** A struct or an alias may be named like the database. */
+    private boolean hasItsTable(JsonNode column) {
+      return tables.stream()
+          .anyMatch(
+              table ->
+                  Stream.of(1, 2)
+                      .map(i -> column.path("column_names").path(i).asText())
+                      .anyMatch(table.name()::equalsIgnoreCase));
     }
 
     private ParsedStatement result(
@@ -259,19 +278,23 @@ public final class StatementParser {
             repeatable = false;
             functions.add(new Reference("", column));
           }
-          if (path.size() == 1 && column.equalsIgnoreCase(ParsedStatement.ROW_ID.name())) {
+          if (column.equalsIgnoreCase(ParsedStatement.ROW_ID.name())) {
             functions.add(ParsedStatement.ROW_ID);
           }
           asksSession |= CatalogNames.isOfSession(column);
           if (path.size() > 2 && isDatabase(path.path(0))) {
-            unqualify(tokenAt(node), "");
+            inDatabase.add(node);
           }
         }
         default -> {}
       }
       for (var field : node.properties()) {
         if (!field.getKey().equals("cte_map")) {
-          visit(field.getValue(), field.getKey().equals("right") ? withOwnName(node, seen) : seen);
+          boolean right = field.getKey().equals("right");
+          int scopes = node.has("subquery_type") || (right && node.has("join_type")) ? 1 : 0;
+          outerScopes += scopes;
+          visit(field.getValue(), right ? withOwnName(node, seen) : seen);
+          outerScopes -= scopes;
         }
       }
       for (JsonNode element : node.isArray() ? node : List.<JsonNode>of()) {
@@ -309,7 +332,8 @@ public final class StatementParser {
                 joined
                     ? HiddenColumns.inJoin(select, alias)
                     : HiddenColumns.of(select, alias, this::starAt);
-            return file.with(named.besidePositions(select, from));
+            return file.with(
+                named.besidePositions(select, from).hidingIn(select, !joined, outerScopes > 0));
           };
       files.replaceAll(withHidden);
       computed.replaceAll(withHidden);

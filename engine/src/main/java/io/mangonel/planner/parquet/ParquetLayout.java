@@ -130,13 +130,14 @@ public record ParquetLayout(List<Group> groups, String writer, String signature)
       // This many elements still belong to the column of this name.
       long open = 0;
       String name = "";
-      // DuckDB renames a column whose name is taken, and may then have to rename later ones.
+      // DuckDB renames a column whose name is empty or taken, and may then have to rename later
+      // ones.
       Set<String> taken = new HashSet<>();
       boolean renamed = false;
       for (SchemaElement element : schema.subList(1, schema.size())) {
         boolean nested = open > 0;
         name = nested ? name : Objects.requireNonNull(element.getName());
-        renamed |= !nested && !taken.add(name.toLowerCase(Locale.ROOT));
+        renamed |= !nested && (name.isEmpty() || !taken.add(name.toLowerCase(Locale.ROOT)));
         open += element.getNum_children() - (nested ? 1L : 0L);
         if (element.getNum_children() == 0) {
           columns.add(ParquetColumn.of(name, nested || renamed, element));

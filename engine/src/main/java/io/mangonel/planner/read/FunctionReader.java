@@ -140,6 +140,13 @@ final class FunctionReader {
     if (name.equals(Barrier.FUNCTION) && isDraw(arguments.getFirst())) {
       return arguments.getFirst();
     }
+    // It takes its type from the maximum as that was written, which the plan shows behind a cast.
+    if (name.equals("equi_width_bins")
+        && !type.equals(new DataType.ListOf(arguments.get(1).type()))) {
+      var bins = new DataType.ListOf(arguments.get(1).type());
+      return new Expression.Cast(
+          new Call(name, arguments, names, isStable(name, arguments), bins), false, type);
+    }
     if (DecimalArithmetic.applies(name, type)) {
       return DecimalArithmetic.rebind(name, arguments, children, (DataType.Decimal) type);
     }

@@ -168,7 +168,7 @@ public record FilePlaces(
     String files =
         view.files().stream()
             .map(pin -> Sql.literal(copies.getOrDefault(pin, withoutWildcards(pin.path()))))
-            .collect(Collectors.joining(", ", "[", "]"));
+            .collect(Collectors.joining(", ", "system.main.list_value(", ")"));
     return "SELECT *" + replaced + " FROM " + view.function() + "(" + files + view.options() + ")";
   }
 
