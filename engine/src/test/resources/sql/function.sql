@@ -56,3 +56,4 @@ SELECT json_serialize_sql('SELECT ' || id, skip_null := true) FROM emp;
 SELECT id * 1.8 + 32, id * 0.5 + boss::UINTEGER * 0.3, round(salary::DECIMAL(18,0), -2) * 2 FROM emp;
 SELECT datepart(['year', 'month'], seen), grade_up([id, boss]), array_grade_up([id, boss], 'DESC') FROM emp;
 SELECT equi_width_bins(0.55, id + 1, 3, false)::VARCHAR, equi_width_bins(0, id, 3, true), equi_width_bins(0, salary, 3, false) FROM emp;
+SELECT date_part(CASE WHEN 1 = 1 THEN 'isoyear' ELSE sym END, ts)::VARCHAR, date_part('epoch', ts), date_part('julian', ts) FROM ev;

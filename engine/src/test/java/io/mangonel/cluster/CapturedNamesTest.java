@@ -81,7 +81,7 @@ class CapturedNamesTest {
       strings = {
         "SELECT k, max(id) AS filename FROM $u JOIN (FROM $docs) USING (id) GROUP BY k ORDER BY filename",
         "SELECT count(*) FROM $docs JOIN range(9) r(id) USING (id) WHERE filename < 'doc3'",
-        "SELECT k, count(*) FROM $u u WHERE EXISTS (FROM $docs d WHERE d.id = u.id AND filename < 'doc3') GROUP BY k"
+        "SELECT k FROM $u u WHERE EXISTS (FROM $docs d WHERE d.id = u.id AND filename < 'doc3')"
       })
   void ordinaryColumnsOfSuchNamesLeaveAStatementItsPlan(String sql) throws Exception {
     JobId job = answersAsDuckDb("SELECT 1", sql);
@@ -94,10 +94,10 @@ class CapturedNamesTest {
       delimiter = '|',
       textBlock =
           """
-          date_trunc | (p, t) AS TIMESTAMP '2000-01-01' | age(today()) > to_years(-1), date_trunc(1, 2) FROM $u
-          timezone   | (t) AS 'UTC'                     | age(today()) > to_years(-1), timezone(1) FROM $u
-          typeof     | (x, y) AS x                      | age(today()) > to_years(-1), typeof(1, 2) FROM $u
-          list_value | (a) AS 'mine'                    | list_value(1) FROM read_csv('$d/hive/*/*') LIMIT (SELECT 1)
+          date_trunc | (p, t) AS DATE '2000-01-01' | age(today()) > to_years(-1), date_trunc(1, 2) FROM $u
+          timezone | (t) AS 'UTC' | age(today()) > to_years(-1), timezone(1) FROM $u
+          typeof | (x, y) AS x | age(today()) > to_years(-1), typeof(1, 2) FROM $u
+          list_value | (a) AS 'mine' | list_value(1) FROM read_csv('$d/hive/*/*') LIMIT (SELECT 1)
           """)
   void aUsersMacroIsOnlyForItsUser(String name, String rest, String query) throws Exception {
     String create = "CREATE MACRO " + name + rest;

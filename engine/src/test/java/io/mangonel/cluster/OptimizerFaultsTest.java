@@ -80,6 +80,19 @@ class OptimizerFaultsTest {
         .containsExactly(List.of(12_000_000L));
   }
 
+  /** DuckDB takes the subquery's times for UTC. */
+  @Test
+  void aSubquerysTimesAreInTheSessionsZone() throws Exception {
+    String sql =
+        "SELECT count(*) FROM $t WHERE ts::TIMESTAMPTZ IN (SELECT ts FROM $t)"
+            .replace("$t", "'" + data + "/t/*/*.parquet'");
+
+    assertThat(cluster.rows(sql, Map.of("TimeZone", "Asia/Tokyo")).values())
+        .containsExactly(List.of(24L));
+    assertThat(Rows.ofPlainDuckDb("SET TimeZone = 'Asia/Tokyo'", sql).values())
+        .containsExactly(List.of(0L));
+  }
+
   private static String optimized(String sql) throws IOException {
     try {
       return Rows.ofPlainDuckDb(sql).toString();

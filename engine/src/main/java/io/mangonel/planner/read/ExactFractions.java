@@ -20,6 +20,12 @@ final class ExactFractions {
 
   private ExactFractions() {}
 
+  /** Returns false for a constant that names another aggregate. */
+  static boolean mayBeNamedBy(Expression name) {
+    return !(name instanceof Constant constant)
+        || DISCRETE.stream().map(Sql::literal).anyMatch(constant.sql()::equalsIgnoreCase);
+  }
+
   /** Returns the arguments of an aggregate, or of a window function, as it was bound. */
   static List<Expression> in(String name, List<Expression> arguments, JsonObject call) {
     JsonNode bound = DISCRETE.contains(name) ? call.optional("function_data") : null;

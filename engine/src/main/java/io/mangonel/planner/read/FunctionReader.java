@@ -1,6 +1,7 @@
 package io.mangonel.planner.read;
 
 import static io.mangonel.planner.ir.Types.BOOLEAN;
+import static io.mangonel.planner.ir.Types.DOUBLE;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mangonel.planner.ir.Barrier;
@@ -95,7 +96,11 @@ final class FunctionReader {
   private Expression cast(JsonObject fields, List<JsonNode> children, DataType type) {
     JsonObject data = new JsonObject("cast", fields.get("function_data"));
     boolean tryCast = data.bool("try_cast");
-    data.ignore("is_default_cast").end();
+    // The subquery of an IN gets casts that know no JSON, and SQL cannot ask for those.
+    if (data.bool("is_default_cast") && type.sql().contains("JSON")) {
+      throw new UnsupportedPlan("cast to JSON that does not parse");
+    }
+    data.end();
     if (children.size() != 1) {
       throw new UnsupportedPlan("cast of " + children.size());
     }
@@ -140,18 +145,41 @@ final class FunctionReader {
     if (name.equals(Barrier.FUNCTION) && isDraw(arguments.getFirst())) {
       return arguments.getFirst();
     }
-    // It takes its type from the maximum as that was written, which the plan shows behind a cast.
-    if (name.equals("equi_width_bins")
-        && !type.equals(new DataType.ListOf(arguments.get(1).type()))) {
-      var bins = new DataType.ListOf(arguments.get(1).type());
-      return new Expression.Cast(
-          new Call(name, arguments, names, isStable(name, arguments), bins), false, type);
-    }
     if (DecimalArithmetic.applies(name, type)) {
       return DecimalArithmetic.rebind(name, arguments, children, (DataType.Decimal) type);
     }
-    return DecimalArithmetic.withItsType(
-        new Call(name, arguments, names, isStable(name, arguments), type));
+    return asFirstBound(new Call(name, arguments, names, isStable(name, arguments), type));
+  }
+
+  /** Some functions bind by their arguments as those were written, which the plan does not show. */
+  private static Expression asFirstBound(Call call) {
+    List<Expression> arguments = call.arguments();
+    return switch (call.name()) {
+      // Its type is that of the maximum ahead of its cast.
+      case "equi_width_bins" -> withType(call, new DataType.ListOf(arguments.get(1).type()));
+      // A part that the optimizer has made a constant would give a whole number.
+      case "date_part", "datepart" ->
+          call.type().equals(DOUBLE) && arguments.getFirst() instanceof Expression.Constant
+              ? new Expression.Cast(call, false, DOUBLE)
+              : call;
+      case "list_aggr", "list_aggregate", "array_aggr", "array_aggregate", "aggregate" -> {
+        if (arguments.size() > 2 && ExactFractions.mayBeNamedBy(arguments.get(1))) {
+          throw new UnsupportedPlan(
+              "discrete quantile of a list, whose fraction the plan has rounded");
+        }
+        yield call;
+      }
+      default -> DecimalArithmetic.withItsType(call);
+    };
+  }
+
+  private static Expression withType(Call call, DataType bound) {
+    return bound.equals(call.type())
+        ? call
+        : new Expression.Cast(
+            new Call(call.name(), call.arguments(), call.argumentNames(), call.stable(), bound),
+            false,
+            call.type());
   }
 
   private static boolean isDraw(Expression value) {
