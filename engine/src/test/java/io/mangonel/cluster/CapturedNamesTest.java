@@ -28,7 +28,7 @@ class CapturedNamesTest {
             """
             COPY (SELECT i AS id, i % 7 AS k FROM range(60) t(i)) TO '$d/u.parquet';
             COPY (SELECT i AS id, 'doc' || i AS filename, i % 3 AS file_index, i % 2 AS file_row_group_number,
-              {'st': {'a': i}} AS mangonel, {'a': -i} AS st, {'rowid': 'r' || i} AS docs
+              {'st': {'a': i}} AS mangonel, {'a': -i} AS st
               FROM range(90) t(i)) TO '$d/docs.parquet';
             COPY (SELECT i AS id, i + 1 AS next FROM range(9) t(i)) TO '$d/rounds_t0.parquet';
             COPY (SELECT 1 AS id, 2 AS p) TO '$d/hive' (FORMAT csv, PARTITION_BY p)
@@ -67,7 +67,9 @@ class CapturedNamesTest {
         "SELECT DISTINCT filename FROM $u AS filename",
         "SELECT u.to_json() AS j, filename FROM $u u",
         "SELECT u.to_json() AS j, u.filename FROM $u u, range(1)",
-        "SELECT docs.rowid FROM $docs",
+        "SELECT k AS file_index, rank() OVER (ORDER BY file_index) FROM $u",
+        "SELECT id FROM $docs WHERE id IN (SELECT id FROM $u, range(1) WHERE filename.contains('/u.'))",
+        "SELECT id FROM $docs WHERE id IN (SELECT id FROM $u, unnest([filename]) f(n) WHERE n < 'a')",
         "SELECT mangonel.st.a FROM $docs",
         "WITH RECURSIVE w(n) AS (SELECT 0::BIGINT UNION ALL"
             + " SELECT next FROM w JOIN '$d/rounds_t0.parquet' ON id = n) FROM w"
@@ -80,6 +82,7 @@ class CapturedNamesTest {
   @ValueSource(
       strings = {
         "SELECT k, max(id) AS filename FROM $u JOIN (FROM $docs) USING (id) GROUP BY k ORDER BY filename",
+        "SELECT filename, count(*) FROM $u t(id, filename) GROUP BY 1",
         "SELECT count(*) FROM $docs JOIN range(9) r(id) USING (id) WHERE filename < 'doc3'",
         "SELECT k FROM $u u WHERE EXISTS (FROM $docs d WHERE d.id = u.id AND filename < 'doc3')"
       })

@@ -31,10 +31,11 @@ import java.util.regex.Pattern;
  * DuckDB can spill it, while its own quantiles hold all rows of a group in memory. Positions and
  * interpolation follow DuckDB's {@code QuantileInterpolator} to the last bit.
  *
- * @param fractions a negative one, or -0.0, counts from the largest value
+ * @param fractions a negative one, or -0.0, counts from the largest value. With a BigDecimal,
+ *     DuckDB finds a discrete position exactly
  * @param type of the result for one fraction
  */
-public record CountedQuantile(Kind kind, List<Double> fractions, boolean isList, DataType type) {
+public record CountedQuantile(Kind kind, List<Number> fractions, boolean isList, DataType type) {
   private static final DataType HUGEINT = new DataType.Simple("HUGEINT");
   private static final DataType FLOAT = new DataType.Simple("FLOAT");
 
@@ -49,14 +50,12 @@ public record CountedQuantile(Kind kind, List<Double> fractions, boolean isList,
   /** Wider decimals are interpolated in another way. */
   private static final int DECIMAL_DIGITS_MAX = 18;
 
-  /** A fraction of so many digits is told by its nearest DOUBLE. */
-  private static final int FRACTION_DIGITS_MAX = 15;
+  /** A HUGEINT holds the product of such a fraction's digits and any number of rows. */
+  private static final int FRACTION_DIGITS_MAX = 19;
 
   /** What is made of the two values around a position. */
   public enum Kind {
     DISCRETE,
-    /** Its fractions are decimals, with which DuckDB finds the position exactly. */
-    DISCRETE_EXACT,
     MEDIAN,
     CONTINUOUS
   }
@@ -115,21 +114,18 @@ public record CountedQuantile(Kind kind, List<Double> fractions, boolean isList,
     if (!exact && !element(given).equals(DOUBLE)) {
       return Optional.empty();
     }
-    List<Double> fractions =
+    List<Number> fractions =
         Tokens.of(sql).stream()
             .filter(token -> token.kind() == Token.Kind.STRING)
-            .map(token -> Objects.requireNonNullElse(Doubles.tryParse(token.value()), Double.NaN))
+            .map(token -> fraction(token.value(), exact))
             .toList();
     // In a list, one negative fraction would also turn a plain zero around.
     return fractions.size() <= FRACTIONS_MAX
-            && fractions.stream().allMatch(fraction -> Math.abs(fraction) <= 1)
+            && fractions.stream().allMatch(fraction -> Math.abs(fraction.doubleValue()) <= 1)
             && fractions.stream().map(CountedQuantile::descends).distinct().count() == 1
         ? Optional.of(
             new CountedQuantile(
-                exact ? Kind.DISCRETE_EXACT : kind,
-                fractions,
-                given instanceof DataType.ListOf,
-                element(call.type())))
+                kind, fractions, given instanceof DataType.ListOf, element(call.type())))
         : Optional.empty();
   }
 
@@ -137,8 +133,14 @@ public record CountedQuantile(Kind kind, List<Double> fractions, boolean isList,
     return type instanceof DataType.ListOf(DataType element) ? element : type;
   }
 
-  private static boolean descends(double fraction) {
-    return Double.compare(fraction, 0) < 0;
+  private static Number fraction(String text, boolean exact) {
+    return exact
+        ? new BigDecimal(text)
+        : Objects.requireNonNullElse(Doubles.tryParse(text), Double.NaN);
+  }
+
+  private static boolean descends(Number fraction) {
+    return Double.compare(fraction.doubleValue(), 0) < 0;
   }
 
   /**
@@ -151,21 +153,17 @@ public record CountedQuantile(Kind kind, List<Double> fractions, boolean isList,
     Column all =
         aggregated.apply(AggregateCall.least(new Cast(counts.all, false, BIGINT), hasValue));
     List<Expression> quantiles = new ArrayList<>();
-    for (double fraction : fractions) {
+    for (Number fraction : fractions) {
       Function<Expression, Column> at =
           index -> aggregated.apply(valueAt(index, descends(fraction), counts));
-      Expression share = number(Math.abs(fraction));
+      Expression share = number(Math.abs(fraction.doubleValue()));
       quantiles.add(
-          switch (kind) {
-            case DISCRETE -> at.apply(indexAheadOf(rowsBehind(counts.all, share), counts.all));
-            case DISCRETE_EXACT ->
-                at.apply(indexAheadOf(rowsExactlyBehind(counts.all, fraction), counts.all));
-            case MEDIAN, CONTINUOUS ->
-                between(
-                    at.apply(call("floor", position(counts.all, share))),
-                    at.apply(call("ceil", position(counts.all, share))),
-                    call("%", position(all, share), number(1)));
-          });
+          kind == Kind.DISCRETE
+              ? at.apply(discreteIndex(counts.all, fraction))
+              : between(
+                  at.apply(call("floor", position(counts.all, share))),
+                  at.apply(call("ceil", position(counts.all, share))),
+                  call("%", position(all, share), number(1))));
     }
     return isList
         ? Expression.Case.orNull(Operation.isNotNull(all), list(quantiles))
@@ -186,12 +184,8 @@ public record CountedQuantile(Kind kind, List<Double> fractions, boolean isList,
     return call("*", lastIndex(all), share);
   }
 
-  private static Expression rowsBehind(Column all, Expression share) {
-    return call("floor", call("-", real(all), call("*", real(all), share)));
-  }
-
-  private static Expression rowsExactlyBehind(Column all, double fraction) {
-    BigDecimal rest = BigDecimal.ONE.subtract(BigDecimal.valueOf(Math.abs(fraction)));
+  private static Expression rowsBehind(Column all, BigDecimal fraction) {
+    BigDecimal rest = BigDecimal.ONE.subtract(fraction.abs());
     Expression parts = constant(rest.unscaledValue().toString(), HUGEINT);
     Expression whole = constant(BigInteger.TEN.pow(rest.scale()).toString(), HUGEINT);
     Expression scaled =
@@ -199,7 +193,12 @@ public record CountedQuantile(Kind kind, List<Double> fractions, boolean isList,
     return real(new Call("//", List.of(scaled, whole), List.of(), true, HUGEINT));
   }
 
-  private static Expression indexAheadOf(Expression behind, Column all) {
+  private static Expression discreteIndex(Column all, Number fraction) {
+    Expression share = number(Math.abs(fraction.doubleValue()));
+    Expression behind =
+        fraction instanceof BigDecimal exact
+            ? rowsBehind(all, exact)
+            : call("floor", call("-", real(all), call("*", real(all), share)));
     return call("greatest", number(0), call("-", lastIndex(all), behind));
   }
 

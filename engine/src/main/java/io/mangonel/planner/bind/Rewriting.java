@@ -40,9 +40,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -80,7 +80,7 @@ final class Rewriting {
   private final Set<FileReference> unshadowed;
 
   /** The hidden columns that a text means, and that their shadow tables lack. */
-  private final SortedSet<String> lacking;
+  private final NavigableSet<String> lacking;
 
   /** Those of the macro whose body is rewritten. */
   private final Set<String> parameters;
@@ -312,6 +312,7 @@ final class Rewriting {
     boolean parquet = shadow.call().function().equals(FileFormats.PARQUET);
     file.hidden().hiding().stream()
         .filter(name -> (parquet || !name.startsWith("file_row")) && lacks(shadow, name))
+        .filter(name -> !parameters.contains(name))
         .forEach(lacking::add);
     used.put(shadow.source().name(), shadow);
     String table = naming.apply(shadow);

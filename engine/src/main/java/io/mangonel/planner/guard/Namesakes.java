@@ -21,10 +21,7 @@ import java.util.Set;
 final class Namesakes {
   private record Use(List<String> path, Definition meant) {
     boolean mayMeanFile() {
-      return meant.kind() == DefinitionKind.VIEW
-          && path.size() > 1
-          && (FileFormats.functionOf(String.join(".", path)).isPresent()
-              || List.of("db", "ddb", "duckdb").contains(TextUses.folded(path.getLast())));
+      return meant.kind() == DefinitionKind.VIEW && Namesakes.mayMeanFile(path);
     }
 
     boolean isMeant(Definition other) {
@@ -96,5 +93,12 @@ final class Namesakes {
                 + " name its schema, use it directly in a query, or rename it");
       }
     }
+  }
+
+  /** DuckDB joins the parts of an unknown name, and reads a file of that name. */
+  static boolean mayMeanFile(List<String> path) {
+    return path.size() > 1
+        && (FileFormats.functionOf(String.join(".", path)).isPresent()
+            || List.of("db", "ddb", "duckdb").contains(TextUses.folded(path.getLast())));
   }
 }

@@ -188,7 +188,8 @@ final class TextUses {
   private static boolean isRecurring(List<String> path, Set<String> seen) {
     return path.size() == 2
         && folded(path.getFirst()).equals("recurring")
-        && seen.contains(folded(path.getLast()));
+        && seen.contains(folded(path.getLast()))
+        && !Namesakes.mayMeanFile(path);
   }
 
   private void option(JsonNode argument) {

@@ -18,7 +18,10 @@ final class UserMacros {
   private static final List<String> OF_USER =
       List.of("current_user", "session_user", "current_role", "user");
   private static final String PG_HAS_ROLE = "pg_has_role";
-  private static final Pattern OF_PRIVILEGE = Pattern.compile("has_\\w+_privilege");
+  private static final Pattern OF_PRIVILEGE =
+      Pattern.compile(
+          "has_(any_column|column|database|foreign_data_wrapper|function|language|schema|sequence"
+              + "|server|table|tablespace)_privilege");
 
   private UserMacros() {}
 

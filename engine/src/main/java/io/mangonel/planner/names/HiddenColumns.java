@@ -1,6 +1,7 @@
 package io.mangonel.planner.names;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.mangonel.planner.source.FileFormats;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -102,36 +103,44 @@ public record HiddenColumns(
   /**
    * Returns these with the hidden columns that a SELECT names without their table.
    *
-   * @param alone whether the file is its only table
-   * @param correlated whether it sees the columns of another SELECT
+   * @param table the file, which may be in a join
+   * @param correlated whether the SELECT sees the columns of another
    */
-  HiddenColumns hidingIn(JsonNode select, boolean alone, boolean correlated) {
+  HiddenColumns hidingIn(JsonNode select, JsonNode table, boolean correlated) {
     Set<String> bare = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
     Set<String> aliases = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
-    select.forEach(clause -> collectBare(clause, bare));
+    for (var clause : select.properties()) {
+      collectBare(clause.getValue(), clause.getKey().equals("modifiers"), bare);
+    }
+    table.path("column_name_alias").forEach(renamed -> bare.remove(renamed.asText()));
     select.path("select_list").forEach(item -> aliases.add(item.path("alias").asText()));
     // In a join, such a name usually is an ordinary column of another table.
+    boolean any = correlated || table.equals(select.path("from_table"));
     return new HiddenColumns(
         names,
         stars,
         renamed,
         ALL_NAMES.stream()
-            .filter(name -> bare.contains(name) && (alone || correlated || aliases.contains(name)))
+            .filter(name -> bare.contains(name) && (any || aliases.contains(name)))
             .toList());
   }
 
-  /** Leaves out other queries, the options of readers, and sort keys, in which an alias wins. */
-  private static void collectBare(JsonNode node, Set<String> names) {
-    String type = node.path("type").asText();
-    if (type.endsWith("_NODE")
-        || type.equals("TABLE_FUNCTION")
-        || (node.has("null_order") && node.path("expression").has("column_names"))) {
+  /**
+   * Leaves out other queries and the options of readers.
+   *
+   * @param sorts whether the node is in the last clauses, whose keys are aliases first
+   */
+  private static void collectBare(JsonNode node, boolean sorts, Set<String> names) {
+    if (node.path("type").asText().endsWith("_NODE")
+        || FileFormats.canonicalFunction(node.path("function_name").asText()).isPresent()
+        || (sorts && node.path("expression").has("column_names") && node.has("null_order"))) {
       return;
     }
     if (node.path("column_names").size() == 1) {
       names.add(node.at("/column_names/0").asText());
     }
-    node.forEach(child -> collectBare(child, names));
+    names.add(receiver(node));
+    node.forEach(child -> collectBare(child, sorts && !node.has("class"), names));
   }
 
   /**

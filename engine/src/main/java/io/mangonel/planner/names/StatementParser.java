@@ -201,7 +201,7 @@ public final class StatementParser {
 
     /** A struct or an alias may be named like the database. */
     private boolean hasItsTable(JsonNode column) {
-      return tables.stream()
+      return Stream.concat(tables.stream(), calls.stream().flatMap(call -> call.names().stream()))
           .anyMatch(
               table ->
                   Stream.of(1, 2)
@@ -278,7 +278,7 @@ public final class StatementParser {
             repeatable = false;
             functions.add(new Reference("", column));
           }
-          if (column.equalsIgnoreCase(ParsedStatement.ROW_ID.name())) {
+          if (path.size() == 1 && column.equalsIgnoreCase(ParsedStatement.ROW_ID.name())) {
             functions.add(ParsedStatement.ROW_ID);
           }
           asksSession |= CatalogNames.isOfSession(column);
@@ -333,7 +333,7 @@ public final class StatementParser {
                     ? HiddenColumns.inJoin(select, alias)
                     : HiddenColumns.of(select, alias, this::starAt);
             return file.with(
-                named.besidePositions(select, from).hidingIn(select, !joined, outerScopes > 0));
+                named.besidePositions(select, from).hidingIn(select, from, outerScopes > 0));
           };
       files.replaceAll(withHidden);
       computed.replaceAll(withHidden);

@@ -166,7 +166,7 @@ public final class PgDialect {
       return false;
     }
     Part query = tokens.inside(open);
-    return IntStream.range(call, tokens.find(query, "by"))
+    return IntStream.range(tokens.find(query, "where"), tokens.find(query, "by"))
         .anyMatch(
             n ->
                 tokens.name(n).equals(tokens.word(call))
@@ -507,7 +507,7 @@ public final class PgDialect {
         || tokens.at(i - 1, "view")
         || (tokens.at(i - 1, "on")
             && tokens.enclosing(i) < 0
-            && tokens.word(i - 3).matches("policy|mask"))
+            && tokens.word(i - 3).matches("policy|mask|exists"))
         || tokens.at(0, "grant")
         || tokens.at(0, "revoke")
         || IntStream.range(0, tokens.size())
@@ -636,7 +636,11 @@ public final class PgDialect {
   private boolean mayBeArray(int string) {
     if (tokens.at(string + 1, ":", ":") || tokens.at(string - 2, "cast", "(")) {
       int type = string + (tokens.at(string + 1, "as") ? 2 : 3);
-      return !tokens.name(tokens.typeEnd(type) - 1).matches("jsonb?|text|varchar");
+      int end = tokens.typeEnd(type);
+      while (tokens.at(end, ":", ":")) {
+        end = tokens.typeEnd(end + 2);
+      }
+      return !tokens.name(end - 1).matches("jsonb?|text|varchar");
     }
     int open = tokens.enclosing(string);
     String function = tokens.word(open - 1);

@@ -96,11 +96,7 @@ final class FunctionReader {
   private Expression cast(JsonObject fields, List<JsonNode> children, DataType type) {
     JsonObject data = new JsonObject("cast", fields.get("function_data"));
     boolean tryCast = data.bool("try_cast");
-    // The subquery of an IN gets casts that know no JSON, and SQL cannot ask for those.
-    if (data.bool("is_default_cast") && type.sql().contains("JSON")) {
-      throw new UnsupportedPlan("cast to JSON that does not parse");
-    }
-    data.end();
+    data.ignore("is_default_cast").end();
     if (children.size() != 1) {
       throw new UnsupportedPlan("cast of " + children.size());
     }

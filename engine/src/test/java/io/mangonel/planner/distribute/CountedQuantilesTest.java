@@ -109,6 +109,7 @@ class CountedQuantilesTest {
         "[0, -0.56]",
         "0.55::DOUBLE",
         "0.5500000000000000001",
+        "0.55000000000000000001",
         "0.0",
         "0.0000001"
       })
@@ -116,7 +117,7 @@ class CountedQuantilesTest {
     String rows = " FROM (SELECT hundred AS h, place AS v FROM times)";
     String call = "quantile_disc(v, " + fraction + ")";
     assertThat(counts(answered("SELECT h, " + call + rows + " GROUP BY h")))
-        .isEqualTo(!List.of("[0, -0.56]", "0.5500000000000000001").contains(fraction));
+        .isEqualTo(!List.of("[0, -0.56]", "0.55000000000000000001").contains(fraction));
     answered("SELECT h, mad(v), " + call + rows + " GROUP BY h");
     answered("SELECT h, " + call + " OVER (PARTITION BY h)" + rows);
   }
