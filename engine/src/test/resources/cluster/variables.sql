@@ -152,3 +152,25 @@ CREATE SCHEMA elsewhere;
 USE elsewhere;
 SET VARIABLE place = current_schema() || current_database();
 SELECT getvariable('place');
+
+-- A definition keeps the divisions that it was made with, and may need a setting to be made.
+COPY (SELECT 1 AS n) TO '{dir}/n1.parquet';
+COPY (SELECT 2 AS n) TO '{dir}/n2.parquet';
+CREATE VIEW rounded AS FROM read_parquet('{dir}/n' || (3 / 2)::INT || '.parquet');
+CREATE VIEW headed AS FROM read_csv('{dir}/p.csv', header = 1 / 2 > 0);
+SET integer_division = true;
+FROM rounded, read_parquet('{dir}/n' || (3 / 2)::INT || '.parquet');
+SELECT count(*) FROM headed, read_csv('{dir}/p.csv', header = 1 / 2 > 0);
+RESET integer_division;
+SET order_by_non_integer_literal = true;
+CREATE VIEW unsorted AS FROM rounded ORDER BY 'a';
+CREATE MACRO first_n() AS (FROM rounded ORDER BY 'a');
+SELECT n, first_n() FROM unsorted;
+RESET order_by_non_integer_literal;
+FROM unsorted;
+SET error_on_division_by_zero = false;
+SET ieee_floating_point_ops = false;
+CREATE MACRO fallback(a, b := 1 / 0, c := 1e0 % 0) AS coalesce(b, c, a);
+RESET error_on_division_by_zero;
+RESET ieee_floating_point_ops;
+SELECT fallback(n) FROM rounded;

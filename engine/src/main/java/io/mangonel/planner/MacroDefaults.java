@@ -47,7 +47,13 @@ final class MacroDefaults {
     return (one.isSymbol(':') && other.isSymbol('=')) || (one.isSymbol('=') && other.isSymbol('>'));
   }
 
+  /** Settings decide what a division by zero gives. */
   private static boolean isComputed(List<Token> expression) {
-    return expression.stream().anyMatch(token -> token.isIdentifier() && !token.is("NULL"));
+    return expression.stream()
+        .anyMatch(
+            token ->
+                token.isIdentifier()
+                    ? !token.is("NULL")
+                    : token.isSymbol('/') || token.isSymbol('%'));
   }
 }

@@ -31,6 +31,7 @@ class CapturedNamesTest {
               {'st': {'a': i}} AS mangonel, {'a': -i} AS st
               FROM range(90) t(i)) TO '$d/docs.parquet';
             COPY (SELECT i AS id, i + 1 AS next FROM range(9) t(i)) TO '$d/rounds_t0.parquet';
+            COPY (SELECT 1 AS id, 2 AS "f\u0131lename") TO '$d/.dot.parquet';
             COPY (SELECT 1 AS id, 2 AS p) TO '$d/hive' (FORMAT csv, PARTITION_BY p)
             """),
         "SELECT 1");
@@ -70,6 +71,13 @@ class CapturedNamesTest {
         "SELECT k AS file_index, rank() OVER (ORDER BY file_index) FROM $u",
         "SELECT id FROM $docs WHERE id IN (SELECT id FROM $u, range(1) WHERE filename.contains('/u.'))",
         "SELECT id FROM $docs WHERE id IN (SELECT id FROM $u, unnest([filename]) f(n) WHERE n < 'a')",
+        "SELECT DISTINCT filename FROM $u, (SELECT 1 AS one) filename",
+        "SELECT * RENAME (k AS file_index) FROM $u, range(1) WHERE file_index = 0",
+        "SELECT id FROM $docs WHERE id IN (SELECT id FROM $u"
+            + " WHERE EXISTS (FROM range(1) r(n) WHERE n = file_index))",
+        "SELECT k::VARCHAR AS rowid, rowid.typeof() AS t FROM $u",
+        "SELECT id AS filename FROM '$d/.dot.parquet' WHERE filename::VARCHAR LIKE '%dot%'",
+        "SELECT id FROM $u dot WHERE EXISTS (FROM '$d/.dot.parquet' WHERE dot.id = 7)",
         "SELECT mangonel.st.a FROM $docs",
         "WITH RECURSIVE w(n) AS (SELECT 0::BIGINT UNION ALL"
             + " SELECT next FROM w JOIN '$d/rounds_t0.parquet' ON id = n) FROM w"
@@ -90,6 +98,24 @@ class CapturedNamesTest {
     JobId job = answersAsDuckDb("SELECT 1", sql);
     assertThat(TestCluster.awaitState(cluster.queries(), job, JobState.COMPLETED).stages())
         .noneMatch(stage -> stage.sql().contains(".parquet"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "TABLE $u UNION ALL SELECT u.* FROM $u",
+        "SELECT column_name, n FROM (DESCRIBE $u), (SELECT count(*) AS n FROM $u)",
+        "SELECT CASE (SELECT max(k) FROM $u) WHEN 1 THEN 'a' WHEN 6 THEN 'b' END AS c FROM $docs",
+        "SELECT CASE (SELECT max(k) FROM read_parquet('$d/u' || '.parquet')) WHEN 1 THEN 1 WHEN 6 THEN 2 END c",
+        "SELECT CASE (FROM query($$SELECT max(k) FROM $u$$)) WHEN 1 THEN 1 WHEN 6 THEN 2 END AS c",
+        "SELECT sum(id) OVER w a, count(*) OVER w b FROM $docs WINDOW w AS (ORDER BY id IN (SELECT k FROM $u))",
+        "SELECT\u00A0count(*) AS n FROM $u,$docs",
+        "\uFEFFSELECT\u3000k, filename FROM read_parquet($u)",
+        "SELECT k FROM read_parquet(E'$d/\\x75.parquet')",
+        "SELECT t.id FROM read_csv('$d/hive/*/*')\"t\""
+      })
+  void aFileIsFoundWhereItIsWritten(String sql) throws Exception {
+    answersAsDuckDb("SELECT 1", sql);
   }
 
   @ParameterizedTest

@@ -2,6 +2,7 @@ package io.mangonel.planner.text;
 
 import io.mangonel.planner.text.TextEdits.Range;
 import java.nio.charset.StandardCharsets;
+import java.util.BitSet;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -84,13 +85,18 @@ public final class ErrorText {
     return Optional.of(new Range(start, sql.offsetByCodePoints(start, marks)));
   }
 
-  /** DuckDB counts bytes of UTF-8; an offset beyond the text is its end. */
+  /**
+   * DuckDB counts bytes of UTF-8, and one for each of the {@link UnicodeSpaces}. An offset beyond
+   * the text is its end.
+   */
   public static int characterOf(String sql, int byteOffset) {
+    BitSet spaces = UnicodeSpaces.replacedIn(sql);
     int bytes = 0;
     int i = 0;
     while (i < sql.length() && bytes < byteOffset) {
       int codePoint = sql.codePointAt(i);
-      bytes += Character.toString(codePoint).getBytes(StandardCharsets.UTF_8).length;
+      bytes +=
+          spaces.get(i) ? 1 : Character.toString(codePoint).getBytes(StandardCharsets.UTF_8).length;
       i += Character.charCount(codePoint);
     }
     return i;

@@ -52,7 +52,7 @@ public final class Tokens {
 
   private void next() {
     char c = text.charAt(at);
-    if (Character.isWhitespace(c) || isUnicodeSpace(c)) {
+    if (Character.isWhitespace(c) || UnicodeSpaces.is(c)) {
       at++;
     } else if (text.startsWith("--", at)) {
       while (at < text.length() && text.charAt(at) != '\n' && text.charAt(at) != '\r') {
@@ -75,19 +75,6 @@ public final class Tokens {
     } else {
       add(Kind.SYMBOL, at, at + 1, String.valueOf(c));
     }
-  }
-
-  /**
-   * Returns whether DuckDB reads it as a space, as it does a byte order mark and a no-break space.
-   */
-  private static boolean isUnicodeSpace(char c) {
-    return (c >= 0x2000 && c <= 0x200B)
-        || c == 0xA0
-        || c == 0x202F
-        || c == 0x205F
-        || c == 0x2060
-        || c == 0x3000
-        || c == 0xFEFF;
   }
 
   /**
@@ -164,7 +151,7 @@ public final class Tokens {
   }
 
   private static boolean isWordStart(char c) {
-    return c == '_' || Character.isLetter(c) || (c >= 0x80 && !isUnicodeSpace(c));
+    return c == '_' || Character.isLetter(c) || (c >= 0x80 && !UnicodeSpaces.is(c));
   }
 
   private static boolean isWordPart(char c) {

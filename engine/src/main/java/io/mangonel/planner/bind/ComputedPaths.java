@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.regex.Pattern;
 
 /**
@@ -27,10 +28,12 @@ import java.util.regex.Pattern;
 final class ComputedPaths {
   private static final Pattern PLAIN_PATH = Pattern.compile("(?!.*/\\.{0,2}/)/.*");
 
+  private record Argument(String expression, SortedMap<String, String> settings) {}
+
   private final Workspace here;
   private final PlanningConnection connection;
   private final StatementContext context;
-  private final Map<String, List<String>> values = new HashMap<>();
+  private final Map<Argument, List<String>> values = new HashMap<>();
 
   ComputedPaths(Workspace here, PlanningConnection connection, StatementContext context) {
     this.here = here;
@@ -47,17 +50,18 @@ final class ComputedPaths {
    * Returns the calls of a text whose paths are known, with those paths. There are none for a user
    * with grants, whose rights were checked for the written paths only.
    */
-  List<FileReference> of(ParsedStatement parsed) throws RejectedException, SQLException {
+  List<FileReference> of(ParsedStatement parsed, SortedMap<String, String> settings)
+      throws RejectedException, SQLException {
     if (context.settings().containsKey(SessionSettings.UNTRUSTED)) {
       return List.of();
     }
     List<FileReference> found = new ArrayList<>();
     for (FileReference call : parsed.computed()) {
-      String expression = call.patterns().getFirst();
-      List<String> paths = values.get(expression);
+      var argument = new Argument(call.patterns().getFirst(), settings);
+      List<String> paths = values.get(argument);
       if (paths == null) {
-        paths = evaluate(expression);
-        values.put(expression, paths);
+        paths = evaluate(argument);
+        values.put(argument, paths);
       }
       if (!paths.isEmpty()) {
         found.add(call.withPatterns(paths));
@@ -88,13 +92,13 @@ final class ComputedPaths {
   }
 
   /** Returns no paths if the value is not certain. DuckDB then has the last word on the call. */
-  private List<String> evaluate(String expression) throws RejectedException, SQLException {
-    String query = "SELECT to_json((" + expression + "))";
+  private List<String> evaluate(Argument argument) throws RejectedException, SQLException {
+    String query = "SELECT to_json((" + argument.expression + "))";
     if (!standsAlone(here.parser.parse(connection, query))) {
       return List.of();
     }
     try {
-      connection.apply(context.settings());
+      connection.apply(argument.settings);
       connection.execute(SubmitTime.statement(context.submittedAtMs()));
       connection.searchIn(
           StatementBinder.enter(

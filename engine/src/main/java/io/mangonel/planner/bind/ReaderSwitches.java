@@ -40,28 +40,29 @@ final class ReaderSwitches {
           "hive_types_autocast",
           "ignore_errors");
 
+  private record Options(String text, SortedMap<String, String> settings) {}
+
   private final PlanningDatabase database;
-  private final SortedMap<String, String> settings;
 
   /** A statement has several texts, for all of which its options are spelt once. */
-  private final Map<String, String> known = new HashMap<>();
+  private final Map<Options, String> known = new HashMap<>();
 
-  ReaderSwitches(PlanningDatabase database, SortedMap<String, String> settings) {
+  ReaderSwitches(PlanningDatabase database) {
     this.database = database;
-    this.settings = settings;
   }
 
   /** Returns the options of a call, with those unchanged that DuckDB will refuse. */
-  String plain(FileCall call) throws SQLException {
-    String plain = known.get(call.options());
+  String plain(FileCall call, SortedMap<String, String> settings) throws SQLException {
+    var options = new Options(call.options(), settings);
+    String plain = known.get(options);
     if (plain == null) {
-      plain = spelt(call);
-      known.put(call.options(), plain);
+      plain = spelt(call, settings);
+      known.put(options, plain);
     }
     return plain;
   }
 
-  private String spelt(FileCall call) throws SQLException {
+  private String spelt(FileCall call, SortedMap<String, String> settings) throws SQLException {
     var options = new StringBuilder();
     Set<String> names = new HashSet<>();
     for (String written : call.writtenOptions()) {
@@ -72,7 +73,7 @@ final class ReaderSwitches {
       }
       Optional<String> value =
           OFF_BY_DEFAULT.contains(name) || OTHERS.contains(name)
-              ? value(name, written, tokens)
+              ? value(name, written, tokens, settings)
               : Optional.empty();
       if (value.isEmpty()) {
         options.append(written);
@@ -83,7 +84,8 @@ final class ReaderSwitches {
     return options.toString();
   }
 
-  private Optional<String> value(String name, String written, List<Token> tokens)
+  private Optional<String> value(
+      String name, String written, List<Token> tokens, SortedMap<String, String> settings)
       throws SQLException {
     List<Token> value =
         tokens.stream()

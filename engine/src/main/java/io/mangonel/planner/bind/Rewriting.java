@@ -1,5 +1,6 @@
 package io.mangonel.planner.bind;
 
+import com.google.common.base.Ascii;
 import io.mangonel.objectstore.ObjectUrl;
 import io.mangonel.planner.database.Errors;
 import io.mangonel.planner.database.PlannerLimits;
@@ -43,6 +44,7 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -85,6 +87,9 @@ final class Rewriting {
   /** Those of the macro whose body is rewritten. */
   private final Set<String> parameters;
 
+  /** Those under which the text is parsed. A definition has its divisions decided. */
+  private final SortedMap<String, String> settings;
+
   /** Null within a macro, where a name may be a parameter. */
   private final @Nullable ComputedPaths computed;
 
@@ -111,7 +116,8 @@ final class Rewriting {
     this.globs = new HashMap<>();
     this.computed = new ComputedPaths(here, connection, context);
     this.files = new ResolvedFiles(here, connection, retired);
-    this.switches = new ReaderSwitches(here.database, context.settings());
+    this.switches = new ReaderSwitches(here.database);
+    this.settings = context.settings();
     this.definitions = definitions;
     this.retired = retired;
   }
@@ -128,6 +134,7 @@ final class Rewriting {
     this.seen = shared.seen;
     this.files = shared.files;
     this.switches = shared.switches;
+    this.settings = SessionSettings.ofPrintedSql(shared.settings);
     this.definitions = shared.definitions;
     this.retired = shared.retired;
     this.resolved = shared.resolved;
@@ -221,7 +228,7 @@ final class Rewriting {
       leaveToDuckDb(call);
     }
     if (naming != null && computed != null) {
-      for (FileReference call : computed.of(parsed)) {
+      for (FileReference call : computed.of(parsed, settings)) {
         if (ComputedPaths.isOurs(call)) {
           references.add(call);
         } else if (anchors) {
@@ -293,7 +300,7 @@ final class Rewriting {
     }
     if (options.isPresent() && FileFormats.canonicalFunction(written.function()).isPresent()) {
       var call = new FileCall(written.function(), paths, options.get());
-      options = Optional.of(switches.plain(call));
+      options = Optional.of(switches.plain(call, settings));
     }
     List<String> patterns = FileListing.belowDirectories(written.function(), paths);
     if (options.isEmpty()
@@ -317,7 +324,10 @@ final class Rewriting {
     used.put(shadow.source().name(), shadow);
     String table = naming.apply(shadow);
     String alias = file.alias() ? "" : " AS " + Sql.identifier(file.defaultAlias());
-    edits.replace(file.start(), file.end(), file.argument() ? Sql.literal(table) : table + alias);
+    // Two quoted names that touch would be one.
+    String gap = edits.original().startsWith("\"", file.end()) ? " " : "";
+    edits.replace(
+        file.start(), file.end(), file.argument() ? Sql.literal(table) : table + alias + gap);
   }
 
   private void leaveToDuckDb(FileReference file) throws SQLException {
@@ -513,7 +523,8 @@ final class Rewriting {
   }
 
   static boolean lacks(Shadow table, String column) {
-    return table.source().columns().stream().noneMatch(own -> own.name().equalsIgnoreCase(column));
+    return table.source().columns().stream()
+        .noneMatch(own -> Ascii.equalsIgnoreCase(own.name(), column));
   }
 
   /** Returns whether a call can be given the option for a hidden column. */
@@ -576,7 +587,8 @@ final class Rewriting {
               FileListing.belowDirectories(FileFormats.PARQUET, absolute(file, workingDirectory));
           if (!patterns.isEmpty()) {
             String options =
-                switches.plain(new FileCall(FileFormats.PARQUET, patterns, file.options()));
+                switches.plain(
+                    new FileCall(FileFormats.PARQUET, patterns, file.options()), settings);
             calls.add(new FileCall(FileFormats.PARQUET, patterns, options, false));
           }
         }

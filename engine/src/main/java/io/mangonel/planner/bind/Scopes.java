@@ -9,6 +9,7 @@ import io.mangonel.planner.database.RejectedException;
 import io.mangonel.planner.database.SessionSettings;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.names.Definition;
+import io.mangonel.planner.stage.EngineSettings;
 import io.mangonel.planner.text.ErrorText;
 import io.mangonel.planner.text.StatementHead;
 import io.mangonel.planner.text.UserNames;
@@ -17,8 +18,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
@@ -157,16 +158,12 @@ final class Scopes {
   /**
    * DuckDB binds a view as it creates it, which may need a variable or the time. Each use binds it
    * anew. All sessions share a scope, so it gets no setting that changes how a text is parsed, and
-   * no variable that a macro's default would keep.
+   * no value that a macro's default would keep.
    */
   private static SortedMap<String, String> settingsFor(Scope.Step step, StatementContext context) {
-    var values = new TreeMap<String, String>();
-    if (StatementHead.of(step.sql) instanceof StatementHead.CreateView) {
-      values.putAll(context.settings());
-      values
-          .keySet()
-          .removeIf(
-              name -> !SessionSettings.isVariable(name) && !name.equals(SessionSettings.TIME_ZONE));
+    var values = SessionSettings.ofPrintedSql(context.settings());
+    if (!(StatementHead.of(step.sql) instanceof StatementHead.CreateView)) {
+      values.keySet().retainAll(Set.of(EngineSettings.ORDER_BY_LITERAL));
     }
     return values;
   }

@@ -68,7 +68,10 @@ final class FileCallReader {
       argumentTokenEnd = close;
     }
     List<Token> argument = tokens.subList(first + 2, argumentTokenEnd);
-    List<String> patterns = patterns(argument);
+    List<String> patterns =
+        argument.stream().anyMatch(token -> hasEscapes(sql, token))
+            ? List.of()
+            : patterns(argument);
     if (tokens.get(first).value().toLowerCase(Locale.ROOT).startsWith("iceberg_")
         && TableName.read(argument, 0, false)
             .filter(name -> name.range().end() == argument.getLast().end())
@@ -100,6 +103,13 @@ final class FileCallReader {
     } else {
       local.accept(call);
     }
+  }
+
+  /** The token of a string like {@code E'a\n'} keeps its escapes, so DuckDB has to compute it. */
+  private static boolean hasEscapes(String sql, Token token) {
+    return token.kind() == Kind.STRING
+        && Character.isLetter(sql.charAt(token.start()))
+        && token.value().contains("\\");
   }
 
   /** A string, or a list of strings; empty when it is anything else. */

@@ -3,6 +3,7 @@ package io.mangonel.planner.names;
 import io.mangonel.planner.source.FileFormats;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /**
  * A place in a statement that names input files: {@code FROM 'x.parquet'} or {@code
@@ -122,7 +123,9 @@ public record FileReference(
       return call ? function : pattern;
     }
     String file = pattern.substring(pattern.lastIndexOf('/') + 1);
-    int dot = file.indexOf('.');
-    return dot > 0 ? file.substring(0, dot) : file;
+    return Stream.of(file.split("\\.", -1))
+        .filter(part -> !part.isEmpty())
+        .findFirst()
+        .orElse(file);
   }
 }

@@ -113,7 +113,11 @@ public record HiddenColumns(
       collectBare(clause.getValue(), clause.getKey().equals("modifiers"), bare);
     }
     table.path("column_name_alias").forEach(renamed -> bare.remove(renamed.asText()));
-    select.path("select_list").forEach(item -> aliases.add(item.path("alias").asText()));
+    for (JsonNode item : select.path("select_list")) {
+      aliases.add(item.path("alias").asText());
+      aliases.addAll(item.path("rename_list").findValuesAsText("value"));
+    }
+    collectTables(select.path("from_table"), aliases);
     // In a join, such a name usually is an ordinary column of another table.
     boolean any = correlated || table.equals(select.path("from_table"));
     return new HiddenColumns(
@@ -125,13 +129,21 @@ public record HiddenColumns(
             .toList());
   }
 
+  private static void collectTables(JsonNode from, Set<String> aliases) {
+    aliases.add(from.path("alias").asText());
+    if (from.has("join_type")) {
+      collectTables(from.path("left"), aliases);
+      collectTables(from.path("right"), aliases);
+    }
+  }
+
   /**
-   * Leaves out other queries and the options of readers.
+   * Leaves out other queries that read tables, and the options of readers.
    *
    * @param sorts whether the node is in the last clauses, whose keys are aliases first
    */
   private static void collectBare(JsonNode node, boolean sorts, Set<String> names) {
-    if (node.path("type").asText().endsWith("_NODE")
+    if ((node.path("type").asText().endsWith("_NODE") && readsTables(node))
         || FileFormats.canonicalFunction(node.path("function_name").asText()).isPresent()
         || (sorts && node.path("expression").has("column_names") && node.has("null_order"))) {
       return;
@@ -141,6 +153,12 @@ public record HiddenColumns(
     }
     names.add(receiver(node));
     node.forEach(child -> collectBare(child, sorts && !node.has("class"), names));
+  }
+
+  /** The name is then taken for a column of theirs. */
+  private static boolean readsTables(JsonNode query) {
+    return query.findValuesAsText("type").contains("BASE_TABLE")
+        || query.findValuesAsText("function_name").stream().anyMatch(FileCallReader::takesPaths);
   }
 
   /**

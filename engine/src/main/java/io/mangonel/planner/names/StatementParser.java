@@ -22,9 +22,9 @@ import io.mangonel.planner.text.Tokens;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -158,7 +158,7 @@ public final class StatementParser {
     private final SortedSet<Reference> functions = new TreeSet<>();
     private final SortedSet<Reference> types = new TreeSet<>();
     private final List<TableCall> calls = new ArrayList<>();
-    private final List<Token> queries = new ArrayList<>();
+    private final Set<Token> queries = new LinkedHashSet<>();
 
     /** The columns whose names begin with that of the database. */
     private final List<JsonNode> inDatabase = new ArrayList<>();
@@ -211,17 +211,16 @@ public final class StatementParser {
 
     private ParsedStatement result(
         @Nullable String error, @Nullable Range range, boolean serializable, int statements) {
-      files.sort(Comparator.comparingInt(FileReference::start));
       return new ParsedStatement(
           error,
           range,
           serializable,
           statements,
-          files,
-          computed,
-          loose,
+          once(files),
+          once(computed),
+          once(loose),
           List.copyOf(qualified.values()),
-          qualifiers,
+          qualifiers.stream().distinct().toList(),
           tables,
           functions,
           types,
@@ -233,6 +232,16 @@ public final class StatementParser {
           summarizes,
           parameters,
           serializable && repeatable);
+    }
+
+    /**
+     * The parser copies a subquery for each WHEN of its CASE and each use of its window. A name
+     * without a position claims all that are spelt like it, until their own nodes are met.
+     */
+    private static List<FileReference> once(List<FileReference> found) {
+      var byStart = new TreeMap<Integer, FileReference>();
+      found.forEach(file -> byStart.put(file.start(), file));
+      return List.copyOf(byStart.values());
     }
 
     /**
@@ -278,9 +287,7 @@ public final class StatementParser {
             repeatable = false;
             functions.add(new Reference("", column));
           }
-          if (path.size() == 1 && column.equalsIgnoreCase(ParsedStatement.ROW_ID.name())) {
-            functions.add(ParsedStatement.ROW_ID);
-          }
+          noteRowId(path.size() == 1 ? column : "");
           asksSession |= CatalogNames.isOfSession(column);
           if (path.size() > 2 && isDatabase(path.path(0))) {
             inDatabase.add(node);
@@ -387,10 +394,17 @@ public final class StatementParser {
         }
       }
       functions.add(reference(node.path("schema"), node.path("function_name")));
+      noteRowId(node.path("schema").asText());
       repeatable &= RepeatableNames.isFunction(name);
       asksSession |= CatalogNames.isOfSession(name);
       if (isDatabase(node.path("catalog"))) {
         unqualify(tokenAt(node), "");
+      }
+    }
+
+    private void noteRowId(String column) {
+      if (column.equalsIgnoreCase(ParsedStatement.ROW_ID.name())) {
+        functions.add(ParsedStatement.ROW_ID);
       }
     }
 

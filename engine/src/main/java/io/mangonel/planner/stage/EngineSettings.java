@@ -10,6 +10,9 @@ public final class EngineSettings {
   /** The only setting of a session that changes how a text is parsed. */
   public static final String INTEGER_DIVISION = "integer_division";
 
+  /** The setting that allows {@code ORDER BY 'text'}, and changes no value. */
+  public static final String ORDER_BY_LITERAL = "order_by_non_integer_literal";
+
   /**
    * DuckDB's settings that a session may change. All can be set for one connection, with {@code SET
    * SESSION}, and change what a statement means: one that DuckDB keeps for the whole instance would
@@ -23,7 +26,7 @@ public final class EngineSettings {
           "error_on_division_by_zero",
           "ieee_floating_point_ops",
           INTEGER_DIVISION,
-          "order_by_non_integer_literal",
+          ORDER_BY_LITERAL,
           "scalar_subquery_error_on_multiple_rows",
           "TimeZone");
 
