@@ -24,6 +24,7 @@ import io.mangonel.rights.sql.AccessParser;
 import io.mangonel.rights.sql.AccessStatement;
 import io.mangonel.scheduler.access.AccessControl;
 import io.mangonel.scheduler.access.JobTerms;
+import io.mangonel.scheduler.access.Trial;
 import io.mangonel.workbench.simulation.access.RightsModel.Fact;
 import io.mangonel.workbench.simulation.access.RightsModel.Kind;
 import io.mangonel.workbench.simulation.oracle.Oracle;
@@ -166,7 +167,7 @@ final class SimulatedRights {
                     request(sql, ADMIN.name(), new TreeMap<>()).underKey(key),
                     Definitions.of(List.of()),
                     access,
-                    (_, _) -> {}),
+                    new Trial((_, _) -> List.of())),
         once(effect));
   }
 
