@@ -79,15 +79,26 @@ final class SessionMemory {
   }
 
   private void dropped(StatementHead.Drop drop) {
-    String name = name(drop.kind(), drop.name());
-    if (changes.stream().anyMatch(change -> change.name.equals(name))) {
+    DefinitionKind kind =
+        drop.kind() == DefinitionKind.MACRO && !exists(name(drop.kind(), drop.name()))
+            ? DefinitionKind.TABLE_MACRO
+            : drop.kind();
+    String name = name(kind, drop.name());
+    if (exists(name)) {
       // Repeated as it was written, it could drop a shared one of that name.
-      add(
-          name,
-          "DROP " + drop.kind().keywords() + " IF EXISTS temp." + quoted(drop.name()),
-          false,
-          true);
+      String again = "DROP " + kind.keywords() + " IF EXISTS temp." + quoted(drop.name());
+      // Without the macro that it has dropped, it would take the table macro.
+      boolean twin =
+          kind == DefinitionKind.MACRO && exists(name(DefinitionKind.TABLE_MACRO, drop.name()));
+      add(name, again, false, !twin);
     }
+  }
+
+  private boolean exists(String definition) {
+    return changes.reversed().stream()
+        .filter(change -> change.name.equals(definition))
+        .limit(1)
+        .anyMatch(change -> makesSession(change.statement));
   }
 
   private static String quoted(String name) {

@@ -41,10 +41,19 @@ record RecentDrops(List<Drop> drops) {
     boolean hasKey() {
       return !idempotencyKey.isEmpty();
     }
+
+    /**
+     * One DROP MACRO takes a macro of either kind, and must not take the other when it is resent.
+     */
+    private Drop asWritten() {
+      return kind == DefinitionKind.TABLE_MACRO
+          ? new Drop(principal, idempotencyKey, DefinitionKind.MACRO, name)
+          : this;
+    }
   }
 
   boolean contains(Drop drop) {
-    return drops.contains(drop);
+    return drops.stream().map(Drop::asWritten).anyMatch(drop.asWritten()::equals);
   }
 
   RecentDrops with(Drop drop) {

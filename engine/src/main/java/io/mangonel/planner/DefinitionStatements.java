@@ -151,9 +151,13 @@ final class DefinitionStatements {
         : asWritten;
   }
 
-  /** The text of a UNION or a VARIANT does not tell the type of what it holds. */
+  /**
+   * A value has no collation, and the text of a UNION or a VARIANT does not tell the type of what
+   * it holds.
+   */
   private Optional<String> literal(String expression) {
     return Optional.ofNullable(binder.evaluateVariable(expression, request.settings()).value())
+        .filter(_ -> Tokens.of(expression).stream().noneMatch(token -> token.is("COLLATE")))
         .filter(
             value ->
                 Tokens.of(value).stream()
@@ -228,6 +232,13 @@ final class DefinitionStatements {
   }
 
   PlanResult drop(StatementHead.Drop head) {
+    // Others are refused by the catalogue, for want of the right.
+    if (head.kind() == DefinitionKind.SCHEMA
+        && request.definitions().attached(head.name()).isPresent()
+        && request.access().privileges().isAdmin()) {
+      return new PlanResult.Rejected(
+          "\"" + head.name() + "\" is an attached catalogue, not a schema: DETACH removes it");
+    }
     Optional<PlanResult> wrong =
         head.kind() == DefinitionKind.TYPE ? inUse(head.schema(), head.name()) : Optional.empty();
     return wrong.orElseGet(

@@ -116,6 +116,24 @@ class CatalogTest {
   }
 
   @Test
+  void aResentDropOfAMacroSparesTheTableMacroOfItsName() {
+    var ada = new Catalog.Dropper("ada", "key");
+    var rows =
+        new Definition(
+            DefinitionKind.TABLE_MACRO,
+            Definition.MAIN,
+            "m",
+            "CREATE MACRO m() AS TABLE SELECT 1",
+            false);
+    catalog.create(rows, "ada", "", false, false);
+    assertThat(catalog.dropped(DefinitionKind.MACRO, "m", ada))
+        .isEqualTo(new CatalogOutcome.Done());
+    assertThat(catalog.drop(DefinitionKind.TABLE_MACRO, Definition.MAIN, "m", ada, false, false))
+        .isEqualTo(new CatalogOutcome.Done());
+    assertThat(catalog.definitions()).containsExactly(rows);
+  }
+
+  @Test
   void onlyTheLastDropsAreRemembered() {
     var first = new Catalog.Dropper("ada", "key 0");
     for (int i = 0; i <= RecentDrops.DROPS_MAX; i++) {

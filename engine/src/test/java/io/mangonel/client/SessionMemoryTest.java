@@ -41,6 +41,17 @@ final class SessionMemoryTest {
   }
 
   @Test
+  void aTableMacroGoesWithDropMacroOnceNoOtherHasItsName() {
+    memory.ran("CREATE TEMP MACRO m() AS TABLE SELECT 1", Optional.empty());
+    memory.ran("CREATE TEMP MACRO m() AS 1", Optional.empty());
+    memory.ran("DROP MACRO m", Optional.empty());
+    assertThat(repeated())
+        .endsWith("CREATE TEMP MACRO m() AS 1", "DROP MACRO IF EXISTS temp.\"m\"");
+    memory.ran("DROP MACRO temp.main.m", Optional.empty());
+    assertThat(repeated()).last().isEqualTo("DROP MACRO TABLE IF EXISTS temp.\"m\"");
+  }
+
+  @Test
   void aSessionWithTooManyChangesIsNotSetUpInPart() {
     for (int i = 0; i <= 10_000; i++) {
       memory.ran("SET VARIABLE n = getvariable('n') + 1", Optional.empty());

@@ -106,16 +106,36 @@ class CapturedNamesTest {
         "TABLE $u UNION ALL SELECT u.* FROM $u",
         "SELECT column_name, n FROM (DESCRIBE $u), (SELECT count(*) AS n FROM $u)",
         "SELECT CASE (SELECT max(k) FROM $u) WHEN 1 THEN 'a' WHEN 6 THEN 'b' END AS c FROM $docs",
-        "SELECT CASE (SELECT max(k) FROM read_parquet('$d/u' || '.parquet')) WHEN 1 THEN 1 WHEN 6 THEN 2 END c",
+        "SELECT CASE (SELECT max(k) FROM read_parquet($u || '')) WHEN 1 THEN 1 WHEN 6 THEN 2 END AS c",
         "SELECT CASE (FROM query($$SELECT max(k) FROM $u$$)) WHEN 1 THEN 1 WHEN 6 THEN 2 END AS c",
-        "SELECT sum(id) OVER w a, count(*) OVER w b FROM $docs WINDOW w AS (ORDER BY id IN (SELECT k FROM $u))",
+        "SELECT sum(k) OVER w a, min(k) OVER w b FROM $u WINDOW w AS (ORDER BY id IN (SELECT k FROM $u))",
         "SELECT\u00A0count(*) AS n FROM $u,$docs",
         "\uFEFFSELECT\u3000k, filename FROM read_parquet($u)",
         "SELECT k FROM read_parquet(E'$d/\\x75.parquet')",
+        "FROM query(E'SELECT length(''a\\nb'') AS n\\nFROM ''$d/u.parquet''')",
+        "FROM query('SELECT k '\n'FROM ''$d/u.parquet'''\n' WHERE id < 3')",
+        "FROM query_table(E'$d/\\x75.parquet')",
+        "FROM query(format($$FROM '$d/{}.parquet'$$, 'u'))",
+        "FROM query(printf($$FROM '$d/%s.parquet'$$, 'u'))",
+        "FROM query(replace($$FROM $u$$, '/u.', '/docs.'))",
         "SELECT t.id FROM read_csv('$d/hive/*/*')\"t\""
       })
   void aFileIsFoundWhereItIsWritten(String sql) throws Exception {
     answersAsDuckDb("SELECT 1", sql);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "SELECT k FROM'u.parquet'WHERE id < 9",
+        "FROM (SELECT b.k FROM range(2), LATERAL read_parquet('u.parquet') b)",
+        "SELECT read_parquet.k FROM system.main.read_parquet('u.parquet')",
+        "FROM query(format($$FROM 'u.parquet' WHERE k = '{}'$$, replace('3.', '.', '')))"
+      })
+  void aRelativePathIsInTheClientsDirectory(String sql) throws Exception {
+    cluster
+        .rows(sql, DIVIDED)
+        .assertSameAs(Rows.ofPlainDuckDb(inFiles(sql.replace("'u.parquet'", "$u"))));
   }
 
   @ParameterizedTest

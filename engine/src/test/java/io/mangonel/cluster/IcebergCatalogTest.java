@@ -114,6 +114,33 @@ class IcebergCatalogTest {
   }
 
   @Test
+  void aCatalogueIsNotTakenForOurOwnNames() {
+    catalog.add(orders, "main", "mine");
+    catalog.add(orders, "mangonel", "mine");
+    cluster.admin("CREATE TEMP VIEW mine AS SELECT -id AS id FROM lake.main.mine");
+    answers(ADMIN, "SELECT sum(a.id), sum(b.id) FROM lake.main.mine a, mine b", "6,-6");
+    answers(ADMIN, "SELECT sum(id) FROM lake.mangonel.mine", "3");
+    refuses(ADMIN, "FROM query_table('lake.main.mine')", "lake");
+    refuses(ADMIN, "DROP SCHEMA IF EXISTS lake", "DETACH");
+    cluster.admin("DROP VIEW mine");
+  }
+
+  @Test
+  void noOptionIsIgnored() {
+    refuses(ADMIN, "FROM " + orders.scan(", allow_moved_paths = 'maybe'"), "true or false");
+    refuses(
+        ADMIN,
+        "FROM iceberg_scan('DATA/t/metadata/v2.metadata.json', version = '1')",
+        "is one version");
+    refuses(
+        ADMIN,
+        "CREATE SECRET s (TYPE s3, ENDPOINT 'http://localhost', USE_SSL true)",
+        "without http://");
+    cluster.admin(
+        "CREATE SECRET s (TYPE s3, URL_STYLE 'PATH', SCOPE 's3://none')", "DROP SECRET s");
+  }
+
+  @Test
   void tablesAreNamedAsInDuckDb() {
     Snapshot first = orders.table().snapshot("first");
     for (String table :
@@ -170,7 +197,7 @@ class IcebergCatalogTest {
   void rightsHoldForTablesAndTheirNames() throws IOException {
     String names =
         "SELECT table_schema, table_name FROM information_schema.tables WHERE table_catalog ="
-            + " 'lake' AND table_schema <> 'remote' ORDER BY ALL";
+            + " 'lake' AND table_schema LIKE 'sales%' ORDER BY ALL";
     answers(ADMIN, names, "sales,hidden;sales,orders;sales.eu,Old Orders");
     answers("ann", names, "sales,orders");
     answers("bob", names, "");

@@ -290,7 +290,7 @@ class IcebergReadTest {
         new IcebergWriter(path, "/elsewhere/moved", IcebergWriter.schema("id int"), 2, lake.duckDb);
     DataFile file = writer.append("FROM unnest([1, 2]) t(id)");
     writer.delete(writer.positions(file, "SELECT 0"));
-    String scan = "FROM iceberg_scan(%s, allow_moved_paths = true)";
+    String scan = "FROM iceberg_scan(%s, allow_moved_paths = 'Yes')";
     assertThat(lake.rows(scan.formatted(Sql.literal(path.toString())))).containsExactly("[2]");
     writer.slice();
     Path gzipped = path.resolve("metadata/00009-a.gz.metadata.json");

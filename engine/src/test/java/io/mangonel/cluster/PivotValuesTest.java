@@ -240,10 +240,12 @@ class PivotValuesTest {
     assertThat(Files.readAllLines(data.resolve("out.csv")))
         .containsExactlyInAnyOrder("g,0,10,5", "0,88,86,", "1,,,89");
     answersAsDuckDb("DESCRIBE " + sql);
-    assertThat(cluster.rows("EXPLAIN ANALYZE " + sql, DIVIDED).values())
-        .asString()
-        .contains("stages")
-        .doesNotContain("whole");
+    for (String explain : List.of("EXPLAIN ANALYZE ", "EXPLAIN (ANALYZE) ")) {
+      assertThat(cluster.rows(explain + sql, DIVIDED).values())
+          .asString()
+          .contains("stages")
+          .doesNotContain("whole");
+    }
   }
 
   @ParameterizedTest

@@ -118,7 +118,9 @@ class PgClientsTest {
                 "CREATE MACRO net(gross) AS gross / 1.19",
                 "\\df+",
                 "SELECT name FROM customers",
-                "\\copy sales.regions (code, b) TO STDOUT CSV"))
+                "\\copy sales.regions (code, b) TO STDOUT CSV",
+                "USE PUBLIC",
+                "COPY (SELECT 7 AS \"Name\") TO STDOUT (FORMAT csv, FORCE_QUOTE (Name))"))
         .containsSubsequence(
             "mangonel|",
             "sales|admins",
@@ -129,7 +131,8 @@ class PgClientsTest {
             "amname|name",
             "net|anyelement|gross",
             "c20",
-            "de,\\x00ff");
+            "de,\\x00ff",
+            "\"7\"");
   }
 
   @Test
@@ -300,8 +303,8 @@ class PgClientsTest {
     run(
         admin,
         "CREATE USER guest PASSWORD 'secret'; CREATE VIEW pay AS SELECT range AS id, 777 AS wage"
-            + " FROM range(3); GRANT SELECT ON pay TO guest; CREATE POLICY few ON pay USING (id ="
-            + " 1)");
+            + " FROM range(3); GRANT SELECT ON pay TO guest; CREATE POLICY few ON public.pay"
+            + " USING (id = 1)");
     String columns =
         "SELECT table_name, column_name FROM information_schema.columns WHERE table_schema ="
             + " 'main'";

@@ -5,13 +5,21 @@ import io.mangonel.planner.text.Token.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the first keywords of a statement. */
 final class HeadParser {
   private static final String DATABASE = "mangonel";
   private static final String MAIN = "main";
+  private static final String TEMPORARY = "temp";
   private static final int NAME_PARTS_MAX = 3;
+
+  /** Tools for DuckDB call its first database so. */
+  private static final String MEMORY = "memory";
+
+  private static final String ONE_DATABASE =
+      "the name of one schema expected: all are in the database " + DATABASE;
 
   private final String sql;
   private final List<Token> tokens;
@@ -59,7 +67,7 @@ final class HeadParser {
       case "COMMIT", "END" -> transaction(TransactionStep.COMMIT);
       case "ROLLBACK", "ABORT" -> transaction(TransactionStep.ROLLBACK);
       case "COPY" -> new CopyParser(sql, tokens, at).parse(first);
-      default -> new StatementHead.Other(first.value(), first.start());
+      default -> new StatementHead.Other(word(first), first.start());
     };
   }
 
@@ -68,15 +76,24 @@ final class HeadParser {
   }
 
   private StatementHead explain(Token first) {
-    boolean analyze = accept("ANALYZE");
+    boolean analyze = acceptAnalyze();
+    int list = at;
     boolean options = at < tokens.size() && tokens.get(at).isSymbol('(') && isOptionList();
-    if (options) {
+    if (options && acceptSymbol('(') && acceptAnalyze() && acceptSymbol(')')) {
+      analyze = true;
+      options = false;
+    } else if (options) {
+      at = list;
       skipParentheses();
     }
     if (at == tokens.size()) {
       return new StatementHead.Malformed("EXPLAIN needs a statement", first.start());
     }
     return new StatementHead.Explain(analyze, options, tokens.get(at).start());
+  }
+
+  private boolean acceptAnalyze() {
+    return accept("ANALYZE") || accept("ANALYSE");
   }
 
   /** {@code (FORMAT json)} is a list of options, {@code (SELECT 1)} is a statement. */
@@ -96,7 +113,7 @@ final class HeadParser {
     boolean view = accept("VIEW");
     boolean macro = !view && (accept("MACRO") || accept("FUNCTION"));
     boolean type = !view && !macro && accept("TYPE");
-    boolean schema = !view && !macro && !type && !orReplace && !temporary && accept("SCHEMA");
+    boolean schema = !view && !macro && !type && accept("SCHEMA");
     if (!view && !macro && !type && !schema) {
       return new StatementHead.Other(words(first), first.start());
     }
@@ -104,17 +121,32 @@ final class HeadParser {
     if (ifNotExists && !(accept("NOT") && accept("EXISTS"))) {
       return new StatementHead.Malformed("IF NOT EXISTS expected", first.start());
     }
+    if (schema) {
+      return orReplace || temporary
+          ? new StatementHead.Malformed(
+              "CREATE SCHEMA takes neither OR REPLACE nor TEMP", first.start())
+          : createSchema(ifNotExists);
+    }
     QualifiedName name = name();
     if (name == null) {
       return new StatementHead.Malformed("a name expected", position());
     }
-    if (schema) {
-      return at == tokens.size()
-          ? new StatementHead.CreateSchema(name.name, ifNotExists)
-          : new StatementHead.Malformed("CREATE SCHEMA takes a name and no more", position());
+    if (temporary && name.schema.equalsIgnoreCase(TEMPORARY)) {
+      name = new QualifiedName("", name.name);
     }
     var made = new Creation(name, orReplace, ifNotExists, temporary);
     return view ? createView(made) : type ? createType(made) : createMacro(made);
+  }
+
+  private StatementHead createSchema(boolean ifNotExists) {
+    int start = position();
+    QualifiedName name = schemaName();
+    if (name == null) {
+      return new StatementHead.Malformed(ONE_DATABASE, start);
+    }
+    return at == tokens.size()
+        ? new StatementHead.CreateSchema(name.name, ifNotExists)
+        : new StatementHead.Malformed("CREATE SCHEMA takes a name and no more", position());
   }
 
   private record Creation(
@@ -233,9 +265,13 @@ final class HeadParser {
     if (ifExists && !accept("EXISTS")) {
       return new StatementHead.Malformed("EXISTS expected after IF", position());
     }
-    QualifiedName name = name();
+    int start = position();
+    boolean schema = kind == DefinitionKind.SCHEMA;
+    QualifiedName name = schema ? schemaName() : name();
     if (name == null) {
-      return new StatementHead.Malformed("the name of a " + kind.title() + " expected", position());
+      return schema
+          ? new StatementHead.Malformed(ONE_DATABASE, start)
+          : new StatementHead.Malformed("the name of a " + kind.title() + " expected", position());
     }
     boolean cascade = accept("CASCADE");
     if (!cascade) {
@@ -265,12 +301,27 @@ final class HeadParser {
   }
 
   private StatementHead use(Token first) {
-    QualifiedName name = name();
+    QualifiedName name = schemaName();
     if (name == null || at < tokens.size()) {
-      return new StatementHead.Malformed("USE takes the name of one schema", first.start());
+      return new StatementHead.Malformed(ONE_DATABASE, first.start());
     }
     boolean database = name.schema.isEmpty() && name.name.equalsIgnoreCase(DATABASE);
     return new StatementHead.Use(database ? MAIN : name.name);
+  }
+
+  /**
+   * Returns the one schema in the text of a search path, or null. It may be quoted, have the
+   * database in front, and be followed by {@code main}, which is searched anyway.
+   */
+  private @Nullable String searched() {
+    QualifiedName first = schemaName();
+    QualifiedName second = acceptSymbol(',') ? schemaName() : new QualifiedName("", MAIN);
+    return first != null
+            && second != null
+            && second.name.equalsIgnoreCase(MAIN)
+            && at == tokens.size()
+        ? first.name
+        : null;
   }
 
   private StatementHead set(Token first) {
@@ -282,17 +333,32 @@ final class HeadParser {
     boolean timeZone = isTimeZoneNext();
     String name = settingName();
     if (name == null) {
-      return new StatementHead.Malformed("the name of a setting expected", position());
+      return new StatementHead.Malformed(
+          "the name of a setting expected, without a dot", position());
     }
-    if (!acceptSymbol('=') && !accept("TO") && !timeZone) {
+    boolean schema = !variable && !global && name.matches("(?i)schema|search_path");
+    if (!acceptSymbol('=') && !accept("TO") && !timeZone && !(schema && isStringLast())) {
       return new StatementHead.Malformed("= expected after SET " + name, position());
     }
     if (at == tokens.size()) {
       return new StatementHead.Malformed("a value expected", first.start());
     }
     String value = sql.substring(position(), tokens.getLast().end());
-    boolean reset = value.toUpperCase(Locale.ROOT).equals("DEFAULT");
+    boolean reset =
+        value.equalsIgnoreCase("DEFAULT") || (timeZone && value.equalsIgnoreCase("LOCAL"));
+    if (schema && isStringLast()) {
+      String path = tokens.get(at).value();
+      reset = path.isBlank();
+      // No schema has one of these characters in its name.
+      String one =
+          path.matches("(?s).*[\".,].*") ? new HeadParser(path, Tokens.of(path)).searched() : null;
+      value = one == null ? value : "'" + one.replace("'", "''") + "'";
+    }
     return new StatementHead.Setting(name, variable, global, reset ? null : value);
+  }
+
+  private boolean isStringLast() {
+    return at == tokens.size() - 1 && tokens.get(at).kind() == Kind.STRING;
   }
 
   private StatementHead reset(Token first) {
@@ -318,7 +384,7 @@ final class HeadParser {
       return "TimeZone";
     }
     QualifiedName name = name();
-    return name == null ? null : name.name;
+    return name == null || !name.schema.isEmpty() ? null : name.name;
   }
 
   /**
@@ -328,21 +394,42 @@ final class HeadParser {
 
   /** A name, perhaps with a schema, perhaps with the database before that. */
   private @Nullable QualifiedName name() {
-    var parts = new ArrayList<String>();
-    do {
-      if (at == tokens.size() || !tokens.get(at).isName()) {
-        return null;
-      }
-      parts.add(tokens.get(at++).value());
-    } while (parts.size() < NAME_PARTS_MAX && acceptSymbol('.'));
-    if (parts.size() == NAME_PARTS_MAX && !parts.removeFirst().equalsIgnoreCase(DATABASE)) {
+    List<String> parts = parts();
+    if (parts.size() == NAME_PARTS_MAX
+        && parts.getFirst().equalsIgnoreCase(TEMPORARY)
+        && parts.get(1).equalsIgnoreCase(MAIN)) {
+      return new QualifiedName(TEMPORARY, parts.getLast());
+    }
+    if (parts.isEmpty()
+        || (parts.size() == NAME_PARTS_MAX && !parts.getFirst().equalsIgnoreCase(DATABASE))) {
       return null;
     }
+    String schema = parts.size() == 1 ? "" : parts.get(parts.size() - 2);
+    return new QualifiedName(schema.equalsIgnoreCase(DATABASE) ? MAIN : schema, parts.getLast());
+  }
+
+  /** A schema of another database, or within a schema, is not the one of that name here. */
+  private @Nullable QualifiedName schemaName() {
+    List<String> parts = parts();
     if (parts.size() == 1) {
       return new QualifiedName("", parts.getFirst());
     }
-    String schema = parts.getFirst();
-    return new QualifiedName(schema.equalsIgnoreCase(DATABASE) ? MAIN : schema, parts.getLast());
+    return parts.size() == 2
+            && Stream.of(DATABASE, MEMORY).anyMatch(parts.getFirst()::equalsIgnoreCase)
+        ? new QualifiedName(MAIN, parts.getLast())
+        : null;
+  }
+
+  /** Returns none unless a name stands on both sides of each dot. */
+  private List<String> parts() {
+    var parts = new ArrayList<String>();
+    do {
+      if (at == tokens.size() || !tokens.get(at).isName()) {
+        return List.of();
+      }
+      parts.add(tokens.get(at++).value());
+    } while (parts.size() < NAME_PARTS_MAX && acceptSymbol('.'));
+    return parts;
   }
 
   private boolean accept(String keyword) {
@@ -374,6 +461,10 @@ final class HeadParser {
   }
 
   private String words(Token first) {
-    return at < tokens.size() ? first.value() + " " + tokens.get(at).value() : first.value();
+    return at < tokens.size() ? word(first) + " " + word(tokens.get(at)) : word(first);
+  }
+
+  private String word(Token token) {
+    return sql.substring(token.start(), token.end()).toUpperCase(Locale.ROOT);
   }
 }

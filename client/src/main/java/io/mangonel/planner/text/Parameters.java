@@ -52,7 +52,7 @@ public final class Parameters {
       place(mark.start(), next.end(), Integer.parseInt(next.value()));
     } else if (mark.isSymbol('?')) {
       place(mark.start(), mark.end(), count + 1);
-    } else if (next.kind() == Kind.WORD) {
+    } else if (next.isIdentifier()) {
       place(mark.start(), next.end(), named(next.value().toLowerCase(Locale.ROOT)));
     }
   }

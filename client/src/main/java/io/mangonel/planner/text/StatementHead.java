@@ -135,7 +135,7 @@ public sealed interface StatementHead {
   /** A statement of a known kind that is written in a way this parser does not take. */
   record Malformed(String message, int position) implements StatementHead {}
 
-  /** Any other kind of statement, by its first keyword. */
+  /** Any other kind of statement, by its first keyword in upper case. */
   record Other(String keyword, int position) implements StatementHead {}
 
   static StatementHead of(String sql) {

@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /** Runs scripts: statements and backslash commands. */
@@ -160,7 +161,7 @@ public final class Interpreter {
   }
 
   private static boolean toggled(ShellCommand command, boolean now, String argument) {
-    return switch (argument) {
+    return switch (argument.toLowerCase(Locale.ROOT)) {
       case "" -> !now;
       case "on" -> true;
       case "off" -> false;

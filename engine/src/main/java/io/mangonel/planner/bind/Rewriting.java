@@ -324,10 +324,17 @@ final class Rewriting {
     used.put(shadow.source().name(), shadow);
     String table = naming.apply(shadow);
     String alias = file.alias() ? "" : " AS " + Sql.identifier(file.defaultAlias());
-    // Two quoted names that touch would be one.
-    String gap = edits.original().startsWith("\"", file.end()) ? " " : "";
-    edits.replace(
-        file.start(), file.end(), file.argument() ? Sql.literal(table) : table + alias + gap);
+    replaceApart(edits, file, file.argument() ? Sql.literal(table) : table + alias);
+  }
+
+  /** A name would become one with a word or a quoted name that it touches. */
+  private static void replaceApart(TextEdits edits, FileReference file, String table) {
+    String sql = edits.original();
+    boolean ahead = file.start() > 0 && Character.isLetter(sql.charAt(file.start() - 1));
+    boolean behind =
+        file.end() < sql.length()
+            && (sql.charAt(file.end()) == '"' || Character.isLetter(sql.charAt(file.end())));
+    edits.replace(file.start(), file.end(), (ahead ? " " : "") + table + (behind ? " " : ""));
   }
 
   private void leaveToDuckDb(FileReference file) throws SQLException {
@@ -374,10 +381,8 @@ final class Rewriting {
     List<String> table = attached.isEmpty() ? absolute(file, workingDirectory) : attached;
     if (naming != null) {
       var call = new FileCall(file.function().toLowerCase(Locale.ROOT), table, file.options());
-      edits.replace(
-          file.start(),
-          file.end(),
-          table(call, range, naming) + (file.alias() ? "" : " AS " + call.function()));
+      replaceApart(
+          edits, file, table(call, range, naming) + (file.alias() ? "" : " AS " + call.function()));
     } else if (attached.isEmpty()) {
       replacePaths(edits, file, table);
     }

@@ -143,7 +143,7 @@ public final class TableOpener {
         path,
         storageByPath(root, call, context),
         options.get("version").orElse(""),
-        options.get("allow_moved_paths").filter(List.of("true", "1")::contains).isPresent());
+        options.isOn("allow_moved_paths"));
   }
 
   /**

@@ -85,6 +85,14 @@ record TableOptions(Map<String, String> values) {
     return Optional.ofNullable(values.get(name));
   }
 
+  boolean isOn(String name) {
+    return switch (values.getOrDefault(name, "false").toLowerCase(Locale.ROOT)) {
+      case "true", "t", "yes", "y", "1" -> true;
+      case "false", "f", "no", "n", "0" -> false;
+      default -> throw new TableException("the option " + name + " is true or false");
+    };
+  }
+
   void requireAtMostOne(String... names) {
     if (Stream.of(names).filter(values::containsKey).count() > 1) {
       throw new TableException("give only one of " + String.join(", ", names));

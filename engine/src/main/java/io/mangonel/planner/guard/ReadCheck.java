@@ -195,7 +195,7 @@ final class ReadCheck {
     uses.types.forEach(type -> type(type, site));
     paths(sql, uses, parsed, site);
     for (ParsedStatement.NestedQuery query : parsed.queries()) {
-      // The binder runs the text as its own lexer reads it.
+      // The binder also prepares a text that is only a part of the argument.
       if (uses.calls.stream()
           .noneMatch(
               call -> call.name().equals("query") && List.of(query.text()).equals(call.texts()))) {

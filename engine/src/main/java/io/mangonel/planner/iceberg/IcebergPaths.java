@@ -44,6 +44,10 @@ public final class IcebergPaths {
    */
   public IcebergTable open(String path, TableStorage storage, String version, boolean moved)
       throws IOException {
+    if (isMetadata(path) && !version.isEmpty() && !version.equals("?")) {
+      throw new TableException(
+          "a file of metadata is one version: give the table's directory with the option version");
+    }
     StoredObject file =
         (isMetadata(path) ? storage.find(path) : find(storage, version))
             .orElseThrow(

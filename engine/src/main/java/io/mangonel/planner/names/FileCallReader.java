@@ -31,8 +31,8 @@ final class FileCallReader {
   }
 
   /**
-   * Reads the call whose name is token {@code first}. Functions that only tell about files are left
-   * to DuckDB, unless their paths are URLs.
+   * Reads the call that begins with token {@code start}. Functions that only tell about files are
+   * left to DuckDB, unless their paths are URLs.
    *
    * @param written gets the call if its first argument is strings
    * @param computed gets it if that is any other expression
@@ -41,11 +41,15 @@ final class FileCallReader {
   static void read(
       String sql,
       List<Token> tokens,
-      int first,
+      int start,
       boolean alias,
       Consumer<FileReference> written,
       Consumer<FileReference> computed,
       Consumer<FileReference> local) {
+    int first = nameAt(tokens, start);
+    if (first + 1 >= tokens.size() || !tokens.get(first + 1).isSymbol('(')) {
+      return;
+    }
     int at = first + 2;
     int depth = 1;
     int argumentEnd = -1;
@@ -87,7 +91,7 @@ final class FileCallReader {
             function.value(),
             patterns.isEmpty() ? List.of(textOf(sql, argument)) : patterns,
             textOf(sql, tokens.subList(argumentTokenEnd, optionsEnd)),
-            function.start(),
+            tokens.get(start).start(),
             tokens.get(close).end(),
             argument.getFirst().start(),
             argumentEnd,
@@ -103,6 +107,17 @@ final class FileCallReader {
     } else {
       local.accept(call);
     }
+  }
+
+  /** Skips {@code LATERAL}, and the schema and database of DuckDB's own functions. */
+  private static int nameAt(List<Token> tokens, int start) {
+    int at = tokens.get(start).is("LATERAL") ? start + 1 : start;
+    while (at + 2 < tokens.size()
+        && tokens.get(at + 1).isSymbol('.')
+        && tokens.get(at).value().matches("(?i)system|main")) {
+      at += 2;
+    }
+    return at;
   }
 
   /** The token of a string like {@code E'a\n'} keeps its escapes, so DuckDB has to compute it. */

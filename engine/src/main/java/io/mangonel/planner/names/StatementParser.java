@@ -24,7 +24,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds what a statement refers to, in the tree that DuckDB's own parser makes of it. */
 public final class StatementParser {
-  private static final List<String> OWN_DATABASES =
+  static final List<String> OWN_DATABASES =
       List.of("", Definition.DATABASE, "temp", "system", "memory");
 
   /** The functions that DuckDB has itself. */
@@ -95,9 +95,10 @@ public final class StatementParser {
     NestedWrites.refuse(walk.tokens);
     ParsedStatement parsed = walk.read(Json.parse(connection.serializeSql(sql)));
     List<NestedQuery> nested = new ArrayList<>();
-    for (Token text : walk.queries) {
+    for (var written : walk.queries.entrySet()) {
+      Token text = written.getKey();
       var query = parse(connection, text.value());
-      if (query.error() == null) {
+      if (query.error() == null && !TableArguments.isTemplate(query, written.getValue())) {
         nested.add(new NestedQuery(text.start(), text.end(), text.value(), query));
       }
     }
@@ -158,7 +159,9 @@ public final class StatementParser {
     private final SortedSet<Reference> functions = new TreeSet<>();
     private final SortedSet<Reference> types = new TreeSet<>();
     private final List<TableCall> calls = new ArrayList<>();
-    private final Set<Token> queries = new LinkedHashSet<>();
+
+    /** The texts of queries, each with what functions replace in it. */
+    private final Map<Token, List<String>> queries = new LinkedHashMap<>();
 
     /** The columns whose names begin with that of the database. */
     private final List<JsonNode> inDatabase = new ArrayList<>();
@@ -440,7 +443,9 @@ public final class StatementParser {
       boolean alias = !node.path("alias").asText().isEmpty();
       if (!schema.isEmpty()) {
         for (int start : first >= 0 ? List.of(first) : startsOf(node.at("/qualified_name/path"))) {
-          unqualifyTable(node, start);
+          if (own) {
+            unqualifyTable(node, start);
+          }
           dottedFile(start, node.at("/qualified_name/path").size(), alias || first < 0);
           if (node.at("/qualified_name/path").size() > 2
               && (first >= 0 || !qualified.containsKey(start))) {
@@ -582,10 +587,10 @@ public final class StatementParser {
         if (at < 0 || tokens.get(at).kind() != Kind.STRING) {
           continue;
         }
-        Token token = tokens.get(at);
+        Token token = TableArguments.whole(text, tokens.subList(at, tokens.size()));
         var file = FileFormats.functionOf(token.value());
         if (TableArguments.isQuery(called)) {
-          queries.add(token);
+          queries.put(token, TableArguments.placeholders(arguments.path(0), text));
         } else if (file.isPresent() && !pieces.contains(text)) {
           files.add(fileName(token, file.get(), true).asArgument());
         } else {

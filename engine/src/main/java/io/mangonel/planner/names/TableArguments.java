@@ -78,8 +78,48 @@ final class TableArguments {
         : expression.valueStream().flatMap(TableArguments::pieces);
   }
 
+  /**
+   * Returns a text as one token with DuckDB's value. The written ones keep their escapes, and may
+   * be several on lines of their own.
+   *
+   * @param written begin with the text
+   */
+  static Token whole(JsonNode text, List<Token> written) {
+    List<Token> parts =
+        written.stream().takeWhile(token -> token.kind() == Token.Kind.STRING).toList();
+    return new Token(
+        Token.Kind.STRING,
+        parts.getFirst().start(),
+        parts.getLast().end(),
+        text.at("/literal/text").asText());
+  }
+
+  /** Returns what the functions of an expression replace in one of its texts. */
+  static List<String> placeholders(JsonNode expression, JsonNode text) {
+    List<String> found = new ArrayList<>();
+    JsonNode arguments = expression.path("arguments");
+    String function = expression.path("function_name").asText().toLowerCase(Locale.ROOT);
+    if (function.matches("format|printf|replace") && texts(arguments.path(0)).contains(text)) {
+      switch (function) {
+        case "format" -> found.add("{");
+        case "printf" -> found.add("%");
+        default ->
+            texts(arguments.path(1)).forEach(old -> found.add(old.at("/literal/text").asText()));
+      }
+    }
+    expression.forEach(child -> found.addAll(placeholders(child, text)));
+    return found;
+  }
+
+  /** Returns whether a path is not final, because a function replaces a part of it. */
+  static boolean isTemplate(ParsedStatement query, List<String> placeholders) {
+    return query.files().stream()
+        .flatMap(file -> file.patterns().stream())
+        .anyMatch(path -> placeholders.stream().anyMatch(path::contains));
+  }
+
   private static Optional<Reference> reference(List<String> parts) {
-    if (parts.isEmpty() || parts.size() > PARTS_MAX) {
+    if (parts.isEmpty() || !isOwn(parts)) {
       return Optional.empty();
     }
     String schema = parts.size() == 1 ? "" : parts.get(parts.size() - 2);
@@ -106,7 +146,7 @@ final class TableArguments {
   /** How a text that names a table has to name it where statements are bound. */
   static Optional<Qualifier> qualifier(Token text) {
     List<String> parts = parts(text.value());
-    if (parts.size() < 2 || parts.size() > PARTS_MAX) {
+    if (parts.size() < 2 || !isOwn(parts)) {
       return Optional.empty();
     }
     String name = Sql.identifier(parts.getLast());
@@ -126,6 +166,13 @@ final class TableArguments {
                 Sql.literal(NeededDefinition.TEMPORARY_SCHEMA + "." + name),
                 parts.getLast()))
         : Optional.empty();
+  }
+
+  /** A table of an attached catalogue is not the view that has its namespace and name. */
+  private static boolean isOwn(List<String> parts) {
+    return parts.size() < PARTS_MAX
+        || (parts.size() == PARTS_MAX
+            && StatementParser.OWN_DATABASES.contains(parts.getFirst().toLowerCase(Locale.ROOT)));
   }
 
   private static boolean isDatabase(String name) {

@@ -192,7 +192,7 @@ public final class PivotFinder {
           && (i == 0
               || tokens.get(i - 1).opens()
               || tokens.get(i - 1).isSymbol(';')
-              || isKeyword(i - 1, BEFORE_QUERY))) {
+              || isKeyword(i - (tokens.get(i - 1).closes() ? 2 : 1), BEFORE_QUERY))) {
         int end = endOfDefinitions(i, token);
         if (end > i) {
           clauses.addFirst(range(i, end));

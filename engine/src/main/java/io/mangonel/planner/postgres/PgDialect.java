@@ -297,7 +297,7 @@ public final class PgDialect {
 
   private @Nullable Replacement call(int start) {
     int i = tokens.at(start, "pg_catalog", ".") ? start + 2 : start;
-    String name = tokens.word(i);
+    String name = tokens.name(i);
     int end = tokens.next(i + 1);
     if (!tokens.at(i + 1, "(")
         || end == i + 2
@@ -353,7 +353,7 @@ public final class PgDialect {
             .anyMatch(
                 each ->
                     each.kind() == DefinitionKind.MACRO
-                        && each.name().equalsIgnoreCase(tokens.word(i))
+                        && each.name().equalsIgnoreCase(tokens.name(i))
                         && (each.schema().equals(Definition.MAIN)
                             || each.schema().equalsIgnoreCase(surroundings.schema())));
   }
@@ -362,7 +362,7 @@ public final class PgDialect {
   private @Nullable Replacement jsonAggregate(int i) {
     Part inside = tokens.inside(i + 1);
     int end = tokens.operandEnd(i) > inside.to() + 1 ? inside.to() + 1 : tokens.callEnd(i);
-    if (!tokens.word(i).contains("object")) {
+    if (!tokens.name(i).contains("object")) {
       return new Replacement(end, "to_json(list" + translated(new Part(i + 1, end)) + ")");
     }
     int order = tokens.find(inside, "order", "by");

@@ -2,6 +2,7 @@ package io.mangonel.postgres.session;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.base.Ascii;
 import io.mangonel.planner.postgres.PgColumn;
 import io.mangonel.planner.postgres.PgException;
 import io.mangonel.planner.postgres.PgLiterals;
@@ -76,12 +77,14 @@ final class PgCopy {
   /** Returns the number of rows. */
   long send(PgResult result, PgOutput output) {
     List<String> names = result.columns().stream().map(PgColumn::name).toList();
-    List<String> forced = options.getOrDefault("force_quote", List.of());
+    List<String> folded = names.stream().map(Ascii::toLowerCase).toList();
+    List<String> forced =
+        options.getOrDefault("force_quote", List.of()).stream().map(Ascii::toLowerCase).toList();
     require(
-        forced.contains("*") || names.containsAll(forced),
+        forced.contains("*") || folded.containsAll(forced),
         "has no such column to quote: " + forced);
     List<Boolean> quoted =
-        names.stream().map(name -> forced.contains("*") || forced.contains(name)).toList();
+        folded.stream().map(name -> forced.contains("*") || forced.contains(name)).toList();
     result.read(0, _ -> binary, (_, _) -> {});
     PgBuffer start = output.begin('H').put(binary ? 1 : 0).int16(names.size());
     names.forEach(_ -> start.int16(binary ? 1 : 0));

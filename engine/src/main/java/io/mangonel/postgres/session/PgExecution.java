@@ -220,7 +220,7 @@ final class PgExecution {
   void set(PgCommand.Assign assign) {
     String value = assign.value();
     if (assign.name().equals(PgSettings.SCHEMA)) {
-      if (value != null && !value.equals("public")) {
+      if (value != null && !value.equalsIgnoreCase("public")) {
         engine.check("USE " + Sql.identifier(value));
       }
       set(new PgCommand.Assign(PgSettings.SEARCH_PATH, value, assign.local()));

@@ -215,7 +215,8 @@ public final class AccessParser {
       case "secret" -> new AccessStatement.DropSecret(name, ifExists);
       default -> {
         in.expect("ON");
-        yield new AccessStatement.DropPolicy(name, ifExists, target(Kind.VIEW, false));
+        yield new AccessStatement.DropPolicy(
+            name, kind.equals("mask"), ifExists, target(Kind.VIEW, false));
       }
     };
   }

@@ -96,7 +96,8 @@ public sealed interface AccessStatement {
       List<Who> except)
       implements AccessStatement {}
 
-  record DropPolicy(String name, boolean ifExists, Target view) implements AccessStatement {}
+  record DropPolicy(String name, boolean mask, boolean ifExists, Target view)
+      implements AccessStatement {}
 
   /**
    * @param name empty for the default of its type

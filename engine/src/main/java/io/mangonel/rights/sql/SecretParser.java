@@ -102,10 +102,13 @@ final class SecretParser {
     require(
         options.getOrDefault("region", "auto").matches("[A-Za-z0-9-]+"),
         "REGION is a name such as 'eu-west-1'");
+    options.computeIfPresent("url_style", (_, style) -> style.toLowerCase(Locale.ROOT));
     require(
         options.getOrDefault("url_style", "path").matches("path|vhost"),
         "URL_STYLE is 'path' or 'vhost'");
-    String tls = take(options, "use_ssl", "true");
+    boolean plain = options.getOrDefault("endpoint", "").startsWith("http://");
+    String tls = take(options, "use_ssl", String.valueOf(!plain));
+    require(!plain || !tls.matches("true|1"), "USE_SSL true needs an ENDPOINT without http://");
     require(tls.matches("true|false|1|0"), "USE_SSL is true or false");
     String endpoint =
         options.computeIfPresent(

@@ -188,12 +188,11 @@ record ObjectChanges(AccessNames names, Access access, Trial trial) {
   Rights createPolicy(AccessStatement.CreatePolicy create) {
     Securable view = names.object(create.view());
     access.privileges().requireOwner(view);
-    Predicate<ViewPolicy> same =
-        policy -> policy.view().equals(view) && policy.name().equals(create.name());
+    Predicate<ViewPolicy> same = named(create.name(), view, !create.column().isEmpty());
     if (stays(
         names.rights().policies().stream().anyMatch(same),
         create.ifTaken(),
-        "policy " + create.name())) {
+        kind(!create.column().isEmpty()) + " " + create.name())) {
       return names.rights();
     }
     // The view is planned for a reader to whom only this policy applies. It asks catalogues as the
@@ -245,16 +244,28 @@ record ObjectChanges(AccessNames names, Access access, Trial trial) {
   Rights dropPolicy(AccessStatement.DropPolicy drop) {
     Securable view = names.object(drop.view());
     access.privileges().requireOwner(view);
-    Rights left =
-        names
-            .rights()
-            .withPolicies(
-                policy -> policy.view().equals(view) && policy.name().equals(drop.name()),
-                List.of());
+    Rights left = names.rights().withPolicies(named(drop.name(), view, drop.mask()), List.of());
     if (left.equals(names.rights()) && !drop.ifExists()) {
-      throw new DeniedException(view + " has no policy or mask " + drop.name());
+      throw new DeniedException(view + " has no " + kind(drop.mask()) + " " + drop.name());
     }
     return left;
+  }
+
+  /**
+   * Policies and masks share their names, and a statement about one kind must not lift the other.
+   */
+  private Predicate<ViewPolicy> named(String name, Securable view, boolean mask) {
+    Predicate<ViewPolicy> same = policy -> policy.view().equals(view) && policy.name().equals(name);
+    if (names.rights().policies().stream().anyMatch(same.and(policy -> policy.isMask() != mask))) {
+      throw new DeniedException(
+          "%s of %s is a %s, and a %s needs another name"
+              .formatted(name, view, kind(!mask), kind(mask)));
+    }
+    return same;
+  }
+
+  private static String kind(boolean mask) {
+    return mask ? "mask" : "policy";
   }
 
   Rights createSecret(AccessStatement.CreateSecret create) {

@@ -21,6 +21,7 @@ import io.mangonel.planner.iceberg.RestCatalogs;
 import io.mangonel.planner.names.Definition;
 import io.mangonel.planner.names.Definitions;
 import io.mangonel.planner.stage.QueryPlan.ResultColumn;
+import io.mangonel.planner.text.DefinitionKind;
 import io.mangonel.planner.text.StatementHead;
 import io.mangonel.rights.Access;
 import io.mangonel.rights.Asker;
@@ -199,22 +200,39 @@ public final class CatalogStatements {
                     clock.nowMs()));
   }
 
+  /** As in DuckDB, DROP MACRO takes a table macro if there is no other of the name. */
   Answer<Submission> drop(StatementRequest statement, PlanResult.Drop drop) {
-    String session = statement.storedSession();
-    boolean temporary =
-        (drop.schema().isEmpty() || drop.schema().equalsIgnoreCase("temp"))
-            && session(session, statement.principal())
-                .map(Session::temporary)
-                .orElse(List.of())
-                .stream()
-                .anyMatch(each -> each.isNamed(drop.kind(), Definition.MAIN, drop.name()));
     var by =
         new Catalog.Dropper(
             asker(statement), Objects.requireNonNullElse(statement.storedKey(), ""));
     if (catalog.wasDropped(drop.kind(), drop.name(), by)) {
       return answer(new CatalogOutcome.Done()); // Not the next one of the name.
     }
-    if (temporary && session != null) {
+    List<PlanResult.Drop> meant =
+        drop.kind() == DefinitionKind.MACRO
+            ? List.of(
+                drop,
+                new PlanResult.Drop(
+                    DefinitionKind.TABLE_MACRO,
+                    drop.schema(),
+                    drop.name(),
+                    drop.ifExists(),
+                    drop.cascade()))
+            : List.of(drop);
+    return drop(
+        statement,
+        meant.stream()
+            .filter(
+                each -> isTemporary(statement, each) || isShared(each, schemaOf(statement, each)))
+            .findFirst()
+            .orElse(drop),
+        by);
+  }
+
+  private Answer<Submission> drop(
+      StatementRequest statement, PlanResult.Drop drop, Catalog.Dropper by) {
+    String session = statement.storedSession();
+    if (session != null && isTemporary(statement, drop)) {
       CatalogOutcome outcome =
           sessions.drop(session, statement.principal(), drop.kind(), drop.name(), clock.nowMs());
       return answer(
@@ -222,18 +240,32 @@ public final class CatalogStatements {
               ? catalog.dropped(drop.kind(), drop.name(), by)
               : outcome);
     }
-    String current = settings(statement).getOrDefault(SessionSettings.SCHEMA, Definition.MAIN);
-    String schema = drop.schema().isEmpty() ? schemaOf(drop, current) : drop.schema();
+    String schema = schemaOf(statement, drop);
     return answer(
         catalog.drop(drop.kind(), schema, drop.name(), by, drop.ifExists(), drop.cascade()));
   }
 
-  /** The first of the session's schema and {@code main} that has it. */
-  private String schemaOf(PlanResult.Drop drop, String current) {
+  private boolean isTemporary(StatementRequest statement, PlanResult.Drop drop) {
+    return (drop.schema().isEmpty() || drop.schema().equalsIgnoreCase("temp"))
+        && session(statement.storedSession(), statement.principal())
+            .map(Session::temporary)
+            .orElse(List.of())
+            .stream()
+            .anyMatch(each -> each.isNamed(drop.kind(), Definition.MAIN, drop.name()));
+  }
+
+  private boolean isShared(PlanResult.Drop drop, String schema) {
     return catalog.definitions().stream()
-            .anyMatch(each -> each.isNamed(drop.kind(), current, drop.name()))
-        ? current
-        : Definition.MAIN;
+        .anyMatch(each -> each.isNamed(drop.kind(), schema, drop.name()));
+  }
+
+  /** The named schema, or the first of the session's and {@code main} that has it. */
+  private String schemaOf(StatementRequest statement, PlanResult.Drop drop) {
+    if (!drop.schema().isEmpty()) {
+      return drop.schema();
+    }
+    String current = settings(statement).getOrDefault(SessionSettings.SCHEMA, Definition.MAIN);
+    return isShared(drop, current) ? current : Definition.MAIN;
   }
 
   Answer<Submission> set(StatementRequest statement, PlanResult.Set set) {

@@ -6,6 +6,7 @@ import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.ir.Sql;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +20,8 @@ import java.util.Random;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Footers mean the same here as in DuckDB, and damaged ones do no harm. */
 class ParquetLayoutTest {
@@ -51,16 +54,26 @@ class ParquetLayoutTest {
         all, end - Integer.reverseBytes(ByteBuffer.wrap(all).getInt(end)), end);
   }
 
-  /** DuckDB gives the second column the third one's name. */
-  @Test
-  void columnsFromADuplicateNameOnHaveNoBounds() throws Exception {
-    Path file = directory.resolve("twice.parquet");
+  /** DuckDB gives the second column another name, which may be the third one's. */
+  @ParameterizedTest
+  @CsvSource({"AB, ab_1", "'', C1"})
+  void columnsFromARenamedOneOnHaveNoBounds(String second, String renamed) throws Exception {
+    Path file = directory.resolve("renamed" + second + ".parquet");
+    String path = Sql.literal(file.toString());
     try (var duckDb = connect()) {
-      duckDb.execute(
-          "COPY (SELECT 1 AS ab, 2 AS qq, 3 AS ab_1) TO " + Sql.literal(file.toString()));
+      duckDb.execute("COPY (SELECT 1 AS ab, 2 AS qq, 3 AS ab_1) TO " + path);
+      // In a footer, a name has its length in front. The footer's own length is near its end.
+      String content = Files.readString(file, StandardCharsets.ISO_8859_1);
+      byte[] bytes =
+          content
+              .replace("\2qq", (char) second.length() + second)
+              .getBytes(StandardCharsets.ISO_8859_1);
+      var buffer = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
+      buffer.putInt(
+          bytes.length - 8, buffer.getInt(bytes.length - 8) + bytes.length - content.length());
+      Files.write(file, bytes);
+      assertThat(duckDb.rows("SELECT " + renamed + " FROM " + path)).containsExactly(List.of("2"));
     }
-    String content = Files.readString(file, StandardCharsets.ISO_8859_1);
-    Files.writeString(file, content.replace("qq", "AB"), StandardCharsets.ISO_8859_1);
 
     assertThat(ParquetLayout.read(file).orElseThrow().groups().getFirst().chunks())
         .extracting(chunk -> chunk.column().kind())
