@@ -364,10 +364,12 @@ public final class Catalog {
     change.guard(keyspace, key, before);
     change.operations.add(new Operation.Delete(keyspace, key));
     RightsRecord rights = RightsRecord.read(backend);
-    change.rights(rights, rights.dropped(by, kind, schema, name));
+    Rights left = rights.dropped(by, kind, schema, name);
+    left.requireUnused(Securable.defined(kind, schema, name));
+    change.rights(rights, left);
     Optional<CatalogOutcome> wrong =
         kind == DefinitionKind.SCHEMA
-            ? dropContent(name, cascade, change)
+            ? dropContent(name, cascade, left, change)
             : touchSchema(kind, schema, change);
     return wrong.or(() -> CatalogOutcome.of(backend.commit(change.guards, change.operations)));
   }
@@ -393,7 +395,8 @@ public final class Catalog {
         : new Guard.ModifyRevision(keyspace, key, before.get().modifyRevision());
   }
 
-  private Optional<CatalogOutcome> dropContent(String schema, boolean cascade, Change change) {
+  private Optional<CatalogOutcome> dropContent(
+      String schema, boolean cascade, Rights left, Change change) {
     List<Definition> content =
         definitions().stream()
             .filter(each -> each.kind() != DefinitionKind.SCHEMA)
@@ -417,10 +420,11 @@ public final class Catalog {
               + DROPPED_TOGETHER_MAX
               + " views, macros and types: drop some of them first");
     }
-    content.forEach(
-        each ->
-            change.operations.add(
-                new Operation.Delete(CatalogKeys.keyspace(each.kind()), CatalogKeys.of(each))));
+    for (Definition each : content) {
+      left.requireUnused(Securable.defined(each.kind(), each.schema(), each.name()));
+      change.operations.add(
+          new Operation.Delete(CatalogKeys.keyspace(each.kind()), CatalogKeys.of(each)));
+    }
     return Optional.empty();
   }
 

@@ -107,6 +107,20 @@ public record Rights(
                 .toList());
   }
 
+  /**
+   * Throws {@link DeniedException} if a policy uses an object, whose name must then not become
+   * free.
+   */
+  public void requireUnused(Securable object) {
+    for (ViewPolicy policy : policies) {
+      if (new PolicyText(policy.expression()).uses(object, policy.view().parts().get(1))) {
+        throw new DeniedException(
+            "policy %s on %s uses %s: drop or replace the policy first"
+                .formatted(policy.name(), policy.view(), object));
+      }
+    }
+  }
+
   /** Forgets an object and what is in it, so that a later one of its name inherits nothing. */
   public Rights without(Securable object) {
     return withGrants(grant -> object.contains(grant.on()), List.of())

@@ -87,7 +87,7 @@ final class GrantsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"paths", "views", "names", "policies", "accounts", "limits"})
+  @ValueSource(strings = {"paths", "views", "names", "policies", "accounts", "limits", "lasting"})
   void script(String name) throws IOException {
     var wrong = new ArrayList<String>();
     for (String line : lines(name)) {

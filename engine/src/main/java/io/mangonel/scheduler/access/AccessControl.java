@@ -10,18 +10,16 @@ import io.mangonel.planner.database.SessionSettings;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.names.Definition;
 import io.mangonel.planner.names.Definitions;
-import io.mangonel.planner.text.Token;
-import io.mangonel.planner.text.Tokens;
 import io.mangonel.rights.Access;
 import io.mangonel.rights.Asker;
 import io.mangonel.rights.DeniedException;
+import io.mangonel.rights.PolicyText;
 import io.mangonel.rights.Privileges;
 import io.mangonel.rights.RightsCodec;
 import io.mangonel.rights.Securable;
 import io.mangonel.rights.ViewPolicy;
 import io.mangonel.rights.sql.AccessStatement;
 import java.util.List;
-import java.util.stream.IntStream;
 
 /**
  * Runs the statements about users, rights, limits and secrets. Each is one transaction (rule D14).
@@ -111,12 +109,14 @@ public final class AccessControl {
     Amendment amendment =
         catalog.renaming(names.known(), view, rename.name(), objects.access().asker());
     for (ViewPolicy policy : names.rights().policies()) {
-      if (policy.view().equals(view) && qualifiesBy(policy.expression(), view.parts().getLast())) {
+      if (policy.view().equals(view)
+          && new PolicyText(policy.expression()).qualifiesBy(view.name())) {
         throw new DeniedException(
             "policy %s may name columns of %s by the view's name: first REPLACE it without that name"
                 .formatted(policy.name(), view));
       }
     }
+    names.rights().requireUnused(view);
     // The name must be one that the user could give to a new view.
     objects
         .trial()
@@ -128,13 +128,6 @@ public final class AccessControl {
                 + " AS SELECT 1",
             objects.access());
     return amendment;
-  }
-
-  private static boolean qualifiesBy(String expression, String name) {
-    List<Token> tokens = Tokens.of(expression);
-    return IntStream.range(1, tokens.size())
-        .anyMatch(
-            i -> tokens.get(i).isSymbol('.') && tokens.get(i - 1).value().equalsIgnoreCase(name));
   }
 
   private Amendment amendment(

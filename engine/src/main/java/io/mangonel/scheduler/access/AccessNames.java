@@ -9,6 +9,7 @@ import io.mangonel.planner.names.TableName;
 import io.mangonel.planner.source.DataDirectories;
 import io.mangonel.planner.source.FileFormats;
 import io.mangonel.rights.DeniedException;
+import io.mangonel.rights.Grant;
 import io.mangonel.rights.Grantee;
 import io.mangonel.rights.Rights;
 import io.mangonel.rights.Securable;
@@ -70,6 +71,33 @@ record AccessNames(
     return all.stream().map(this::grantee).toList();
   }
 
+  /**
+   * Returns those whom a statement restricts. It would miss a role behind USER or GROUP, or a name
+   * that has lost its capitals.
+   */
+  List<Grantee> unmistaken(List<AccessStatement.Who> all) {
+    List<Grantee> named = grantees(all);
+    for (Grantee one : named) {
+      if (one.kind() == Grantee.Kind.ROLE) {
+        continue;
+      }
+      List<Grantee> alike =
+          Stream.of(
+                  users.list().stream().map(stored -> Grantee.user(stored.name())),
+                  rights().roles().stream().map(Grantee::role),
+                  rights().grants().stream().map(Grant::to))
+              .flatMap(some -> some)
+              .filter(other -> other.name().equalsIgnoreCase(one.name()))
+              .toList();
+      if (!alike.isEmpty() && !alike.contains(one)) {
+        throw new DeniedException(
+            "%s is unknown, but there is %s: write its kind, and quote a name with capitals"
+                .formatted(one, alike.getFirst()));
+      }
+    }
+    return named;
+  }
+
   Stream<Securable> objects(AccessStatement.Target target) {
     Securable object = object(target);
     if (target.content() && !Securable.DATABASE.contains(object)) {
@@ -84,6 +112,11 @@ record AccessNames(
     Kind kind = target.kind();
     if (kind == Kind.PATH) {
       return path(target.name().getFirst());
+    }
+    if (isTemporary(target)) {
+      throw new DeniedException(
+          target.name().getFirst()
+              + " is temporary, and has no rights: name a shared one with its schema");
     }
     Set<Securable> existing =
         Stream.of(
@@ -120,6 +153,17 @@ record AccessNames(
       }
     }
     throw new DeniedException("there is no shared " + new Securable(kind, name));
+  }
+
+  private boolean isTemporary(AccessStatement.Target target) {
+    return target.name().size() == 1
+        && catalogs.named(target.name().getFirst()).stream()
+            .filter(Definition::temporary)
+            .map(each -> Securable.defined(each.kind(), each.schema(), each.name()).kind())
+            .anyMatch(
+                kind ->
+                    kind == target.kind()
+                        || (kind == Kind.TABLE_MACRO && target.kind() == Kind.MACRO));
   }
 
   private Stream<Securable> defined() {

@@ -7,6 +7,7 @@ import io.mangonel.identity.UserStore;
 import io.mangonel.rights.DeniedException;
 import io.mangonel.rights.Grant;
 import io.mangonel.rights.Grantee;
+import io.mangonel.rights.PolicyText;
 import io.mangonel.rights.Privilege;
 import io.mangonel.rights.Privileges;
 import io.mangonel.rights.Quota;
@@ -81,23 +82,28 @@ record AccountChanges(AccessNames names, Privileges user) {
     }
     Grantee gone = Grantee.user(drop.name());
     Rights left = names.rights().without(gone);
+    if (!isKnown(gone) && names.isRole(drop.name())) {
+      throw new DeniedException("\"" + drop.name() + "\" is a role: write DROP ROLE");
+    }
     if (names.users().find(drop.name()).map(StoredUser::verifier).isEmpty()) {
       // They may still log in through a provider, and would see more.
-      Privileges with = Privileges.of(names.rights(), gone);
-      Privileges without = Privileges.of(left, gone);
-      requireNoPolicy(
-          gone,
-          policy ->
-              (policy.isMask() ? policy.to() : policy.except())
-                  .stream()
-                      .anyMatch(
-                          who ->
-                              who.equals(gone) || (with.includes(who) && !without.includes(who))));
+      requireNoPolicy(gone, restricting(gone));
     }
     UserStore.Edit edit = names.users().drop(drop.name());
     return edit instanceof UserStore.Edit.Wrong && (drop.ifExists() || !left.equals(names.rights()))
         ? new Catalog.Amendment(left)
         : with(left, edit);
+  }
+
+  /** Tells the policies that restrict somebody by name, or through a role. */
+  private Predicate<ViewPolicy> restricting(Grantee gone) {
+    Privileges with = Privileges.of(names.rights(), gone);
+    Privileges without = Privileges.of(names.rights().without(gone), gone);
+    return policy ->
+        (policy.isMask() ? policy.to() : policy.except())
+            .stream()
+                .anyMatch(
+                    who -> who.equals(gone) || (with.includes(who) && !without.includes(who)));
   }
 
   private boolean isSelf(String name) {
@@ -137,6 +143,9 @@ record AccountChanges(AccessNames names, Privileges user) {
   Rights dropRole(AccessStatement.DropRole drop) {
     user.requireAdmin("drop roles");
     Rights rights = names.rights();
+    if (!names.isRole(drop.name()) && names.users().find(drop.name()).isPresent()) {
+      throw new DeniedException("\"" + drop.name() + "\" is a user: write DROP USER");
+    }
     if (drop.ifExists() && !names.isRole(drop.name())) {
       return rights;
     }
@@ -148,7 +157,11 @@ record AccountChanges(AccessNames names, Privileges user) {
       }
     }
     // Its members could see more without it.
-    requireNoPolicy(role, policy -> policy.to().contains(role) || policy.except().contains(role));
+    requireNoPolicy(
+        role,
+        restricting(role)
+            .or(policy -> policy.to().contains(role) || policy.except().contains(role))
+            .or(policy -> new PolicyText(policy.expression()).hasRole(role.name())));
     return rights.without(role).without(object).withRoles(role.name()::equals, List.of());
   }
 
@@ -156,12 +169,12 @@ record AccountChanges(AccessNames names, Privileges user) {
     for (ViewPolicy policy : names.rights().policies()) {
       if (naming.test(policy)) {
         throw new DeniedException(
-            "policy %s on %s names %s%s: drop or replace it first"
+            "policy %s on %s names %s or one of %s roles: drop or replace it first"
                 .formatted(
                     policy.name(),
                     policy.view(),
                     named,
-                    named.kind() == Grantee.Kind.USER ? " or one of their roles" : ""));
+                    named.kind() == Grantee.Kind.USER ? "their" : "its"));
       }
     }
   }
@@ -170,7 +183,8 @@ record AccountChanges(AccessNames names, Privileges user) {
     user.requireAdmin("grant and revoke roles");
     Rights rights = names.rights();
     for (String role : grant.roles()) {
-      for (Grantee member : names.grantees(grant.to())) {
+      for (Grantee member :
+          grant.revoke() ? names.unmistaken(grant.to()) : names.grantees(grant.to())) {
         var membership = new Grant(member, Privilege.MEMBER, names.role(role));
         if (!grant.revoke() && Privileges.of(rights, Grantee.role(role)).includes(member)) {
           throw new DeniedException("role " + role + " is itself a member of " + member);

@@ -10,6 +10,7 @@ import io.mangonel.rights.DeniedException;
 import io.mangonel.rights.Grant;
 import io.mangonel.rights.Grantee;
 import io.mangonel.rights.PathPrefixes;
+import io.mangonel.rights.PolicyText;
 import io.mangonel.rights.Privilege;
 import io.mangonel.rights.Privileges;
 import io.mangonel.rights.Rights;
@@ -22,6 +23,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -35,7 +37,8 @@ record ObjectChanges(AccessNames names, Access access, Trial trial) {
 
   Rights grant(AccessStatement.GrantRights statement) {
     Privileges user = access.privileges();
-    List<Grantee> grantees = names.grantees(statement.to());
+    List<Grantee> grantees =
+        statement.revoke() ? names.unmistaken(statement.to()) : names.grantees(statement.to());
     var named = new LinkedHashSet<Grant>();
     for (Securable object : statement.on().stream().flatMap(names::objects).toList()) {
       if (object.kind() == Securable.Kind.PATH || object.kind() == Securable.Kind.SECRET) {
@@ -62,9 +65,15 @@ record ObjectChanges(AccessNames names, Access access, Trial trial) {
                     named.contains(grant)
                         || named.contains(new Grant(grant.to(), grant.privilege(), grant.on())),
                 List.of());
-    if (left.equals(names.rights())) {
-      named.forEach(this::requireNotHeld);
-    }
+    Set<Grant> kept = Set.copyOf(left.grants());
+    Set<Grantee> losers =
+        names.rights().grants().stream()
+            .filter(grant -> !kept.contains(grant))
+            .map(Grant::to)
+            .collect(Collectors.toSet());
+    named.stream()
+        .filter(grant -> !losers.contains(grant.to()))
+        .forEach(grant -> requireNotHeld(grant, left));
     named.forEach(revoked -> requireNothingWithin(revoked, left));
     return left;
   }
@@ -99,9 +108,18 @@ record ObjectChanges(AccessNames names, Access access, Trial trial) {
         && revoked.on().contains(kept.on());
   }
 
-  /** A REVOKE that changes nothing must not look as if it had closed something. */
-  private void requireNotHeld(Grant grant) {
-    Privileges holder = Privileges.of(names.rights(), grant.to());
+  /** A REVOKE that changes nothing for somebody must not look as if it had closed something. */
+  private static void requireNotHeld(Grant grant, Rights left) {
+    Privileges holder = Privileges.of(left, grant.to());
+    for (Grant held : holder.grants()) {
+      if (held.privilege() == grant.privilege()
+          && !held.on().equals(grant.on())
+          && grant.on().contains(held.on())) {
+        throw new DeniedException(
+            "%s has %s on %s, and not on all of %s: revoke that"
+                .formatted(held.to(), held.privilege(), held.on(), grant.on()));
+      }
+    }
     boolean whole =
         grant.on().kind() == Securable.Kind.PATH
             ? holder.mayUse(grant.privilege(), grant.on().name())
@@ -172,7 +190,10 @@ record ObjectChanges(AccessNames names, Access access, Trial trial) {
     access.privileges().requireAdmin("change owners");
     Securable object = names.object(change.object());
     AccessStatement.Who to = change.to();
-    boolean admins = to.name().equals(Grantee.ADMINS.name()) && to.kind() != Grantee.Kind.USER;
+    boolean admins =
+        to.name().equals(Grantee.ADMINS.name())
+            && to.kind() != Grantee.Kind.USER
+            && to.kind() != Grantee.Kind.GROUP;
     Grantee owner = admins ? Grantee.ADMINS : names.grantee(to);
     boolean secret = object.kind() == Securable.Kind.SECRET;
     if (!secret && (!Securable.DATABASE.contains(object) || object.equals(Securable.DATABASE))) {
@@ -219,6 +240,8 @@ record ObjectChanges(AccessNames names, Access access, Trial trial) {
                         List.of(reader),
                         List.of())));
     trial.accept(from(view), new Access(READER, tried, access.key()));
+    List<String> columns = trial.accept(from(view), access);
+    requireUnambiguous(create.expression(), columns, view);
     return names
         .rights()
         .withPolicies(
@@ -227,15 +250,28 @@ record ObjectChanges(AccessNames names, Access access, Trial trial) {
                 new ViewPolicy(
                     view,
                     create.name(),
-                    create.column().isEmpty() ? "" : asInView(create.column(), view),
+                    asInView(create.column(), columns),
                     create.expression(),
-                    names.grantees(create.to()),
-                    names.grantees(create.except()))));
+                    names.unmistaken(create.to()),
+                    names.unmistaken(create.except()))));
+  }
+
+  /**
+   * Once the other table lost its id, {@code id IN (SELECT id FROM other)} would pass every row.
+   */
+  private static void requireUnambiguous(String expression, List<String> columns, Securable view) {
+    Optional<String> column = new PolicyText(expression).ambiguous(columns);
+    if (column.isPresent()) {
+      throw new DeniedException(
+          ("write the column %1$s with its table, as in %2$s.%1$s or other.%1$s: alone it could"
+                  + " come to mean something else when a table's columns change")
+              .formatted(column.get(), view.name()));
+    }
   }
 
   /** The readers of a mask get its column under the name that the mask has for it. */
-  private String asInView(String column, Securable view) {
-    return trial.accept(from(view), access).stream()
+  private static String asInView(String column, List<String> columns) {
+    return columns.stream()
         .filter(name -> Ascii.equalsIgnoreCase(name, column))
         .findFirst()
         .orElse(column);
@@ -294,6 +330,15 @@ record ObjectChanges(AccessNames names, Access access, Trial trial) {
               + name
               + " belongs to "
               + owner.get()
+              + ": choose another name, or drop it first");
+    }
+    // Its grants would give an object store's readers an identity at a catalogue, or the reverse.
+    if (before.filter(old -> !old.type().equals(create.type())).isPresent()) {
+      throw new DeniedException(
+          "secret "
+              + name
+              + " has the type "
+              + before.get().type()
               + ": choose another name, or drop it first");
     }
     if (stays(before.isPresent(), create.ifTaken(), "secret " + name)) {
