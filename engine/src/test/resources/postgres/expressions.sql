@@ -11,7 +11,7 @@ date_bin('150 minutes', placed, TIMESTAMP '2024-01-10 00:07:00'), date_bin(INTER
 initcap('hELLO o''neil-x 1st a_b'), initcap(''), initcap(NULL), initcap(initcap(name)) FROM customers GROUP BY initcap(name) ORDER BY 4
 replace((json_agg(id ORDER BY id DESC) FILTER (WHERE id < 4))::text, ' ', ''), json_agg(id) FILTER (WHERE false) FROM orders
 json_build_object('a', 1) ->> 'a', jsonb_build_array(1, 2) ->> 1, '{"a": 2}'::jsonb ->> 'a'
-"substring"('foobar', 'o.b'::text), substring('foobar' from 'o.b'), substring('foobar' from 'o(.)b'), substring('a' from 'x'), substring('foobar' from 2 for 3)
+array_lower(ARRAY[1], 1)AS low, "substring"('foobar', 'o.b'::text), substring('foobar' from 'o.b'), substring('foobar' from 'o(.)b'), substring('a' from 'x'), substring('foobar' from 2 for 3)
 format('%I.%I = %L, %s%% %1$s', 'a', 'B c', 'it''s', 5), quote_ident('select'), btrim('xax', 'x')
 id FROM (SELECT 1 AS id) t FOR UPDATE
 1 = ANY('{1,2}'), 3 <> ALL('{1,2}'), 1 = ANY('{}'), 'a_b' LIKE 'a\_b', 'axb' LIKE '%' || 'a\_b', 'ab' OPERATOR(pg_catalog.~) 'b'

@@ -241,6 +241,12 @@ public final class Planner implements AutoCloseable {
       return rejected(request, new Invalid(e.text(), e.range()), 0);
     }
     String query = copy.select(request.sql());
+    if (!(StatementHead.of(query) instanceof StatementHead.Query)) {
+      return rejected(
+          request,
+          "a query expected in COPY's parentheses, as in COPY (FROM 'a.csv') TO 'b.parquet'",
+          copy.query().start());
+    }
     return switch (binder.bind(query, context(request, request.definitions()))) {
       case Bound bound -> copy(request, copy, target, bound);
       case Invalid(String message, Range _) when copy.named() ->

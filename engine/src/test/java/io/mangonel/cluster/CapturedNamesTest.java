@@ -3,6 +3,7 @@ package io.mangonel.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mangonel.core.task.JobId;
+import io.mangonel.scheduler.query.Answer;
 import io.mangonel.scheduler.query.JobState;
 import java.nio.file.Path;
 import java.util.Map;
@@ -136,6 +137,24 @@ class CapturedNamesTest {
     cluster
         .rows(sql, DIVIDED)
         .assertSameAs(Rows.ofPlainDuckDb(inFiles(sql.replace("'u.parquet'", "$u"))));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          FROM query((SELECT q FROM read_csv('$d/hive/*/*', nullstr = 'NA'))) | cannot contain subqueries
+          FROM read_csv('$d/hive/*/*') WITH ORDINALITY | use row_number()
+          COPY ($u) TO 'u.csv' | a query expected
+          COPY () TO 'u.csv' | a query expected
+          """)
+  void whatCannotRunSaysWhy(String sql, String reason) {
+    assertThat(cluster.queries().submit(cluster.request(inFiles(sql), DIVIDED)))
+        .isInstanceOf(Answer.UserFault.class)
+        .asString()
+        .contains(reason);
   }
 
   @ParameterizedTest

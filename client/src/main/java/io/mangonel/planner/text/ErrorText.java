@@ -75,7 +75,8 @@ public final class ErrorText {
     String shown = place.group(2);
     String cut = shown.startsWith(CUT) ? CUT : "";
     String text = shown.endsWith(CUT) ? shown.substring(0, shown.length() - CUT.length()) : shown;
-    int from = sql.replace('\t', ' ').indexOf(text.substring(cut.length()), line);
+    int from =
+        sql.replace('\t', ' ').indexOf(text.substring(Math.min(cut.length(), text.length())), line);
     int column = place.group(3).length() - ("LINE " + place.group(1) + ": " + cut).length();
     if (from < 0 || column < 0 || column > sql.codePointCount(from, sql.length())) {
       return Optional.empty();

@@ -47,6 +47,8 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +57,8 @@ import org.jspecify.annotations.Nullable;
  * one for executors, in which paths are absolute.
  */
 final class Rewriting {
+  private static final Pattern ORDINALITY = Pattern.compile("(?i)\\s*WITH\\s+ORDINALITY\\b");
+
   private final DataDirectories directories;
   private final Workspace here;
   private final StatementContext context;
@@ -194,11 +198,28 @@ final class Rewriting {
    */
   TextEdits forExecutors(String sql, ParsedStatement parsed, String workingDirectory, boolean logs)
       throws RejectedException, SQLException {
-    return rewritten(
-        sql,
-        parsed,
-        workingDirectory,
-        shadow -> needsView(shadow, logs) ? Sql.identifier(shadow.source().name()) : "");
+    TextEdits edits =
+        rewritten(
+            sql,
+            parsed,
+            workingDirectory,
+            shadow -> needsView(shadow, logs) ? Sql.identifier(shadow.source().name()) : "");
+    if (!logs) {
+      refuseOrdinality(edits);
+    }
+    return edits;
+  }
+
+  /** Only a call takes that clause, and not the view that stands in its place. */
+  private static void refuseOrdinality(TextEdits edits) throws RejectedException {
+    Matcher clause = ORDINALITY.matcher(edits.original());
+    for (TextEdits.Edit edit : edits.edits()) {
+      if (clause.region(edit.end(), edits.original().length()).lookingAt()) {
+        throw new RejectedException(
+            "objects, tables and corrected files take no WITH ORDINALITY: use row_number() OVER ()",
+            new Range(edit.start(), edit.end()));
+      }
+    }
   }
 
   static boolean needsView(Shadow shadow, boolean logs) {

@@ -578,7 +578,9 @@ public final class StatementParser {
       Reference called = reference(function.path("schema"), function.path("function_name"));
       JsonNode arguments = function.path("arguments");
       calls.add(new TableCall(called, TableArguments.names(arguments)));
-      if (!TableArguments.isTableNamed(called) && !TableArguments.isQuery(called)) {
+      // DuckDB refuses a subquery there, whose texts belong to its own tables.
+      if ((!TableArguments.isTableNamed(called) && !TableArguments.isQuery(called))
+          || arguments.findValue("subquery_type") != null) {
         return;
       }
       Set<JsonNode> pieces = TableArguments.pieces(arguments.path(0)).collect(Collectors.toSet());

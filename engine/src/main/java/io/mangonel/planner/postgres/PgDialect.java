@@ -6,6 +6,7 @@ import io.mangonel.planner.postgres.PgTokens.Part;
 import io.mangonel.planner.text.DefinitionKind;
 import io.mangonel.planner.text.Parameters;
 import io.mangonel.planner.text.TextEdits;
+import io.mangonel.planner.text.Token;
 import io.mangonel.planner.text.Token.Kind;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -191,10 +192,13 @@ public final class PgDialect {
         int start = tokens.get(i).start();
         boolean joined =
             i > part.from() && tokens.get(i - 1).end() == start && tokens.get(i - 1).isName();
+        int end = tokens.get(replacement.end - 1).end();
+        Token next = tokens.get(replacement.end);
+        boolean touches = next.start() == end && next.kind() == Kind.WORD;
         edits.replace(
             start - offset,
-            tokens.get(replacement.end - 1).end() - offset,
-            (joined ? " " : "") + replacement.text);
+            end - offset,
+            (joined ? " " : "") + replacement.text + (touches ? " " : ""));
         characters += replacement.text.length();
         i = replacement.end;
       }

@@ -67,6 +67,16 @@ class PositionsTest {
     assertThat(parsed).isGreaterThan(1_000);
   }
 
+  @Test
+  void inALineThatLooksCut() {
+    for (String dots : List.of("...", ".....")) {
+      String sql = "SELECT a,\n" + dots + "\nFROM t";
+      var first = new TextEdits.Range(10, 11);
+      assertThat(ErrorText.aboutOriginal(ErrorText.of("wrong", sql, first), new TextEdits(sql)))
+          .startsWith("wrong");
+    }
+  }
+
   private static String part(Random random) {
     var filling = new StringBuilder();
     random
