@@ -157,7 +157,7 @@ public final class Main {
           listen.configuredBy(file.get().path());
         }
       }
-      Settings settings = new Settings(environment, file);
+      Settings settings = new Settings(environment, file, List.of(args));
       settings.check(line.getCommandSpec(), () -> commandLine().getCommandSpec());
       use(settings, line);
     } catch (CommandFailure failure) {

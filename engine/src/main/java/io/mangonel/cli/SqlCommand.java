@@ -31,10 +31,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** {@code mangonel sql}: statements in, the last one's answer out. */
 @Command(
@@ -112,6 +115,7 @@ final class SqlCommand implements Callable<Integer> {
   private boolean timing;
 
   @Mixin private DataOptions data = new DataOptions();
+  @Spec private CommandSpec spec = CommandSpec.create();
 
   /** Made by picocli. */
   SqlCommand() {}
@@ -123,6 +127,11 @@ final class SqlCommand implements Callable<Integer> {
     Screen screen = new Screen(System.getenv());
     boolean shell = command == null && file == null && screen.isInputTerminal();
     if (urls.isEmpty()) {
+      if (Stream.of("--user", "--token-file", "--tls-cert")
+          .anyMatch(Main.settings(spec.commandLine())::isWritten)) {
+        System.err.println(
+            "mangonel: there is no --url, so the statements run here, without a login");
+      }
       try (EmbeddedCluster cluster =
           EmbeddedCluster.forStatements(data.checkedOrCurrent(), data.storesOrAllBuckets())) {
         return run(screen, shell, List.of(cluster.address()));

@@ -238,7 +238,17 @@ final class UsersCommand {
       SchedulerConnection.ask(where.client, AdminActions.KEYS_ROTATE, revoke ? "revoke" : "");
     } else {
       where.requireStore();
-      where.withStore(store -> new TokenKeys(store).rotate(revoke));
+      where.withStore(
+          store -> {
+            var keys = new TokenKeys(store);
+            if (keys.isEmpty() && new UserStore(store).list().isEmpty()) {
+              throw CommandFailure.failed(
+                  "there are neither users nor keys"
+                      + where.suffix()
+                      + ": give the scheduler's --state and --etcd-prefix");
+            }
+            keys.rotate(revoke);
+          });
     }
     print(
         "rotated the keys"

@@ -72,7 +72,12 @@ final class OidcTokens {
           && String.valueOf(claims.getClaim("email_verified")).equals("false")) {
         return new LoginOutcome.Refused("the token's email address is not verified");
       }
-      List<String> groups = groups(claims.getClaim(provider.groupsClaim()));
+      if (find(claims.getClaims(), "_claim_names." + provider.groupsClaim()) != null) {
+        // A group may bring a mask or a limit, so its absence must be certain.
+        return new LoginOutcome.Refused(
+            "the token only refers to its groups: let the provider send those of this application");
+      }
+      List<String> groups = groups(find(claims.getClaims(), provider.groupsClaim()));
       boolean admin = groups.stream().anyMatch(group -> group.equals(provider.adminGroup()));
       Instant end =
           claims
@@ -95,11 +100,24 @@ final class OidcTokens {
     }
   }
 
+  /** A name with dots may be a path, as Keycloak's {@code realm_access.roles} is. */
+  private static @Nullable Object find(Map<?, ?> claims, String name) {
+    int dot = name.indexOf('.');
+    return !claims.containsKey(name)
+            && dot > 0
+            && claims.get(name.substring(0, dot)) instanceof Map<?, ?> inner
+        ? find(inner, name.substring(dot + 1))
+        : claims.get(name);
+  }
+
   private static List<String> groups(@Nullable Object claim) {
     return switch (claim) {
       case String one -> List.of(one);
       case List<?> all ->
-          all.stream().filter(String.class::isInstance).map(String.class::cast).toList();
+          all.stream()
+              .filter(one -> one instanceof String || one instanceof Long)
+              .map(String::valueOf)
+              .toList();
       case null, default -> List.of();
     };
   }

@@ -91,6 +91,11 @@ public final class TokenKeys {
     return key;
   }
 
+  /** Returns whether the store has no key. */
+  public boolean isEmpty() {
+    return all().isEmpty();
+  }
+
   /** Returns a public key as a JWK, unless it is unknown or revoked. */
   Optional<String> verifying(@Nullable String id) {
     return id != null && id.matches("[0-9a-f-]{36}")

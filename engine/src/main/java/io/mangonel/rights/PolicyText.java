@@ -4,7 +4,7 @@ import io.mangonel.planner.text.StatementHead;
 import io.mangonel.planner.text.Token;
 import io.mangonel.planner.text.Tokens;
 import java.util.ArrayDeque;
-import java.util.BitSet;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -19,87 +19,92 @@ public final class PolicyText {
   private static final Token NONE = new Token(Token.Kind.SYMBOL, 0, 0, " ");
 
   /** Without a column of this name, DuckDB takes it for a function. */
-  private static final List<String> FUNCTIONS =
-      List.of("user", "current_user", "current_role", "session_user");
+  private static final String USER = "user";
+
+  /**
+   * Where a token stands.
+   *
+   * @param opening the index of the innermost bracket around it, or -1
+   */
+  private record Place(boolean inSubquery, int opening) {}
 
   private final List<Token> tokens;
-  private final BitSet inSubquery = new BitSet();
+  private final List<Place> places = new ArrayList<>();
 
   public PolicyText(String expression) {
     this.tokens = Tokens.of(expression);
-    var outer = new ArrayDeque<Boolean>();
-    boolean inside = false;
+    var outer = new ArrayDeque<Place>();
+    var place = new Place(false, -1);
     for (int i = 0; i < tokens.size(); i++) {
       Token token = tokens.get(i);
       if (token.opens()) {
-        outer.push(inside);
+        outer.push(place);
+        place = new Place(place.inSubquery, i);
       } else if (token.closes() && !outer.isEmpty()) {
-        inside = outer.pop();
-      } else {
-        inside |=
-            is(i, "UNION", "EXCEPT", "INTERSECT")
-                || ((i == 0 || at(i - 1).opens())
-                    && StatementHead.QUERY_KEYWORDS.stream().anyMatch(token::is));
+        place = outer.pop();
+      } else if (is(i, "UNION", "EXCEPT", "INTERSECT")
+          || (place.opening == i - 1
+              && StatementHead.QUERY_KEYWORDS.stream().anyMatch(token::is))) {
+        place = new Place(true, place.opening);
       }
-      inSubquery.set(i, inside);
+      places.add(place);
     }
   }
 
   /**
-   * Returns a column of the view whose bare name has a second meaning to fall back on. In a
-   * subquery that is the column of the other table.
+   * Returns a column whose bare name has a second meaning to fall back on: a function, or in a
+   * subquery the view's column of that name.
    */
   public Optional<String> ambiguous(List<String> columns) {
-    return columns.stream()
+    return Stream.concat(columns.stream(), Stream.of(USER))
         .filter(
             column ->
-                places(column)
-                    .filter(
-                        i ->
-                            inSubquery.get(i)
-                                || FUNCTIONS.stream().anyMatch(column::equalsIgnoreCase))
+                find(column)
+                    .filter(i -> places.get(i).inSubquery || column.equalsIgnoreCase(USER))
                     .anyMatch(this::isBareColumn))
         .findFirst();
   }
 
   private boolean isBareColumn(int i) {
-    boolean table = is(i - 1, "FROM", "JOIN") && !is(i - 2, "DISTINCT");
-    return !table
-        && !is(i - 1, "AS")
-        && !is(i + 1, "BY")
-        && !at(i - 1).isSymbol('.')
-        && !at(i + 1).isSymbol('.')
-        && !at(i + 1).isSymbol('(')
-        && !isDeclared(i);
+    boolean qualifies = at(i + 1).isSymbol('.') && !at(i + 3).isSymbol('(');
+    boolean call = at(i + 1).isSymbol('(');
+    boolean declared = is(i - 1, "AS") || qualifiesBy(at(places.get(i).opening - 1).value());
+    return !(qualifies
+        || call
+        || declared
+        || at(i - 1).isSymbol('.')
+        || isFrom(i - 1)
+        || isKeyword(i)
+        || isWithin(i, "USING"));
   }
 
-  /** Returns whether a name stands in the list of a table's alias, as in {@code r(k)}. */
-  private boolean isDeclared(int i) {
-    int first = i;
-    while (at(first - 1).isSymbol(',') && at(first - 2).isIdentifier()) {
-      first -= 2;
-    }
-    return at(first - 1).isSymbol('(') && qualifiesBy(at(first - 2).value());
+  /** A type or a part of a date may be spelt like a column. */
+  private boolean isKeyword(int i) {
+    return (at(i - 1).isSymbol(':') && at(i - 2).isSymbol(':'))
+        || at(i + 1).kind() == Token.Kind.STRING
+        || is(i - 2, "INTERVAL", "EXTRACT")
+        || is(i + 1, "BY");
+  }
+
+  /** Returns whether tables follow. */
+  private boolean isFrom(int i) {
+    return is(i, "FROM", "JOIN", "TABLE")
+        && !is(i - 1, "DISTINCT")
+        && !isWithin(i, "EXTRACT", "TRIM", "SUBSTRING", "OVERLAY");
+  }
+
+  private boolean isWithin(int i, String... calls) {
+    return is(places.get(i).opening - 1, calls);
   }
 
   /** Returns whether it names columns by this table. */
   public boolean qualifiesBy(String table) {
-    return places(table).anyMatch(i -> at(i + 1).isSymbol('.'));
+    return find(table).anyMatch(i -> at(i + 1).isSymbol('.'));
   }
 
   /** Returns whether it asks for a role by name, as in {@code has_role('name')}. */
   public boolean hasRole(String role) {
-    return Stream.of("has_role", "pg_has_role")
-        .flatMapToInt(this::places)
-        .anyMatch(
-            i ->
-                tokens.stream()
-                    .skip(i)
-                    .takeWhile(token -> !token.closes())
-                    .anyMatch(
-                        token ->
-                            token.kind() == Token.Kind.STRING
-                                && token.value().equalsIgnoreCase(role)));
+    return findText(role).anyMatch(i -> isWithin(i, "HAS_ROLE", "PG_HAS_ROLE"));
   }
 
   /**
@@ -108,29 +113,43 @@ public final class PolicyText {
    * @param home the schema in which its names are looked up, ahead of {@code main}
    */
   public boolean uses(Securable object, String home) {
-    IntStream named = places(object.name());
+    String name = object.name();
     return switch (object.kind()) {
-      case VIEW -> named.anyMatch(i -> inSubquery.get(i) && isTable(i) && isIn(object, i, home));
+      case VIEW ->
+          IntStream.concat(
+                  find(name).filter(this::isTable),
+                  findText(name).filter(i -> isWithin(i, "QUERY_TABLE")))
+              .anyMatch(i -> isIn(object, i, home));
       case MACRO, TABLE_MACRO ->
-          named.anyMatch(i -> at(i + 1).isSymbol('(') && isIn(object, i, home));
+          find(name).anyMatch(i -> at(i + 1).isSymbol('(') && isIn(object, i, home));
       default -> false;
     };
   }
 
   private boolean isTable(int i) {
-    return is(i - 1, "FROM", "JOIN", "TABLE")
-        || Stream.of(',', '.', ':').anyMatch(at(i - 1)::isSymbol);
+    return places.get(i).inSubquery
+        && (isFrom(at(i - 1).opens() ? i - 2 : i - 1)
+            || Stream.of(',', '.', ':').anyMatch(at(i - 1)::isSymbol));
   }
 
+  /** What stands ahead of a call's dot is a schema, or else its first argument. */
   private boolean isIn(Securable object, int i, String home) {
-    Stream<String> schemas =
-        at(i - 1).isSymbol('.') ? Stream.of(at(i - 2).value()) : Stream.of(home, "main");
-    return schemas.anyMatch(object.parts().get(1)::equalsIgnoreCase);
+    String schema = object.parts().get(1);
+    boolean dotted = at(i - 1).isSymbol('.');
+    String written = is(i - 2, "MANGONEL") ? "main" : at(i - 2).value();
+    return (dotted && schema.equalsIgnoreCase(written))
+        || ((!dotted || at(i + 1).isSymbol('('))
+            && Stream.of(home, "main").anyMatch(schema::equalsIgnoreCase));
   }
 
-  private IntStream places(String name) {
+  private IntStream find(String name) {
     return IntStream.range(0, tokens.size())
         .filter(i -> at(i).isIdentifier() && at(i).value().equalsIgnoreCase(name));
+  }
+
+  private IntStream findText(String text) {
+    return IntStream.range(0, tokens.size())
+        .filter(i -> at(i).kind() == Token.Kind.STRING && at(i).value().equalsIgnoreCase(text));
   }
 
   private boolean is(int i, String... keywords) {

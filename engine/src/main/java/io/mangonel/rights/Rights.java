@@ -115,7 +115,7 @@ public record Rights(
     for (ViewPolicy policy : policies) {
       if (new PolicyText(policy.expression()).uses(object, policy.view().parts().get(1))) {
         throw new DeniedException(
-            "policy %s on %s uses %s: drop or replace the policy first"
+            "policy %s on %s uses %s: its owner must drop or replace it first"
                 .formatted(policy.name(), policy.view(), object));
       }
     }

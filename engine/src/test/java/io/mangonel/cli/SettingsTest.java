@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.mangonel.cli.demo.FreePorts;
+import io.mangonel.cli.settings.Settings;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -13,13 +15,19 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 
 /** Flags, environment and configuration file, and {@code config show}. */
 class SettingsTest {
@@ -193,7 +201,7 @@ class SettingsTest {
           slots = 0           | --slots must be at least 1, it is 0
           threads = -1        | --threads must be at least 1, it is -1
           executors = 65      | --executors must be from 1 to 64, it is 65
-          memory = 1KB        | --memory must be at least 64MB
+          memory = 1KB        | --memory must be at least 64MiB
           memory = much       | --memory must be a size like
           retry-ms = -1       | --retry-ms must be at least 0, it is -1
           timeout = 0s        | --timeout must be a time
@@ -204,6 +212,66 @@ class SettingsTest {
   void configShowNamesAValueThatNoCommandWouldTake(String line, String message) throws IOException {
     Files.writeString(file, "\n" + line.strip() + "\n");
     isRefused(run("config", "show"), message);
+  }
+
+  @Test
+  void aWrittenSwitchIsOnAlthoughItIsConfiguredToo() {
+    List<String> tried = new ArrayList<>();
+    for (List<String> command : commands(Main.commandLine(), List.of())) {
+      for (OptionSpec option : spec(Main.commandLine(command.getFirst()), command).options()) {
+        if (option.typeInfo().isBoolean() && !option.usageHelp() && !option.versionHelp()) {
+          String name = option.longestName();
+          List<String> arguments = Stream.concat(command.stream(), Stream.of(name)).toList();
+          CommandLine line = Main.commandLine(command.getFirst());
+          Main.use(
+              new Settings(Map.of(Settings.variable(name), "true"), Optional.empty(), arguments),
+              line);
+          spec(line, command).parser().collectErrors(true);
+          line.parseArgs(arguments.toArray(String[]::new));
+          assertThat(spec(line, command).findOption(name).<Boolean>getValue())
+              .as("%s", arguments)
+              .isTrue();
+          tried.add(name);
+        }
+      }
+    }
+    assertThat(tried).contains("--insecure", "--revoke", "--s3-path-style");
+  }
+
+  private static List<List<String>> commands(CommandLine line, List<String> path) {
+    List<List<String>> all = new ArrayList<>();
+    line.getSubcommands()
+        .forEach(
+            (name, below) -> {
+              List<String> longer = Stream.concat(path.stream(), Stream.of(name)).toList();
+              all.add(longer);
+              all.addAll(commands(below, longer));
+            });
+    return all;
+  }
+
+  private static CommandSpec spec(CommandLine root, List<String> command) {
+    CommandLine line = root;
+    for (String name : command) {
+      line = Objects.requireNonNull(line.getSubcommands().get(name));
+    }
+    return line.getCommandSpec();
+  }
+
+  @Test
+  void aWrittenStoreIsMeantInPlaceOfAConfiguredScheduler() {
+    environment.put("MANGONEL_URL", "127.0.0.1:" + FreePorts.next());
+    String state = "rocksdb:" + directory.resolve("state");
+    assertThat(run("users", "list", "--state", state).exitCode()).isZero();
+    assertThat(run("users", "rotate-keys", "--state", state).err())
+        .contains("neither users nor keys");
+    assertThat(run("users", "add", "ada", "--no-password", "--state", state).out()).contains(state);
+  }
+
+  @Test
+  void anEmptyEntryIsNotTheCurrentDirectory() {
+    assertThat(run("sql", "--data-dirs", "," + directory, "-c", "SELECT 1").err())
+        .contains("an empty entry");
   }
 
   private void isRefused(Outcome outcome, String message) {

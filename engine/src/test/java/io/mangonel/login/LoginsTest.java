@@ -148,7 +148,7 @@ class LoginsTest {
     String command =
         "standalone --executors 1 --port 0 --http-port 0 --dir server --data-dirs data --tls-ca ca.crt"
             + " --tls-cert node.crt --tls-key node.key --oidc-issuer URL --oidc-jwks URL/other-keys"
-            + " --oidc-audience mangonel --oidc-user-claim email --oidc-groups-claim teams"
+            + " --oidc-audience mangonel --oidc-user-claim email --oidc-groups-claim realm.teams"
             + " --oidc-admin-group operators";
     try (var server =
         MangonelProcess.start(own, own, List.of(command.replace("URL", issuer).split(" ", -1)))) {
@@ -156,7 +156,7 @@ class LoginsTest {
           .atMost(Duration.ofMinutes(2))
           .until(() -> server.output().endsWith("\n") || !server.process().isAlive());
       assertThat(server.output()).as(server.errors()).startsWith("ready");
-      String token = signed(key, "teams", List.of("operators"));
+      String token = signed(key, "realm", Map.of("teams", List.of("operators")));
       try (var client =
               MangonelClient.connect(
                   URI.create(Server.part(server.output().strip(), "flight=")).getAuthority(),
@@ -173,6 +173,7 @@ class LoginsTest {
     String token = signed(providerKey, "groups", List.of("sales"));
     assertThat(who(token)).isEqualTo("200 {name:eve@example.com,admin:false,groups:[sales]}");
     assertThat(who(signed(providerKey, "groups", "operators"))).contains("admin:true");
+    assertThat(who(signed(providerKey, "groups", List.of(1042)))).contains("groups:[1042]");
     for (ClientLogin login :
         List.of(
             cluster.tls().withToken(() -> token),
@@ -198,6 +199,7 @@ class LoginsTest {
             signed(providerKey, "nbf", 9_000_000_000L),
             signed(providerKey, "email", null),
             signed(providerKey, "email", 7),
+            signed(providerKey, "_claim_names", Map.of("groups", "src1")),
             signed(providerKey, "email", "root"),
             signed(providerKey, "email", "anonymous"),
             signed(providerKey, "email", "node"),

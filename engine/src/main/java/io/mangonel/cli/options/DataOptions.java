@@ -53,6 +53,10 @@ public final class DataOptions {
         next++;
         continue;
       }
+      if (directories.size() > 1 && directories.get(next).isBlank()) {
+        throw CommandFailure.usage(
+            "--data-dirs has an empty entry: write . for the current directory");
+      }
       int end = endOfName(directories, next);
       absolute.add(absolute(String.join(",", directories.subList(next, end))));
       next = end;

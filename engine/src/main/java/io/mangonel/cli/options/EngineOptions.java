@@ -72,7 +72,7 @@ public final class EngineOptions {
   static long memoryBytes(String memory) {
     long bytes = bytes("--memory", memory);
     if (bytes < MEMORY_BYTES_MIN) {
-      throw CommandFailure.usage("--memory must be at least 64MB, it is '" + memory + "'");
+      throw CommandFailure.usage("--memory must be at least 64MiB, it is '" + memory + "'");
     }
     return bytes;
   }

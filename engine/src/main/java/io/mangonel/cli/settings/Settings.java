@@ -33,7 +33,18 @@ public final class Settings implements IDefaultValueProvider {
   private final Map<String, String> environment;
   private final @Nullable ConfigFile file;
 
+  private final List<String> arguments;
+
   public Settings(Map<String, String> environment, Optional<ConfigFile> file) {
+    this(environment, file, List.of());
+  }
+
+  /**
+   * @param arguments of the command line, which has precedence
+   */
+  public Settings(
+      Map<String, String> environment, Optional<ConfigFile> file, List<String> arguments) {
+    this.arguments = arguments;
     this.environment = environment;
     this.file = file.orElse(null);
   }
@@ -48,9 +59,27 @@ public final class Settings implements IDefaultValueProvider {
 
   @Override
   public @Nullable String defaultValue(ArgSpec argument) {
-    return argument instanceof OptionSpec option
+    return argument instanceof OptionSpec option && !isOverruled(option)
         ? find(option).map(Setting::value).orElse(null)
         : null;
+  }
+
+  /**
+   * A written switch becomes the opposite of its default, so it must have none. A written store is
+   * meant in place of a configured scheduler.
+   */
+  private boolean isOverruled(OptionSpec option) {
+    return option.arity().min() == 0 && option.typeInfo().isBoolean()
+        ? isWritten(option.longestName())
+        : option.longestName().equals("--url")
+            && path(option.command()).startsWith("users.")
+            && isWritten("--state");
+  }
+
+  /** Returns whether the command line itself has an option. */
+  public boolean isWritten(String option) {
+    return arguments.stream()
+        .anyMatch(word -> word.equals(option) || word.startsWith(option + "="));
   }
 
   /** What the environment or the file says of {@code option}. */

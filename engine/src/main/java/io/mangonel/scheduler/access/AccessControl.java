@@ -112,7 +112,8 @@ public final class AccessControl {
       if (policy.view().equals(view)
           && new PolicyText(policy.expression()).qualifiesBy(view.name())) {
         throw new DeniedException(
-            "policy %s may name columns of %s by the view's name: first REPLACE it without that name"
+            ("policy %s may name columns of %s by the view's name: first REPLACE it without that"
+                    + " name, if need be by USING (NULL) until the view is renamed")
                 .formatted(policy.name(), view));
       }
     }

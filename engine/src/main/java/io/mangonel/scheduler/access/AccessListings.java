@@ -1,5 +1,7 @@
 package io.mangonel.scheduler.access;
 
+import io.mangonel.identity.StoredUser;
+import io.mangonel.rights.Asker;
 import io.mangonel.rights.Grant;
 import io.mangonel.rights.Grantee;
 import io.mangonel.rights.Privileges;
@@ -67,7 +69,7 @@ record AccessListings(AccessNames names, Privileges user) {
           case LIMITS ->
               (of.isEmpty() && user.isAdmin()
                       ? rights.quotas().stream()
-                      : effective(of.orElse(user)))
+                      : effective(limited(of.orElse(user))))
                   .map(
                       quota ->
                           row(
@@ -94,6 +96,15 @@ record AccessListings(AccessNames names, Privileges user) {
       user.requireAdmin("list the rights of others");
     }
     return grantee.equals(user.self()) ? user : Privileges.of(names.rights(), grantee);
+  }
+
+  /** An admin has only their own limits. */
+  private Privileges limited(Privileges of) {
+    String name = of.self().name();
+    return of.self().kind() == Grantee.Kind.USER
+            && names.users().find(name).filter(StoredUser::admin).isPresent()
+        ? Privileges.of(names.rights(), new Asker(name, Asker.Standing.ADMIN, List.of()))
+        : of;
   }
 
   private boolean concerns(Grantee grantee) {

@@ -11,6 +11,7 @@ import io.mangonel.planner.source.FileFormats;
 import io.mangonel.rights.DeniedException;
 import io.mangonel.rights.Grant;
 import io.mangonel.rights.Grantee;
+import io.mangonel.rights.Quota;
 import io.mangonel.rights.Rights;
 import io.mangonel.rights.Securable;
 import io.mangonel.rights.Securable.Kind;
@@ -71,31 +72,35 @@ record AccessNames(
     return all.stream().map(this::grantee).toList();
   }
 
-  /**
-   * Returns those whom a statement restricts. It would miss a role behind USER or GROUP, or a name
-   * that has lost its capitals.
-   */
+  /** Returns those whom a statement restricts. */
   List<Grantee> unmistaken(List<AccessStatement.Who> all) {
     List<Grantee> named = grantees(all);
-    for (Grantee one : named) {
-      if (one.kind() == Grantee.Kind.ROLE) {
-        continue;
-      }
-      List<Grantee> alike =
-          Stream.of(
-                  users.list().stream().map(stored -> Grantee.user(stored.name())),
-                  rights().roles().stream().map(Grantee::role),
-                  rights().grants().stream().map(Grant::to))
-              .flatMap(some -> some)
-              .filter(other -> other.name().equalsIgnoreCase(one.name()))
-              .toList();
-      if (!alike.isEmpty() && !alike.contains(one)) {
-        throw new DeniedException(
-            "%s is unknown, but there is %s: write its kind, and quote a name with capitals"
-                .formatted(one, alike.getFirst()));
-      }
-    }
+    named.forEach(this::requireUnmistaken);
     return named;
+  }
+
+  /** A restriction would miss a role behind USER or GROUP, or a name that has lost its capitals. */
+  void requireUnmistaken(Grantee named) {
+    List<Grantee> alike =
+        Stream.of(
+                Stream.of(Grantee.PUBLIC),
+                users.list().stream().map(stored -> Grantee.user(stored.name())),
+                rights().roles().stream().map(Grantee::role),
+                rights().grants().stream().map(Grant::to),
+                rights().quotas().stream().map(Quota::of),
+                rights().policies().stream()
+                    .flatMap(
+                        policy -> Stream.concat(policy.to().stream(), policy.except().stream())))
+            .flatMap(some -> some)
+            .filter(other -> other.kind() != Grantee.Kind.DROPPED_USER)
+            .filter(other -> other.name().equalsIgnoreCase(named.name()))
+            .toList();
+    if (!alike.isEmpty() && !alike.contains(named)) {
+      throw new DeniedException(
+          ("%s is unknown, but there is %s: write that one's kind and quote capitals, or first"
+                  + " grant something to the one that you mean")
+              .formatted(named, alike.getFirst()));
+    }
   }
 
   Stream<Securable> objects(AccessStatement.Target target) {

@@ -99,11 +99,13 @@ record AccountChanges(AccessNames names, Privileges user) {
   private Predicate<ViewPolicy> restricting(Grantee gone) {
     Privileges with = Privileges.of(names.rights(), gone);
     Privileges without = Privileges.of(names.rights().without(gone), gone);
+    Predicate<Grantee> lost =
+        who -> who.equals(gone) || (with.includes(who) && !without.includes(who));
+    List<String> roles =
+        names.rights().roles().stream().filter(role -> lost.test(Grantee.role(role))).toList();
     return policy ->
-        (policy.isMask() ? policy.to() : policy.except())
-            .stream()
-                .anyMatch(
-                    who -> who.equals(gone) || (with.includes(who) && !without.includes(who)));
+        (policy.isMask() ? policy.to() : policy.except()).stream().anyMatch(lost)
+            || roles.stream().anyMatch(new PolicyText(policy.expression())::hasRole);
   }
 
   private boolean isSelf(String name) {
@@ -160,8 +162,7 @@ record AccountChanges(AccessNames names, Privileges user) {
     requireNoPolicy(
         role,
         restricting(role)
-            .or(policy -> policy.to().contains(role) || policy.except().contains(role))
-            .or(policy -> new PolicyText(policy.expression()).hasRole(role.name())));
+            .or(policy -> policy.to().contains(role) || policy.except().contains(role)));
     return rights.without(role).without(object).withRoles(role.name()::equals, List.of());
   }
 
@@ -226,6 +227,7 @@ record AccountChanges(AccessNames names, Privileges user) {
               + "\": quote a name with capitals, and first grant something to a user of your"
               + " identity provider");
     }
+    names.requireUnmistaken(of);
     return names
         .rights()
         .withQuotas(

@@ -111,15 +111,6 @@ record ObjectChanges(AccessNames names, Access access, Trial trial) {
   /** A REVOKE that changes nothing for somebody must not look as if it had closed something. */
   private static void requireNotHeld(Grant grant, Rights left) {
     Privileges holder = Privileges.of(left, grant.to());
-    for (Grant held : holder.grants()) {
-      if (held.privilege() == grant.privilege()
-          && !held.on().equals(grant.on())
-          && grant.on().contains(held.on())) {
-        throw new DeniedException(
-            "%s has %s on %s, and not on all of %s: revoke that"
-                .formatted(held.to(), held.privilege(), held.on(), grant.on()));
-      }
-    }
     boolean whole =
         grant.on().kind() == Securable.Kind.PATH
             ? holder.mayUse(grant.privilege(), grant.on().name())
@@ -135,6 +126,15 @@ record ObjectChanges(AccessNames names, Access access, Trial trial) {
               + " on "
               + grant.on()
               + " through a role, ownership or a wider grant: find that with SHOW GRANTS FOR, and revoke it");
+    }
+    for (Grant held : holder.grants()) {
+      if (held.privilege() == grant.privilege()
+          && !held.on().equals(grant.on())
+          && grant.on().contains(held.on())) {
+        throw new DeniedException(
+            "%s has %s on %s, and not on all of %s: revoke that"
+                .formatted(held.to(), held.privilege(), held.on(), grant.on()));
+      }
     }
   }
 
