@@ -193,7 +193,9 @@ public final class Main {
    */
   public static int run(Object root, String... args) {
     ServerLogging.silence();
-    return withConventions(new CommandLine(root)).execute(args);
+    CommandLine line = withConventions(new CommandLine(root));
+    use(new Settings(System.getenv(), Optional.empty(), List.of(args)), line);
+    return line.execute(args);
   }
 
   /**

@@ -66,7 +66,7 @@ final class UsersCommand {
         names = "--state",
         paramLabel = "S",
         description =
-            "As for the scheduler; unused with --url. Default: rocksdb:state below --dir.")
+            "As for the scheduler; unused beside a written --url. Default: rocksdb:state below --dir.")
     private @Nullable String state;
 
     private String state() {

@@ -72,12 +72,14 @@ final class OidcTokens {
           && String.valueOf(claims.getClaim("email_verified")).equals("false")) {
         return new LoginOutcome.Refused("the token's email address is not verified");
       }
-      if (find(claims.getClaims(), "_claim_names." + provider.groupsClaim()) != null) {
+      Object listed = find(claims.getClaims(), provider.groupsClaim());
+      if (listed == null
+          && find(claims.getClaims(), "_claim_names." + provider.groupsClaim()) != null) {
         // A group may bring a mask or a limit, so its absence must be certain.
         return new LoginOutcome.Refused(
             "the token only refers to its groups: let the provider send those of this application");
       }
-      List<String> groups = groups(find(claims.getClaims(), provider.groupsClaim()));
+      List<String> groups = groups(listed);
       boolean admin = groups.stream().anyMatch(group -> group.equals(provider.adminGroup()));
       Instant end =
           claims

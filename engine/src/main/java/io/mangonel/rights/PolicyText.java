@@ -7,6 +7,8 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -18,7 +20,12 @@ import java.util.stream.Stream;
 public final class PolicyText {
   private static final Token NONE = new Token(Token.Kind.SYMBOL, 0, 0, " ");
 
-  /** Without a column of this name, DuckDB takes it for a function. */
+  /** Without a column of such a name, DuckDB takes it for a function. */
+  private static final Pattern FUNCTIONS =
+      Pattern.compile(
+          "(?i)user|session_user|current_(user|role|date|time|timestamp|schema|catalog)");
+
+  /** The one of them that the tables of a subquery are likely to have, too. */
   private static final String USER = "user";
 
   /**
@@ -60,7 +67,7 @@ public final class PolicyText {
         .filter(
             column ->
                 find(column)
-                    .filter(i -> places.get(i).inSubquery || column.equalsIgnoreCase(USER))
+                    .filter(i -> places.get(i).inSubquery || FUNCTIONS.matcher(column).matches())
                     .anyMatch(this::isBareColumn))
         .findFirst();
   }
@@ -82,7 +89,9 @@ public final class PolicyText {
   private boolean isKeyword(int i) {
     return (at(i - 1).isSymbol(':') && at(i - 2).isSymbol(':'))
         || at(i + 1).kind() == Token.Kind.STRING
-        || is(i - 2, "INTERVAL", "EXTRACT")
+        || (is(i - 2, "EXTRACT") && at(i - 1).opens())
+        || (is(i - 2, "INTERVAL")
+            && Set.of(Token.Kind.NUMBER, Token.Kind.STRING).contains(at(i - 1).kind()))
         || is(i + 1, "BY");
   }
 
@@ -104,7 +113,9 @@ public final class PolicyText {
 
   /** Returns whether it asks for a role by name, as in {@code has_role('name')}. */
   public boolean hasRole(String role) {
-    return findText(role).anyMatch(i -> isWithin(i, "HAS_ROLE", "PG_HAS_ROLE"));
+    return findText(role)
+        .flatMap(text -> IntStream.iterate(text, i -> i >= 0, i -> places.get(i).opening - 1))
+        .anyMatch(i -> isWithin(i, "HAS_ROLE", "PG_HAS_ROLE"));
   }
 
   /**

@@ -57,23 +57,21 @@ public final class Settings implements IDefaultValueProvider {
     return option.replaceFirst("^-+", "");
   }
 
+  /** A written switch becomes the opposite of its default, so it gets none. */
   @Override
   public @Nullable String defaultValue(ArgSpec argument) {
-    return argument instanceof OptionSpec option && !isOverruled(option)
+    return argument instanceof OptionSpec option
+            && !(option.typeInfo().isBoolean() && isWritten(option.longestName()))
         ? find(option).map(Setting::value).orElse(null)
         : null;
   }
 
-  /**
-   * A written switch becomes the opposite of its default, so it must have none. A written store is
-   * meant in place of a configured scheduler.
-   */
+  /** A written store is meant in place of a configured scheduler. */
   private boolean isOverruled(OptionSpec option) {
-    return option.arity().min() == 0 && option.typeInfo().isBoolean()
-        ? isWritten(option.longestName())
-        : option.longestName().equals("--url")
-            && path(option.command()).startsWith("users.")
-            && isWritten("--state");
+    return option.longestName().equals("--url")
+        && option.command().findOption("--state") != null
+        && path(option.command()).startsWith("users.")
+        && (isWritten("--state") || isWritten("--dir"));
   }
 
   /** Returns whether the command line itself has an option. */
@@ -84,7 +82,7 @@ public final class Settings implements IDefaultValueProvider {
 
   /** What the environment or the file says of {@code option}. */
   public Optional<Setting> find(OptionSpec option) {
-    if (!isSettable(option)) {
+    if (!isSettable(option) || isOverruled(option)) {
       return Optional.empty();
     }
     String variable = variable(option.longestName());

@@ -87,15 +87,15 @@ record AccessNames(
                 users.list().stream().map(stored -> Grantee.user(stored.name())),
                 rights().roles().stream().map(Grantee::role),
                 rights().grants().stream().map(Grant::to),
-                rights().quotas().stream().map(Quota::of),
-                rights().policies().stream()
-                    .flatMap(
-                        policy -> Stream.concat(policy.to().stream(), policy.except().stream())))
+                rights().quotas().stream().map(Quota::of))
             .flatMap(some -> some)
             .filter(other -> other.kind() != Grantee.Kind.DROPPED_USER)
             .filter(other -> other.name().equalsIgnoreCase(named.name()))
             .toList();
-    if (!alike.isEmpty() && !alike.contains(named)) {
+    boolean restricted =
+        rights().policies().stream()
+            .anyMatch(policy -> policy.to().contains(named) || policy.except().contains(named));
+    if (!alike.isEmpty() && !alike.contains(named) && !restricted) {
       throw new DeniedException(
           ("%s is unknown, but there is %s: write that one's kind and quote capitals, or first"
                   + " grant something to the one that you mean")

@@ -170,7 +170,7 @@ record AccountChanges(AccessNames names, Privileges user) {
     for (ViewPolicy policy : names.rights().policies()) {
       if (naming.test(policy)) {
         throw new DeniedException(
-            "policy %s on %s names %s or one of %s roles: drop or replace it first"
+            "policy %s on %s names %s or one of %s roles: drop or replace it first, or end that membership"
                 .formatted(
                     policy.name(),
                     policy.view(),

@@ -264,7 +264,8 @@ record ObjectChanges(AccessNames names, Access access, Trial trial) {
     if (column.isPresent()) {
       throw new DeniedException(
           ("write the column %1$s with its table, as in %2$s.%1$s or other.%1$s: alone it could"
-                  + " come to mean something else when a table's columns change")
+                  + " come to mean something else when a table's columns change. For the reader's"
+                  + " name write current_user, and for a schema mangonel.name")
               .formatted(column.get(), view.name()));
     }
   }
