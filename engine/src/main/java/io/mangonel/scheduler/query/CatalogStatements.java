@@ -200,7 +200,6 @@ public final class CatalogStatements {
                     clock.nowMs()));
   }
 
-  /** As in DuckDB, DROP MACRO takes a table macro if there is no other of the name. */
   Answer<Submission> drop(StatementRequest statement, PlanResult.Drop drop) {
     var by =
         new Catalog.Dropper(
@@ -208,25 +207,26 @@ public final class CatalogStatements {
     if (catalog.wasDropped(drop.kind(), drop.name(), by)) {
       return answer(new CatalogOutcome.Done()); // Not the next one of the name.
     }
-    List<PlanResult.Drop> meant =
-        drop.kind() == DefinitionKind.MACRO
-            ? List.of(
-                drop,
-                new PlanResult.Drop(
-                    DefinitionKind.TABLE_MACRO,
-                    drop.schema(),
-                    drop.name(),
-                    drop.ifExists(),
-                    drop.cascade()))
-            : List.of(drop);
-    return drop(
-        statement,
-        meant.stream()
-            .filter(
-                each -> isTemporary(statement, each) || isShared(each, schemaOf(statement, each)))
-            .findFirst()
-            .orElse(drop),
-        by);
+    return drop(statement, meant(statement, drop), by);
+  }
+
+  /** As in DuckDB, DROP MACRO takes a table macro if there is no other of the name. */
+  private PlanResult.Drop meant(StatementRequest statement, PlanResult.Drop drop) {
+    if (drop.kind() != DefinitionKind.MACRO || exists(statement, drop)) {
+      return drop;
+    }
+    var table =
+        new PlanResult.Drop(
+            DefinitionKind.TABLE_MACRO,
+            drop.schema(),
+            drop.name(),
+            drop.ifExists(),
+            drop.cascade());
+    return exists(statement, table) ? table : drop;
+  }
+
+  private boolean exists(StatementRequest statement, PlanResult.Drop drop) {
+    return isTemporary(statement, drop) || isShared(drop, schemaOf(statement, drop));
   }
 
   private Answer<Submission> drop(
