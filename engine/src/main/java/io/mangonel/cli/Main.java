@@ -12,6 +12,7 @@ import io.mangonel.cli.terminal.Printable;
 import io.mangonel.memory.MemoryCeiling;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +23,7 @@ import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.MissingParameterException;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
@@ -149,8 +151,10 @@ public final class Main {
   }
 
   /** Runs the command with the settings that its arguments and {@code environment} lead to. */
-  static int execute(CommandLine line, Map<String, String> environment, String... args) {
+  static int execute(CommandLine line, Map<String, String> environment, String... written) {
+    String[] args;
     try {
+      args = expanded(written);
       Optional<ConfigFile> file = ConfigFile.find(List.of(args), environment);
       for (CommandLine command : line.getSubcommands().values()) {
         if (file.isPresent() && command.getMixins().get("listen") instanceof ListenOptions listen) {
@@ -164,7 +168,25 @@ public final class Main {
       line.getErr().println("error: " + failure.getMessage());
       return failure.exitCode();
     }
-    return line.execute(args);
+    return line.setExpandAtFiles(false).execute(args);
+  }
+
+  /**
+   * Replaces each {@code @file} by its words, so that they count as written for the settings too.
+   */
+  private static String[] expanded(String... args) {
+    if (Arrays.stream(args).noneMatch(word -> word.startsWith("@"))) {
+      return args;
+    }
+    try {
+      return new CommandLine(CommandSpec.create())
+          .setUnmatchedArgumentsAllowed(true)
+          .parseArgs(args)
+          .expandedArgs()
+          .toArray(String[]::new);
+    } catch (CommandLine.InitializationException unreadable) {
+      throw CommandFailure.usage(String.valueOf(unreadable.getMessage()));
+    }
   }
 
   /** Makes {@code settings} the defaults of all its options. */

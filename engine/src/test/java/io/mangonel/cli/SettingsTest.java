@@ -269,6 +269,37 @@ class SettingsTest {
   }
 
   @Test
+  void wordsFromAFileCountAsWritten() throws IOException {
+    environment.put("MANGONEL_URL", "127.0.0.1:" + FreePorts.next());
+    Path words =
+        Files.writeString(directory.resolve("words"), "--state rocksdb:" + directory + "/state");
+    assertThat(run("users", "list", "@" + words).exitCode()).isZero();
+
+    Path other = Files.writeString(directory.resolve("other.properties"), "slotz = 1");
+    Files.writeString(words, "--config " + other);
+    assertThat(run("config", "show", "@" + words).err()).contains("no setting 'slotz'");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          user = ada         | --tls-cert=mine --tls-key=key | --tls-cert mine cannot be read
+          token-file = other | --tls-cert=mine --tls-key=key | --tls-cert mine cannot be read
+          user = ada         | --token-file=mine             | --token-file mine cannot be read
+          password-file = pw | --token-file=mine             | --token-file mine cannot be read
+          token-file = other | --user=ada --password-file=pw | --password-file pw
+          password-file = pw | --user=ada                    | --password-file pw
+          """)
+  void aWrittenLoginIsMeantInPlaceOfAConfiguredOne(
+      String configured, String written, String message) throws IOException {
+    Files.writeString(file, configured);
+    String command = "jobs list --url=127.0.0.1:" + FreePorts.next() + " " + written;
+    assertThat(run(command.split(" ", -1)).err()).contains(message);
+  }
+
+  @Test
   void anEmptyEntryIsNotTheCurrentDirectory() {
     assertThat(run("sql", "--data-dirs", "," + directory, "-c", "SELECT 1").err())
         .contains("an empty entry");

@@ -66,12 +66,22 @@ public final class Settings implements IDefaultValueProvider {
         : null;
   }
 
-  /** A written store is meant in place of a configured scheduler. */
+  /**
+   * A written store is meant in place of a configured scheduler, and a written way to log in in
+   * place of a configured one.
+   */
   private boolean isOverruled(OptionSpec option) {
-    return option.longestName().equals("--url")
-        && option.command().findOption("--state") != null
-        && path(option.command()).startsWith("users.")
-        && (isWritten("--state") || isWritten("--dir"));
+    CommandSpec command = option.command();
+    return switch (option.longestName()) {
+      case "--url" ->
+          command.findOption("--state") != null
+              && path(command).startsWith("users.")
+              && (isWritten("--state") || isWritten("--dir"));
+      case "--user", "--password-file" ->
+          !isWritten("--user") && (isWritten("--token-file") || isWritten("--tls-cert"));
+      case "--token-file" -> isWritten("--user") || isWritten("--tls-cert");
+      default -> false;
+    };
   }
 
   /** Returns whether the command line itself has an option. */
