@@ -21,8 +21,12 @@ public final class Meanings {
   /** Sessions whose last meaning is remembered. */
   private static final int SESSIONS_MAX = 1_000;
 
+  /** Their variables and temporary definitions together. */
+  private static final long CHARACTERS_MAX = 8L << 20;
+
   private final StateBackend backend;
-  private final LruCache<String, Optional<Session>> last = new LruCache<>(SESSIONS_MAX);
+  private final LruCache<String, Optional<Session>> last =
+      new LruCache<>(SESSIONS_MAX, CHARACTERS_MAX, own -> own.map(Meanings::characters).orElse(0L));
   private final Catalog catalog;
   private final Sessions sessions;
   private volatile String timeZone;
@@ -91,6 +95,11 @@ public final class Meanings {
     return catalog
         .lastKnown()
         .map(known -> new Meaning(known.definitions(), own, timeZone, known.rights()));
+  }
+
+  private static long characters(Session session) {
+    return session.settings().values().stream().mapToLong(String::length).sum()
+        + session.temporary().stream().mapToLong(each -> each.createSql().length()).sum();
   }
 
   /** A page begins with the key itself, if there is one. */

@@ -341,7 +341,7 @@ final class JobLifecycle {
         record instanceof TerminalRecord.Finished(var parts, _)
             && parts.stream().anyMatch(part -> !part.output().files().isEmpty());
     retention.keep(
-        job.id, job.endChange, job.request.sql().length() + job.log().size(), files, nowMs);
+        job.id, job.endChange, job.request.characters() + job.log().size(), files, nowMs);
     if (job.graph != null) {
       cancel(job, job.graph.running());
     }

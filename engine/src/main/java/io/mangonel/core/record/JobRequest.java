@@ -146,6 +146,11 @@ public record JobRequest(
     return value == null || !value.matches("[0-9]{1,18}") ? Long.MAX_VALUE : Long.parseLong(value);
   }
 
+  /** Returns the length of what can be large in it: the statement, and the session's variables. */
+  public long characters() {
+    return sql.length() + settings.values().stream().mapToLong(String::length).sum();
+  }
+
   /** Returns when the timeout ends, or {@link Long#MAX_VALUE} if there is none. */
   public long deadlineMs() {
     boolean ends = timeoutMs > 0 && timeoutMs < Long.MAX_VALUE - submittedAtMs;

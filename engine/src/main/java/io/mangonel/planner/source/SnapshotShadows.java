@@ -69,11 +69,16 @@ public final class SnapshotShadows {
       boolean divided,
       boolean checksLinks) {}
 
-  /** A listing with those of its files that each statement must check again. */
-  private record Known(Listing listing, List<String> foreign) {
+  /**
+   * A listing with those of its files that each statement must check again.
+   *
+   * @param checks of the filter under which it is kept, each about as large as a span
+   */
+  private record Known(Listing listing, List<String> foreign, long checks) {
     long weight() {
       TableRead read = listing.read();
-      return read.keys().stream().mapToLong(keys -> keys.files().size()).sum()
+      return checks / SPANS_PER_FILE
+          + read.keys().stream().mapToLong(keys -> keys.files().size()).sum()
           + read.positions().size()
           + read.fields().size()
           + listing.partitions().size() / SPANS_PER_FILE
@@ -239,7 +244,9 @@ public final class SnapshotShadows {
     snapshot
         .storage()
         .foreign()
-        .ifPresent(foreign -> listings.put(question, new Known(listing, foreign)));
+        .ifPresent(
+            foreign ->
+                listings.put(question, new Known(listing, foreign, question.filter.checks())));
     return listing;
   }
 

@@ -11,6 +11,15 @@ public sealed interface RowFilter {
     return new All(List.of());
   }
 
+  /** Returns the number of its comparisons. */
+  default long checks() {
+    return switch (this) {
+      case All(var filters) -> filters.stream().mapToLong(RowFilter::checks).sum();
+      case Any(var filters) -> filters.stream().mapToLong(RowFilter::checks).sum();
+      case Check _ -> 1;
+    };
+  }
+
   /** All of these hold. */
   record All(List<RowFilter> filters) implements RowFilter {}
 

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * oldest first, and read from the store on demand. It is thread-safe.
  */
 public final class JobDirectory {
-  private record Kept(JobId job, long planBytes) {}
+  private record Kept(JobId job, long bytes) {}
 
   private final Map<JobId, TrackedJob> jobs = new ConcurrentHashMap<>();
   private final Map<JobId, TrackedJob> foreign = new ConcurrentHashMap<>();
@@ -27,7 +27,7 @@ public final class JobDirectory {
   /** The newest always stays, because its client is about to read it. */
   private final LruCache<JobId, Kept> ended =
       new LruCache<>(
-          ShellLimits.ENDED_IN_MEMORY_MAX, ShellLimits.ENDED_PLAN_BYTES_MAX, Kept::planBytes);
+          ShellLimits.ENDED_IN_MEMORY_MAX, ShellLimits.ENDED_PLAN_BYTES_MAX, Kept::bytes);
 
   private final StoredState store;
   private volatile boolean leaving;
@@ -84,8 +84,8 @@ public final class JobDirectory {
         onEnd.accept(job);
       }
       job.forgetOrigin();
-      long planBytes = job.plan().map(PlannedQuery::heapBytes).orElse(0L);
-      for (Kept gone : ended.put(id, new Kept(id, planBytes))) {
+      long bytes = job.plan().map(PlannedQuery::heapBytes).orElse(0L) + job.request().characters();
+      for (Kept gone : ended.put(id, new Kept(id, bytes))) {
         if (!gone.job.equals(id)) { // A second end only replaces its entry.
           jobs.remove(gone.job);
         }

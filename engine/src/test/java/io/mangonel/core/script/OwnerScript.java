@@ -372,6 +372,7 @@ final class OwnerScript {
             JobRequest.FOR_NEW_PLAN)) {
       terms.put(term, w.named(term.substring(JobRequest.TERM.length()), ""));
     }
+    terms.put("variable", "v".repeat(Integer.parseInt(w.named("variable-bytes", "0"))));
     terms.values().removeIf(String::isEmpty);
     return new JobRequest(
         w.named("sql", "x").repeat(size),
