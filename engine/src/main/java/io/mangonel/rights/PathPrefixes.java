@@ -4,18 +4,22 @@ import io.mangonel.objectstore.ObjectUrl;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /** Granted directories, files and URL prefixes. Only whole segments match. */
 public final class PathPrefixes {
   private final List<String> urls;
   private final List<Path> written;
-  private final List<Path> real;
+
+  /** Only the prefixes that are needed are looked up on disk. */
+  private final Map<Path, Path> real = new ConcurrentHashMap<>();
 
   PathPrefixes(List<String> prefixes) {
     this.urls = prefixes.stream().filter(ObjectUrl::isUrl).toList();
     this.written =
         prefixes.stream().filter(prefix -> !ObjectUrl.isUrl(prefix)).map(Path::of).toList();
-    this.real = written.stream().map(PathPrefixes::real).toList();
   }
 
   /**
@@ -32,9 +36,12 @@ public final class PathPrefixes {
       return false;
     }
     Path file = Path.of(path.replaceFirst("^file:(//)?", ""));
+    List<Path> above = written.stream().filter(file::startsWith).toList();
     return file.equals(file.normalize())
-        && written.stream().anyMatch(file::startsWith)
-        && real.stream().anyMatch(real(file)::startsWith);
+        && !above.isEmpty()
+        && Stream.concat(above.stream(), written.stream())
+            .map(prefix -> real.computeIfAbsent(prefix, PathPrefixes::real))
+            .anyMatch(real(file)::startsWith);
   }
 
   /** Returns whether one granted prefix lies below another, by their texts alone. */

@@ -248,12 +248,19 @@ public final class Privileges {
   private boolean mayInclude(Grantee grantee) {
     return includes(grantee)
         || (groupsUnknown
-            && (grantee.kind() == Grantee.Kind.GROUP
-                || rights.grants().stream()
-                    .map(Grant::to)
-                    .filter(to -> to.kind() == Grantee.Kind.GROUP)
-                    .distinct()
-                    .anyMatch(group -> of(rights, group).includes(grantee))));
+            && (grantee.kind() == Grantee.Kind.GROUP || inAllGroups().includes(grantee)));
+  }
+
+  private Privileges inAllGroups() {
+    return new Privileges(
+        rights,
+        self,
+        false,
+        rights.grants().stream()
+            .map(Grant::to)
+            .filter(to -> to.kind() == Grantee.Kind.GROUP)
+            .map(Grantee::name)
+            .toList());
   }
 
   /**

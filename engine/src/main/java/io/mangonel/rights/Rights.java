@@ -1,5 +1,6 @@
 package io.mangonel.rights;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -133,15 +134,18 @@ public record Rights(
    */
   public Rights without(Grantee gone) {
     Rights left = this;
+    var dropped = new Grantee(Grantee.Kind.DROPPED_USER, gone.name());
+    var ownerships = new ArrayList<Grant>();
     for (Grant grant : grants) {
       if (grant.to().equals(gone) && grant.privilege() == Privilege.OWNER) {
-        left =
-            grant.on().kind() == Securable.Kind.SECRET
-                ? left.without(grant.on())
-                : left.withOwner(grant.on(), new Grantee(Grantee.Kind.DROPPED_USER, gone.name()));
+        if (grant.on().kind() == Securable.Kind.SECRET) {
+          left = left.without(grant.on());
+        } else {
+          ownerships.add(new Grant(dropped, Privilege.OWNER, grant.on()));
+        }
       }
     }
-    return left.withGrants(grant -> grant.to().equals(gone), List.of())
+    return left.withGrants(grant -> grant.to().equals(gone), ownerships)
         .withQuotas(quota -> quota.of().equals(gone), List.of())
         .withPolicies(_ -> true, policies.stream().map(policy -> policy.without(gone)).toList());
   }

@@ -1,8 +1,6 @@
 package io.mangonel.planner.text;
 
 import io.mangonel.planner.text.TextEdits.Range;
-import java.nio.charset.StandardCharsets;
-import java.util.BitSet;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -86,20 +84,8 @@ public final class ErrorText {
     return Optional.of(new Range(start, sql.offsetByCodePoints(start, marks)));
   }
 
-  /**
-   * DuckDB counts bytes of UTF-8, and one for each of the {@link UnicodeSpaces}. An offset beyond
-   * the text is its end.
-   */
+  /** Converts one position; {@link ByteOffsets} converts many. */
   public static int characterOf(String sql, int byteOffset) {
-    BitSet spaces = UnicodeSpaces.replacedIn(sql);
-    int bytes = 0;
-    int i = 0;
-    while (i < sql.length() && bytes < byteOffset) {
-      int codePoint = sql.codePointAt(i);
-      bytes +=
-          spaces.get(i) ? 1 : Character.toString(codePoint).getBytes(StandardCharsets.UTF_8).length;
-      i += Character.charCount(codePoint);
-    }
-    return i;
+    return new ByteOffsets(sql).characterOf(byteOffset);
   }
 }

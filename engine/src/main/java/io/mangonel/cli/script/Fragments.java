@@ -91,13 +91,20 @@ public final class Fragments {
       openLine = linesRead;
     }
     open.append(line).append(lineEnd);
-    if (line.contains(awaited)) {
+    if (mayClose(line)) {
       awaited = "";
     }
     // Nothing else can end one.
     if (awaited.isEmpty() && line.indexOf(';') >= 0 && endsStatement()) {
       takeStatements(false);
     }
+  }
+
+  /** A doubled quote closes nothing, unless a backslash may take its first half. */
+  private boolean mayClose(String line) {
+    boolean quoted = awaited.equals("'") || awaited.equals("\"");
+    return (quoted && !line.contains("\\" + awaited) ? line.replace(awaited + awaited, "") : line)
+        .contains(awaited);
   }
 
   private void clear() {
@@ -118,11 +125,15 @@ public final class Fragments {
           case NOTHING -> "";
           case STRING -> "'";
           case QUOTED_IDENTIFIER -> "\"";
-          case DOLLAR_QUOTE -> "$";
+          case DOLLAR_QUOTE -> fenceAt(scanned + tokens.getLast().start());
           case COMMENT -> "*/";
         };
     scanned = awaited.isEmpty() ? open.length() : scanned + tokens.getLast().start();
     return tokens.stream().anyMatch(token -> token.isSymbol(';'));
+  }
+
+  private String fenceAt(int start) {
+    return open.substring(start, open.indexOf("$", start + 1) + 1);
   }
 
   private void takeStatements(boolean all) {

@@ -1,5 +1,6 @@
 package io.mangonel.executor.task;
 
+import com.google.common.base.Suppliers;
 import io.mangonel.core.task.Failure;
 import io.mangonel.input.FilePin;
 import io.mangonel.planner.source.ColumnChunks.Demand;
@@ -18,6 +19,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -46,12 +48,14 @@ final class ObjectDemands {
 
   private final StagePlan plan;
   private final int task;
+  private final Supplier<Set<String>> words;
   private Reach reach;
   private int round;
 
   ObjectDemands(StagePlan plan, int task) {
     this.plan = plan;
     this.task = task;
+    this.words = Suppliers.memoize(() -> wordsOf(plan));
     boolean limited =
         plan.inputs().stream()
             .anyMatch(
@@ -168,15 +172,17 @@ final class ObjectDemands {
   /** A statement that runs whole is expected to read the columns that it names. */
   private void addView(StageInput.FileView view, List<Demand> demands) {
     if (reach == Reach.EXPECTED && view.function().equals(TaskSql.READ_PARQUET)) {
-      Set<String> words =
-          Stream.concat(Stream.of(plan.sql()), plan.catalog().stream())
-              .flatMap(sql -> Tokens.of(sql).stream())
-              .filter(Token::isName)
-              .map(token -> token.value().toLowerCase(Locale.ROOT))
-              .collect(Collectors.toSet());
-      view.files().forEach(pin -> demands.add(new Demand(pin, words, null)));
+      view.files().forEach(pin -> demands.add(new Demand(pin, words.get(), null)));
     } else if (reach == Reach.EXPECTED && readsFooters(view)) {
       view.files().forEach(pin -> demands.add(new Demand(pin, Set.of(), null)));
     }
+  }
+
+  private static Set<String> wordsOf(StagePlan plan) {
+    return Stream.concat(Stream.of(plan.sql()), plan.catalog().stream())
+        .flatMap(sql -> Tokens.of(sql).stream())
+        .filter(Token::isName)
+        .map(token -> token.value().toLowerCase(Locale.ROOT))
+        .collect(Collectors.toSet());
   }
 }

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Makes a decoded table of Parquet files. */
 record ParquetDecoder(DecodedWriter writer, DecodingDemand.Order order) {
@@ -24,7 +25,7 @@ record ParquetDecoder(DecodedWriter writer, DecodingDemand.Order order) {
     try {
       columns = copy(columns);
     } catch (SQLException failed) {
-      List<Column> readable = columns.stream().filter(this::isReadable).toList();
+      List<Column> readable = readable(columns);
       if (readable.size() == columns.size() || !hasNeeded(readable)) {
         throw failed;
       }
@@ -82,12 +83,27 @@ record ParquetDecoder(DecodedWriter writer, DecodingDemand.Order order) {
     return columns;
   }
 
-  /** A column may have a hole, be damaged, or be missing from a file. */
-  private boolean isReadable(Column column) {
+  /**
+   * A column may have a hole, be damaged, or be missing from a file. They are tried in halves,
+   * because each try reads the footers of all.
+   */
+  private List<Column> readable(List<Column> columns) {
+    if (areReadable(columns)) {
+      return columns;
+    }
+    int half = columns.size() / 2;
+    return half == 0
+        ? List.of()
+        : Stream.of(columns.subList(0, half), columns.subList(half, columns.size()))
+            .flatMap(some -> readable(some).stream())
+            .toList();
+  }
+
+  private boolean areReadable(List<Column> columns) {
     try {
       var _ =
           writer.matching(
-              List.of(column), each -> "max(hash(" + DecodedWriter.name(each) + ")) > 0", call());
+              columns, each -> "max(hash(" + DecodedWriter.name(each) + ")) > 0", call());
       return true;
     } catch (SQLException unreadable) {
       return false;

@@ -413,6 +413,7 @@ final class Rewriting {
       TextEdits edits, ParsedStatement parsed, Function<Shadow, String> naming)
       throws RejectedException, SQLException {
     List<Range> qualifiers = new ArrayList<>();
+    Set<List<String>> unaliased = new HashSet<>();
     for (TableName name : parsed.names()) {
       if (context.definitions().attached(name.parts().getFirst()).isEmpty()) {
         continue;
@@ -432,7 +433,7 @@ final class Rewriting {
           name.range().start(),
           name.range().end(),
           table + (name.alias() ? "" : " AS " + Sql.identifier(name.parts().getLast())));
-      if (!name.alias()) {
+      if (!name.alias() && unaliased.add(name.parts())) {
         List<Token> tokens = Tokens.of(edits.original());
         List<Range> own = name.qualifiers(tokens);
         // Without its qualifier, a column could be bound to the other relation.

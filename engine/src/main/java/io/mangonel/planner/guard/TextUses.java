@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Ascii;
 import io.mangonel.planner.names.CatalogNames;
 import io.mangonel.planner.names.StatementParser;
-import io.mangonel.planner.text.ErrorText;
+import io.mangonel.planner.text.ByteOffsets;
 import io.mangonel.planner.text.Token;
 import io.mangonel.planner.text.Tokens;
 import java.util.ArrayList;
@@ -79,9 +79,11 @@ final class TextUses {
   boolean listsCatalog;
 
   private final String sql;
+  private final ByteOffsets offsets;
 
   TextUses(String sql, JsonNode tree) {
     this.sql = sql;
+    this.offsets = new ByteOffsets(sql);
     if (tree.path("error").asBoolean() || tree.path("statements").size() != 1) {
       doubt = "its files are not known before it runs; give a PIVOT its values with IN (...)";
     }
@@ -179,7 +181,7 @@ final class TextUses {
       tables.add(
           new Table(
               path,
-              bytes < 0 || shown ? -1 : ErrorText.characterOf(sql, bytes),
+              bytes < 0 || shown ? -1 : offsets.characterOf(bytes),
               !node.path("alias").asText().isEmpty(),
               path.size() == 1 ? shown : isRecurring(path, seen)));
     }

@@ -13,7 +13,7 @@ import io.mangonel.planner.names.ParsedStatement.Qualifier;
 import io.mangonel.planner.names.ParsedStatement.TableCall;
 import io.mangonel.planner.source.FileFormats;
 import io.mangonel.planner.source.NestedWrites;
-import io.mangonel.planner.text.ErrorText;
+import io.mangonel.planner.text.ByteOffsets;
 import io.mangonel.planner.text.SharedText;
 import io.mangonel.planner.text.TextEdits.Range;
 import io.mangonel.planner.text.Token;
@@ -147,7 +147,7 @@ public final class StatementParser {
   private static final class Walk {
     private final String sql;
     private final Set<String> ownFunctions;
-    private final boolean ascii;
+    private final ByteOffsets offsets;
     private final boolean namesHidden;
     private final List<Token> tokens;
     private final List<FileReference> files = new ArrayList<>();
@@ -180,7 +180,7 @@ public final class StatementParser {
     Walk(String sql, Set<String> ownFunctions) {
       this.sql = sql;
       this.ownFunctions = ownFunctions;
-      this.ascii = sql.chars().allMatch(c -> c < 0x80);
+      this.offsets = new ByteOffsets(sql);
       this.namesHidden = HiddenColumns.mayBeIn(sql);
       this.tokens = Tokens.of(sql);
     }
@@ -660,7 +660,7 @@ public final class StatementParser {
       if (bytes < 0 || bytes > sql.length() * 4) {
         return NOWHERE;
       }
-      int position = ascii ? bytes : ErrorText.characterOf(sql, bytes);
+      int position = offsets.characterOf(bytes);
       int low = 0;
       int high = tokens.size();
       while (low < high) {

@@ -39,6 +39,7 @@ public final class PgDialect {
   private final PgTokens tokens;
   private final Surroundings surroundings;
   private final boolean catalog;
+  private final boolean hasBarePublic;
   private final PgFunctions functions;
   private final List<Assignment> assignments = new ArrayList<>();
   private int depth;
@@ -91,6 +92,9 @@ public final class PgDialect {
     this.tokens = tokens;
     this.surroundings = surroundings;
     this.catalog = catalog;
+    this.hasBarePublic =
+        IntStream.range(0, tokens.size())
+            .anyMatch(n -> tokens.name(n).equals("public") && !tokens.at(n + 1, "."));
     this.functions = new PgFunctions(tokens, this::translated);
   }
 
@@ -514,8 +518,7 @@ public final class PgDialect {
             && tokens.word(i - 3).matches("policy|mask|exists"))
         || tokens.at(0, "grant")
         || tokens.at(0, "revoke")
-        || IntStream.range(0, tokens.size())
-            .noneMatch(n -> tokens.name(n).equals("public") && !tokens.at(n + 1, "."));
+        || !hasBarePublic;
   }
 
   private @Nullable Replacement syntax(int i) {

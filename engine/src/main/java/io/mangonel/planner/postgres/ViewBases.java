@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import com.google.common.collect.HashBasedTable;
+import com.google.common.collect.Table;
 import com.google.common.hash.Hashing;
 import io.mangonel.planner.names.Definition;
 import io.mangonel.planner.names.Definitions;
@@ -69,10 +71,11 @@ final class ViewBases {
     Listing listing = last;
     if (!listing.rights.equals(rights) || !listing.all.equals(all)) {
       Map<Securable, Privileges> owners = owners(rights);
+      Table<Privileges, Definition, String> grants = HashBasedTable.create();
       var bases = new LinkedHashMap<Definition, ViewBasis>();
       all.stream()
           .filter(each -> each.kind() == DefinitionKind.VIEW)
-          .forEach(view -> bases.put(view, basis(view, named(view, all), owners)));
+          .forEach(view -> bases.put(view, basis(view, named(view, all), owners, grants)));
       listing = new Listing(all, rights, bases);
       last = listing;
     }
@@ -109,8 +112,14 @@ final class ViewBases {
     return owners;
   }
 
+  /**
+   * @param grants what is known of each owner's rights on other views; it is added to
+   */
   private ViewBasis basis(
-      Definition view, Set<Definition> named, Map<Securable, Privileges> owners) {
+      Definition view,
+      Set<Definition> named,
+      Map<Securable, Privileges> owners,
+      Table<Privileges, Definition, String> grants) {
     var facts = new TreeSet<String>();
     var paths = new TreeSet<Path>();
     var readers = new HashSet<Privileges>();
@@ -133,7 +142,11 @@ final class ViewBases {
       for (Definition each : named) {
         if (each.kind() == DefinitionKind.VIEW
             && !reader.equals(owners.get(PgContents.securable(each)))) {
-          facts.add(parse(each).hash + reader.self() + granted(reader, each));
+          facts.add(
+              grants
+                  .row(reader)
+                  .computeIfAbsent(
+                      each, _ -> parse(each).hash + reader.self() + granted(reader, each)));
         }
       }
     }

@@ -60,11 +60,14 @@ public record FilterChances(TableSource table, boolean unopened) {
     if (costsAhead(table)) {
       return true;
     }
-    return table.isLocalParquet()
-        && new KnownSpans(table).pieces() >= LOCAL_PIECES_MIN
-        && stage.scans().stream()
-            .filter(scan -> scan.table().equals(scanned))
-            .anyMatch(scan -> CostModel.isWorthDynamicFilter(scanNs(table, scan, stage) / tasks));
+    if (!table.isLocalParquet() || new KnownSpans(table).pieces() < LOCAL_PIECES_MIN) {
+      return false;
+    }
+    double share = new RowGroupFilter(stage).share(scanned, table);
+    return stage.scans().stream()
+        .filter(scan -> scan.table().equals(scanned))
+        .anyMatch(
+            scan -> CostModel.isWorthDynamicFilter(CostModel.scan(table, scan) * share / tasks));
   }
 
   /**

@@ -5,6 +5,7 @@ import io.mangonel.planner.ir.Expression;
 import io.mangonel.planner.ir.Expression.AggregateCall;
 import io.mangonel.planner.ir.Relation;
 import io.mangonel.planner.stage.TaskSql;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
@@ -31,6 +32,9 @@ public final class ScannedRows {
   private final boolean onlyCountsAndExtremes;
   private final boolean hasFloats;
 
+  /** By table, because each estimate tests all row groups against the filters of all scans. */
+  private final IdentityHashMap<TableSource, Double> rows = new IdentityHashMap<>();
+
   public ScannedRows(Relation statement) {
     this.filter = new RowGroupFilter(statement);
     this.firstRows = firstRows(statement);
@@ -49,6 +53,10 @@ public final class ScannedRows {
 
   /** Returns the rows of the scan that reads most of this table. */
   public double of(TableSource table) {
+    return rows.computeIfAbsent(table, this::estimate);
+  }
+
+  private double estimate(TableSource table) {
     // A task finds the deleted rows of all its files before it reads any.
     if (table.mayHaveDeletes()) {
       return table.statistics().rows();
@@ -60,10 +68,10 @@ public final class ScannedRows {
     if (inFooters && local && parquet) {
       return 0;
     }
-    double rows = table.statistics().rows() * filter.share(table);
+    double read = table.statistics().rows() * filter.share(table);
     // A text file in an object store is fetched whole.
     boolean stopsEarly = local || (parquet && firstRows <= FETCHED_ROWS_MAX);
-    return stopsEarly ? Math.min(rows, firstRows) : rows;
+    return stopsEarly ? Math.min(read, firstRows) : read;
   }
 
   /** Returns infinity unless the statement asks for the first rows of an unfiltered table. */

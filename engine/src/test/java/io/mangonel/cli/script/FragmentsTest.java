@@ -145,6 +145,24 @@ class FragmentsTest {
     assertThat(fragments.next()).contains(new Fragment.Statement("SELECT 2", 200_003));
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"'%s'", "\"%s\"", "$x$%s$x$"})
+  @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void innerQuotesOfALongStringAreReadOnce(String form) throws IOException {
+    String first = "SELECT " + form.formatted("\nVALUES (''a'', \"\"b\"\", $1);".repeat(200_000));
+    var fragments = new Fragments(new StringReader(first + ";\nSELECT 2;"));
+    assertThat(fragments.next()).contains(new Fragment.Statement(first, 1));
+    assertThat(fragments.next()).contains(new Fragment.Statement("SELECT 2", 200_002));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"'a;\nb'" + "''", "E'a;\nb\\''", "$x$a;\n$$x$"})
+  void aStringEndsBehindItsInnerQuote(String string) throws IOException {
+    var fragments = new Fragments(new StringReader("SELECT " + string + ";\n\\q"));
+    assertThat(fragments.next()).contains(new Fragment.Statement("SELECT " + string, 1));
+    assertThat(fragments.next()).contains(new Fragment.Command("\\q", 3));
+  }
+
   @Test
   void aCommandBehindAStatementMayEndWithASemicolon() throws IOException {
     assertThat(fragments("SELECT 1; \\x;"))

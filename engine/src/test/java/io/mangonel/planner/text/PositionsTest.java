@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.sql.DriverManager;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** A position that DuckDB's parser gives is the character that it means. */
@@ -65,6 +66,13 @@ class PositionsTest {
       }
     }
     assertThat(parsed).isGreaterThan(1_000);
+  }
+
+  @Test
+  void everyByteBelongsToTheNextWholeCharacter() {
+    var offsets = new ByteOffsets("aä€😀\ud83dz");
+    assertThat(IntStream.rangeClosed(-1, 13).map(offsets::characterOf))
+        .containsExactly(0, 0, 1, 2, 2, 3, 3, 3, 5, 5, 5, 5, 6, 7, 7);
   }
 
   @Test
