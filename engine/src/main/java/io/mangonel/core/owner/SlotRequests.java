@@ -22,6 +22,11 @@ final class SlotRequests {
     long sentAtMs;
     boolean answered;
 
+    /** How many of its calls have failed, and whether the last one has. */
+    int failures;
+
+    boolean failed;
+
     /** How many slots the executor will offer when they become free. */
     int waiting;
 
@@ -89,6 +94,7 @@ final class SlotRequests {
 
   private void send(Ask ask, long nowMs) {
     ask.sentAtMs = nowMs;
+    ask.failed = false;
     var message =
         new ReserveSlots(
             ask.executor.incarnation(),
@@ -126,18 +132,24 @@ final class SlotRequests {
     }
   }
 
-  /** Repeats a request whose call has failed. */
+  /**
+   * Repeats a request whose call has failed. From its second failure on it waits for a tick,
+   * because calls that fail at once would otherwise keep both processes busy.
+   */
   void unanswered(ExecutorId id, long request, long nowMs) {
     Ask ask = asks.get(id);
     if (ask != null && ask.request == request) {
-      repeat(ask, nowMs);
+      ask.failed = true;
+      if (ask.failures++ == 0) {
+        repeat(ask, nowMs);
+      }
     }
   }
 
-  /** Repeats a request whose answer is overdue. */
+  /** Repeats a request whose call has failed, or whose answer is overdue. */
   void tick(ExecutorId id, long nowMs) {
     Ask ask = asks.get(id);
-    if (ask != null && nowMs - ask.sentAtMs >= OwnerLimits.ASK_MS) {
+    if (ask != null && (ask.failed || nowMs - ask.sentAtMs >= OwnerLimits.ASK_MS)) {
       repeat(ask, nowMs);
     }
   }
@@ -161,6 +173,7 @@ final class SlotRequests {
         (o, ask) -> {
           o.text(ask.executor.id().value()).number(ask.request).number(ask.wanted);
           o.number(ask.firstSentMs).number(ask.sentAtMs).flag(ask.answered).number(ask.waiting);
+          o.number(ask.failures).flag(ask.failed);
         });
   }
 }

@@ -192,6 +192,7 @@ final class OwnerScript {
       case "offer" ->
           new Event.Received(
               new Offer(w.executor(1), w.incarnation(1), w.reservations(1, nowMs + 3_000)));
+      case "unanswered" -> new Event.SlotsUnanswered(w.executor(1), w.incarnation(1), w.number(2));
       case "granted" ->
           new Event.Received(
               new SlotsReserved(
