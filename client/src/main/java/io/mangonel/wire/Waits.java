@@ -6,7 +6,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -17,19 +16,8 @@ import java.util.concurrent.TimeoutException;
 public final class Waits {
   private static final Set<Wait> OPEN = ConcurrentHashMap.newKeySet();
 
-  /** The process has one timer, which ends with it. */
-  private static final ScheduledExecutorService TIMER =
-      Executors.newSingleThreadScheduledExecutor(
-          Thread.ofPlatform().daemon().name("wait-limits").factory());
-
-  static {
-    var _ =
-        TIMER.scheduleWithFixedDelay(
-            Waits::endLate,
-            WireLimits.WAIT_LOOK_MS,
-            WireLimits.WAIT_LOOK_MS,
-            TimeUnit.MILLISECONDS);
-  }
+  /** Whether the process has its one timer, which ends with it. */
+  private static volatile boolean timed;
 
   private Waits() {}
 
@@ -64,7 +52,7 @@ public final class Waits {
     }
     CompletableFuture<T> own = answer.copy();
     var wait = new Wait(timeoutMs, () -> own.completeExceptionally(new Late()));
-    OPEN.add(wait);
+    begin(wait);
     try {
       return own.get();
     } catch (ExecutionException failed) {
@@ -88,10 +76,32 @@ public final class Waits {
       CompletableFuture<T> answer, long timeoutMs, T otherwise) {
     if (!answer.isDone()) {
       var wait = new Wait(timeoutMs, () -> answer.complete(otherwise));
-      OPEN.add(wait);
+      begin(wait);
       var _ = answer.whenComplete((_, _) -> OPEN.remove(wait));
     }
     return answer;
+  }
+
+  private static void begin(Wait wait) {
+    if (!timed) {
+      startTimer();
+    }
+    OPEN.add(wait);
+  }
+
+  /** The system may refuse the thread, which in an initializer would break this class for good. */
+  private static synchronized void startTimer() {
+    if (!timed) {
+      var _ =
+          Executors.newSingleThreadScheduledExecutor(
+                  Thread.ofPlatform().daemon().name("wait-limits").factory())
+              .scheduleWithFixedDelay(
+                  Waits::endLate,
+                  WireLimits.WAIT_LOOK_MS,
+                  WireLimits.WAIT_LOOK_MS,
+                  TimeUnit.MILLISECONDS);
+      timed = true;
+    }
   }
 
   private static void endLate() {

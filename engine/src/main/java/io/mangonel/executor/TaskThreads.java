@@ -75,7 +75,7 @@ final class TaskThreads implements Tasks {
     TaskStop stop = running.add(id);
     Optional<TaskWork> taken = endpoint.takeWork(id);
     ExecutorService on = run.inLane() ? laneThreads : threads;
-    on.execute(
+    Runnable task =
         () -> {
           Thread.currentThread().setName("task " + id);
           MDC.put("job", id.job().value());
@@ -102,7 +102,25 @@ final class TaskThreads implements Tasks {
           tidying.forEach(Runnable::run);
           running.remove(id);
           MDC.clear(); // The thread goes on to the next.
-        });
+        };
+    try {
+      on.execute(task);
+    } catch (OutOfMemoryError refused) {
+      failWithoutThread(id, refused);
+    }
+  }
+
+  /**
+   * The system refuses a thread at the limit of memory or of processes. That ends one task, and not
+   * the executor. The caller is the agent's loop, which must not wait for its own queue.
+   */
+  private void failWithoutThread(TaskAttemptId id, OutOfMemoryError refused) {
+    LOG.warn("task {} gets no thread: {}", id, refused.getMessage());
+    running.remove(id);
+    var outcome =
+        new TaskOutcome.Failed(
+            new Failure.ResourceExhausted("Out of Memory Error: " + refused.getMessage()));
+    Thread.startVirtualThread(() -> agent.accept(new AgentEvent.TaskEnded(id, outcome)));
   }
 
   /** Words an outcome for the log, in which people and tests count the tasks that ran twice. */

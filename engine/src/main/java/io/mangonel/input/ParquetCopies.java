@@ -173,7 +173,7 @@ public final class ParquetCopies {
       ParallelCalls.each(
           requests(spans), REQUESTS_PER_FILE, pieces -> request(entry, pieces, file, firstBytes));
       for (var first : firstBytes.entrySet()) {
-        write(file, new byte[] {first.getValue()}, 1, first.getKey());
+        write(file, ByteBuffer.wrap(new byte[] {first.getValue()}), first.getKey());
       }
     }
   }
@@ -223,11 +223,12 @@ public final class ParquetCopies {
           int read =
               in.readNBytes(
                   buffer, 0, (int) Math.min(BUFFER_BYTES - at % BUFFER_BYTES, piece.end - at));
-          if (at == piece.start) {
+          // The first byte's place is left alone: an earlier, stopped fetch may have filled it.
+          int held = at == piece.start ? 1 : 0;
+          if (held == 1) {
             firstBytes.put(at, buffer[0]);
-            buffer[0] = 0;
           }
-          write(file, buffer, read, at);
+          write(file, ByteBuffer.wrap(buffer, held, read - held), at);
           at += read;
         }
       }
@@ -237,9 +238,8 @@ public final class ParquetCopies {
     }
   }
 
-  private static void write(FileChannel file, byte[] bytes, int length, long at)
-      throws IOException {
-    ByteBuffer buffer = ByteBuffer.wrap(bytes, 0, length);
+  /** Writes what remains of a buffer whose index 0 belongs at that offset. */
+  private static void write(FileChannel file, ByteBuffer buffer, long at) throws IOException {
     // Linux lets one thread write to a file at a time, and the others would spin.
     synchronized (file) {
       while (buffer.hasRemaining()) {

@@ -90,8 +90,10 @@ public final class TextPipes {
 
   private void serve(FilePin pin, Text text, Path pipe) {
     try (var out = new PipeOutlet(pipe)) {
+      boolean renewed = false;
       try {
         renew(pin, text, pipe);
+        renewed = true;
         text.writeTo(out);
       } catch (IOException | RuntimeException | Error failed) {
         // This comes before the pipe is closed, and so before its reader can finish.
@@ -102,6 +104,9 @@ public final class TextPipes {
                   ? store
                   : new InputException(
                       pin.path(), "cannot be read: " + failed.getMessage(), failed));
+        }
+        if (!renewed) {
+          stop(); // The next reader would wait for a writer for ever.
         }
       }
     } catch (IOException unopened) {

@@ -29,10 +29,14 @@ public final class DiskGauge {
   private synchronized CompletableFuture<Space> measure() {
     if (measuring.isDone()) {
       var file = directory.toFile();
-      measuring =
-          CompletableFuture.supplyAsync(
-              () -> new Space(file.getUsableSpace(), file.getTotalSpace()),
-              Thread.ofPlatform().name("disk-gauge").daemon()::start);
+      try {
+        measuring =
+            CompletableFuture.supplyAsync(
+                () -> new Space(file.getUsableSpace(), file.getTotalSpace()),
+                Thread.ofPlatform().name("disk-gauge").daemon()::start);
+      } catch (OutOfMemoryError withoutThread) {
+        measuring = CompletableFuture.completedFuture(UNKNOWN);
+      }
     }
     return measuring;
   }

@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -70,6 +71,24 @@ class CopiesTest {
     try (var copies = new Copies(cache(1 << 30))) {
       assertThat(Files.size(Path.of(copies.of(pin, Copies.Extent.CSV_START))))
           .isLessThan(1_100_000);
+    }
+  }
+
+  @Test
+  void aFetchThatBreaksOffSpoilsNoByteThatWasThere() throws Exception {
+    var content = new byte[6_000_000];
+    Arrays.fill(content, (byte) 7);
+    FilePin pin = write("t.parquet", content);
+    try (var copies = new Copies(cache(1 << 30))) {
+      var parquet = new ParquetCopies(copies);
+      Path copy = Path.of(parquet.withFooters(List.of(pin)).values().iterator().next());
+      parquet.fetch(pin, List.of(new ParquetCopies.Span(100, 200)), "first");
+      Files.write(Path.of(pin.path()), Arrays.copyOf(content, 3_000_000));
+
+      assertThatThrownBy(
+              () -> parquet.fetch(pin, List.of(new ParquetCopies.Span(150, 5_000_000)), "second"))
+          .isInstanceOf(IOException.class);
+      assertThat(Arrays.copyOfRange(Files.readAllBytes(copy), 100, 1_000)).containsOnly(7);
     }
   }
 

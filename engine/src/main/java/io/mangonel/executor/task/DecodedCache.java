@@ -166,7 +166,7 @@ public final class DecodedCache implements AutoCloseable {
             carryOut(order, stop);
           });
       return true;
-    } catch (RejectedExecutionException closed) {
+    } catch (RejectedExecutionException | OutOfMemoryError withoutThread) {
       stop.end();
       pending.remove(stop);
       return false;
@@ -182,7 +182,7 @@ public final class DecodedCache implements AutoCloseable {
               && tables.makeRoom(order.expectedBytes())
               && make(order, stop)
               && load(order, stop);
-    } catch (IOException | SQLException failed) {
+    } catch (IOException | SQLException | OutOfMemoryError failed) {
       // The message may quote the data.
       LOG.debug("{} is not decoded", order.key().files().getFirst().path(), failed);
     } catch (RuntimeException bug) {

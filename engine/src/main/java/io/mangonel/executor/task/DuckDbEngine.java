@@ -380,7 +380,11 @@ public final class DuckDbEngine implements AutoCloseable {
       return true;
     }
     if (!idle.has(Setup.PLAIN)) {
-      preparing.execute(this::prepareSpare);
+      try {
+        preparing.execute(this::prepareSpare);
+      } catch (OutOfMemoryError withoutThread) {
+        LOG.debug("the next task opens its own connection: {}", withoutThread.getMessage());
+      }
     }
     return false;
   }

@@ -36,7 +36,12 @@ final class FileThreads {
                 free.release();
               }
             });
-    Thread.ofPlatform().daemon().name("files").start(done);
+    try {
+      Thread.ofPlatform().daemon().name("files").start(done);
+    } catch (OutOfMemoryError refused) {
+      free.release();
+      throw refused;
+    }
     stop.waits();
     try {
       return done.get(waitMs, TimeUnit.MILLISECONDS);

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,7 +30,7 @@ public final class TaskStop {
   /** The {@link System#nanoTime} at which the current statement began. */
   private volatile long beganNs;
 
-  private volatile @Nullable Failure reason;
+  private final AtomicReference<@Nullable Failure> reason = new AtomicReference<>();
   private final List<Runnable> streams = new CopyOnWriteArrayList<>();
 
   /** The thread that waits for the task's inputs. It is guarded by this. */
@@ -42,7 +43,7 @@ public final class TaskStop {
    * @throws SQLException when the task has to stop already
    */
   Statement statement(Connection connection) throws SQLException {
-    if (reason != null) {
+    if (reason.get() != null) {
       throw new SQLException("INTERRUPT Error: the task was stopped");
     }
     Statement next = connection.createStatement();
@@ -78,7 +79,7 @@ public final class TaskStop {
   /** This thread waits for inputs from now on, and is interrupted when the task has to stop. */
   synchronized void waits() {
     waiting = Thread.currentThread();
-    if (reason != null) {
+    if (reason.get() != null) {
       waiting.interrupt();
     }
   }
@@ -96,22 +97,25 @@ public final class TaskStop {
 
   /** Returns the reason for the stop, if one was requested. */
   Optional<Failure> reason() {
-    return Optional.ofNullable(reason);
+    return Optional.ofNullable(reason.get());
   }
 
   /** Asks the task to stop; the first reason counts. Returns at once. */
-  public synchronized void stop(Failure because) {
-    if (reason != null || ended.getCount() == 0) {
-      return;
+  public void stop(Failure because) {
+    if (ended.getCount() > 0 && reason.compareAndSet(null, because)) {
+      Thread.ofVirtual().name("task-stop").start(this::cancelUntilEnded);
     }
-    reason = because;
+  }
+
+  /** This closes a file that the thread is reading, and so takes as long as a hung disk does. */
+  private synchronized void interruptWaiting() {
     if (waiting != null) {
       waiting.interrupt();
     }
-    Thread.ofVirtual().name("task-stop").start(this::cancelUntilEnded);
   }
 
   private void cancelUntilEnded() {
+    interruptWaiting();
     try {
       do {
         streams.forEach(Runnable::run);

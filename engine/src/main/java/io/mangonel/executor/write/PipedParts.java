@@ -92,7 +92,7 @@ final class PipedParts implements AutoCloseable {
     try (in) {
       try {
         cut(in);
-      } catch (IOException | RejectedExecutionException failed) {
+      } catch (IOException | RejectedExecutionException | OutOfMemoryError failed) {
         fail(failed);
       }
       in.transferTo(OutputStream.nullOutputStream());
@@ -128,13 +128,13 @@ final class PipedParts implements AutoCloseable {
       sender.send(number, part(number));
       Files.delete(part(number));
       room.release();
-    } catch (IOException | RuntimeException failed) {
+    } catch (IOException | RuntimeException | OutOfMemoryError failed) {
       fail(failed);
     }
   }
 
   /** What fails after a stop is the stop's doing. */
-  private synchronized void fail(Exception cause) {
+  private synchronized void fail(Throwable cause) {
     if (failure == null) {
       IOException failed = cause instanceof IOException io ? io : new IOException(cause);
       halt(failed);

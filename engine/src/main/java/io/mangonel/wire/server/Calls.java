@@ -94,7 +94,7 @@ public final class Calls {
     T answer;
     try {
       answer = work.get();
-    } catch (RuntimeException failed) {
+    } catch (RuntimeException | NoClassDefFoundError failed) {
       observer.onError(status(name, failed).asRuntimeException());
       return;
     }
@@ -128,6 +128,11 @@ public final class Calls {
           Status.FAILED_PRECONDITION.withDescription(name + ": " + refused.getMessage());
       default -> {
         LOG.error("{} failed", name, failure);
+        if (failure instanceof NoClassDefFoundError) {
+          // A class that could not be initialised fails every call, while the server looks alive.
+          Thread thread = Thread.currentThread();
+          thread.getUncaughtExceptionHandler().uncaughtException(thread, failure);
+        }
         yield Status.INTERNAL.withDescription(name + " failed: " + failure);
       }
     };

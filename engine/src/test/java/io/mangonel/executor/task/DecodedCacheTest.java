@@ -240,6 +240,28 @@ class DecodedCacheTest {
     }
   }
 
+  @Test
+  void aDamagedColumnIsLeftOut() throws Exception {
+    Path file = data.resolve("holed");
+    Rows.ofPlainDuckDb(
+        "COPY (SELECT i AS c0, md5(i::VARCHAR) AS c1, i AS c2, i AS c3, i AS c4 FROM range(100000) t(i)) TO '"
+            + file
+            + "' (FORMAT parquet)",
+        "SELECT 1");
+    Rows page =
+        Rows.ofPlainDuckDb(
+            "SELECT data_page_offset FROM parquet_metadata('" + file + "') WHERE column_id = 3");
+    try (var channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+      channel.write(
+          ByteBuffer.allocate(100), Long.parseLong(page.values().getFirst().getFirst() + ""));
+    }
+    awaitSettled("holed");
+    try (var executor = executor(directory, ROOMY_BYTES)) {
+      decode(executor, "holed");
+      assertThat(isReadDecoded(executor, "holed")).isTrue();
+    }
+  }
+
   private static void damage(Path file) {
     try (var table = FileChannel.open(file, StandardOpenOption.WRITE)) {
       table.write(ByteBuffer.allocate(100), table.size() / 2);

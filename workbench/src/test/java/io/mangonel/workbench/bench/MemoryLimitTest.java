@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An executor without settings, in a cgroup of 2 GB. */
+/** An executor without settings, in a cgroup of 2 GB or in one that refuses threads. */
 @ExtendWith(QuickServers.class)
 class MemoryLimitTest {
   private static final long LIMIT_BYTES = 2_000_000_000L;
@@ -69,6 +69,38 @@ class MemoryLimitTest {
         });
   }
 
+  @Test
+  void tasksWithoutAThreadFailAndTheExecutorGoesOn() throws IOException {
+    Optional<Path> own = ownGroup("pids");
+    assumeTrue(own.isPresent(), "a limit on threads needs root and cgroup v1");
+    Path group = Files.createTempDirectory(own.orElseThrow(), "mangonel");
+    try (Resources resources = Resources.in(directory)) {
+      Path data = Files.createDirectory(directory.resolve("data"));
+      var cluster =
+          ContestCluster.start(
+              new ContestCluster.Setup("limited", directory, data, 0, 1, 0), resources);
+      ChildProcess executor =
+          resources.add(
+              ChildProcess.startCommand(
+                  new Host("limited", Host.LOCAL.address(), joining(group), Map.of()),
+                  "executor",
+                  directory.resolve("executor.err"),
+                  command("executor", "--query-warm-up=off", "--schedulers=" + cluster.address())));
+      executor.awaitReady();
+      ClusterClient client = resources.add(cluster.connect("threads", Map.of()));
+
+      Files.writeString(group.resolve("pids.max"), "1");
+      assertOutOfMemory(client, "SELECT 1::BIGINT");
+      Files.writeString(group.resolve("pids.max"), "max");
+
+      assertAnswers(
+          client, "SELECT count(*) FROM range(200000000) t(i) WHERE i % 2 = 0", 100_000_000);
+      assertThat(executor.isAlive()).isTrue();
+    } finally {
+      await().ignoreExceptions().until(() -> Files.deleteIfExists(group));
+    }
+  }
+
   /** The options of this JVM, such as its heap, are left out. */
   private List<String> command(String server, String... flags) {
     List<String> command =
@@ -87,13 +119,21 @@ class MemoryLimitTest {
     return command;
   }
 
+  private static Optional<Path> ownGroup(String controller) throws IOException {
+    return Files.readAllLines(Path.of("/proc/self/cgroup")).stream()
+        .filter(line -> line.contains(":" + controller + ":"))
+        .map(line -> Path.of("/sys/fs/cgroup", controller, line.split(":", 3)[2]))
+        .filter(Files::isWritable)
+        .findFirst();
+  }
+
+  private static List<String> joining(Path group) {
+    return List.of(
+        "sh", "-c", "echo $$ > \"$0\" && exec \"$@\"", group.resolve("cgroup.procs").toString());
+  }
+
   private static void inCgroup(Limited work) throws IOException {
-    Optional<Path> own =
-        Files.readAllLines(Path.of("/proc/self/cgroup")).stream()
-            .filter(line -> line.contains(":memory:"))
-            .map(line -> Path.of("/sys/fs/cgroup/memory", line.split(":", 3)[2]))
-            .filter(Files::isWritable)
-            .findFirst();
+    Optional<Path> own = ownGroup("memory");
     if (own.isEmpty()) {
       assumeTrue(
           Files.isWritable(Path.of("/run/systemd/system")),
@@ -104,12 +144,7 @@ class MemoryLimitTest {
     Path group = Files.createTempDirectory(own.get(), "mangonel");
     try {
       Files.writeString(group.resolve("memory.limit_in_bytes"), Long.toString(LIMIT_BYTES));
-      work.run(
-          List.of(
-              "sh",
-              "-c",
-              "echo $$ > \"$0\" && exec \"$@\"",
-              group.resolve("cgroup.procs").toString()));
+      work.run(joining(group));
     } finally {
       await().ignoreExceptions().until(() -> Files.deleteIfExists(group));
     }
