@@ -29,7 +29,7 @@ class DecodedAnswersTest {
             COPY (SELECT nullif(i % 3, 2) = 0 AS yes, (i % 256 - 128)::TINYINT AS tiny, hash(i) AS large,
                 (hash(i)::HUGEINT - 9223372036854775808)::BIGINT AS signed, (i / 7)::DECIMAL(9, 3) AS price,
                 -hash(i)::DECIMAL(38, 10) AS wide, md5(i::VARCHAR)::UUID AS uuid,
-                ['infinity'::DATE, '0001-01-01', NULL][1 + i % 3] AS day,
+                ['5881580-07-10'::DATE, '0001-01-01', NULL][1 + i % 3] AS day,
                 TIME '23:00' + to_seconds(i) AS hour,
                 make_timestamp_ns(i * 1000003) AS nanos, to_timestamp(i) AS instant,
                 make_timestamp_ns(i * 1000003)::TIMESTAMPTZ_NS AS nano_instant,
@@ -39,7 +39,9 @@ class DecodedAnswersTest {
                 repeat(i::VARCHAR, if(i = 77, 200000, 3)) AS text
               FROM range(9000) r(i)) TO '{d}/types.parquet';
             CREATE TABLE t AS SELECT i AS id, i % 3 AS k, i * 7919 % 1000 AS n, md5(i::VARCHAR) AS text,
-              [i] AS list, if(i < 10, 'nan'::DOUBLE, -'nan'::DOUBLE) AS nan FROM range(40000) r(i);
+              [i] AS list, if(i < 10, 'nan'::DOUBLE, -'nan'::DOUBLE) AS nan,
+              'infinity'::DATE AS open, '-infinity'::TIMESTAMPTZ AS ever,
+              make_timestamp_ns(-9223372036854775806) AS earliest FROM range(40000) r(i);
             COPY t TO '{d}/t.parquet' (ROW_GROUP_SIZE 4096);
             COPY t TO '{d}/hive' (FORMAT parquet, PARTITION_BY k);
             COPY (SELECT id, n FROM t LIMIT 50) TO '{d}/differ1.parquet';
@@ -83,6 +85,9 @@ class DecodedAnswersTest {
   @ValueSource(
       strings = {
         "SELECT signbit(nan), count(*) FROM '{d}/t.parquet' GROUP BY 1",
+        "SELECT min(open)::VARCHAR FROM '{d}/t.parquet' WHERE n >= 0",
+        "SELECT max(ever)::VARCHAR FROM '{d}/t.parquet' WHERE n >= 0",
+        "SELECT epoch_ns(max(earliest)) FROM '{d}/t.parquet' WHERE n >= 0",
         "SELECT sum(list[1]) FROM '{d}/t.parquet'",
         "SELECT id FROM '{d}/t.parquet' USING SAMPLE reservoir(5 ROWS) REPEATABLE (7)"
       })

@@ -47,6 +47,7 @@ COPY (SELECT id, if(k = 1, NULL, {a: nullif(k, 3), b: [{c: id / 7, d: day}, NULL
   FROM t) TO '{d}/nested.json';
 CREATE TABLE large AS SELECT i AS id, i % 7 AS k, repeat(md5(i::VARCHAR), 4) || e'\\n1,2,' AS text
   FROM range(300000) r(i);
+COPY (SELECT {a: id, b: id} AS s FROM large) TO '{d}/fields.json';
 COPY large TO '{d}/large.csv';
 COPY large TO '{d}/large.json'"""));
     Files.writeString(lake.data.resolve("differ1.csv"), "a,b\n1,x\n2,y\n");
@@ -98,6 +99,7 @@ COPY large TO '{d}/large.json'"""));
         "SELECT id, instant FROM '{d}/json/*/*.json' LIMIT 9 OFFSET 996",
         "FROM '{d}/nested.json'",
         "SELECT s.b[1].d, m['k3'], j->>'$' FROM '{d}/nested.json' WHERE s.a IS NULL OR s.a > 10",
+        "SELECT count(*) FROM '{d}/fields.json' WHERE s.a >= 1000 AND s.b < 200000",
         "FROM read_json_objects('{d}/nested.json')",
         "SELECT k, count(*), sum(hash(id, text)) FROM '{d}/large.csv' GROUP BY k",
         "SELECT id FROM '{d}/large.csv' WHERE k > 0 LIMIT 9 OFFSET 200000",

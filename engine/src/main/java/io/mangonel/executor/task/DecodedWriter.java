@@ -87,41 +87,51 @@ record DecodedWriter(Connection connection, TaskStop stop) {
   }
 
   /**
-   * Completes the file, and returns those of its columns that have no NaN. DuckDB's format may lose
-   * the sign of one, and a filter would find one that it misses in Parquet files whose statistics
-   * omit it.
+   * Completes the file, and returns those of its columns that answer as their files do.
+   *
+   * <p>DuckDB's format may lose the sign of a NaN, and a filter would find one that it misses in
+   * Parquet files whose statistics omit it. The statistics of times begin at finite limits, which
+   * {@code min} and {@code max} give as their answer if all values lie beyond them.
    */
   List<Column> finish(List<Column> columns) throws SQLException {
     execute("CHECKPOINT target");
     Function<Column, Optional<String>> test =
-        column -> hasNan(name(column), TypeText.parse(column.type()));
-    Set<Column> withNan =
+        column -> isInexact(name(column), TypeText.parse(column.type()));
+    Set<Column> inexact =
         matching(
             columns.stream().filter(column -> test.apply(column).isPresent()).toList(),
             column -> "bool_or(" + test.apply(column).orElseThrow() + ")",
             TARGET);
-    return columns.stream().filter(column -> !withNan.contains(column)).toList();
+    return columns.stream().filter(column -> !inexact.contains(column)).toList();
   }
 
-  /** Returns a condition, or empty if the type has no floats. */
-  private static Optional<String> hasNan(String value, DataType type) {
+  /** Returns a condition, or empty if the type has neither floats nor times. */
+  private static Optional<String> isInexact(String value, DataType type) {
     return switch (type) {
       case DataType.ListOf(var element) ->
-          hasNan("e", element)
+          isInexact("e", element)
               .map(test -> "list_bool_or(list_transform(%s, lambda e: %s))".formatted(value, test));
       case DataType.MapOf(var _, var values) ->
-          hasNan("map_values(" + value + ")", new DataType.ListOf(values));
+          isInexact("map_values(" + value + ")", new DataType.ListOf(values));
       case DataType.Struct(var fields) ->
           fields.stream()
               .flatMap(
                   field ->
-                      hasNan(
+                      isInexact(
                           "struct_extract(%s, %s)".formatted(value, Sql.literal(field.name())),
                           field.type())
                           .stream())
               .reduce((one, other) -> one + " OR " + other);
-      default -> Optional.of("isnan(" + value + ")").filter(_ -> FLOATS.contains(type.sql()));
+      default -> isInexactScalar(value, type.sql());
     };
+  }
+
+  private static Optional<String> isInexactScalar(String value, String type) {
+    if (type.equals("DATE") || type.startsWith("TIMESTAMP")) {
+      String lowest = type.endsWith("_NS") ? " < '1677-09-22 00:00:00+00'" : " = '-infinity'";
+      return Optional.of(value + " = 'infinity' OR " + value + lowest);
+    }
+    return Optional.of("isnan(" + value + ")").filter(_ -> FLOATS.contains(type));
   }
 
   long rows() throws SQLException {
