@@ -345,7 +345,8 @@ public final class StatementBinder implements AutoCloseable {
     try {
       return attempt(here, step);
     } catch (SQLException e) {
-      if (!Errors.isFatal(e)) {
+      // Another statement's fatal error closes this one's connection, too.
+      if (!Errors.isFatal(e) && workspace == here) {
         throw new RejectedException(Errors.firstPart(e));
       }
     }

@@ -64,6 +64,10 @@ public final class PlannerLimits {
    */
   public static final int SLOW_STATEMENTS_MAX = 32;
 
+  /** Connections that are opened on demand. Each statement that is being planned can have one. */
+  static final int FURTHER_CONNECTIONS_MAX =
+      SLOW_STATEMENTS_MAX + Runtime.getRuntime().availableProcessors();
+
   /** Wait for one of the connections, or for a table that another statement is loading. */
   public static final long CONNECTION_WAIT_MS = 30_000;
 

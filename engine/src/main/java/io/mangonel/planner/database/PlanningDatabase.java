@@ -56,7 +56,7 @@ public final class PlanningDatabase implements AutoCloseable {
 
   /** The one that was used last comes first: it mostly has the next statement's settings. */
   private final BlockingDeque<PlanningConnection> free =
-      new LinkedBlockingDeque<>(PlannerLimits.CONNECTIONS + PlannerLimits.SLOW_STATEMENTS_MAX);
+      new LinkedBlockingDeque<>(PlannerLimits.CONNECTIONS + PlannerLimits.FURTHER_CONNECTIONS_MAX);
 
   private int added;
   private long bufferBytes;
@@ -156,7 +156,7 @@ public final class PlanningDatabase implements AutoCloseable {
 
   private synchronized @Nullable PlanningConnection freeOrNew() throws SQLException {
     PlanningConnection connection = free.poll();
-    if (connection == null && added < PlannerLimits.SLOW_STATEMENTS_MAX) {
+    if (connection == null && added < PlannerLimits.FURTHER_CONNECTIONS_MAX) {
       connection = connect();
       all.add(connection);
       added++;

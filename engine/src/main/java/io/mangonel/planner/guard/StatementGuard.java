@@ -118,7 +118,9 @@ public final class StatementGuard {
       permitted =
           user.isAdmin()
               ? all
-              : Definitions.of(visible.outlined(all, asked.access, sql -> bound(sql, asked, bind)));
+              : Definitions.of(
+                  visible.outlined(
+                      all, asked.access, asked.settings, sql -> bound(sql, asked, bind)));
     }
     return permit.with(UserMacros.addedTo(permitted, user, permit.question()));
   }

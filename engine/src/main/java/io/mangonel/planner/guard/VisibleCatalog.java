@@ -27,8 +27,15 @@ public final class VisibleCatalog {
 
   private static final String BROKEN = " AS error";
 
-  /** Every change of the catalogue or of rights brings a new {@link Rights} object. */
-  private record Outlines(Rights rights, long sinceNs, Map<Definition, Definition> ofViews) {}
+  /**
+   * Every change of the catalogue or of rights brings a new {@link Rights} object. Columns may
+   * follow a session's variables and its way to read files.
+   */
+  private record Outlines(
+      Rights rights,
+      Map<String, String> settings,
+      long sinceNs,
+      Map<Definition, Definition> ofViews) {}
 
   private final LruCache<Asker, Outlines> known = new LruCache<>(USERS_MAX);
 
@@ -58,16 +65,24 @@ public final class VisibleCatalog {
    * @param bind checks and binds a query as the user
    */
   @SuppressWarnings("ReferenceEquality")
-  List<Definition> outlined(List<Definition> all, Access access, Function<String, Binding> bind) {
+  List<Definition> outlined(
+      List<Definition> all,
+      Access access,
+      Map<String, String> settings,
+      Function<String, Binding> bind) {
     Privileges user = access.privileges();
     Outlines outlines =
         known
             .get(access.asker())
             .filter(
                 last ->
-                    last.rights == access.rights() && System.nanoTime() - last.sinceNs < KEPT_NS)
+                    last.rights == access.rights()
+                        && last.settings.equals(settings)
+                        && System.nanoTime() - last.sinceNs < KEPT_NS)
             .orElseGet(
-                () -> new Outlines(access.rights(), System.nanoTime(), new ConcurrentHashMap<>()));
+                () ->
+                    new Outlines(
+                        access.rights(), settings, System.nanoTime(), new ConcurrentHashMap<>()));
     known.put(access.asker(), outlines);
     var visible = new ArrayList<>(of(all, user));
     visible.replaceAll(
