@@ -70,7 +70,7 @@ final class AgentEndpoint implements ExecutorEndpoint {
       new ConcurrentHashMap<>();
 
   /** Plans of launches that the agent has not decided on yet. */
-  private final Map<TaskAttemptId, TaskWork> undecided = new ConcurrentHashMap<>();
+  private final Map<TaskAttemptId, ArrivedPlan> undecided = new ConcurrentHashMap<>();
 
   AgentEndpoint(
       AgentLoop loop,
@@ -97,7 +97,7 @@ final class AgentEndpoint implements ExecutorEndpoint {
   }
 
   /** Removes and returns the plan that came with a launch. */
-  Optional<TaskWork> takeWork(TaskAttemptId id) {
+  Optional<ArrivedPlan> takeWork(TaskAttemptId id) {
     return Optional.ofNullable(undecided.remove(id));
   }
 
@@ -151,7 +151,7 @@ final class AgentEndpoint implements ExecutorEndpoint {
   }
 
   private CompletableFuture<List<TaskLaunch.Answer>> launch(LaunchBatch batch, boolean polled) {
-    Map<TaskAttemptId, TaskWork> works = works(batch);
+    Map<TaskAttemptId, ArrivedPlan> works = works(batch);
     if (undecided.size() + works.size() > ExecutorLimits.EVENTS_MAX) {
       throw new Reply.Rejection("too many launches wait for their answer");
     }
@@ -184,19 +184,19 @@ final class AgentEndpoint implements ExecutorEndpoint {
     }
   }
 
-  private Map<TaskAttemptId, TaskWork> works(LaunchBatch batch) {
+  private Map<TaskAttemptId, ArrivedPlan> works(LaunchBatch batch) {
     Map<ExecutorId, HostPort> peers = new HashMap<>();
     for (Peer peer : batch.peers()) {
       peers.put(peer.executor(), peer.address());
     }
-    Map<String, TaskWork> plans = new HashMap<>();
+    Map<String, ArrivedPlan> plans = new HashMap<>();
     for (PlanBytes plan : batch.plans()) {
       plans.put(key(plan.job().value(), plan.stage()), decode(plan, peers, batch));
     }
-    Map<TaskAttemptId, TaskWork> works = new HashMap<>();
+    Map<TaskAttemptId, ArrivedPlan> works = new HashMap<>();
     for (TaskLaunch launch : batch.message().launches()) {
       TaskAttemptId id = launch.id();
-      TaskWork work = plans.get(key(id.job().value(), id.stage()));
+      ArrivedPlan work = plans.get(key(id.job().value(), id.stage()));
       if (work == null) {
         throw new Reply.Rejection(
             "the plan of job " + id.job() + " stage " + id.stage() + " is missing");
@@ -206,24 +206,19 @@ final class AgentEndpoint implements ExecutorEndpoint {
     return works;
   }
 
-  private TaskWork decode(PlanBytes plan, Map<ExecutorId, HostPort> peers, LaunchBatch batch) {
+  private ArrivedPlan decode(PlanBytes plan, Map<ExecutorId, HostPort> peers, LaunchBatch batch) {
     try {
       KeyedStage keyed = KeyedStage.decode(plan.plan());
-      return new TaskWork(
-          stages.decode(keyed.stage().toByteArray()),
-          peers,
-          batch.exchange(),
-          keyed.keys(),
-          keyed.refusal(),
-          batch.inputs());
+      return new ArrivedPlan.Decoded(
+          new TaskWork(
+              stages.decode(keyed.stage().toByteArray()),
+              peers,
+              batch.exchange(),
+              keyed.keys(),
+              keyed.refusal(),
+              batch.inputs()));
     } catch (IllegalArgumentException | UnreadableRecordException unreadable) {
-      throw new Reply.Rejection(
-          "the plan of job "
-              + plan.job()
-              + " stage "
-              + plan.stage()
-              + ": "
-              + unreadable.getMessage());
+      return new ArrivedPlan.Unreadable(String.valueOf(unreadable.getMessage()));
     }
   }
 

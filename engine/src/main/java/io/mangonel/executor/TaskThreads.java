@@ -73,7 +73,7 @@ final class TaskThreads implements Tasks {
     TaskLaunch launch = run.launch();
     TaskAttemptId id = launch.id();
     TaskStop stop = running.add(id);
-    Optional<TaskWork> taken = endpoint.takeWork(id);
+    Optional<ArrivedPlan> taken = endpoint.takeWork(id);
     ExecutorService on = run.inLane() ? laneThreads : threads;
     Runnable task =
         () -> {
@@ -86,12 +86,12 @@ final class TaskThreads implements Tasks {
           metrics.started();
           List<Runnable> tidying = new ArrayList<>();
           TaskOutcome outcome =
-              taken
-                  .map(
-                      work ->
-                          remember(
-                              launch, runner.run(launch, work, stop, tidying::add), work, startNs))
-                  .orElseGet(TaskThreads::withoutPlan);
+              switch (taken.orElse(null)) {
+                case ArrivedPlan.Decoded(var work) ->
+                    remember(launch, runner.run(launch, work, stop, tidying::add), work, startNs);
+                case ArrivedPlan.Unreadable(var why) -> withUnreadablePlan(why);
+                case null -> withoutPlan();
+              };
           long tookNs = System.nanoTime() - startNs;
           metrics.ended(outcome, tookNs);
           LOG.info("task {} {}", id, inWords(outcome, tookNs));
@@ -183,6 +183,12 @@ final class TaskThreads implements Tasks {
     }
     return new TaskOutcome.Failed(
         new Failure.Io("cannot record the task's output: " + failed.getMessage()));
+  }
+
+  /** This costs an attempt, so another executor is tried, and the job fails if none can read it. */
+  private static TaskOutcome withUnreadablePlan(String why) {
+    return new TaskOutcome.Failed(
+        new Failure.Io("the executor cannot read the plan, and may need an upgrade: " + why));
   }
 
   private static TaskOutcome withoutPlan() {

@@ -34,6 +34,7 @@ import io.mangonel.wire.executor.ExecutorMessages.Launched;
 import io.mangonel.wire.scheduler.SchedulerMessages.Registration;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -166,6 +167,23 @@ final class ExecutorServerTest {
         .extracting(Launched::answers)
         .isEqualTo(List.of(new TaskLaunch.Answer.Accepted(id)));
     assertThat(scheduler.awaitStatus(id).outcome()).isInstanceOf(TaskOutcome.Succeeded.class);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"\1{\"version\": 99}", "\0\77"})
+  void aPlanThatCannotBeReadCostsAnAttempt(String plan) throws Exception {
+    ExecutorId executor = start("e1", true).id();
+    TaskAttemptId id = Plans.id("j", 0, 0);
+
+    assertThat(scheduler.launch(executor, id, Bytes.of(plan.getBytes(StandardCharsets.UTF_8))))
+        .isEqualTo(new TaskLaunch.Answer.Accepted(id));
+    assertThat(scheduler.awaitStatus(id).outcome())
+        .isInstanceOfSatisfying(
+            TaskOutcome.Failed.class,
+            failed -> {
+              assertThat(failed.failure()).isInstanceOf(Failure.Io.class);
+              assertThat(failed.failure().message()).contains("cannot read the plan");
+            });
   }
 
   @Test

@@ -161,14 +161,16 @@ final class TestScheduler implements SchedulerEndpoint, AutoCloseable {
   }
 
   LaunchBatch batch(ExecutorId executor, TaskLaunch launch, StagePlan plan) {
+    return batch(executor, launch, Bytes.of(StagePlanCodec.encode(plan)));
+  }
+
+  private LaunchBatch batch(ExecutorId executor, TaskLaunch launch, Bytes plan) {
     List<Peer> peers =
         Stream.concat(
                 strangers.stream(),
                 registrations.values().stream().map(one -> new Peer(one.executor(), one.address())))
             .toList();
-    PlanBytes bytes =
-        new PlanBytes(
-            launch.id().job(), launch.id().stage(), Bytes.of(StagePlanCodec.encode(plan)));
+    PlanBytes bytes = new PlanBytes(launch.id().job(), launch.id().stage(), plan);
     return new LaunchBatch(
         new LaunchTasks(awaitRegistration(executor).incarnation(), incarnation, List.of(launch)),
         List.of(bytes),
@@ -180,6 +182,11 @@ final class TestScheduler implements SchedulerEndpoint, AutoCloseable {
   /** Launches a task on a slot that it reserves. */
   TaskLaunch.Answer launch(
       ExecutorId executor, TaskAttemptId id, StagePlan plan, InputLocation... inputs) {
+    return launch(executor, id, Bytes.of(StagePlanCodec.encode(plan)), inputs);
+  }
+
+  TaskLaunch.Answer launch(
+      ExecutorId executor, TaskAttemptId id, Bytes plan, InputLocation... inputs) {
     String reservation = reserve(executor).id();
     TaskLaunch launch = new TaskLaunch(id, reservation, 1, List.of(inputs));
     HostPort address = awaitRegistration(executor).address();

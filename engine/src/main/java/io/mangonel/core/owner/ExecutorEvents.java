@@ -196,8 +196,18 @@ final class ExecutorEvents {
 
   void reserved(
       ExecutorId id, long request, List<ExecutorReservation> granted, int waiting, long nowMs) {
+    executors.callAnswered(id);
     executors.slotRequests().answered(id, request, waiting);
+    int demand = tasks.demand();
     fill(granted, nowMs);
+    if (demand > 0 && tasks.demand() == demand && waiting == 0) {
+      executors.slotRequests().wasInVain(id, request);
+    }
+  }
+
+  void unanswered(ExecutorId id, long request, long nowMs) {
+    executors.callFailed(id, nowMs);
+    executors.slotRequests().unanswered(id, request, nowMs);
   }
 
   private void fill(List<ExecutorReservation> reservations, long nowMs) {
@@ -275,6 +285,7 @@ final class ExecutorEvents {
   }
 
   void launchAnswered(ExecutorId id, TaskLaunch.Answer answer, long nowMs) {
+    executors.callAnswered(id);
     switch (answer) {
       case TaskLaunch.Answer.Accepted(var attempt) -> executors.launchAccepted(id, attempt, nowMs);
       case TaskLaunch.Answer.Rejected(var attempt, _, var message) ->

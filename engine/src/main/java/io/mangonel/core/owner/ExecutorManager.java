@@ -28,7 +28,8 @@ import java.util.TreeSet;
 
 /**
  * Tracks the executors and the attempts launched there. An executor without heartbeats first counts
- * as silent and gets no launches; later it is lost.
+ * as silent and gets no launches; later it is lost. One that cannot be called only counts as
+ * silent.
  */
 final class ExecutorManager {
   /** An attempt that was launched and has not been reported. */
@@ -43,6 +44,12 @@ final class ExecutorManager {
 
     /** Whether the executor has said that it takes no more tasks. */
     boolean leaving;
+
+    /**
+     * The time from which calls to it have failed, or 0. Its heartbeats prove only the other
+     * direction, as with a firewall or a wrong address.
+     */
+    long failingSinceMs;
 
     Executor(ExecutorInfo info, long heardAtMs) {
       this.info = info;
@@ -131,7 +138,25 @@ final class ExecutorManager {
     Executor executor = executors.get(id);
     return executor != null
         && !executor.leaving
-        && nowMs - executor.heardAtMs <= OwnerLimits.EXECUTOR_SILENT_MS;
+        && !isSilent(executor, nowMs)
+        && (executor.failingSinceMs == 0
+            || nowMs - executor.failingSinceMs <= OwnerLimits.EXECUTOR_SILENT_MS);
+  }
+
+  private static boolean isSilent(Executor executor, long nowMs) {
+    return nowMs - executor.heardAtMs > OwnerLimits.EXECUTOR_SILENT_MS;
+  }
+
+  /** Notes that a call to a known executor has got no answer. */
+  void callFailed(ExecutorId id, long nowMs) {
+    Executor executor = executor(id);
+    if (executor.failingSinceMs == 0) {
+      executor.failingSinceMs = nowMs;
+    }
+  }
+
+  void callAnswered(ExecutorId id) {
+    executor(id).failingSinceMs = 0;
   }
 
   /** Returns when a known executor was last heard from. */
@@ -153,6 +178,9 @@ final class ExecutorManager {
   void shiftDeadlines(long byMs, long nowMs) {
     for (Executor executor : executors.values()) {
       executor.heardAtMs = shifted(executor.heardAtMs, byMs, nowMs);
+      if (executor.failingSinceMs > 0) {
+        executor.failingSinceMs = shifted(executor.failingSinceMs, byMs, nowMs);
+      }
       executor.attempts.replaceAll(
           (_, a) ->
               new Launched(
@@ -372,6 +400,9 @@ final class ExecutorManager {
       }
       slotRequests.tick(executor.info.id(), nowMs);
       tickLaunches(executor, nowMs, findings);
+      if (executor.failingSinceMs > 0 && !isSilent(executor, nowMs)) {
+        slotRequests.probe(executor.info, nowMs);
+      }
     }
     return findings;
   }
@@ -388,6 +419,9 @@ final class ExecutorManager {
       } else if (nowMs - launched.sentAtMs >= OwnerLimits.LAUNCH_RETRY_MS) {
         if (launched.sends >= OwnerLimits.LAUNCH_SENDS_MAX) {
           findings.unlaunchable.add(new Found(entry.getKey(), executor.info.id()));
+          if (!executor.info.pull()) {
+            callFailed(executor.info.id(), nowMs - OwnerLimits.EXECUTOR_SILENT_MS - 1);
+          }
         } else {
           repeated.add(launched.launch);
           entry.setValue(
@@ -412,7 +446,7 @@ final class ExecutorManager {
         .toList();
   }
 
-  /** Returns the executors that are neither silent nor leaving. */
+  /** Returns the executors that may get launches. */
   List<ExecutorId> inReach(long nowMs) {
     return executors.keySet().stream().filter(id -> alive(id, nowMs)).toList();
   }
@@ -438,7 +472,7 @@ final class ExecutorManager {
           o.bytes(RecordCodec.encodeExecutor(executor.info))
               .number(executor.heardAtMs)
               .number(executor.beatAtMs);
-          o.flag(executor.leaving);
+          o.flag(executor.leaving).number(executor.failingSinceMs);
           o.list(
               executor.attempts.entrySet(),
               (p, entry) -> {

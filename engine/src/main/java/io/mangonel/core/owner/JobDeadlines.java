@@ -85,7 +85,7 @@ final class JobDeadlines {
     } else if (!job.publishing() && nowMs - job.noExecutorSinceMs >= OwnerLimits.EXECUTOR_WAIT_MS) {
       String others =
           fingerprints.isEmpty()
-              ? "there is no executor"
+              ? "none is reachable"
               : "the executors run " + String.join(", ", fingerprints);
       String message =
           "no executor with DuckDB "

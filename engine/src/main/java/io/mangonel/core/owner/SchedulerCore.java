@@ -134,7 +134,7 @@ public final class SchedulerCore {
       case Event.OfClients said -> clients(said, nowMs);
       case Event.Received(var message) -> receive(message, nowMs);
       case Event.SlotsUnanswered(var id, var run, long request) ->
-          ifKnown(id, run, () -> executors.slotRequests().unanswered(id, request, nowMs));
+          ifKnown(id, run, () -> executorEvents.unanswered(id, request, nowMs));
       case Event.CommitAnswered(long count, var outcome) -> {
         committer.answered(count, outcome, nowMs);
         jobs.epochsDurable(nowMs);

@@ -27,6 +27,9 @@ final class SlotRequests {
 
     boolean failed;
 
+    /** Whether no waiting task could use the answer. The request is then open until a tick. */
+    boolean inVain;
+
     /** How many slots the executor will offer when they become free. */
     int waiting;
 
@@ -38,7 +41,8 @@ final class SlotRequests {
     }
 
     boolean isOpen(long nowMs) {
-      return nowMs - firstSentMs < OwnerLimits.RESERVATION_TTL_MS && (!answered || waiting > 0);
+      return nowMs - firstSentMs < OwnerLimits.RESERVATION_TTL_MS
+          && (!answered || waiting > 0 || inVain);
     }
   }
 
@@ -109,7 +113,7 @@ final class SlotRequests {
   void stopWaiting(long nowMs) {
     for (var all = asks.values().iterator(); all.hasNext(); ) {
       Ask ask = all.next();
-      if (ask.isOpen(nowMs) && ask.answered) {
+      if (ask.isOpen(nowMs) && ask.waiting > 0) {
         all.remove();
         send(new Ask(ask.executor, ++requests, 0, nowMs), nowMs);
       }
@@ -121,6 +125,23 @@ final class SlotRequests {
     if (ask != null && ask.request == request) {
       ask.answered = true;
       ask.waiting = waiting;
+    }
+  }
+
+  /** Keeps the next request from following at once, as it would get the same answer. */
+  void wasInVain(ExecutorId id, long request) {
+    Ask ask = asks.get(id);
+    if (ask != null && ask.request == request && ask.wanted > 0) {
+      ask.inVain = true;
+    }
+  }
+
+  /** Asks for no slots, only to learn whether the executor can be called. */
+  void probe(ExecutorInfo executor, long nowMs) {
+    if (!isOpen(executor.id(), nowMs)) {
+      var ask = new Ask(executor, ++requests, 0, nowMs);
+      asks.put(executor.id(), ask);
+      send(ask, nowMs);
     }
   }
 
@@ -138,7 +159,7 @@ final class SlotRequests {
    */
   void unanswered(ExecutorId id, long request, long nowMs) {
     Ask ask = asks.get(id);
-    if (ask != null && ask.request == request) {
+    if (ask != null && ask.request == request && ask.wanted > 0) {
       ask.failed = true;
       if (ask.failures++ == 0) {
         repeat(ask, nowMs);
@@ -149,7 +170,11 @@ final class SlotRequests {
   /** Repeats a request whose call has failed, or whose answer is overdue. */
   void tick(ExecutorId id, long nowMs) {
     Ask ask = asks.get(id);
-    if (ask != null && (ask.failed || nowMs - ask.sentAtMs >= OwnerLimits.ASK_MS)) {
+    if (ask == null) {
+      return;
+    }
+    ask.inVain = false;
+    if (ask.failed || nowMs - ask.sentAtMs >= OwnerLimits.ASK_MS) {
       repeat(ask, nowMs);
     }
   }
@@ -173,7 +198,7 @@ final class SlotRequests {
         (o, ask) -> {
           o.text(ask.executor.id().value()).number(ask.request).number(ask.wanted);
           o.number(ask.firstSentMs).number(ask.sentAtMs).flag(ask.answered).number(ask.waiting);
-          o.number(ask.failures).flag(ask.failed);
+          o.number(ask.failures).flag(ask.failed).flag(ask.inVain);
         });
   }
 }

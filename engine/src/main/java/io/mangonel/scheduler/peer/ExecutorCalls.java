@@ -1,5 +1,7 @@
 package io.mangonel.scheduler.peer;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import io.mangonel.core.message.JobEpoch;
 import io.mangonel.core.message.ToExecutor;
 import io.mangonel.core.message.ToExecutor.AcknowledgeStatuses;
@@ -26,6 +28,7 @@ import io.mangonel.wire.Turns;
 import io.mangonel.wire.executor.ExecutorClient;
 import io.mangonel.wire.executor.ExecutorMessages.LaunchBatch;
 import io.mangonel.wire.executor.ExecutorMessages.Launched;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -64,6 +67,10 @@ public final class ExecutorCalls {
   private final Turns<Incarnation, TaskAttemptId> acknowledgements =
       new Turns<>(1, ShellLimits.ACKNOWLEDGEMENTS_WAITING_MAX);
 
+  /** The executors of which the log has warned in the last minute. */
+  private final Cache<ExecutorId, HostPort> uncallable =
+      CacheBuilder.newBuilder().expireAfterWrite(Duration.ofMinutes(1)).build();
+
   private final PollWaits polls;
   private final EventQueue events;
   private final Clock clock;
@@ -95,7 +102,7 @@ public final class ExecutorCalls {
   public void send(ExecutorId to, ToExecutor message) {
     switch (message) {
       case ReserveSlots request ->
-          call(to, peer -> client.reserveSlots(peer, to, request))
+          call(to, peer -> warned(to, peer, client.reserveSlots(peer, to, request)))
               .ifPresentOrElse(
                   this::received,
                   () ->
@@ -213,6 +220,18 @@ public final class ExecutorCalls {
   private <T> Optional<T> call(ExecutorId to, Function<HostPort, Reply<T>> call) {
     return answer(
         to, executors.address(to).map(call).orElseGet(() -> new Reply.Unreachable<>(NO_ADDRESS)));
+  }
+
+  private <T> Reply<T> warned(ExecutorId to, HostPort address, Reply<T> reply) {
+    if (!(reply instanceof Reply.Answered<T>)
+        && uncallable.asMap().putIfAbsent(to, address) == null) {
+      LOG.warn(
+          "executor {} cannot be called at {}; if it runs, check its --bind and the firewall: {}",
+          to,
+          address,
+          reply);
+    }
+    return reply;
   }
 
   private static <T> Optional<T> answer(ExecutorId to, Reply<T> reply) {

@@ -25,7 +25,8 @@ final class Stored {
   /** {@code executor e1#1 slots=2}. */
   static ExecutorInfo executor(Words w) {
     int slots = Integer.parseInt(w.named("slots", "1"));
-    return new ExecutorInfo(w.executor(1), w.incarnation(1), "h", 1, slots, "duckdb", false);
+    return new ExecutorInfo(
+        w.executor(1), w.incarnation(1), "h", 1, slots, w.named("engine", "duckdb"), false);
   }
 
   /**

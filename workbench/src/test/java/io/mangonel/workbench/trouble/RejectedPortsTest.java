@@ -29,12 +29,13 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Two healthy schedulers whose ports reject one another (rule T1): each in a network namespace of
+ * Healthy servers whose ports reject a scheduler (rules T1 and T11): each in a network namespace of
  * its own, and a firewall between them. Only for root.
  */
 @ExtendWith(QuickServers.class)
@@ -47,6 +48,8 @@ class RejectedPortsTest {
   private static final List<String> SCHEDULERS = List.of("scheduler-1", "scheduler-2");
   private static final List<String> EXECUTORS = List.of("executor-1", "executor-2");
   private static final String ETCD = "etcd-1";
+  private static final List<String> HOSTS =
+      Stream.of(SCHEDULERS, EXECUTORS, List.of(ETCD)).flatMap(List::stream).toList();
 
   /** Two stages. */
   private static final String QUERY =
@@ -141,10 +144,7 @@ class RejectedPortsTest {
   void bothGoOnAndNeitherIsTakenForDead() throws Exception {
     Path executable = RequiredEtcd.executable();
     requireNamespaces();
-    List<String> names = new ArrayList<>(SCHEDULERS);
-    names.addAll(EXECUTORS);
-    names.add(ETCD);
-    try (Namespaces network = Namespaces.make(names);
+    try (Namespaces network = Namespaces.make(HOSTS);
         LocalCluster cluster = cluster(network, executable)) {
       cluster.etcd().startAgain();
       cluster.start();
@@ -189,11 +189,50 @@ class RejectedPortsTest {
     }
   }
 
+  /** The executor's heartbeats arrive all the while (rule T11). */
+  @Test
+  void anExecutorThatCannotBeCalledIsPassedOverUntilItCan() throws Exception {
+    Path executable = RequiredEtcd.executable();
+    requireNamespaces();
+    try (Namespaces network = Namespaces.make(HOSTS);
+        LocalCluster cluster = cluster(network, executable)) {
+      LinkFault refused = network.refuseCalls(SCHEDULERS.getFirst(), EXECUTORS.getFirst());
+      cluster.etcd().startAgain();
+      cluster.start();
+      cluster.awaitReady();
+      HostAndPort scheduler = cluster.addresses().getFirst();
+      await().atMost(BOUND).until(() -> executorStates(scheduler).size() == 2);
+      try (MangonelClient client = MangonelClient.connect(scheduler.toString());
+          MangonelClient other = MangonelClient.connect(scheduler.toString())) {
+        // Whichever executor gets the first job, the other one then has the most room.
+        try (QueryResult _ = client.execute(ENDLESS);
+            QueryResult _ = other.execute(ENDLESS)) {
+          await().atMost(BOUND).until(() -> executorStates(scheduler).contains("silent"));
+        }
+        assertThat(client.execute(QUERY).readAll()).hasToString(ANSWER);
+        assertThat(executorStates(scheduler)).containsExactly("alive", "silent");
+      }
+      assertThat(said(cluster.scheduler(scheduler)))
+          .anyMatch(line -> line.contains("cannot be called at"));
+
+      refused.heal();
+      await()
+          .atMost(BOUND)
+          .until(() -> executorStates(scheduler).equals(List.of("alive", "alive")));
+    }
+  }
+
+  private static List<String> executorStates(HostAndPort scheduler) {
+    return ask(scheduler, AdminActions.EXECUTORS_LIST, "").findValuesAsText("state").stream()
+        .sorted()
+        .toList();
+  }
+
   private static String state(HostAndPort scheduler, String job) {
     return ask(scheduler, AdminActions.JOBS_SHOW, job).path("state").asText();
   }
 
-  private static java.util.stream.Stream<String> said(Server server) {
+  private static Stream<String> said(Server server) {
     return server.logs().stream().flatMap(log -> TaskRuns.lines(log).stream());
   }
 }

@@ -252,6 +252,12 @@ public final class Namespaces implements AutoCloseable {
     return both(rejectOneWay(one, other), rejectOneWay(other, one));
   }
 
+  /** Refuses the new connections of one host to another. Only with {@link #hasFilter}. */
+  public LinkFault refuseCalls(String from, String to) {
+    String match = "ip saddr %s tcp flags == syn".formatted(address(from));
+    return filter(to, "input", match, "reject with tcp reset");
+  }
+
   private LinkFault rejectOneWay(String from, String to) {
     // Not what answers: each may still call others.
     String match = "ip saddr %s tcp dport < 32768".formatted(address(from));
