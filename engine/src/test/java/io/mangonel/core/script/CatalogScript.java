@@ -10,6 +10,7 @@ import io.mangonel.rights.Grant;
 import io.mangonel.rights.Grantee;
 import io.mangonel.rights.Privilege;
 import io.mangonel.rights.Securable;
+import io.mangonel.rights.ViewPolicy;
 import io.mangonel.state.StateBackend;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -43,6 +44,17 @@ final class CatalogScript {
           case "drop" ->
               catalog.drop(
                   DefinitionKind.VIEW, "main", view, new Catalog.Dropper("root", ""), false, false);
+          case "macro", "table-macro" ->
+              catalog.create(macro(words[0], view), "root", "", false, false);
+          case "drop-macro", "drop-table-macro" ->
+              catalog.drop(
+                  macro(words[0], view).kind(),
+                  "main",
+                  view,
+                  new Catalog.Dropper("root", words[2]),
+                  false,
+                  false);
+          case "filter" -> catalog.amend(known -> filtering(known, view, words[2]));
           case "grant", "revoke" ->
               catalog.amend(
                   known -> {
@@ -76,5 +88,28 @@ final class CatalogScript {
             Grantee.PUBLIC, Privilege.SELECT, Securable.defined(DefinitionKind.VIEW, "main", view));
     return new Catalog.Amendment(
         known.rights().withGrants(grant::equals, grants ? List.of(grant) : List.of()));
+  }
+
+  private static Definition macro(String command, String name) {
+    boolean table = command.contains("table");
+    return new Definition(
+        table ? DefinitionKind.TABLE_MACRO : DefinitionKind.MACRO,
+        "main",
+        name,
+        "CREATE MACRO " + name + "() AS " + (table ? "TABLE SELECT 1" : "1"),
+        false);
+  }
+
+  /** Gives a view a row filter that reads another view. */
+  private static Catalog.Amendment filtering(Catalog.Known known, String view, String read) {
+    var policy =
+        new ViewPolicy(
+            Securable.defined(DefinitionKind.VIEW, "main", view),
+            "p",
+            "",
+            "EXISTS (FROM " + read + ")",
+            List.of(Grantee.PUBLIC),
+            List.of());
+    return new Catalog.Amendment(known.rights().withPolicies(_ -> false, List.of(policy)));
   }
 }
