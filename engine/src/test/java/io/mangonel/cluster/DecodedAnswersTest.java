@@ -41,7 +41,8 @@ class DecodedAnswersTest {
             CREATE TABLE t AS SELECT i AS id, i % 3 AS k, i * 7919 % 1000 AS n, md5(i::VARCHAR) AS text,
               [i] AS list, if(i < 10, 'nan'::DOUBLE, -'nan'::DOUBLE) AS nan,
               'infinity'::DATE AS open, '-infinity'::TIMESTAMPTZ AS ever,
-              make_timestamp_ns(-9223372036854775806) AS earliest FROM range(40000) r(i);
+              make_timestamp_ns(-9223372036854775806) AS earliest,
+              ['Istanbul', 'Ankara', e'a\\r\\n'][1 + i % 3] AS city FROM range(40000) r(i);
             COPY t TO '{d}/t.parquet' (ROW_GROUP_SIZE 4096);
             COPY t TO '{d}/hive' (FORMAT parquet, PARTITION_BY k);
             COPY (SELECT id, n FROM t LIMIT 50) TO '{d}/differ1.parquet';
@@ -73,6 +74,9 @@ class DecodedAnswersTest {
         "SELECT sum(k * n) FROM read_parquet('{d}/hive/*/*', hive_types = {'k': 'DECIMAL(9,2)'})",
         "SELECT sum(id * r) FROM (SELECT id, row_number(ORDER BY -id) OVER () AS r FROM '{d}/t.parquet')",
         "SELECT id, k FROM '{d}/hive/*/*.parquet' LIMIT 9 OFFSET 26660",
+        "SELECT sum(n) FROM '{d}/t.parquet' WHERE city ILIKE 'ist%' OR city ILIKE '%ä'",
+        "SELECT DISTINCT substring(city, -9, 3), substring(city, 12, -8), length_grapheme(city)"
+            + " FROM '{d}/t.parquet'",
         "SELECT sum(id) FROM '{d}/differ*.parquet'"
       })
   void filesHaveTheirRows(String sql) {
@@ -88,6 +92,9 @@ class DecodedAnswersTest {
         "SELECT min(open)::VARCHAR FROM '{d}/t.parquet' WHERE n >= 0",
         "SELECT max(ever)::VARCHAR FROM '{d}/t.parquet' WHERE n >= 0",
         "SELECT epoch_ns(max(earliest)) FROM '{d}/t.parquet' WHERE n >= 0",
+        "SELECT sum(n) FROM '{d}/t.parquet' WHERE city ILIKE 'İst%'",
+        "SELECT sum(n) FROM '{d}/t.parquet' WHERE city NOT ILIKE '%' || chr(8490 + k::INT) || '%'",
+        "SELECT sum(n) FROM '{d}/t.parquet' WHERE city ILIKE 'İ!s%' ESCAPE '!'",
         "SELECT sum(list[1]) FROM '{d}/t.parquet'",
         "SELECT id FROM '{d}/t.parquet' USING SAMPLE reservoir(5 ROWS) REPEATABLE (7)"
       })

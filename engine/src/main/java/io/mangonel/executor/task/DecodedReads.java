@@ -1,5 +1,6 @@
 package io.mangonel.executor.task;
 
+import com.google.common.base.CharMatcher;
 import io.mangonel.core.task.Failure;
 import io.mangonel.planner.stage.EngineSettings;
 import io.mangonel.planner.stage.FilePlaces;
@@ -9,6 +10,8 @@ import io.mangonel.planner.stage.StageInput.FileSlice;
 import io.mangonel.planner.stage.StagePlan;
 import io.mangonel.planner.stage.TaskTerms;
 import io.mangonel.planner.stage.TextRun;
+import io.mangonel.planner.text.Token;
+import io.mangonel.planner.text.Tokens;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -30,6 +33,10 @@ final class DecodedReads implements AutoCloseable {
 
   /** Each task looks at the version of each file, and the cache holds their names. */
   private static final int FILES_MAX = 1_000;
+
+  /** The Turkish capital I with a dot, and the sign for kelvin. */
+  private static final CharMatcher FOLDED_TO_ASCII =
+      CharMatcher.anyOf("İ" + Character.toString(0x212A));
 
   /** A scan of a table, which stands for so many bytes and rows of files. */
   private record Read(DecodedTable table, long bytes, long rows) {}
@@ -62,7 +69,25 @@ final class DecodedReads implements AutoCloseable {
   private static boolean suits(StagePlan plan) {
     return plan.inputs().stream().noneMatch(StageInput.Files.class::isInstance)
         && !LimitedEngines.areNeededBy(TaskTerms.of(plan))
-        && !plan.sql().contains("USING SAMPLE");
+        && !plan.sql().contains("USING SAMPLE")
+        && !mayFoldToAscii(plan.sql());
+  }
+
+  /**
+   * Returns whether a pattern of ILIKE may have one of the two letters whose lower case is in ASCII
+   * although they are not. DuckDB 2.0.0.1 does not fold them if a table has only ASCII.
+   */
+  private static boolean mayFoldToAscii(String sql) {
+    List<Token> tokens = sql.contains("ILIKE") ? Tokens.of(sql) : List.of();
+    for (int i = 1; i < tokens.size(); i++) {
+      Token pattern = tokens.get(i);
+      if (tokens.get(i - 1).is("ILIKE")
+          && (pattern.kind() != Token.Kind.STRING
+              || FOLDED_TO_ASCII.matchesAnyOf(pattern.value()))) {
+        return true;
+      }
+    }
+    return sql.contains("ilike_escape");
   }
 
   /**
