@@ -1,10 +1,12 @@
 package io.mangonel.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.mangonel.core.Bytes;
 import io.mangonel.core.task.JobId;
+import io.mangonel.executor.ExecutorServer;
 import io.mangonel.scheduler.query.Answer;
 import io.mangonel.scheduler.query.JobDetail;
 import io.mangonel.scheduler.query.JobState;
@@ -70,6 +72,24 @@ class RestartTest {
   private TestCluster cluster(int executors) throws IOException {
     return new TestCluster(
         directory.resolve("work"), data, "rocksdb:" + directory.resolve("state"), executors);
+  }
+
+  @Test
+  void ofTwoExecutorsWithACopiedIdTheYoungerWorks() throws Exception {
+    try (var cluster = cluster(0)) {
+      ExecutorServer older = cluster.addExecutor("older");
+      Path copy = Files.createDirectory(older.workDirectory().resolveSibling("younger"));
+      Files.copy(older.workDirectory().resolve("node-id"), copy.resolve("node-id"));
+      ExecutorServer younger = cluster.addExecutor("younger");
+
+      await()
+          .atMost(WAIT)
+          .untilAsserted(
+              () ->
+                  assertThatThrownBy(() -> older.awaitRegistered(0))
+                      .hasMessageContaining(":" + younger.port() + " has the id " + older.id()));
+      cluster.rows(LONG, Map.of()).assertSameAs(expected(LONG_ANSWER));
+    }
   }
 
   @Test

@@ -78,7 +78,9 @@ public final class Settings implements IDefaultValueProvider {
               && path(command).startsWith("users.")
               && (isWritten("--state") || isWritten("--dir"));
       case "--user", "--password-file" ->
-          !isWritten("--user") && (isWritten("--token-file") || isWritten("--tls-cert"));
+          !isWritten("--user")
+              && !isWritten("--password-file")
+              && (isWritten("--token-file") || isWritten("--tls-cert"));
       case "--token-file" -> isWritten("--user") || isWritten("--tls-cert");
       default -> false;
     };

@@ -212,7 +212,7 @@ final class ExecutorManager {
     var idle = new ArrayList<Executor>();
     for (Executor executor : executors.values()) {
       ExecutorId id = executor.info.id();
-      if (!executor.info.pull() && !slotRequests.isOpen(id, nowMs) && alive(id, nowMs)) {
+      if (!executor.info.pull() && !slotRequests.wantsSlots(id, nowMs) && alive(id, nowMs)) {
         idle.add(executor);
       }
     }
@@ -420,7 +420,7 @@ final class ExecutorManager {
         if (launched.sends >= OwnerLimits.LAUNCH_SENDS_MAX) {
           findings.unlaunchable.add(new Found(entry.getKey(), executor.info.id()));
           if (!executor.info.pull()) {
-            callFailed(executor.info.id(), nowMs - OwnerLimits.EXECUTOR_SILENT_MS - 1);
+            callFailed(executor.info.id(), nowMs);
           }
         } else {
           repeated.add(launched.launch);
@@ -449,6 +449,15 @@ final class ExecutorManager {
   /** Returns the executors that may get launches. */
   List<ExecutorId> inReach(long nowMs) {
     return executors.keySet().stream().filter(id -> alive(id, nowMs)).toList();
+  }
+
+  /**
+   * Counts the executors that are neither silent nor leaving (rule T3). Failed calls do not count,
+   * because a peer without jobs makes none, and would always seem the better owner.
+   */
+  int heardFrom(long nowMs) {
+    return (int)
+        executors.values().stream().filter(each -> !each.leaving && !isSilent(each, nowMs)).count();
   }
 
   /** Returns a live view of the ids of all known executors. */

@@ -413,7 +413,7 @@ public final class SchedulerCore {
 
   /** Counts the executors that this scheduler hears from. Its peers are told (rule T3). */
   public int executorsInReach() {
-    return executors.inReach(steppedAtMs).size();
+    return executors.heardFrom(steppedAtMs);
   }
 
   /** Encodes all state for comparing and hashing. Equal states give equal bytes. */

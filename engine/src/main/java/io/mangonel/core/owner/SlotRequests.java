@@ -56,9 +56,10 @@ final class SlotRequests {
     this.effects = effects;
   }
 
-  boolean isOpen(ExecutorId id, long nowMs) {
+  /** Returns whether a request is open that is more than a {@link #probe}. */
+  boolean wantsSlots(ExecutorId id, long nowMs) {
     Ask ask = asks.get(id);
-    return ask != null && ask.isOpen(nowMs);
+    return ask != null && ask.isOpen(nowMs) && ask.wanted > 0;
   }
 
   /**
@@ -138,7 +139,8 @@ final class SlotRequests {
 
   /** Asks for no slots, only to learn whether the executor can be called. */
   void probe(ExecutorInfo executor, long nowMs) {
-    if (!isOpen(executor.id(), nowMs)) {
+    Ask last = asks.get(executor.id());
+    if (last == null || !last.isOpen(nowMs)) {
       var ask = new Ask(executor, ++requests, 0, nowMs);
       asks.put(executor.id(), ask);
       send(ask, nowMs);

@@ -3,6 +3,7 @@ package io.mangonel.scheduler.peer;
 import io.mangonel.core.record.ExecutorInfo;
 import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.Incarnation;
+import io.mangonel.planner.database.LruCache;
 import io.mangonel.scheduler.limits.ShellLimits;
 import io.mangonel.wire.HostPort;
 import java.util.HashSet;
@@ -22,12 +23,15 @@ import java.util.concurrent.locks.ReentrantLock;
  * The addresses of executors, and the registrations that wait for their answer. It is thread-safe.
  */
 public final class ExecutorDirectory {
+  private static final int REPLACED_RUNS_MAX = 1_000;
+
   private record Run(ExecutorId executor, Incarnation incarnation) {}
 
   private final Map<ExecutorId, ExecutorInfo> infos = new ConcurrentHashMap<>();
   private final Map<ExecutorId, Capacity> capacities = new ConcurrentHashMap<>();
   private final Map<Run, CompletableFuture<Boolean>> registrations = new ConcurrentHashMap<>();
   private final Set<Run> unknown = ConcurrentHashMap.newKeySet();
+  private final LruCache<Run, Boolean> replaced = new LruCache<>(REPLACED_RUNS_MAX);
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition registered = lock.newCondition();
   private long registrationsSeen;
@@ -82,6 +86,23 @@ public final class ExecutorDirectory {
 
   public void learn(ExecutorInfo info) {
     infos.put(info.id(), info);
+  }
+
+  /**
+   * Takes an executor that registers, or returns the twin that has its id. A run that comes back
+   * after another has replaced it was not restarted: both live, and would evict each other for
+   * ever.
+   */
+  synchronized Optional<ExecutorInfo> learnUnlessTwin(ExecutorInfo info) {
+    ExecutorInfo known = infos.get(info.id());
+    if (known != null && !known.incarnation().equals(info.incarnation())) {
+      if (replaced.get(new Run(info.id(), info.incarnation())).isPresent()) {
+        return Optional.of(known);
+      }
+      replaced.put(new Run(known.id(), known.incarnation()), true);
+    }
+    learn(info);
+    return Optional.empty();
   }
 
   /** The latest run of each executor that was ever heard of. */

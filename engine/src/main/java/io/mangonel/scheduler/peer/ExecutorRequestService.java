@@ -27,6 +27,7 @@ import io.mangonel.wire.scheduler.SchedulerMessages.SchedulerDescription;
 import io.mangonel.wire.scheduler.SchedulerMessages.StatusAnswer;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -93,7 +94,13 @@ public final class ExecutorRequestService implements SchedulerEndpoint {
               .formatted(registration.executor(), info.fingerprint(), host.engineVersion));
     }
 
-    executors.learn(info);
+    Optional<ExecutorInfo> twin = executors.learnUnlessTwin(info);
+    if (twin.isPresent()) {
+      return new RegistrationAnswer.Refused(
+          ("the executor at %s:%s has the id %s, too: if its work directory was copied,"
+                  + " stop one of them and give it an empty one")
+              .formatted(twin.get().host(), twin.get().port(), info.id()));
+    }
     executors.learn(
         info.id(),
         new ExecutorDirectory.Capacity(
