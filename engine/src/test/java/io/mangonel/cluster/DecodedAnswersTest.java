@@ -42,6 +42,7 @@ class DecodedAnswersTest {
               [i] AS list, if(i < 10, 'nan'::DOUBLE, -'nan'::DOUBLE) AS nan,
               'infinity'::DATE AS open, '-infinity'::TIMESTAMPTZ AS ever,
               make_timestamp_ns(-9223372036854775806) AS earliest,
+              make_timestamp(-9223372036854775806) AS sentinel,
               ['Istanbul', 'Ankara', e'a\\r\\n'][1 + i % 3] AS city FROM range(40000) r(i);
             COPY t TO '{d}/t.parquet' (ROW_GROUP_SIZE 4096);
             COPY t TO '{d}/hive' (FORMAT parquet, PARTITION_BY k);
@@ -95,6 +96,7 @@ class DecodedAnswersTest {
         "SELECT sum(n) FROM '{d}/t.parquet' WHERE city ILIKE 'İst%'",
         "SELECT sum(n) FROM '{d}/t.parquet' WHERE city NOT ILIKE '%' || chr(8490 + k::INT) || '%'",
         "SELECT sum(n) FROM '{d}/t.parquet' WHERE city ILIKE 'İ!s%' ESCAPE '!'",
+        "SELECT epoch_us(max(sentinel)) FROM '{d}/t.parquet' WHERE n >= 0",
         "SELECT sum(list[1]) FROM '{d}/t.parquet'",
         "SELECT id FROM '{d}/t.parquet' USING SAMPLE reservoir(5 ROWS) REPEATABLE (7)"
       })

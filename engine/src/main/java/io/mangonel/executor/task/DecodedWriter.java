@@ -128,8 +128,11 @@ record DecodedWriter(Connection connection, TaskStop stop) {
 
   private static Optional<String> isInexactScalar(String value, String type) {
     if (type.equals("DATE") || type.startsWith("TIMESTAMP")) {
-      String lowest = type.endsWith("_NS") ? " < '1677-09-22 00:00:00+00'" : " = '-infinity'";
-      return Optional.of(value + " = 'infinity' OR " + value + lowest);
+      String lowest =
+          type.equals("DATE")
+              ? "5877642-06-26 (BC)"
+              : type.endsWith("_NS") ? "1677-09-22 00:00:00+00" : "290309-12-24 (BC)";
+      return Optional.of(value + " = 'infinity' OR " + value + " < " + Sql.literal(lowest));
     }
     return Optional.of("isnan(" + value + ")").filter(_ -> FLOATS.contains(type));
   }

@@ -88,6 +88,11 @@ public final class ExecutorDirectory {
     infos.put(info.id(), info);
   }
 
+  /** A run that has registered meanwhile is newer than the stored one. */
+  public void learnStored(ExecutorInfo info) {
+    infos.putIfAbsent(info.id(), info);
+  }
+
   /**
    * Takes an executor that registers, or returns the twin that has its id. A run that comes back
    * after another has replaced it was not restarted: both live, and would evict each other for

@@ -402,7 +402,7 @@ public final class SchedulerRun implements AutoCloseable {
 
   private void loadExecutors(SchedulerCore core, long nowMs) {
     for (ExecutorInfo info : stored.executors()) {
-      executors.learn(info);
+      executors.learnStored(info);
       core.step(new Event.ExecutorLoaded(info), nowMs);
     }
   }
