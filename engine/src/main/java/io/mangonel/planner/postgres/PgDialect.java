@@ -1,5 +1,6 @@
 package io.mangonel.planner.postgres;
 
+import com.google.common.base.Suppliers;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.names.Definition;
 import io.mangonel.planner.postgres.PgTokens.Part;
@@ -39,7 +40,7 @@ public final class PgDialect {
   private final PgTokens tokens;
   private final Surroundings surroundings;
   private final boolean catalog;
-  private final boolean hasBarePublic;
+  private final Supplier<Boolean> hasBarePublic;
   private final PgFunctions functions;
   private final List<Assignment> assignments = new ArrayList<>();
   private int depth;
@@ -93,8 +94,10 @@ public final class PgDialect {
     this.surroundings = surroundings;
     this.catalog = catalog;
     this.hasBarePublic =
-        IntStream.range(0, tokens.size())
-            .anyMatch(n -> tokens.name(n).equals("public") && !tokens.at(n + 1, "."));
+        Suppliers.memoize(
+            () ->
+                IntStream.range(0, tokens.size())
+                    .anyMatch(n -> tokens.name(n).equals("public") && !tokens.at(n + 1, ".")));
     this.functions = new PgFunctions(tokens, this::translated);
   }
 
@@ -518,7 +521,7 @@ public final class PgDialect {
             && tokens.word(i - 3).matches("policy|mask|exists"))
         || tokens.at(0, "grant")
         || tokens.at(0, "revoke")
-        || !hasBarePublic;
+        || !hasBarePublic.get();
   }
 
   private @Nullable Replacement syntax(int i) {
