@@ -4,6 +4,7 @@ import io.mangonel.core.task.JobId;
 import io.mangonel.planner.stage.WriteTarget;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 
 /**
@@ -36,7 +37,13 @@ final class FinalNames {
     }
     int number = filesInDirectory.merge(directory.toString(), 1, Integer::sum) - 1;
     String several = number == 0 ? "" : "-" + number;
-    return "%s/%s-%05d%s.%s"
-        .formatted(directory, job.value(), partition, several, target.extension());
+    return String.format(
+        Locale.ROOT,
+        "%s/%s-%05d%s.%s",
+        directory,
+        job.value(),
+        partition,
+        several,
+        target.extension());
   }
 }

@@ -153,15 +153,15 @@ final class PgFormats {
     int optional =
         whole.contains("0") ? whole.indexOf('0') : whole.length() - (fraction.isEmpty() ? 1 : 0);
     String text =
-        "regexp_replace(regexp_replace(lpad(%s, %d, '0'), '%s', '%s'), '^[0,]{0,%d}', '')"
+        "regexp_replace(regexp_replace(lpad(%s, %s, '0'), '%s', '%s'), '^[0,]{0,%s}', '')"
             .formatted(digits, places, groups, grouped, optional);
     if (!padded) {
       text =
-          "regexp_replace(regexp_replace(%s, '0{0,%d}$', ''), '^[.]$', '0.')"
+          "regexp_replace(regexp_replace(%s, '0{0,%s}$', ''), '^[.]$', '0.')"
               .formatted(text, fraction.length() - fraction.lastIndexOf('0') - 1);
     }
     text =
-        "if(%s < 0, '-', '%s') || if(length(%s) > %d, '%s', %s)"
+        "if(%s < 0, '-', '%s') || if(length(%s) > %s, '%s', %s)"
             .formatted(
                 rounded,
                 template.group(3) == null ? "" : "+",

@@ -79,10 +79,7 @@ final class JobReader {
             .map(entry -> SnapshotRecord.decode(entry.value()));
     long covered = snapshot.map(SnapshotRecord::sequence).orElse(0L);
     // Entries that the snapshot covers may still be there.
-    List<LogEntry> log =
-        reads.all(Keyspace.ACTIVE_JOBS, Keys.logPrefix(job), Keys.log(job, covered)).stream()
-            .map(line -> RecordCodec.decodeLogEntry(line.value()))
-            .toList();
+    List<LogEntry> log = logAfter(job, Keys.log(job, covered));
     int chunks = snapshot.map(SnapshotRecord::chunks).orElse(0);
     Bytes graph = snapshot.map(found -> graph(job, found)).orElse(null);
     List<List<GraphTransition>> transitions = log.stream().map(LogEntry::transitions).toList();
@@ -90,6 +87,15 @@ final class JobReader {
         new StoredJob(
             job, epoch, request, plan, graph, covered, chunks, transitions, cancelRequested(job)),
         graph == null ? log : log(job));
+  }
+
+  private List<LogEntry> logAfter(JobId job, String key) {
+    return Keys.byPlainKey(reads.all(Keyspace.ACTIVE_JOBS, Keys.logPrefix(job), key))
+        .tailMap(key, false)
+        .values()
+        .stream()
+        .map(RecordCodec::decodeLogEntry)
+        .toList();
   }
 
   private Bytes graph(JobId job, SnapshotRecord snapshot) {
@@ -100,11 +106,18 @@ final class JobReader {
     var graph = new ByteArrayOutputStream();
     for (int index = 0; index < snapshot.chunks(); index++) {
       String key = Keys.snapshotChunk(job, snapshot.sequence(), index);
-      Entry chunk =
+      Bytes chunk =
           reads
               .get(Keyspace.ACTIVE_JOBS, key)
+              .map(Entry::value)
+              .or(
+                  () ->
+                      Optional.ofNullable(
+                          Keys.byPlainKey(
+                                  reads.all(Keyspace.ACTIVE_JOBS, Keys.snapshotPrefix(job), ""))
+                              .get(key)))
               .orElseThrow(() -> new UnreadableRecordException(key + " is missing"));
-      graph.writeBytes(chunk.value().toByteArray());
+      graph.writeBytes(chunk.toByteArray());
     }
     return Bytes.of(graph.toByteArray());
   }
@@ -112,9 +125,7 @@ final class JobReader {
   /** A job's log, in order; empty when it is gone, or when this version cannot read it. */
   List<LogEntry> log(JobId job) {
     try {
-      return reads.all(Keyspace.ACTIVE_JOBS, Keys.logPrefix(job), "").stream()
-          .map(line -> RecordCodec.decodeLogEntry(line.value()))
-          .toList();
+      return logAfter(job, "");
     } catch (UnreadableRecordException e) {
       return List.of();
     }

@@ -1,10 +1,15 @@
 package io.mangonel.scheduler.store;
 
+import io.mangonel.core.Bytes;
 import io.mangonel.core.task.JobId;
+import io.mangonel.state.StateBackend.Entry;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Locale;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * Every key the scheduler uses inside its keyspaces; docs/state.md says what is behind each.
@@ -70,7 +75,7 @@ final class Keys {
   }
 
   static String planChunk(JobId job, int index) {
-    return planPrefix(job) + "%06d".formatted(index);
+    return planPrefix(job) + String.format(Locale.ROOT, "%06d", index);
   }
 
   static String logPrefix(JobId job) {
@@ -78,7 +83,7 @@ final class Keys {
   }
 
   static String log(JobId job, long sequence) {
-    return logPrefix(job) + "%012d".formatted(sequence);
+    return logPrefix(job) + String.format(Locale.ROOT, "%012d", sequence);
   }
 
   static String snapshot(JobId job) {
@@ -90,7 +95,25 @@ final class Keys {
   }
 
   static String snapshotChunk(JobId job, long sequence, int index) {
-    return snapshotPrefix(job) + "%012d/%06d".formatted(sequence, index);
+    return snapshotPrefix(job) + String.format(Locale.ROOT, "%012d/%06d", sequence, index);
+  }
+
+  /**
+   * Returns the values by their keys in ASCII digits. Commit 0e47bae wrote the digits of its
+   * locale, such as Arabic ones, which sort behind those.
+   */
+  static NavigableMap<String, Bytes> byPlainKey(List<Entry> entries) {
+    NavigableMap<String, Bytes> values = new TreeMap<>();
+    for (Entry entry : entries) {
+      var key = new StringBuilder();
+      entry
+          .key()
+          .codePoints()
+          .forEach(
+              c -> key.appendCodePoint(Character.isDigit(c) ? '0' + Character.digit(c, 10) : c));
+      values.putIfAbsent(key.toString(), entry.value());
+    }
+    return values;
   }
 
   /** Returns a key of {@code SUBMITS}. Both of its parts come from clients. */

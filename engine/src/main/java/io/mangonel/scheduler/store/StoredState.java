@@ -372,16 +372,18 @@ public final class StoredState {
         plan.chunks() == StoredJob.Plan.CHUNKS_UNKNOWN
             ? ""
             : Keys.planChunk(job, plan.firstChunk() + plan.chunks() - 1);
+    String after = plan.firstChunk() == 0 ? "" : Keys.planChunk(job, plan.firstChunk() - 1);
+    List<Entry> chunks = new ArrayList<>();
+    forEach(Keyspace.ACTIVE_JOBS, Keys.planPrefix(job), after, chunks::add);
     var body = new ByteArrayOutputStream();
-    forEach(
-        Keyspace.ACTIVE_JOBS,
-        Keys.planPrefix(job),
-        plan.firstChunk() == 0 ? "" : Keys.planChunk(job, plan.firstChunk() - 1),
-        entry -> {
-          if (last.isEmpty() || entry.key().compareTo(last) <= 0) {
-            body.writeBytes(entry.value().toByteArray());
-          }
-        });
+    Keys.byPlainKey(chunks)
+        .tailMap(after, false)
+        .forEach(
+            (key, chunk) -> {
+              if (last.isEmpty() || key.compareTo(last) <= 0) {
+                body.writeBytes(chunk.toByteArray());
+              }
+            });
     return body.size() == 0
         ? Optional.empty()
         : Optional.of(new PlanBody(Bytes.of(body.toByteArray()), plan.number()));

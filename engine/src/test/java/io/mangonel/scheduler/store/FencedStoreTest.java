@@ -26,7 +26,10 @@ import io.mangonel.core.task.TaskOutput;
 import io.mangonel.state.Keyspace;
 import io.mangonel.state.MemoryStateBackend;
 import io.mangonel.state.StateBackend;
+import io.mangonel.state.StateBackend.Operation;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
@@ -165,6 +168,47 @@ class FencedStoreTest {
     assertThat(state.jobs().claimable().getFirst().job().snapshot())
         .isEqualTo(Bytes.of(new byte[] {7}));
     assertThat(backend.scanKeys(Keyspace.ACTIVE_JOBS, Keys.snapshotPrefix(JOB), "", 10)).hasSize(1);
+  }
+
+  @Test
+  void keysInTheDigitsOfAnotherLocaleAreRead() {
+    FencedStore store = register("a");
+    done(
+        store,
+        0,
+        new Change.JobCreated(JOB, 1, REQUEST),
+        new Change.PlanChunkWritten(JOB, 0, Bytes.of(new byte[] {1})),
+        new Change.PlanWritten(JOB, new StoredJob.Plan(1, STAGES, 1, 50)),
+        new Change.Transitions(JOB, 1, 1, List.of(launched(0)), List.of(7L)),
+        new Change.Transitions(JOB, 1, 2, List.of(launched(1)), List.of(7L)),
+        new Change.SnapshotChunkWritten(JOB, 1, 0, Bytes.of(new byte[] {9})),
+        new Change.SnapshotWritten(JOB, 1, 1, 1));
+    Locale egypt = Locale.of("ar", "EG");
+    Map.of(
+            Keys.planChunk(JOB, 0), Keys.planPrefix(JOB) + String.format(egypt, "%06d", 0),
+            Keys.log(JOB, 1), Keys.logPrefix(JOB) + String.format(egypt, "%012d", 1),
+            Keys.log(JOB, 2), Keys.logPrefix(JOB) + String.format(egypt, "%012d", 2),
+            Keys.snapshotChunk(JOB, 1, 0),
+                Keys.snapshotPrefix(JOB) + String.format(egypt, "%012d/%06d", 1, 0))
+        .forEach(this::move);
+    done(store, 1, new Change.Transitions(JOB, 1, 3, List.of(launched(0)), List.of(7L)));
+
+    StoredJob job = state.jobs().claimable().getFirst().job();
+    assertThat(job.snapshot()).isEqualTo(Bytes.of(new byte[] {9}));
+    assertThat(job.log()).containsExactly(List.of(launched(1)), List.of(launched(0)));
+    assertThat(state.planBody(JOB).map(StoredState.PlanBody::bytes))
+        .contains(Bytes.of(new byte[] {1}));
+  }
+
+  private void move(String from, String to) {
+    assertThat(to).isNotEqualTo(from);
+    Bytes value = backend.get(Keyspace.ACTIVE_JOBS, from).orElseThrow().value();
+    var _ =
+        backend.commit(
+            List.of(),
+            List.of(
+                new Operation.Delete(Keyspace.ACTIVE_JOBS, from),
+                new Operation.Put(Keyspace.ACTIVE_JOBS, to, value)));
   }
 
   @Test
