@@ -29,6 +29,10 @@ final class RangeStream extends InputStream {
   private long position;
   private long measuredFrom;
   private long waitedNs;
+
+  /** Whether bytes follow the object's end, which was measured over a response that broke off. */
+  private boolean longer;
+
   private volatile @Nullable Response response;
   private volatile boolean closed;
 
@@ -91,7 +95,11 @@ final class RangeStream extends InputStream {
       return 0;
     }
     int wanted = (int) Math.min(length, end - position);
-    return wanted == 0 ? -1 : retries.call(url, () -> readOnce(into, offset, wanted));
+    int count = wanted == 0 ? -1 : retries.call(url, () -> readOnce(into, offset, wanted));
+    if (longer) {
+      throw ObjectStoreException.changed(url);
+    }
+    return count;
   }
 
   private int readOnce(byte[] into, int offset, int length) throws IOException {
@@ -154,6 +162,7 @@ final class RangeStream extends InputStream {
       if (current.body().read() < 0) {
         current.body().close();
       } else {
+        longer = end == object.bytes();
         current.abort();
       }
     } catch (IOException | SdkException afterTheLastByte) {

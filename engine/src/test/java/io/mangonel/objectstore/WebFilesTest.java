@@ -21,6 +21,7 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -209,6 +210,28 @@ class WebFilesTest {
       assertFails(() -> doubting.head(url), Kind.DENIED, "certificate", "--s3-ca");
     } finally {
       secure.stop(0);
+    }
+  }
+
+  @Test
+  void aFileThatIsLongerThanItWasMeasuredHasChanged() throws IOException {
+    var sent = new AtomicInteger(content.length / 2);
+    server.createContext(
+        "/open/unmeasured",
+        exchange -> {
+          try (exchange) {
+            boolean get = exchange.getRequestMethod().equals("GET");
+            exchange.getResponseHeaders().add("ETag", "\"1\"");
+            exchange.sendResponseHeaders(get ? 200 : 405, get ? 0 : -1);
+            if (get) {
+              exchange.getResponseBody().write(content, 0, sent.get());
+            }
+          }
+        });
+    StoredObject half = stores.head(base + "unmeasured").orElseThrow();
+    sent.set(content.length);
+    try (InputStream in = stores.open(half, 0, half.bytes())) {
+      assertFails(in::readAllBytes, Kind.CHANGED, "unmeasured");
     }
   }
 }
