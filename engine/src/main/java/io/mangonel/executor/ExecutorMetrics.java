@@ -101,7 +101,7 @@ final class ExecutorMetrics {
 
   private static String kind(Failure failure) {
     return switch (failure) {
-      case Failure.UserError _ -> "USER_ERROR";
+      case Failure.UserError _, Failure.Inaccessible _ -> "USER_ERROR";
       case Failure.ResourceExhausted _ -> "RESOURCE_EXHAUSTED";
       case Failure.Io _ -> "IO";
       case Failure.FetchFailed _ -> "FETCH_FAILED";

@@ -151,6 +151,7 @@ public final class ExecutorServer implements AutoCloseable {
             reader,
             allocator,
             new DataDirectories(dataDirectories(config.dataDirectories()), stores),
+            (attempt, paths) -> directory.lookAt(attempt.launcher(), paths),
             decoded,
             limits.task());
     publications = runner.publications();

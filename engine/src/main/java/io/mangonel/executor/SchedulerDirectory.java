@@ -3,11 +3,13 @@ package io.mangonel.executor;
 import io.mangonel.core.agent.AgentEvent;
 import io.mangonel.core.suspicion.Sighting;
 import io.mangonel.core.task.Incarnation;
+import io.mangonel.files.PathState;
 import io.mangonel.wire.HostPort;
 import io.mangonel.wire.Reply;
 import io.mangonel.wire.scheduler.SchedulerClient;
 import io.mangonel.wire.scheduler.SchedulerMessages.SchedulerDescription;
 import io.mangonel.wire.scheduler.SchedulerWitness;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -77,6 +79,19 @@ final class SchedulerDirectory {
 
   Optional<HostPort> addressOf(Incarnation scheduler) {
     return Optional.ofNullable(byIncarnation.get(scheduler));
+  }
+
+  /** Returns what a scheduler sees at each path, or nothing if none answers. */
+  List<PathState> lookAt(Incarnation preferred, List<String> paths) {
+    Set<HostPort> peers = new LinkedHashSet<>();
+    addressOf(preferred).ifPresent(peers::add);
+    peers.addAll(byIncarnation.values());
+    for (HostPort peer : peers) {
+      if (client.lookAtPaths(peer, paths) instanceof Reply.Answered<List<PathState>>(var seen)) {
+        return seen;
+      }
+    }
+    return List.of();
   }
 
   /** Probes a scheduler on behalf of another. */

@@ -144,7 +144,9 @@ final class TaskThreads implements Tasks {
    * DuckDB's message for a user quotes the statement and values: it is the job's, not the log's.
    */
   private static String withoutValues(Failure failure) {
-    return failure instanceof Failure.UserError ? "UserError" : failure.toString();
+    return failure instanceof Failure.UserError || failure instanceof Failure.Inaccessible
+        ? failure.getClass().getSimpleName()
+        : failure.toString();
   }
 
   /** Records an outcome before it is reported, so that it survives this process (rule T12). */

@@ -61,7 +61,7 @@ public final class RemoteNames {
   }
 
   /** Translates a glob as DuckDB reads it. */
-  static Pattern pattern(String glob) {
+  public static Pattern pattern(String glob) {
     return Pattern.compile(
         PIECE
             .matcher(glob)

@@ -386,4 +386,8 @@ public final class Planner implements AutoCloseable {
     questions.close();
     binder.close();
   }
+
+  public DataDirectories directories() {
+    return binder.directories();
+  }
 }

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 
@@ -33,11 +34,12 @@ public final class StagedFiles {
    * @param staged the directory of its files
    */
   public static void note(Path attempt, Path staged) throws IOException {
-    Path note = attempt.resolve(NOTE);
-    Files.writeString(note, staged.toString());
-    try (FileChannel file = FileChannel.open(note, StandardOpenOption.WRITE)) {
+    // A torn note would name another directory, which would then be deleted.
+    Path fresh = Files.writeString(attempt.resolve(NOTE + ".new"), staged.toString());
+    try (FileChannel file = FileChannel.open(fresh, StandardOpenOption.WRITE)) {
       file.force(true);
     }
+    Files.move(fresh, attempt.resolve(NOTE), StandardCopyOption.ATOMIC_MOVE);
   }
 
   /** Returns where the attempt of this directory staged its files. */
@@ -66,7 +68,8 @@ public final class StagedFiles {
     } catch (IOException unwritable) {
       // The fault that failed the job may last, and must not keep its other files from going.
     }
-    if (Files.exists(root.resolve(REPLACED))) {
+    // A file system that gives no answer may hold the old files, too.
+    if (!Files.notExists(root.resolve(REPLACED))) {
       return;
     }
     try (var children = Files.newDirectoryStream(root, child -> !child.endsWith(ENDED))) {

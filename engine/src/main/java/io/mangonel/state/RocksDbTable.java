@@ -1,5 +1,6 @@
 package io.mangonel.state;
 
+import io.mangonel.files.Durable;
 import io.mangonel.files.FileProblem;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -64,6 +65,9 @@ final class RocksDbTable implements Table {
     Path absolute = directory.toAbsolutePath().normalize();
     Path nativeLibrary = absolute.resolve("native");
     try {
+      if (Files.notExists(absolute)) {
+        Durable.forceName(Files.createDirectories(absolute));
+      }
       Files.createDirectories(nativeLibrary);
       // Here, not in the temp directory: what a killed process leaves is replaced by the next.
       NativeLibraryLoader.getInstance().loadLibrary(nativeLibrary.toString());

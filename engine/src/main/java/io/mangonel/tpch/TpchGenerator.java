@@ -1,5 +1,6 @@
 package io.mangonel.tpch;
 
+import io.mangonel.files.Durable;
 import io.mangonel.files.FileProblem;
 import io.mangonel.tpch.GenerationResult.Generated;
 import io.mangonel.tpch.GenerationResult.Refused;
@@ -140,6 +141,7 @@ public final class TpchGenerator {
 
   private static GenerationResult publish(
       Path unfinished, Path target, double scaleFactor, int parts, long rows) throws IOException {
+    Durable.forceTree(unfinished);
     try {
       Files.move(unfinished, target, StandardCopyOption.ATOMIC_MOVE);
       return new Generated(target, rows);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.mangonel.core.owner.OwnerLimits;
 import io.mangonel.core.task.JobId;
 import io.mangonel.objectstore.Relay;
 import io.mangonel.objectstore.Relay.Request;
@@ -189,7 +190,10 @@ class CopyToStoreTest {
     assertThat(fault(bucket.url("d"), "")).contains("is a directory");
     assertThat(fault(bucket.url("d/x/"), "")).contains("is a file");
     assertThat(fault(bucket.url("x.parquet"), "(COMPRESSION odd)")).contains("snappy");
-    bucket.relay().disturb(1, Request::sendsPart, new Relay.Refuse(403, "AccessDenied"));
+    bucket
+        .relay()
+        .disturb(
+            OwnerLimits.ATTEMPTS_MAX, Request::sendsPart, new Relay.Refuse(403, "AccessDenied"));
     assertThat(fault(bucket.url("x.csv"), "")).contains(bucket.url("x.csv"), "s3:PutObject");
     await().atMost(WAIT).until(() -> bucket.openUploads().isEmpty() && bucket.keys().size() == 1);
   }

@@ -1,12 +1,16 @@
 package io.mangonel.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mangonel.objectstore.TestBucket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -77,6 +81,79 @@ class FaultyFilesTest {
                   .rows("SELECT count(c), min(coalesce(c, 'none')) FROM '*.parquet'", HASH)
                   .values())
           .containsExactly(List.of(4L, "none"));
+    }
+  }
+
+  @Test
+  void aPartitionThatCannotBeOpenedIsNotLeftOut() throws Exception {
+    Files.createDirectories(data.resolve("t/day=1"));
+    write("t/day=1/a", "SELECT 1 AS n");
+    // Unlike a lack of permissions, a loop of links stops root, too.
+    Files.createSymbolicLink(data.resolve("t/day=2"), Path.of("day=2"));
+    try (var cluster = new TestCluster(work, data, "memory", 1)) {
+      assertThatThrownBy(() -> cluster.rows("FROM 't/*/*.parquet'", HASH))
+          .hasMessageContainingAll("t/day=2", "cannot be read");
+    }
+  }
+
+  @Test
+  void aZstdFileThatIsCutOffIsNotTakenForAShortOne() throws Exception {
+    Path whole = data.resolve("whole.csv.zst");
+    Rows.ofPlainDuckDb(
+        "COPY (SELECT hash(n) % 999983 AS n FROM range(1000000) t(n)) TO '" + whole + "'",
+        "SELECT 1");
+    byte[] bytes = Files.readAllBytes(whole);
+    byte[] half = Arrays.copyOf(bytes, bytes.length / 2);
+    Path cut = Files.write(data.resolve("cut.csv.zst"), half);
+    Files.write(data.resolve("cut.bin"), half);
+    assertThat(Rows.ofPlainDuckDb("SELECT count(*) < 1000000 FROM '" + cut + "'").values())
+        .as("DuckDB does not notice")
+        .containsExactly(List.of("true"));
+
+    try (var bucket = new TestBucket();
+        var cluster = TestCluster.withoutDecoding(work, data, 1, bucket.settings())) {
+      for (String source :
+          List.of(
+              "'cut.csv.zst'",
+              "'*.csv.zst'",
+              "'" + bucket.put("cut.csv.zst", half) + "'",
+              "read_csv('cut.bin', compression = 'zstd')",
+              "'cut.csv.zst' POSITIONAL JOIN range(3)")) {
+        assertThatThrownBy(() -> cluster.rows("SELECT count(*) FROM " + source, HASH), source)
+            .hasMessageContainingAll("cut.", "ends in the middle");
+      }
+      for (String salvage : List.of("", " POSITIONAL JOIN range(3)")) {
+        String sql = "SELECT count(*) FROM read_csv('" + cut + "', ignore_errors = true)" + salvage;
+        cluster.rows(sql, HASH).assertSameAs(Rows.ofPlainDuckDb(sql));
+      }
+      assertThat(cluster.rows("SELECT count(*) FROM 'whole.csv.zst'", HASH).values())
+          .containsExactly(List.of(1_000_000L));
+      assertThat(
+              cluster
+                  .rows("SELECT octet_length(content) FROM read_blob('cut.csv.zst')", HASH)
+                  .values())
+          .containsExactly(List.of((long) half.length));
+    }
+  }
+
+  @Test
+  void aGlobFindsWhatHasComeWithoutANewTimeOfItsDirectory() throws Exception {
+    Path table = Files.createDirectory(data.resolve("t"));
+    write("t/a", "SELECT 1 AS n");
+    FileTime old = FileTime.fromMillis(1_000_000);
+    String count = "SELECT count(*) FROM 't/*.parquet'";
+    try (var cluster = new TestCluster(work, data, "memory", 1)) {
+      Files.setLastModifiedTime(table, old);
+      assertThat(cluster.rows(count, HASH).values()).containsExactly(List.of(1L));
+
+      // An archive is unpacked, with its times.
+      write("t/b", "SELECT 2 AS n");
+      Files.createSymbolicLink(table.resolve("c.parquet"), data.resolve("c.parquet"));
+      Files.setLastModifiedTime(table, old);
+      assertThat(cluster.rows(count, HASH).values()).containsExactly(List.of(2L));
+
+      write("c", "SELECT 3 AS n");
+      assertThat(cluster.rows(count, HASH).values()).containsExactly(List.of(3L));
     }
   }
 }

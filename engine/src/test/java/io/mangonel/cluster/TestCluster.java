@@ -176,6 +176,17 @@ final class TestCluster implements AutoCloseable {
   }
 
   ExecutorServer addExecutor(String name, long memoryBytes) throws IOException {
+    return addExecutor(name, memoryBytes, data, stores);
+  }
+
+  /** Adds an executor whose settings differ from the scheduler's. */
+  ExecutorServer addExecutor(String name, Path ownData, StoreSettings ownStores)
+      throws IOException {
+    return addExecutor(name, MEMORY_BYTES, ownData, ownStores);
+  }
+
+  private ExecutorServer addExecutor(
+      String name, long memoryBytes, Path ownData, StoreSettings ownStores) throws IOException {
     Path work = directory.resolve(name);
     var config =
         new ExecutorConfig(
@@ -187,8 +198,8 @@ final class TestCluster implements AutoCloseable {
             1,
             memoryBytes,
             kind == Kind.PULL,
-            List.of(data),
-            stores,
+            List.of(ownData),
+            ownStores,
             null,
             decodedBytes);
     ExecutorLimits limits = ExecutorLimits.of(directory);

@@ -77,7 +77,7 @@ final class Layout {
           Map.entry(
               "wire.executor", List.of("wire", "wire.server", "wire.proto", "core.*", "files")),
           Map.entry("wire.peer", List.of("wire", "wire.server", "wire.proto", "core.*")),
-          Map.entry("wire.scheduler", List.of("wire.*", "core.*")),
+          Map.entry("wire.scheduler", List.of("wire.*", "core.*", "files")),
           Map.entry("shuffle", List.of("core.*", "planner.*", "wire.*", "objectstore")),
           Map.entry("tpch", List.of("files")),
           Map.entry("input", List.of("files", "objectstore")),
@@ -87,7 +87,7 @@ final class Layout {
           Map.entry("files", List.of("files.table")),
           Map.entry("files.table", List.of()),
           Map.entry("files.look", List.of("files", "files.table", "input", "objectstore")),
-          Map.entry("scheduler.*", plus(SHELL, "scheduler.*")),
+          Map.entry("scheduler.*", plus(SHELL, "scheduler.*", "files")),
           Map.entry(
               "executor",
               List.of(
@@ -98,6 +98,7 @@ final class Layout {
                   "planner.*",
                   "wire.*",
                   "shuffle",
+                  "files",
                   "objectstore")),
           Map.entry(
               "executor.warmup",

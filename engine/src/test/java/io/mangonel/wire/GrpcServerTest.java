@@ -421,6 +421,7 @@ final class GrpcServerTest {
             new Failure.Io("i"),
             new Failure.FetchFailed(PRODUCER, "f"),
             new Failure.HolderUnreachable(PRODUCER, "h"),
+            new Failure.Inaccessible("i"),
             new Failure.ExecutorLost("l"),
             new Failure.Killed("k"),
             new Failure.LaunchRejected("n"),

@@ -273,7 +273,8 @@ public final class ExecutionGraph {
           case TaskOutcome.Failed(Failure.HolderUnreachable(_, var message)) ->
               new GraphTransition.TaskFailed(status.id(), new Failure.LaunchRejected(message));
           case TaskOutcome.Failed(var failed) ->
-              new GraphTransition.TaskFailed(status.id(), failed);
+              new GraphTransition.TaskFailed(
+                  status.id(), stages.get(status.id().stage()).judged(status, failed, limits));
         };
     apply(transition);
     return List.of(transition);
@@ -493,7 +494,7 @@ public final class ExecutionGraph {
     Stage stage = stages.get(id.stage());
     stage.failed(id.partition(), reason);
     switch (reason) {
-      case Failure.UserError(var message) -> fail(message, false);
+      case Failure.UserError _, Failure.Inaccessible _ -> fail(reason.message(), false);
       case Failure.InputChanged(_, var message) -> {
         inputChanged = true;
         fail(message, true);

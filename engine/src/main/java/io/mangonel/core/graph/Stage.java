@@ -8,6 +8,7 @@ import io.mangonel.core.task.Failure;
 import io.mangonel.core.task.Incarnation;
 import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.core.task.TaskOutput;
+import io.mangonel.core.task.TaskStatus;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -210,6 +211,21 @@ final class Stage {
     set(
         task.id().partition(),
         new Task.Successful(task.id(), task.executor(), task.incarnation(), output));
+  }
+
+  /**
+   * Returns the failure to store. A file that one executor cannot use is the user's error only once
+   * the task has come back to such an executor, or has no attempt left (rule T19).
+   */
+  Failure judged(TaskStatus status, Failure reason, GraphLimits limits) {
+    if (!(reason instanceof Failure.Inaccessible(String message))) {
+      return reason;
+    }
+    int partition = status.id().partition();
+    boolean again = failedOn.getOrDefault(partition, Set.of()).contains(status.executor());
+    return again || failures[partition] + 1 >= limits.attemptsMax()
+        ? new Failure.UserError(message)
+        : new Failure.Io(message);
   }
 
   /** An attempt has ended so. */

@@ -16,6 +16,13 @@ public sealed interface Failure {
   /** The statement or its data is wrong: the job fails at once with DuckDB's message. */
   record UserError(String message) implements Failure {}
 
+  /**
+   * This executor does not find, or may not use, a file that the task needs. That may be a fault of
+   * its own, so the owner stores it as {@link Io} while another can be tried, and then as {@link
+   * UserError}.
+   */
+  record Inaccessible(String message) implements Failure {}
+
   /** Memory, disk or another resource ran out, so another executor should try. */
   record ResourceExhausted(String message) implements Failure {}
 
@@ -47,6 +54,7 @@ public sealed interface Failure {
   default void write(RecordWriter out) {
     switch (this) {
       case UserError(var message) -> out.number(1).text(message);
+      case Inaccessible(var message) -> out.number(10).text(message);
       case ResourceExhausted(var message) -> out.number(2).text(message);
       case Io(var message) -> out.number(3).text(message);
       case FetchFailed(var producer, var message) -> {
@@ -76,6 +84,7 @@ public sealed interface Failure {
       case 7 -> new LaunchRejected(in.text());
       case 8 -> new InputChanged(in.text(), in.text());
       case 9 -> new HolderUnreachable(TaskAttemptId.read(in), in.text());
+      case 10 -> new Inaccessible(in.text());
       default -> throw new UnreadableRecordException("failure of kind " + kind);
     };
   }

@@ -206,7 +206,7 @@ final class DecodedReads implements AutoCloseable {
     }
     // The statement may be what was fatal to DuckDB, so only a new attempt runs it again.
     // A user's error is not fatal, but is what a statement gets whose tables another task has lost.
-    if (!(failure instanceof Failure.UserError)
+    if (!(failure instanceof Failure.UserError || failure instanceof Failure.Inaccessible)
         && !held.stream().allMatch(read -> read.table.isAttached())) {
       held.forEach(read -> cache.distrust(read.table));
       return false;

@@ -2,12 +2,14 @@ package io.mangonel.executor.task;
 
 import io.mangonel.core.task.Failure;
 import io.mangonel.core.task.TaskAttemptId;
+import io.mangonel.executor.write.RefusedException;
 import io.mangonel.files.Shortage;
 import io.mangonel.input.InputException;
 import io.mangonel.objectstore.ObjectStoreException;
 import io.mangonel.planner.database.DuckDbError;
 import io.mangonel.shuffle.ShuffleReader;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -53,11 +55,12 @@ final class FailureClassifier {
           Shortage.isCauseIn(error.text())
               ? new Failure.ResourceExhausted(message)
               : ofShuffle.orElse(
-                  isMissing(error) ? new Failure.UserError(message) : new Failure.Io(message));
+                  isMissing(error) ? new Failure.Inaccessible(message) : new Failure.Io(message));
       // "Invalid" is the kind of what a library throws inside DuckDB, such as the reader of
       // footers.
       case "FATAL", "INTERNAL", "Invalid" -> ofShuffle.orElse(new Failure.Io(message));
       case "Invalid Input" -> ofShuffle.orElse(new Failure.UserError(message));
+      case "Permission" -> new Failure.Inaccessible(message);
       default -> new Failure.UserError(message);
     };
   }
@@ -74,19 +77,28 @@ final class FailureClassifier {
     if (failed instanceof ObjectStoreException store) {
       return switch (store.kind()) {
         case CHANGED, MISSING -> new Failure.InputChanged("", message);
-        case DENIED -> new Failure.UserError(message);
+        case DENIED -> new Failure.Inaccessible(message);
         case UNAVAILABLE -> new Failure.Io(message);
       };
     }
     if (failed instanceof InputException) {
       return isShortage(failed.getCause())
           ? new Failure.ResourceExhausted(message)
-          : new Failure.UserError(message);
+          : failed.getCause() instanceof FileSystemException
+              ? new Failure.Inaccessible(message)
+              : new Failure.UserError(message);
     }
     return classify(
         DuckDbError.of(failed),
         "an input cannot be copied to the work directory: " + message,
         Map.of());
+  }
+
+  static Failure ofRefusal(RefusedException refused) {
+    String message = String.valueOf(refused.getMessage());
+    return refused.isOfAccess()
+        ? new Failure.Inaccessible(message)
+        : new Failure.UserError(message);
   }
 
   /** Tells a limit of this machine from other failures to get an earlier stage's file. */

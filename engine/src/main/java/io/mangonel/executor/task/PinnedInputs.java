@@ -228,6 +228,12 @@ final class PinnedInputs implements AutoCloseable {
     return tables == null ? places : tables.place(places, objects, copies, engine, stop);
   }
 
+  /** Returns the failure for a compressed file of which DuckDB has read only a part. */
+  Optional<Failure> cutOff(long ranNs, TaskStop stop) {
+    return ZstdInputs.cutOff(
+        plan, task, file -> paths.getOrDefault(file, file.path()), ranNs, stop);
+  }
+
   /** Returns the stage in the form that reads the copies made so far. */
   StagePlan stage() {
     return paths.keySet().stream().anyMatch(FilePin.Growing.class::isInstance)

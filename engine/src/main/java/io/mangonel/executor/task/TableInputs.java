@@ -222,6 +222,6 @@ final class TableInputs {
                             TableRead.expired(
                                 input.table.title(), file.path() + " does not exist")))
         .findFirst()
-        .map(Failure.UserError::new);
+        .map(Failure.Inaccessible::new);
   }
 }

@@ -12,6 +12,7 @@ import io.mangonel.executor.write.Staging;
 import io.mangonel.executor.write.UploadPublisher;
 import io.mangonel.executor.write.Uploader;
 import io.mangonel.files.FileProblem;
+import io.mangonel.files.PathState;
 import io.mangonel.input.CopyCache;
 import io.mangonel.memory.ProcessMemory;
 import io.mangonel.objectstore.ScopedKeys;
@@ -40,6 +41,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.OutOfMemoryException;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +59,7 @@ public final class TaskRunner {
   private final OutputWriter outputs;
   private final OutputUpload upload;
   private final DataDirectories directories;
+  private final SharedPaths shared;
   private final CopyCache copies;
   private final DecodedCache decoded;
   private final RepeatedScans repeated;
@@ -96,12 +99,14 @@ public final class TaskRunner {
         reader,
         allocator,
         new DataDirectories(dataDirectories),
+        (_, _) -> List.of(),
         new DecodedCache(engine, work.decoded(), 0, () -> 0),
         limits);
   }
 
   /**
    * @param directories the directories and object stores that statements may use
+   * @param scheduler tells what a scheduler sees at each path, or nothing if none answers
    */
   public TaskRunner(
       DuckDbEngine engine,
@@ -109,10 +114,12 @@ public final class TaskRunner {
       ShuffleReader reader,
       BufferAllocator allocator,
       DataDirectories directories,
+      BiFunction<TaskAttemptId, List<String>, List<PathState>> scheduler,
       DecodedCache decoded,
       TaskLimits limits) {
     this.decoded = decoded;
     this.directories = directories;
+    this.shared = new SharedPaths(directories, scheduler);
     this.engine = engine;
     this.engines = new LimitedEngines(engine);
     this.work = work;
@@ -201,7 +208,7 @@ public final class TaskRunner {
         try (Uploader uploader = uploader(launch.id(), task.plan(), stop)) {
           var run = new Run(launch.id(), here.inputs(), stop, uploader, task.keys());
           yield uploaded(
-              TermsCheck.checked(runExpanded(run, task.plan()), task.plan()), run, task.plan());
+              TermsCheck.checked(runIfSeen(run, task.plan()), task.plan()), run, task.plan());
         }
       }
     };
@@ -259,6 +266,10 @@ public final class TaskRunner {
   }
 
   private long publish(TaskLaunch launch, WriteTarget target) throws IOException, RefusedException {
+    Optional<String> unseen = shared.beforePublishing(launch.id(), target);
+    if (unseen.isPresent()) {
+      throw new IOException(unseen.get());
+    }
     Staging staging = new Staging(target, launch.id().job(), directories.all());
     try {
       return new Publisher(launch.id().job(), staging, work.executor(), launch.inputs())
@@ -289,6 +300,27 @@ public final class TaskRunner {
     }
   }
 
+  private TaskOutcome runIfSeen(Run run, StagePlan plan) throws IOException {
+    Optional<Failure> unseen = shared.beforeListing(run.id, plan);
+    if (unseen.isEmpty()
+        && plan.output() instanceof StageOutput.Write write
+        && !write.target().inStore()) {
+      try {
+        var _ = stagedDirectory(run.id, write);
+        unseen = shared.beforeWriting(run.id, write.target());
+      } catch (RefusedException refused) {
+        return failed(FailureClassifier.ofRefusal(refused));
+      }
+    }
+    if (unseen.isPresent()) {
+      return failed(unseen.get());
+    }
+    TaskOutcome outcome = runExpanded(run, plan);
+    return outcome instanceof TaskOutcome.Failed(Failure failure)
+        ? failed(shared.after(run.id, failure))
+        : outcome;
+  }
+
   private TaskOutcome runExpanded(Run run, StagePlan plan) throws IOException {
     TaskStop stop = run.stop;
     var queries = new FilterQueries(filters, run.id, run.inputs, stop);
@@ -298,7 +330,7 @@ public final class TaskRunner {
           filtered(
               new FilteredScans(queries, copies, run.id.partition(), stop), expanded(run, plan));
     } catch (TableException unreadable) {
-      return failed(stop.reason().orElse(new Failure.UserError(unreadable.getMessage())));
+      return failed(stop.reason().orElse(new Failure.Inaccessible(unreadable.getMessage())));
     } catch (IOException failed) {
       return failed(stop.reason().orElse(FailureClassifier.ofInput(failed)));
     }
@@ -389,9 +421,13 @@ public final class TaskRunner {
         return Optional.of(new TaskOutcome.Succeeded(known.get()));
       }
       while (failure.isEmpty() && !reads.hasLostText()) {
+        long startNs = System.nanoTime();
         TaskOutcome outcome = runPlaced(run, pinned, reads, nullable);
         // A changed input file invalidates a success, and is the likely cause of an error.
         failure = run.stop.reason().or(pinned::changed);
+        if (failure.isEmpty() && outcome instanceof TaskOutcome.Succeeded) {
+          failure = pinned.cutOff(System.nanoTime() - startNs, run.stop);
+        }
         if (failure.isEmpty() && !pinned.mustRepeat(outcome, reads)) {
           if (outcome instanceof TaskOutcome.Succeeded(var output)) {
             reads.succeeded();
@@ -420,7 +456,7 @@ public final class TaskRunner {
     try {
       places = pinned.place(engine, stop, reads::into);
     } catch (TableException unreadable) {
-      return failed(new Failure.UserError(unreadable.getMessage()));
+      return failed(new Failure.Inaccessible(unreadable.getMessage()));
     } catch (IOException failed) {
       return failed(FailureClassifier.ofInput(failed));
     } catch (SQLException failed) {
@@ -445,7 +481,7 @@ public final class TaskRunner {
         query.succeededIn(session, run.stop);
         return new TaskOutcome.Succeeded(output);
       } catch (RefusedException refused) {
-        return failed(new Failure.UserError(String.valueOf(refused.getMessage())));
+        return failed(FailureClassifier.ofRefusal(refused));
       } catch (SQLException failed) {
         var error = DuckDbError.of(failed);
         session.replaceIfFatal(error);
@@ -508,12 +544,7 @@ public final class TaskRunner {
                 stop);
         case StageOutput.Write write ->
             writer.writeFiles(
-                session.connection(),
-                write,
-                select,
-                new Staging(write.target(), id.job(), directories.all()).create(id, work.shuffle()),
-                timing,
-                stop);
+                session.connection(), write, select, stagedDirectory(id, write), timing, stop);
         case StageOutput.Publish _ -> throw new IllegalStateException("has no rows: " + id);
         case StageOutput.Shuffle shuffle ->
             writer.writeShuffle(
@@ -523,6 +554,12 @@ public final class TaskRunner {
                 stop);
       };
     }
+  }
+
+  /** Makes an empty directory for an attempt's files. */
+  private Path stagedDirectory(TaskAttemptId id, StageOutput.Write write)
+      throws IOException, RefusedException {
+    return new Staging(write.target(), id.job(), directories.all()).create(id, work.shuffle());
   }
 
   private @Nullable Uploader uploader(TaskAttemptId id, StagePlan plan, TaskStop stop) {
@@ -566,7 +603,7 @@ public final class TaskRunner {
   private Failure ofUpload(Exception failed, StagePlan plan) {
     return failed instanceof IOException io
         ? ofIo(io, plan)
-        : new Failure.UserError(String.valueOf(failed.getMessage()));
+        : FailureClassifier.ofRefusal((RefusedException) failed);
   }
 
   private static TaskOutcome failed(Failure failure) {

@@ -59,6 +59,8 @@ final class TermsCheck {
                   + message.lines().findFirst().orElse(""));
       case Failure.UserError(String message) when terms.concealed() ->
           new Failure.UserError(TaskTerms.withheld(message) + place(message));
+      case Failure.Inaccessible(String message) when terms.concealed() ->
+          new Failure.Inaccessible(TaskTerms.withheld(message) + place(message));
       case Failure.Io(String message) when terms.concealed() ->
           new Failure.Io(TaskTerms.withheld(message));
       case Failure.InputChanged _ when terms.concealed() ->

@@ -189,7 +189,8 @@ record TextDecoder(DuckDbEngine engine, DecodedWriter writer, TextDemand.Order o
         stop.waited();
       }
       statements.run(scan, places);
-      Optional<Failure> failure = stop.reason().or(inputs::changed);
+      Optional<Failure> failure =
+          stop.reason().or(inputs::changed).or(() -> inputs.cutOff(0, stop));
       if (failure.isPresent()) {
         throw new IOException(failure.get().message());
       }

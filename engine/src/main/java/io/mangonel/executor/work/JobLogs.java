@@ -1,5 +1,6 @@
 package io.mangonel.executor.work;
 
+import io.mangonel.files.Durable;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;
@@ -44,6 +45,8 @@ final class JobLogs {
     try (FileChannel file = append(job, framed)) {
       if (force) {
         file.force(true);
+        Durable.force(job);
+        Durable.forceName(job);
       }
     }
   }

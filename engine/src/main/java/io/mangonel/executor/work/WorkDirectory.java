@@ -1,6 +1,7 @@
 package io.mangonel.executor.work;
 
 import io.mangonel.core.task.ExecutorId;
+import io.mangonel.files.Durable;
 import io.mangonel.files.FileProblem;
 import io.mangonel.shuffle.ShuffleDirectory;
 import java.io.IOException;
@@ -136,11 +137,14 @@ public final class WorkDirectory implements AutoCloseable {
     if (!Files.exists(file)) {
       Path fresh = root.resolve("node-id.new");
       Files.writeString(fresh, "executor-" + UUID.randomUUID().toString().substring(0, 8));
+      Durable.force(fresh);
       Files.move(fresh, file);
+      Durable.forceName(file);
     }
-    String id = Files.readString(file).strip();
+    // Unlike strip, trim also removes the zeros that a power cut can leave.
+    String id = Files.readString(file).trim();
     if (id.isEmpty()) {
-      throw new IOException("the file node-id in it is empty");
+      throw new IOException("the file node-id in it is empty: delete it");
     }
     return new ExecutorId(id);
   }

@@ -6,6 +6,7 @@ import io.mangonel.core.task.JobId;
 import io.mangonel.core.task.OutputFile;
 import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.files.DirectoryLock;
+import io.mangonel.files.Durable;
 import io.mangonel.planner.stage.WriteTarget;
 import io.mangonel.planner.stage.WriteTarget.IfExists;
 import io.mangonel.shuffle.Checksums;
@@ -121,20 +122,31 @@ public final class Publisher {
     }
   }
 
-  private boolean isUntouched() {
-    return files.stream().allMatch(file -> exists(file.staged()));
+  private boolean isUntouched() throws IOException {
+    for (Written file : files) {
+      if (isMissing(file.staged())) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private long renameAll() throws IOException {
     var changed = new TreeSet<Path>();
     for (Written file : files) {
-      changed.add(rename(file.staged(), file.last()));
+      // The directories of partitions are new, too, and those of an OVERWRITE have lost entries.
+      for (Path directory = rename(file.staged(), file.last());
+          directory != null && directory.startsWith(path);
+          directory = directory.getParent()) {
+        changed.add(directory);
+      }
     }
+    changed.add(target.directory() ? path : Path.of(target.parent()));
     for (Path directory : changed) {
-      Staging.forceOne(directory);
+      Durable.force(directory);
     }
     ShuffleDirectory.delete(staging.root());
-    Staging.forceOne(Path.of(target.parent()));
+    Durable.force(Path.of(target.parent()));
     staging.sweep();
     return rows;
   }
@@ -197,10 +209,20 @@ public final class Publisher {
     return Files.exists(file, LinkOption.NOFOLLOW_LINKS);
   }
 
+  /** Unlike {@link #exists}, this takes no error for an answer, by which old files would stay. */
+  private static boolean isMissing(Path file) throws IOException {
+    try {
+      var _ = Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+      return false;
+    } catch (NoSuchFileException missing) {
+      return true;
+    }
+  }
+
   /** What is in the directory and is not of this job; hidden directories of other jobs stay. */
   private List<Path> foreign() throws IOException {
     var found = new ArrayList<Path>();
-    if (!exists(path)) {
+    if (isMissing(path)) {
       return found;
     }
     Files.walkFileTree(
@@ -251,7 +273,7 @@ public final class Publisher {
   /** Moves away what was there, and the directories that are empty then. */
   private void replace() throws IOException, RefusedException {
     List<Path> foreign = foreign();
-    if (foreign.isEmpty() || !exists(staging.root())) {
+    if (foreign.isEmpty() || isMissing(staging.root())) {
       return;
     }
     Path replaced = staging.root().resolve(StagedFiles.REPLACED);
@@ -259,7 +281,7 @@ public final class Publisher {
       Files.createDirectory(replaced);
     }
     // A clean-up that has missed that directory deletes the staged files ahead of its own mark.
-    if (exists(staging.root().resolve(StagedFiles.ENDED))) {
+    if (!isMissing(staging.root().resolve(StagedFiles.ENDED))) {
       throw new RefusedException("job " + job + " has ended");
     }
     if (!isUntouched()) {

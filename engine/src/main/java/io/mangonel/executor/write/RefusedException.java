@@ -6,25 +6,41 @@ import io.mangonel.planner.stage.WriteTarget;
 public final class RefusedException extends Exception {
   private static final long serialVersionUID = 1;
 
-  private final boolean leavesTarget;
-
-  RefusedException(String message) {
-    this(message, false);
+  private enum Kind {
+    OF_ACCESS,
+    LEAVES_TARGET,
+    OTHER
   }
 
-  private RefusedException(String message, boolean leavesTarget) {
+  private final Kind kind;
+
+  RefusedException(String message) {
+    this(message, Kind.OTHER);
+  }
+
+  private RefusedException(String message, Kind kind) {
     super(message);
-    this.leavesTarget = leavesTarget;
+    this.kind = kind;
   }
 
   /** Returns whether it is certain that no attempt has published a file. */
   public boolean leavesTarget() {
-    return leavesTarget;
+    return kind == Kind.LEAVES_TARGET;
+  }
+
+  /** Returns whether an executor with other settings or mounts might not be refused. */
+  public boolean isOfAccess() {
+    return kind == Kind.OF_ACCESS;
+  }
+
+  static RefusedException ofAccess(String message) {
+    return new RefusedException(message, Kind.OF_ACCESS);
   }
 
   static RefusedException ofFullDirectory(WriteTarget target) {
     return new RefusedException(
-        "the directory '" + target.path() + "' is not empty: OVERWRITE or APPEND allows it", true);
+        "the directory '" + target.path() + "' is not empty: OVERWRITE or APPEND allows it",
+        Kind.LEAVES_TARGET);
   }
 
   /** Returns the refusal of a task whose status could not name all of its files. */

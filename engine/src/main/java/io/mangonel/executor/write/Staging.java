@@ -2,6 +2,7 @@ package io.mangonel.executor.write;
 
 import io.mangonel.core.task.JobId;
 import io.mangonel.core.task.TaskAttemptId;
+import io.mangonel.files.Durable;
 import io.mangonel.files.FileProblem;
 import io.mangonel.planner.source.DataDirectories;
 import io.mangonel.planner.stage.WriteTarget;
@@ -9,14 +10,12 @@ import io.mangonel.shuffle.ShuffleDirectory;
 import io.mangonel.shuffle.StagedFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -50,11 +49,12 @@ public final class Staging {
     Path parent = Path.of(target.parent());
     Path path = Path.of(target.path());
     if (dataDirectories.stream().noneMatch(d -> parent.startsWith(d) && path.startsWith(d))) {
-      throw new RefusedException(
+      throw RefusedException.ofAccess(
           path + " is not in a data directory of the executor (--data-dirs)");
     }
     if (!Files.isDirectory(parent)) {
-      throw new RefusedException("there is no directory " + parent + " on the executor's machine");
+      throw RefusedException.ofAccess(
+          "there is no directory " + parent + " on the executor's machine");
     }
     this.directories = new DataDirectories(dataDirectories);
     requireInside(path);
@@ -137,9 +137,12 @@ public final class Staging {
    */
   void sweep() {
     Path parent = Path.of(target.parent());
-    long before = System.currentTimeMillis() - ABANDONED_MS;
     try (DirectoryStream<Path> hidden =
         Files.newDirectoryStream(parent, WriteTarget.HIDDEN + "*")) {
+      // Publishing has just changed the parent, which thus tells the time of the file server.
+      long nowMs =
+          Math.min(System.currentTimeMillis(), Files.getLastModifiedTime(parent).toMillis());
+      long before = nowMs - ABANDONED_MS;
       for (Path directory : hidden) {
         if (Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)
             && newestMs(directory) < before) {
@@ -162,22 +165,10 @@ public final class Staging {
     return newest;
   }
 
-  /** Forces a tree of new files to the disk: they count once their status does. */
-  public static void force(Path tree) throws IOException {
-    List<Path> all;
-    try (Stream<Path> walk = Files.walk(tree)) {
-      all = walk.toList();
-    }
-    for (Path path : all) {
-      forceOne(path);
-    }
-  }
-
-  static void forceOne(Path path) throws IOException {
-    boolean directory = Files.isDirectory(path);
-    StandardOpenOption how = directory ? StandardOpenOption.READ : StandardOpenOption.WRITE;
-    try (FileChannel channel = FileChannel.open(path, how)) {
-      channel.force(true);
-    }
+  /** Forces an attempt's files and their names to the disk: they count once their status does. */
+  public static void force(Path staged) throws IOException {
+    Durable.forceTree(staged);
+    Durable.forceName(staged);
+    Durable.forceName(staged.resolveSibling(""));
   }
 }

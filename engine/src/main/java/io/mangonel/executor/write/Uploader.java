@@ -60,7 +60,7 @@ public final class Uploader implements AutoCloseable {
   public Path createDirectory() throws IOException, RefusedException {
     Optional<String> refusal = stores.refusal(target.parent() + "/");
     if (refusal.isPresent()) {
-      throw new RefusedException("on an executor, " + refusal.get());
+      throw RefusedException.ofAccess("on an executor, " + refusal.get());
     }
     StagedFiles.note(shuffle.createAttempt(attempt), staged);
     return Files.createDirectory(staged);
@@ -166,7 +166,8 @@ public final class Uploader implements AutoCloseable {
     return failed instanceof ObjectStoreException store
             && store.kind() != ObjectStoreException.Kind.UNAVAILABLE
         ? Optional.of(
-            new RefusedException("cannot write '" + target.path() + "': " + failed.getMessage()))
+            RefusedException.ofAccess(
+                "cannot write '" + target.path() + "': " + failed.getMessage()))
         : Optional.empty();
   }
 

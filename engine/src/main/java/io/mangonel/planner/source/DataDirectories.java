@@ -1,5 +1,6 @@
 package io.mangonel.planner.source;
 
+import io.mangonel.files.PathState;
 import io.mangonel.input.RemoteNames;
 import io.mangonel.objectstore.ObjectStores;
 import io.mangonel.objectstore.ObjectUrl;
@@ -7,6 +8,7 @@ import io.mangonel.planner.database.RejectedException;
 import io.mangonel.planner.table.TableException;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -129,6 +131,29 @@ public final class DataDirectories {
   /** Whether the path is in a data directory once its symbolic links are followed. */
   public boolean isReallyInside(Path path) {
     return directories.stream().map(DataDirectories::real).anyMatch(real(path)::startsWith);
+  }
+
+  /** Returns what this machine sees at a path. Outside the data directories it sees nothing. */
+  public PathState state(String path) {
+    return inside(normalize(path))
+        .map(found -> PathState.at(found, ObjectUrl.HIDDEN))
+        .orElse(PathState.MISSING);
+  }
+
+  /** Returns the part of an absolute pattern without wildcards, if it is in a data directory. */
+  public Optional<String> placeOf(String pattern) {
+    return pattern.startsWith("/")
+        ? inside(fixedPart(normalize(pattern))).map(Path::toString)
+        : Optional.empty();
+  }
+
+  private Optional<Path> inside(String path) {
+    try {
+      return Optional.of(Path.of(path))
+          .filter(found -> directories.stream().anyMatch(found::startsWith));
+    } catch (InvalidPathException noPath) {
+      return Optional.empty();
+    }
   }
 
   /** The path without symbolic links, as far as it exists. */

@@ -164,7 +164,11 @@ public final class FileListing {
                 .map(row -> String.valueOf(row.getFirst()))
                 .filter(path -> !ObjectUrl.isHidden(path) || ObjectUrl.isHidden(pattern))
                 .toList();
-    directories.ifPresent(watched -> listings.put(pattern, new Listing(watched, paths)));
+    // The target of a link can appear without a change of the link's directory.
+    if (flat.isPresent()
+        || !GlobAccess.require(pattern, paths, dataDirectories).hasDanglingLink()) {
+      directories.ifPresent(watched -> listings.put(pattern, new Listing(watched, paths)));
+    }
     return flat.isPresent() ? flat.get() : stamps(paths);
   }
 

@@ -22,8 +22,9 @@ record GlobDirectories(List<Version> versions) {
 
   /**
    * @param identity tells a directory from another that has taken its name
+   * @param changed tells a change after which a tool such as rsync has restored the other time
    */
-  record Version(Path path, @Nullable Object identity, long modifiedMs) {}
+  record Version(Path path, @Nullable Object identity, long modifiedMs, Object changed) {}
 
   /** Returns empty if the directories cannot be watched, or one of them has only just changed. */
   static Optional<GlobDirectories> of(String pattern) {
@@ -45,7 +46,9 @@ record GlobDirectories(List<Version> versions) {
             continue;
           }
           long modifiedMs = attributes.lastModifiedTime().toMillis();
-          versions.add(new Version(path, attributes.fileKey(), modifiedMs));
+          versions.add(
+              new Version(
+                  path, attributes.fileKey(), modifiedMs, Files.getAttribute(path, "unix:ctime")));
           if (depth > 1) {
             try (Stream<Path> entries = Files.list(path)) {
               entries.limit(ENTRIES_MAX).forEach(below::add);
@@ -58,7 +61,7 @@ record GlobDirectories(List<Version> versions) {
         level = below;
       }
     } catch (IOException | UncheckedIOException unreadable) {
-      return Optional.empty(); // DuckDB's listing decides whether that is an error.
+      return Optional.empty(); // The listing decides whether that is an error.
     }
     return Optional.of(new GlobDirectories(versions));
   }

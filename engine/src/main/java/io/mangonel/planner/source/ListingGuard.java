@@ -15,6 +15,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -24,6 +25,9 @@ import java.util.stream.Stream;
  */
 public final class ListingGuard {
   private static final Set<String> LISTING = Set.of("glob", "read_text", "read_blob");
+
+  private static final Pattern CALL =
+      Pattern.compile("(?i)\\b(?:" + String.join("|", LISTING) + ")\"?\\s*+\\(");
 
   /** Functions that run a statement which they get as a text. */
   private static final Set<String> RUNNING = Set.of("query", NestedWrites.EXECUTING);
@@ -49,6 +53,11 @@ public final class ListingGuard {
   /** Returns whether a function gives the names of files without opening them. */
   public static boolean lists(String function) {
     return LISTING.contains(function);
+  }
+
+  /** Returns whether a text seems to call such a function, be it inside a string. */
+  public static boolean mayList(String sql) {
+    return CALL.matcher(sql).find();
   }
 
   /**

@@ -12,6 +12,7 @@ import io.mangonel.core.suspicion.Sighting;
 import io.mangonel.core.task.Incarnation;
 import io.mangonel.core.task.JobId;
 import io.mangonel.core.task.TaskAttemptId;
+import io.mangonel.files.PathState;
 import io.mangonel.scheduler.loop.Clock;
 import io.mangonel.scheduler.loop.EventQueue;
 import io.mangonel.state.StateException;
@@ -52,6 +53,7 @@ public final class ExecutorRequestService implements SchedulerEndpoint {
    * @param engineVersion DuckDB's version in this process: executors must have the same
    * @param schedulers where all known schedulers listen, this one included
    * @param knownJobs selects the jobs that the store shows as open or still kept
+   * @param paths looks into its data directories
    * @param follow takes another scheduler that stays connected
    * @param testify probes another scheduler
    */
@@ -60,6 +62,7 @@ public final class ExecutorRequestService implements SchedulerEndpoint {
       String engineVersion,
       Supplier<List<HostPort>> schedulers,
       UnaryOperator<List<JobId>> knownJobs,
+      SeenPaths paths,
       Consumer<Follower> follow,
       BiFunction<Incarnation, HostPort, Sighting> testify) {}
 
@@ -134,6 +137,11 @@ public final class ExecutorRequestService implements SchedulerEndpoint {
     } catch (StateException silent) {
       throw new Reply.Rejection(String.valueOf(silent.getMessage()));
     }
+  }
+
+  @Override
+  public List<PathState> lookAtPaths(List<String> paths) {
+    return host.paths.look(paths);
   }
 
   @Override

@@ -41,6 +41,7 @@ import io.mangonel.scheduler.peer.ExecutorRequestService;
 import io.mangonel.scheduler.peer.LaunchBatches;
 import io.mangonel.scheduler.peer.PollWaits;
 import io.mangonel.scheduler.peer.RecentOutputs;
+import io.mangonel.scheduler.peer.SeenPaths;
 import io.mangonel.scheduler.peer.StatusWaits;
 import io.mangonel.scheduler.query.CatalogStatements;
 import io.mangonel.scheduler.query.ClusterReports;
@@ -237,6 +238,7 @@ public final class SchedulerRun implements AutoCloseable {
             setup.engineVersion,
             this::schedulers,
             stored::known,
+            new SeenPaths(setup.planner.directories()),
             followers::add,
             peers::testify),
         setup.clock,

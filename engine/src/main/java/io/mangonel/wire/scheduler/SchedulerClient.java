@@ -9,6 +9,7 @@ import io.mangonel.core.suspicion.Sighting;
 import io.mangonel.core.task.Incarnation;
 import io.mangonel.core.task.JobId;
 import io.mangonel.core.task.TaskAttemptId;
+import io.mangonel.files.PathState;
 import io.mangonel.wire.Channels;
 import io.mangonel.wire.HostPort;
 import io.mangonel.wire.Reply;
@@ -18,6 +19,7 @@ import io.mangonel.wire.executor.ExecutorMessages.LaunchBatch;
 import io.mangonel.wire.proto.DescribeSchedulerRequest;
 import io.mangonel.wire.proto.FollowSchedulerRequest;
 import io.mangonel.wire.proto.KnownJobsRequest;
+import io.mangonel.wire.proto.LookAtPathsRequest;
 import io.mangonel.wire.proto.Received;
 import io.mangonel.wire.proto.SchedulerServiceGrpc;
 import io.mangonel.wire.proto.SchedulerServiceGrpc.SchedulerServiceBlockingStub;
@@ -89,6 +91,15 @@ public final class SchedulerClient {
             stub(peer, WireLimits.CONTROL_DEADLINE_MS).knownJobs(request).getKnownList().stream()
                 .map(JobId::new)
                 .toList());
+  }
+
+  public Reply<List<PathState>> lookAtPaths(HostPort peer, List<String> paths) {
+    var request = LookAtPathsRequest.newBuilder().addAllPaths(paths).build();
+    return Calls.ask(
+        peer,
+        () ->
+            SchedulerConverter.read(
+                stub(peer, WireLimits.CONTROL_DEADLINE_MS).lookAtPaths(request)));
   }
 
   public Reply<StatusAnswer> updateTaskStatus(HostPort peer, TaskUpdates update) {

@@ -11,11 +11,13 @@ import io.mangonel.core.record.ExecutorInfo;
 import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.Incarnation;
 import io.mangonel.core.task.TaskAttemptId;
+import io.mangonel.files.PathState;
 import io.mangonel.wire.HostPort;
 import io.mangonel.wire.proto.DescribeSchedulerResponse;
 import io.mangonel.wire.proto.HeartbeatRequest;
 import io.mangonel.wire.proto.HeartbeatResponse;
 import io.mangonel.wire.proto.LeaveExecutorRequest;
+import io.mangonel.wire.proto.LookAtPathsResponse;
 import io.mangonel.wire.proto.OfferSlotsRequest;
 import io.mangonel.wire.proto.RegisterExecutorRequest;
 import io.mangonel.wire.proto.RegisterExecutorResponse;
@@ -28,6 +30,7 @@ import io.mangonel.wire.scheduler.SchedulerMessages.SchedulerDescription;
 import io.mangonel.wire.scheduler.SchedulerMessages.StatusAnswer;
 import io.mangonel.wire.server.GraphConverter;
 import io.mangonel.wire.server.SmallOutputs;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -213,5 +216,32 @@ final class SchedulerConverter {
         new ExecutorId(request.getExecutor()),
         new Incarnation(request.getIncarnation()),
         GraphConverter.readReservations(request.getReservationsList()));
+  }
+
+  static LookAtPathsResponse writeSeen(List<PathState> seen) {
+    var response = LookAtPathsResponse.newBuilder();
+    for (PathState state : seen) {
+      response.addSeen(
+          switch (state) {
+            case UNREADABLE -> LookAtPathsResponse.PathState.UNREADABLE;
+            case MISSING -> LookAtPathsResponse.PathState.MISSING;
+            case EMPTY -> LookAtPathsResponse.PathState.EMPTY;
+            case FILLED -> LookAtPathsResponse.PathState.FILLED;
+          });
+    }
+    return response.build();
+  }
+
+  static List<PathState> read(LookAtPathsResponse response) {
+    return response.getSeenList().stream()
+        .map(
+            state ->
+                switch (state) {
+                  case UNREADABLE, UNRECOGNIZED -> PathState.UNREADABLE;
+                  case MISSING -> PathState.MISSING;
+                  case EMPTY -> PathState.EMPTY;
+                  case FILLED -> PathState.FILLED;
+                })
+        .toList();
   }
 }

@@ -9,6 +9,7 @@ import io.mangonel.core.suspicion.Sighting;
 import io.mangonel.core.task.Incarnation;
 import io.mangonel.core.task.JobId;
 import io.mangonel.core.task.TaskAttemptId;
+import io.mangonel.files.PathState;
 import io.mangonel.wire.HostPort;
 import io.mangonel.wire.Reply;
 import io.mangonel.wire.WireLimits;
@@ -38,6 +39,11 @@ public interface SchedulerEndpoint {
 
   /** Returns the jobs that have an owner or are still kept, by one read of the store (rule T13). */
   List<JobId> knownJobs(List<JobId> jobs);
+
+  /** Returns what this scheduler sees at each path, or nothing if it does not look. */
+  default List<PathState> lookAtPaths(List<String> paths) {
+    return List.of();
+  }
 
   /** Takes statuses. The call may return before their commit; they are then acknowledged later. */
   StatusAnswer updateTaskStatus(TaskUpdates update);

@@ -15,6 +15,8 @@ import io.mangonel.wire.proto.KnownJobsRequest;
 import io.mangonel.wire.proto.KnownJobsResponse;
 import io.mangonel.wire.proto.LaunchTasksRequest;
 import io.mangonel.wire.proto.LeaveExecutorRequest;
+import io.mangonel.wire.proto.LookAtPathsRequest;
+import io.mangonel.wire.proto.LookAtPathsResponse;
 import io.mangonel.wire.proto.OfferSlotsRequest;
 import io.mangonel.wire.proto.Received;
 import io.mangonel.wire.proto.RegisterExecutorRequest;
@@ -93,6 +95,15 @@ public final class SchedulerPeerService implements SchedulerServiceGrpc.AsyncSer
               .addAllKnown(endpoint.get().knownJobs(asked).stream().map(JobId::value).toList())
               .build();
         });
+  }
+
+  @Override
+  public void lookAtPaths(
+      LookAtPathsRequest request, StreamObserver<LookAtPathsResponse> observer) {
+    Calls.answer(
+        "LookAtPaths",
+        observer,
+        () -> SchedulerConverter.writeSeen(endpoint.get().lookAtPaths(request.getPathsList())));
   }
 
   @Override

@@ -221,6 +221,7 @@ public final class GraphConverter {
     var builder = io.mangonel.wire.proto.Failure.newBuilder().setMessage(failure.message());
     switch (failure) {
       case Failure.UserError _ -> builder.setKind(Kind.USER_ERROR);
+      case Failure.Inaccessible _ -> builder.setKind(Kind.USER_ERROR).setInaccessible(true);
       case Failure.ResourceExhausted _ -> builder.setKind(Kind.RESOURCE_EXHAUSTED);
       case Failure.Io _ -> builder.setKind(Kind.IO);
       case Failure.FetchFailed fetch ->
@@ -239,7 +240,10 @@ public final class GraphConverter {
   private static Failure read(io.mangonel.wire.proto.Failure failure) {
     String message = failure.getMessage();
     return switch (failure.getKind()) {
-      case USER_ERROR -> new Failure.UserError(message);
+      case USER_ERROR ->
+          failure.getInaccessible()
+              ? new Failure.Inaccessible(message)
+              : new Failure.UserError(message);
       case RESOURCE_EXHAUSTED -> new Failure.ResourceExhausted(message);
       case IO -> new Failure.Io(message);
       case FETCH_FAILED -> new Failure.FetchFailed(read(failure.getProducer()), message);

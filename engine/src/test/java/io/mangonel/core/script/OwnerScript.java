@@ -354,6 +354,7 @@ final class OwnerScript {
     return switch (w.at(3)) {
       case "changed" -> new Failure.InputChanged("/f", "input file /f is gone");
       case "user" -> new Failure.UserError("division by zero");
+      case "inaccessible" -> new Failure.Inaccessible("access is denied");
       case "io" -> new Failure.Io("disk");
       case "full" -> new Failure.ResourceExhausted("no space left");
       case "unreachable" -> new Failure.HolderUnreachable(Words.attempt(w.at(4)), "refused");

@@ -71,8 +71,8 @@ final class FailureClassifierTest {
       UserError         | Out of Range    | SELECT 127::TINYINT + 1::TINYINT
       UserError         | Invalid Input   | SELECT (FROM range(2))
       UserError         | Invalid Input   | FROM '{dir}/text.parquet'
-      UserError         | IO              | FROM '{dir}/none.parquet'
-      UserError         | Permission      | FROM read_csv('{dir}/../other.csv')
+      Inaccessible      | IO              | FROM '{dir}/none.parquet'
+      Inaccessible      | Permission      | FROM read_csv('{dir}/../other.csv')
       UserError         | Not implemented | SELECT date_part('year', TIME '10:00:00')
       ResourceExhausted | Out of Memory   | SELECT list(range) FROM range(100000000)
       Io                | Invalid         | FROM '{dir}/footer.parquet'
@@ -101,7 +101,12 @@ final class FailureClassifierTest {
             "SELECT error('%s')", "FROM read_csv('{dir}/%s')", "SELECT strptime('1', '%s')")) {
       String sql = template.replace("%s", text);
       try (var before = harness.engine.connect(Setup.PLAIN)) {
-        assertThat(fail(sql)).as(sql).isInstanceOf(Failure.UserError.class);
+        assertThat(fail(sql))
+            .as(sql)
+            .isInstanceOf(
+                template.contains("read_csv")
+                    ? Failure.Inaccessible.class
+                    : Failure.UserError.class);
         try (var after = harness.engine.connect(Setup.PLAIN)) {
           assertThat(after.instance()).as(sql).isSameAs(before.instance());
         }

@@ -100,7 +100,14 @@ final class TaskHarness implements AutoCloseable {
     decoded = new DecodedCache(engine, work.decoded(), decodedBytes, clockMs);
     runner =
         new TaskRunner(
-            engine, work, reader, allocator, new DataDirectories(List.of(data)), decoded, limits);
+            engine,
+            work,
+            reader,
+            allocator,
+            new DataDirectories(List.of(data)),
+            (_, _) -> List.of(),
+            decoded,
+            limits);
   }
 
   TaskOutcome run(StagePlan plan, TaskAttemptId id, TaskStop stop, InputLocation... inputs) {

@@ -284,7 +284,7 @@ final class TaskRunnerTest {
   @Test
   void filesOutsideTheDataDirectoriesAreOutOfReach() {
     assertThat(fail(Plans.result("FROM read_text('/etc/hostname')")))
-        .isInstanceOf(Failure.UserError.class)
+        .isInstanceOf(Failure.Inaccessible.class)
         .extracting(Failure::message)
         .asString()
         .contains("/etc/hostname", "--data-dirs");

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mangonel.core.suspicion.Sighting;
 import io.mangonel.core.task.Incarnation;
 import io.mangonel.core.task.JobId;
+import io.mangonel.planner.source.DataDirectories;
 import io.mangonel.scheduler.loop.Clock;
 import io.mangonel.scheduler.loop.EventQueue;
 import io.mangonel.state.StateException;
@@ -25,6 +26,7 @@ class ExecutorRequestServiceTest {
             "v2.0.0",
             List::of,
             knownJobs,
+            new SeenPaths(new DataDirectories(List.of())),
             _ -> {},
             (_, _) -> Sighting.SILENT),
         new Clock(),

@@ -3,6 +3,7 @@ package io.mangonel.workbench.simulation;
 import io.mangonel.core.task.Failure;
 import io.mangonel.core.task.JobId;
 import io.mangonel.core.task.TaskAttemptId;
+import io.mangonel.workbench.simulation.oracle.Oracle;
 import io.mangonel.workbench.simulation.world.Fault;
 import io.mangonel.workbench.simulation.world.World;
 import java.util.HashMap;
@@ -29,13 +30,17 @@ final class TaskFailures {
       return Optional.ofNullable(lasting.get(task));
     }
     Failure failure =
-        world.random.nextBoolean()
-            ? new Failure.Io("disk")
-            : new Failure.ResourceExhausted("memory");
+        world.random.nextBoolean() ? ofStorage(id) : new Failure.ResourceExhausted("memory");
     if (world.random.nextInt(LASTING_EVERY) == 0) {
       world.count(Fault.TASK_FAILS_ALWAYS);
       lasting.put(task, failure);
     }
     return Optional.of(failure);
+  }
+
+  private static Failure ofStorage(TaskAttemptId id) {
+    return (id.stage() + id.partition()) % 2 == 0
+        ? new Failure.Io("disk")
+        : new Failure.Inaccessible(Oracle.DENIED);
   }
 }

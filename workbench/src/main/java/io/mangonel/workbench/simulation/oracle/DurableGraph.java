@@ -197,6 +197,7 @@ final class DurableGraph {
           failures.merge(RowOrigins.place(id), 1, Integer::sum);
       case Failure.ExecutorLost _ -> died(id);
       case Failure.InputChanged _ -> inputChanged = true;
+      case Failure.Inaccessible _ -> Oracle.check(false, "T19: stored without a judgement: " + id);
       case Failure.UserError _,
           Failure.Killed _,
           Failure.LaunchRejected _,

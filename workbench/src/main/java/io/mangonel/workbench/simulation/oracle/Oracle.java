@@ -30,6 +30,8 @@ import java.util.TreeSet;
  */
 public final class Oracle {
   /** In the message of a job that was given up because it had no plan after many claims. */
+  public static final String DENIED = "access is denied";
+
   public static final String NEVER_PLANNED = "schedulers stopped while planning this statement";
 
   private final World world;
@@ -391,6 +393,9 @@ public final class Oracle {
       check(
           graph(job).failuresMost() >= OwnerLimits.ATTEMPTS_MAX,
           "failed after " + graph(job).failuresMost() + " attempts: " + failed);
+    }
+    if (record instanceof TerminalRecord.Failed failed && failed.message().equals(DENIED)) {
+      check(graph(job).failuresMost() > 0, "T19: no other executor was tried for " + job);
     }
     if (record instanceof TerminalRecord.Failed failed
         && failed.message().contains(NEVER_PLANNED)) {

@@ -1,0 +1,140 @@
+package io.mangonel.executor.task;
+
+import io.mangonel.core.task.Failure;
+import io.mangonel.core.task.TaskAttemptId;
+import io.mangonel.files.PathState;
+import io.mangonel.objectstore.ObjectUrl;
+import io.mangonel.planner.source.DataDirectories;
+import io.mangonel.planner.source.ListingGuard;
+import io.mangonel.planner.stage.StagePlan;
+import io.mangonel.planner.stage.WriteTarget;
+import io.mangonel.planner.text.Token;
+import io.mangonel.planner.text.Tokens;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Notices that this executor does not see a directory that a task needs, as when a volume is not
+ * mounted. A listing would find nothing there, and a write would land on the executor's own disk. A
+ * scheduler's view of the directory decides (rule T19).
+ */
+final class SharedPaths {
+  private static final Logger LOG = LoggerFactory.getLogger(SharedPaths.class);
+
+  private static final int PATHS_MAX = 64;
+  private static final String ADVICE = ": check their mounts and --data-dirs";
+
+  private final DataDirectories directories;
+  private final BiFunction<TaskAttemptId, List<String>, List<PathState>> scheduler;
+
+  /**
+   * @param scheduler tells what a scheduler sees at each path, or nothing if none answers
+   */
+  SharedPaths(
+      DataDirectories directories,
+      BiFunction<TaskAttemptId, List<String>, List<PathState>> scheduler) {
+    this.directories = directories;
+    this.scheduler = scheduler;
+  }
+
+  /** Checks the directories in which a task looks for files by itself. */
+  Optional<Failure> beforeListing(TaskAttemptId id, StagePlan plan) {
+    return ListingGuard.mayList(plan.sql())
+            || plan.catalog().stream().anyMatch(ListingGuard::mayList)
+        ? unseen(id, listed(plan)).map(Failure.Inaccessible::new)
+        : Optional.empty();
+  }
+
+  /** Checks that a scheduler sees the hidden directory that an attempt has just made. */
+  Optional<Failure> beforeWriting(TaskAttemptId id, WriteTarget target) {
+    List<PathState> there = scheduler.apply(id, List.of(target.parent(), staged(id, target)));
+    if (there.size() < 2 || there.getLast() != PathState.MISSING) {
+      return Optional.empty();
+    }
+    String problem =
+        "'"
+            + target.parent()
+            + "' is another directory on an executor than on the scheduler"
+            + ADVICE;
+    return switch (there.getFirst()) {
+      case FILLED -> Optional.of(new Failure.Inaccessible(logged(id, problem)));
+      // The directory may be one that only the executors share, so a later attempt goes on.
+      case EMPTY ->
+          id.attempt() == 0 ? Optional.of(new Failure.Io(logged(id, problem))) : Optional.empty();
+      case MISSING, UNREADABLE -> Optional.empty();
+    };
+  }
+
+  /** Returns why this executor cannot publish files that a scheduler sees. */
+  Optional<String> beforePublishing(TaskAttemptId id, WriteTarget target) {
+    return unseen(id, List.of(staged(id, target)));
+  }
+
+  private static String staged(TaskAttemptId id, WriteTarget target) {
+    return target.parent() + "/" + WriteTarget.HIDDEN + id.job().value();
+  }
+
+  /**
+   * A file that only this machine lacks is no reason for a new plan. One that is missing among
+   * others is, because a share may take a while to show its replacement.
+   */
+  Failure after(TaskAttemptId id, Failure failure) {
+    if (!(failure instanceof Failure.InputChanged(String file, _)) || !file.startsWith("/")) {
+      return failure;
+    }
+    boolean unreadable = directories.state(file) == PathState.UNREADABLE;
+    return unseen(id, List.of(unreadable ? file : String.valueOf(Path.of(file).getParent())))
+        .<Failure>map(Failure.Inaccessible::new)
+        .orElse(failure);
+  }
+
+  /** Returns the directories that a statement names, or all of them if it computes its paths. */
+  private List<String> listed(StagePlan plan) {
+    List<String> strings =
+        Stream.concat(Stream.of(plan.sql()), plan.catalog().stream())
+            .flatMap(sql -> Tokens.of(sql).stream())
+            .filter(token -> token.kind() == Token.Kind.STRING)
+            .map(Token::value)
+            .toList();
+    List<String> named =
+        strings.stream()
+            .flatMap(text -> directories.placeOf(text).stream())
+            .distinct()
+            .limit(PATHS_MAX)
+            .toList();
+    return named.isEmpty() && strings.stream().noneMatch(ObjectUrl::isUrl)
+        ? directories.all().stream().map(Path::toString).toList()
+        : named;
+  }
+
+  private Optional<String> unseen(TaskAttemptId id, List<String> paths) {
+    List<String> doubtful =
+        paths.stream().filter(path -> directories.state(path) != PathState.FILLED).toList();
+    if (doubtful.isEmpty()) {
+      return Optional.empty();
+    }
+    List<PathState> there = scheduler.apply(id, doubtful);
+    for (int i = 0; i < Math.min(doubtful.size(), there.size()); i++) {
+      // Another writer may have made the first file since this executor looked.
+      PathState here = directories.state(doubtful.get(i));
+      if (there.get(i) == PathState.FILLED && here != PathState.FILLED) {
+        String problem =
+            "'%s' is %s on an executor, but not on the scheduler"
+                .formatted(doubtful.get(i), here.name().toLowerCase(Locale.ROOT));
+        return Optional.of(logged(id, problem + ADVICE));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static String logged(TaskAttemptId id, String problem) {
+    LOG.warn("task {} is left to other executors: {}", id, problem);
+    return problem;
+  }
+}
