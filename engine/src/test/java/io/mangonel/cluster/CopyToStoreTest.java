@@ -195,6 +195,7 @@ class CopyToStoreTest {
         .disturb(
             OwnerLimits.ATTEMPTS_MAX, Request::sendsPart, new Relay.Refuse(403, "AccessDenied"));
     assertThat(fault(bucket.url("x.csv"), "")).contains(bucket.url("x.csv"), "s3:PutObject");
+    bucket.relay().heal();
     await().atMost(WAIT).until(() -> bucket.openUploads().isEmpty() && bucket.keys().size() == 1);
   }
 

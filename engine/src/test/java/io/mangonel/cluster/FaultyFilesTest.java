@@ -93,6 +93,9 @@ class FaultyFilesTest {
     try (var cluster = new TestCluster(work, data, "memory", 1)) {
       assertThatThrownBy(() -> cluster.rows("FROM 't/*/*.parquet'", HASH))
           .hasMessageContainingAll("t/day=2", "cannot be read");
+      // A directory's search follows no links.
+      Files.writeString(data.resolve("t/day=1/a.csv"), "n\n1\n");
+      assertThat(cluster.rows("FROM read_csv('t')", HASH).values()).hasSize(1);
     }
   }
 
@@ -122,6 +125,13 @@ class FaultyFilesTest {
         assertThatThrownBy(() -> cluster.rows("SELECT count(*) FROM " + source, HASH), source)
             .hasMessageContainingAll("cut.", "ends in the middle");
       }
+      Files.write(Files.createDirectories(data.resolve("t/day=1")).resolve("a.csv.zst"), bytes);
+      Files.write(Files.createDirectories(data.resolve("t/day=2")).resolve("cut.csv.zst"), half);
+      String days = "SELECT count(*) FROM (FROM 't/*/*.csv.zst' %s) POSITIONAL JOIN range(3)";
+      assertThat(cluster.rows(days.formatted("WHERE day = 1"), HASH).values())
+          .containsExactly(List.of(1_000_000L));
+      assertThatThrownBy(() -> cluster.rows(days.formatted(""), HASH))
+          .hasMessageContaining("ends in the middle");
       for (String salvage : List.of("", " POSITIONAL JOIN range(3)")) {
         String sql = "SELECT count(*) FROM read_csv('" + cut + "', ignore_errors = true)" + salvage;
         cluster.rows(sql, HASH).assertSameAs(Rows.ofPlainDuckDb(sql));

@@ -54,7 +54,10 @@ final class SharedPaths {
   /** Checks that a scheduler sees the hidden directory that an attempt has just made. */
   Optional<Failure> beforeWriting(TaskAttemptId id, WriteTarget target) {
     List<PathState> there = scheduler.apply(id, List.of(target.parent(), staged(id, target)));
-    if (there.size() < 2 || there.getLast() != PathState.MISSING) {
+    // The end of the job removes the directory for everybody.
+    if (there.size() < 2
+        || there.getLast() != PathState.MISSING
+        || directories.state(staged(id, target)) == PathState.MISSING) {
       return Optional.empty();
     }
     String problem =

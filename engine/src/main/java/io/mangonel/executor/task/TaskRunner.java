@@ -313,7 +313,7 @@ public final class TaskRunner {
       }
     }
     if (unseen.isPresent()) {
-      return failed(unseen.get());
+      return failed(run.stop.reason().orElse(unseen.get()));
     }
     TaskOutcome outcome = runExpanded(run, plan);
     return outcome instanceof TaskOutcome.Failed(Failure failure)

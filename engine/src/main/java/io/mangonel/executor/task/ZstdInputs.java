@@ -14,12 +14,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -29,6 +32,7 @@ final class ZstdInputs {
   private static final long SEARCH_NS_MIN = TimeUnit.MILLISECONDS.toNanos(200);
 
   private static final Pattern ZSTD = Pattern.compile("(?i)\\bzstd\\b");
+  private static final Pattern KEY = Pattern.compile("/([^/=]++)=[^/]*+(?=/)");
   private static final Pattern BLOB = Pattern.compile("(?i)\\bread_blob\\b");
   private static final Pattern LIMIT = Pattern.compile("(?i)\\b(limit|exists)\\b");
   private static final Pattern IGNORING =
@@ -47,7 +51,7 @@ final class ZstdInputs {
   static Optional<Failure> cutOff(
       StagePlan plan, int task, Function<FilePin, String> place, long ranNs, TaskStop stop) {
     List<FilePin> files = texts(plan, task);
-    if (files.isEmpty() || mentions(plan, IGNORING)) {
+    if (files.isEmpty()) {
       return Optional.empty();
     }
     boolean limited = mentions(plan, LIMIT);
@@ -77,7 +81,9 @@ final class ZstdInputs {
     List<FilePin> found = new ArrayList<>();
     for (StageInput input : plan.inputs()) {
       switch (input) {
-        case StageInput.Scan scan when !scan.function().equals(TaskSql.READ_PARQUET) -> {
+        case StageInput.Scan scan
+            when !scan.function().equals(TaskSql.READ_PARQUET)
+                && !IGNORING.matcher(scan.options()).find() -> {
           boolean told = ZSTD.matcher(scan.options()).find();
           Set<String> read =
               scan.splits().get(task).stream()
@@ -93,12 +99,29 @@ final class ZstdInputs {
     return found;
   }
 
-  /** The plan does not say which function reads a file, and bytes are right as they are. */
+  /**
+   * The plan of a whole statement says neither how a file is read, nor whether a filter leaves its
+   * partition out. A file that may be cut off without harm is therefore not checked.
+   */
   private static List<FilePin> texts(StagePlan plan, StageInput.Files whole) {
     boolean told = mentions(plan, ZSTD);
     List<FilePin> files =
         whole.files().stream().filter(file -> told || Compressed.isOpaque(file.path())).toList();
-    return files.isEmpty() || mentions(plan, BLOB) ? List.of() : files;
+    if (files.isEmpty() || mentions(plan, BLOB) || mentions(plan, IGNORING)) {
+      return List.of();
+    }
+    Map<String, Boolean> named = new HashMap<>();
+    Predicate<String> isNamed =
+        key ->
+            named.computeIfAbsent(
+                key,
+                _ ->
+                    mentions(
+                        plan, Pattern.compile("(?i)(?<![\\w/])" + Pattern.quote(key) + "(?!\\w)")));
+    return files.stream()
+        .filter(
+            file -> KEY.matcher(file.path()).results().map(key -> key.group(1)).noneMatch(isNamed))
+        .toList();
   }
 
   private static boolean mentions(StagePlan plan, Pattern word) {

@@ -327,6 +327,9 @@ final class Rewriting {
     if (options.isEmpty()
         || (!patterns.equals(paths)
             && !new FileCall(written.function(), paths, options.get()).suitsDirectory())) {
+      for (String pattern : patterns) {
+        FileListing.requireReadable(pattern, directories);
+      }
       leaveToDuckDb(written);
       replacePaths(edits, written, patterns);
       return;

@@ -91,6 +91,14 @@ public final class FileListing {
         .toList();
   }
 
+  /** Refuses a glob that DuckDB is to expand by itself, if it leads into something unreadable. */
+  public static void requireReadable(String pattern, DataDirectories directories)
+      throws RejectedException {
+    if (FileFormats.isGlob(pattern) && directories.placeOf(pattern).isPresent()) {
+      var _ = GlobAccess.require(DataDirectories.resolved(pattern, "/"), List.of(), directories);
+    }
+  }
+
   private static RejectedException noFiles(String pattern) {
     return new RejectedException(
         "IO Error: No files found that match the pattern \""

@@ -65,9 +65,8 @@ class GlobAccessTest {
   private void require(String pattern) throws Throwable {
     int user = useFilesAs(NOBODY);
     try {
-      var _ =
-          GlobAccess.require(
-              directory + "/" + pattern, List.of(), new DataDirectories(List.of(directory)));
+      FileListing.requireReadable(
+          directory + "/" + pattern, new DataDirectories(List.of(directory)));
     } finally {
       var _ = useFilesAs(user);
     }
