@@ -398,4 +398,18 @@ class DeltaReadTest {
     assertThat(lake.rows(scan + "x = 'a😀x'")).hasSize(1);
     assertThat(lake.rows(scan + "t = TIMESTAMPTZ '1899-12-31 15:54:17+00'")).hasSize(1);
   }
+
+  @Test
+  void aLogThatWasReadWhileItWasCopiedIsReadAgain() throws Exception {
+    var log = Log.of("copied");
+    log.commit(0, protocol("'timestampNtz'"), metadata("none", "", field(1, "n", "'integer'")));
+    log.commit(1);
+    log.commit(2, log.add("b", "SELECT 2 AS n", "", "", ""));
+    String sum = "SELECT sum(n)::INTEGER FROM delta_scan('" + log.root + "')";
+    assertThat(lake.rows(sum)).containsExactly("[2]");
+
+    log.commit(1, log.add("a", "SELECT 1 AS n", "", "", ""));
+    Files.createFile(log.file(1, "00000000000000000002.compacted.json"));
+    assertThat(lake.rows(sum)).containsExactly("[3]");
+  }
 }

@@ -83,6 +83,9 @@ record DeltaEngine(TableStorage storage, CheckpointReader checkpoints)
     return Utils.toCloseableIterator(
         storage.list(path.substring(0, path.lastIndexOf('/') + 1)).stream()
             .filter(file -> file.url().compareTo(path) >= 0)
+            // Kernel would read this, as it is being copied, in place of the commits that it
+            // covers.
+            .filter(file -> file.bytes() > 0 || !file.url().endsWith(".compacted.json"))
             .map(DeltaEngine::status)
             .iterator());
   }

@@ -9,12 +9,14 @@ import io.delta.kernel.Table;
 import io.delta.kernel.data.FilteredColumnarBatch;
 import io.delta.kernel.data.Row;
 import io.delta.kernel.exceptions.TableNotFoundException;
+import io.delta.kernel.internal.SnapshotImpl;
 import io.delta.kernel.internal.actions.AddFile;
 import io.delta.kernel.internal.actions.DeletionVectorDescriptor;
 import io.delta.kernel.internal.deletionvectors.Base85Codec;
 import io.delta.kernel.internal.util.VectorUtils;
 import io.delta.kernel.types.StructField;
 import io.delta.kernel.utils.CloseableIterator;
+import io.delta.kernel.utils.FileStatus;
 import io.mangonel.input.FilePin;
 import io.mangonel.objectstore.StoredObject;
 import io.mangonel.planner.stage.TableField;
@@ -128,9 +130,21 @@ public final class DeltaSnapshot implements TableSnapshot {
     return snapshot.getVersion();
   }
 
+  /** The size of the log tells a version from what a copy in progress has shown of it. */
   @Override
   public String identity() {
-    return title + " " + snapshot.getMetadata().getId() + " " + snapshot.getTimestamp(engine);
+    long logBytes =
+        ((SnapshotImpl) snapshot)
+            .getLogSegment().allFilesWithCompactionsReversed().stream()
+                .mapToLong(FileStatus::getSize)
+                .sum();
+    return title
+        + " "
+        + snapshot.getMetadata().getId()
+        + " "
+        + snapshot.getTimestamp(engine)
+        + " "
+        + logBytes;
   }
 
   @Override
