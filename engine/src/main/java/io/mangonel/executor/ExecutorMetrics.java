@@ -91,26 +91,12 @@ final class ExecutorMetrics {
         outputBytes.inc(output.bytes());
         outputRows.inc(output.rows());
       }
-      case TaskOutcome.Failed(Failure failure) -> ended.labelValues(kind(failure)).inc();
+      case TaskOutcome.Failed(Failure failure) -> ended.labelValues(failure.kind()).inc();
     }
   }
 
   Duration idle() {
     return running.get() > 0 ? Duration.ZERO : Duration.ofNanos(System.nanoTime() - lastEndNs);
-  }
-
-  private static String kind(Failure failure) {
-    return switch (failure) {
-      case Failure.UserError _, Failure.Inaccessible _ -> "USER_ERROR";
-      case Failure.ResourceExhausted _ -> "RESOURCE_EXHAUSTED";
-      case Failure.Io _ -> "IO";
-      case Failure.FetchFailed _ -> "FETCH_FAILED";
-      case Failure.HolderUnreachable _ -> "HOLDER_UNREACHABLE";
-      case Failure.ExecutorLost _ -> "EXECUTOR_LOST";
-      case Failure.Killed _ -> "KILLED";
-      case Failure.LaunchRejected _ -> "LAUNCH_REJECTED";
-      case Failure.InputChanged _ -> "INPUT_CHANGED";
-    };
   }
 
   /** All figures in Prometheus' text format. */

@@ -51,6 +51,21 @@ public sealed interface Failure {
   /** An input file differs from the one the plan pinned: the job fails, naming it. */
   record InputChanged(String path, String message) implements Failure {}
 
+  /** Returns its name in metrics and in the history of a job. */
+  default String kind() {
+    return switch (this) {
+      case UserError _, Inaccessible _ -> "USER_ERROR";
+      case ResourceExhausted _ -> "RESOURCE_EXHAUSTED";
+      case Io _ -> "IO";
+      case FetchFailed _ -> "FETCH_FAILED";
+      case HolderUnreachable _ -> "HOLDER_UNREACHABLE";
+      case ExecutorLost _ -> "EXECUTOR_LOST";
+      case Killed _ -> "KILLED";
+      case LaunchRejected _ -> "LAUNCH_REJECTED";
+      case InputChanged _ -> "INPUT_CHANGED";
+    };
+  }
+
   default void write(RecordWriter out) {
     switch (this) {
       case UserError(var message) -> out.number(1).text(message);

@@ -82,11 +82,12 @@ final class FailureClassifier {
       };
     }
     if (failed instanceof InputException) {
-      return isShortage(failed.getCause())
-          ? new Failure.ResourceExhausted(message)
-          : failed.getCause() instanceof FileSystemException
-              ? new Failure.Inaccessible(message)
-              : new Failure.UserError(message);
+      if (isShortage(failed.getCause())) {
+        return new Failure.ResourceExhausted(message);
+      }
+      return failed.getCause() instanceof FileSystemException
+          ? new Failure.Inaccessible(message)
+          : new Failure.UserError(message);
     }
     return classify(
         DuckDbError.of(failed),

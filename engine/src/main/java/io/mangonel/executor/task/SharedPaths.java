@@ -2,6 +2,7 @@ package io.mangonel.executor.task;
 
 import io.mangonel.core.task.Failure;
 import io.mangonel.core.task.TaskAttemptId;
+import io.mangonel.executor.write.Staging;
 import io.mangonel.files.PathState;
 import io.mangonel.objectstore.ObjectUrl;
 import io.mangonel.planner.source.DataDirectories;
@@ -80,7 +81,7 @@ final class SharedPaths {
   }
 
   private static String staged(TaskAttemptId id, WriteTarget target) {
-    return target.parent() + "/" + WriteTarget.HIDDEN + id.job().value();
+    return Staging.root(target, id.job()).toString();
   }
 
   /**

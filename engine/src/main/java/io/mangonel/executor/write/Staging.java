@@ -70,7 +70,8 @@ public final class Staging {
     }
   }
 
-  private static Path root(WriteTarget target, JobId job) {
+  /** Returns the hidden directory of a job. */
+  public static Path root(WriteTarget target, JobId job) {
     return Path.of(target.parent(), WriteTarget.HIDDEN + job.value());
   }
 

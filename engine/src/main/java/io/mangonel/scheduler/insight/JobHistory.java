@@ -3,7 +3,6 @@ package io.mangonel.scheduler.insight;
 import io.mangonel.core.graph.GraphTransition;
 import io.mangonel.core.record.LogEntry;
 import io.mangonel.core.task.ExecutorId;
-import io.mangonel.core.task.Failure;
 import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.core.task.TaskUsage;
 import java.util.ArrayList;
@@ -97,7 +96,7 @@ public final class JobHistory {
       }
       case GraphTransition.TaskFailed(var id, var failure) ->
           attempts.computeIfPresent(
-              id, (_, line) -> line.ended(atMs, kind(failure), failure.message()));
+              id, (_, line) -> line.ended(atMs, failure.kind(), failure.message()));
       case GraphTransition.ExecutorGone(var executor, _, var kept, var reason) ->
           gone(executor, new HashSet<>(kept), reason, atMs);
       case GraphTransition.RowsSent _,
@@ -129,21 +128,6 @@ public final class JobHistory {
     ended = true;
     attempts.replaceAll(
         (_, line) -> line.endedMs() == null ? line.ended(atMs, "JOB_ENDED", null) : line);
-  }
-
-  /** As {@link AttemptLine#outcome} names it. */
-  static String kind(Failure failure) {
-    return switch (failure) {
-      case Failure.UserError _, Failure.Inaccessible _ -> "USER_ERROR";
-      case Failure.ResourceExhausted _ -> "RESOURCE_EXHAUSTED";
-      case Failure.Io _ -> "IO";
-      case Failure.FetchFailed _ -> "FETCH_FAILED";
-      case Failure.HolderUnreachable _ -> "HOLDER_UNREACHABLE";
-      case Failure.ExecutorLost _ -> "EXECUTOR_LOST";
-      case Failure.Killed _ -> "KILLED";
-      case Failure.LaunchRejected _ -> "LAUNCH_REJECTED";
-      case Failure.InputChanged _ -> "INPUT_CHANGED";
-    };
   }
 
   private static <K, V> boolean trim(Map<K, V> map, int max) {

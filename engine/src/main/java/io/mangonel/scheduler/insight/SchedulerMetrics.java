@@ -183,8 +183,7 @@ public final class SchedulerMetrics {
         outputBytes.inc(output.bytes());
         outputRows.inc(output.rows());
       }
-      case GraphTransition.TaskFailed(_, var failure) ->
-          failures.labelValues(JobHistory.kind(failure)).inc();
+      case GraphTransition.TaskFailed(_, var failure) -> failures.labelValues(failure.kind()).inc();
       case GraphTransition.ExecutorGone _ -> executorsGone.inc();
       case GraphTransition.RowsSent _,
           GraphTransition.PartLost _,

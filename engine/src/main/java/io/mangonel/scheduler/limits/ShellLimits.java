@@ -261,11 +261,11 @@ public final class ShellLimits {
   /** The bytes of those copies. */
   public static final long SMALL_OUTPUTS_BYTES_MAX = 8L << 20;
 
-  private ShellLimits() {}
-
   /** The threads that look at paths for executors, and that a hung share can therefore keep. */
   public static final int PATH_LOOKS_MAX = 8;
 
   /** The wait for such a thread, and then for its answer. Both fit the deadline of the call. */
   public static final long PATH_LOOK_MS = 1_400;
+
+  private ShellLimits() {}
 }

@@ -103,20 +103,14 @@ final class JobReader {
     if (inline != null) {
       return inline;
     }
+    var chunks = Keys.byPlainKey(reads.all(Keyspace.ACTIVE_JOBS, Keys.snapshotPrefix(job), ""));
     var graph = new ByteArrayOutputStream();
     for (int index = 0; index < snapshot.chunks(); index++) {
       String key = Keys.snapshotChunk(job, snapshot.sequence(), index);
-      Bytes chunk =
-          reads
-              .get(Keyspace.ACTIVE_JOBS, key)
-              .map(Entry::value)
-              .or(
-                  () ->
-                      Optional.ofNullable(
-                          Keys.byPlainKey(
-                                  reads.all(Keyspace.ACTIVE_JOBS, Keys.snapshotPrefix(job), ""))
-                              .get(key)))
-              .orElseThrow(() -> new UnreadableRecordException(key + " is missing"));
+      Bytes chunk = chunks.get(key);
+      if (chunk == null) {
+        throw new UnreadableRecordException(key + " is missing");
+      }
       graph.writeBytes(chunk.toByteArray());
     }
     return Bytes.of(graph.toByteArray());

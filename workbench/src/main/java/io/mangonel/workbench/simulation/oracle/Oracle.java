@@ -29,9 +29,10 @@ import java.util.TreeSet;
  * Knows what is true in the world, whatever the cores believe, and checks every step against it.
  */
 public final class Oracle {
-  /** In the message of a job that was given up because it had no plan after many claims. */
+  /** The message of a task that cannot use its file (rule T19). */
   public static final String DENIED = "access is denied";
 
+  /** In the message of a job that was given up because it had no plan after many claims. */
   public static final String NEVER_PLANNED = "schedulers stopped while planning this statement";
 
   private final World world;
