@@ -8,8 +8,8 @@ import io.mangonel.objectstore.ParallelCalls;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.source.FileCall;
 import io.mangonel.planner.source.FileFormats;
-import io.mangonel.planner.stage.FilePlaces;
 import io.mangonel.planner.stage.StageInput;
+import io.mangonel.planner.stage.Wildcards;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -117,7 +117,7 @@ record CsvHeaders(List<FilePin> files, String options) {
       SELECT CAST(("SkipRows", "HasHeader", "Delimiter", "NewLineDelimiter", [c.name FOR c IN "Columns"])
         AS VARCHAR), unnest(["Quote", "Escape", "Comment"] || [c.type FOR c IN "Columns"])
       FROM system.main.sniff_csv(%s%s)"""
-            .formatted(Sql.literal(FilePlaces.withoutWildcards(path)), options);
+            .formatted(Sql.literal(Wildcards.escaped(path)), options);
     try (Statement statement = stop.statement(connection);
         ResultSet rows = statement.executeQuery(select)) {
       String layout = "";
@@ -140,7 +140,7 @@ record CsvHeaders(List<FilePin> files, String options) {
         """
         SELECT count(COLUMNS(*)) > 0
         FROM (FROM system.main.read_csv(%s%s, hive_partitioning = false) LIMIT 2048)"""
-            .formatted(Sql.literal(FilePlaces.withoutWildcards(path)), options);
+            .formatted(Sql.literal(Wildcards.escaped(path)), options);
     List<Boolean> filled = new ArrayList<>();
     try (Statement statement = stop.statement(connection);
         ResultSet row = statement.executeQuery(select)) {

@@ -9,6 +9,7 @@ import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.stage.EngineSettings;
 import io.mangonel.planner.stage.PartitionedWrite;
 import io.mangonel.planner.stage.SecondScans;
+import io.mangonel.planner.stage.Wildcards;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -145,7 +146,8 @@ public final class DuckDbEngine implements AutoCloseable {
       // DuckDB ignores this limit when it is given as a property.
       statement.execute(
           "SET max_temp_directory_size = " + Sql.literal(bytes(config.spillBytesMax())));
-      statement.execute("SET allowed_directories = " + paths(config.allowedDirectories()));
+      statement.execute(
+          "SET allowed_directories = " + names(Wildcards.allowing(config.allowedDirectories())));
       statement.execute("SET enable_external_access = false");
       List<String> allowed = new ArrayList<>(EngineSettings.OF_SESSIONS);
       allowed.addAll(EngineSettings.OF_MEASURING);
@@ -157,7 +159,7 @@ public final class DuckDbEngine implements AutoCloseable {
       statement.execute("SET GLOBAL errors_as_json = true");
       statement.execute("SET lock_configuration = true");
       return new Instance(instance, given(statement));
-    } catch (SQLException failed) {
+    } catch (SQLException | OutOfMemoryError failed) {
       instance.close();
       throw failed;
     }
@@ -209,10 +211,6 @@ public final class DuckDbEngine implements AutoCloseable {
 
   private static String bytes(long bytes) {
     return bytes + "B";
-  }
-
-  private static String paths(List<Path> paths) {
-    return names(paths.stream().map(Path::toString).toList());
   }
 
   private static String names(List<String> names) {

@@ -131,6 +131,12 @@ public final class UploadPublisher {
         yield publication.winnersNoted(notes.hasEnded(prefix));
       }
       case Publication.Delete(var urls) -> {
+        for (String url : urls) {
+          if (stores.refusal(url).isPresent()) {
+            throw new RefusedException(
+                "OVERWRITE cannot delete '" + url + "' for its name: remove it with another tool");
+          }
+        }
         ParallelCalls.each(
             urls, DELETES_AT_ONCE, url -> stores.delete(Objects.requireNonNull(listed.get(url))));
         yield publication.deleted();

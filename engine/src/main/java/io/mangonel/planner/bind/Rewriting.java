@@ -293,19 +293,20 @@ final class Rewriting {
    * Makes the paths of a call absolute, unless DuckDB would find the same files. They are part of
    * its answer.
    */
-  private static void anchor(TextEdits edits, FileReference call, String workingDirectory) {
-    if (!workingDirectory.equals(System.getProperty("user.dir"))) {
-      replacePaths(
-          edits,
-          call,
-          call.patterns().stream()
-              .map(
-                  path ->
-                      path.startsWith("/")
-                          ? path
-                          : DataDirectories.resolved(path, workingDirectory))
-              .toList());
+  private void anchor(TextEdits edits, FileReference call, String workingDirectory)
+      throws RejectedException {
+    if (workingDirectory.equals(System.getProperty("user.dir"))) {
+      return;
     }
+    var paths = new ArrayList<String>();
+    for (String path : call.patterns()) {
+      try {
+        paths.add(directories.anchored(path, workingDirectory));
+      } catch (RejectedException e) {
+        throw at(call, e);
+      }
+    }
+    replacePaths(edits, call, paths);
   }
 
   private void replaceReader(
@@ -402,7 +403,7 @@ final class Rewriting {
       throw new RejectedException(file.function() + " reads one table, not a list", range);
     }
     List<String> attached = file.attachedName(context.definitions());
-    List<String> table = attached.isEmpty() ? absolute(file, workingDirectory) : attached;
+    List<String> table = attached.isEmpty() ? List.of(location(file, workingDirectory)) : attached;
     if (naming != null) {
       var call = new FileCall(file.function().toLowerCase(Locale.ROOT), table, file.options());
       replaceApart(
@@ -507,6 +508,14 @@ final class Rewriting {
     edits.replace(file.start(), file.end(), path + alias);
   }
 
+  private String location(FileReference table, String workingDirectory) throws RejectedException {
+    try {
+      return directories.absoluteName(table.patterns().getFirst(), workingDirectory);
+    } catch (RejectedException e) {
+      throw at(table, e);
+    }
+  }
+
   private List<String> absolute(FileReference file, String workingDirectory)
       throws RejectedException {
     var absolute = new ArrayList<String>();
@@ -575,7 +584,10 @@ final class Rewriting {
               function,
               patterns,
               file.options() + moreOptions,
-              looks && FileFormats.isText(function)));
+              looks
+                  && (FileFormats.isText(function)
+                      || (function.equals(FileFormats.PARQUET)
+                          && patterns.stream().anyMatch(FileListing::mayMeanStaged)))));
     } catch (RejectedException e) {
       throw at(file, e);
     } catch (SQLException e) {

@@ -1,5 +1,8 @@
 package io.mangonel.planner.bind;
 
+import com.google.common.cache.CacheBuilder;
+import com.google.common.cache.CacheLoader;
+import com.google.common.cache.LoadingCache;
 import io.mangonel.planner.database.Errors;
 import io.mangonel.planner.database.LruCache;
 import io.mangonel.planner.database.PlannerLimits;
@@ -75,7 +78,10 @@ final class Scopes {
   private final PlanningDatabase database;
   private final LruCache<List<Scope.Step>, String> databases =
       new LruCache<>(PlannerLimits.SCOPES_MAX);
-  private final ReentrantLock building = new ReentrantLock();
+
+  /** Each scope has its own lock, because making a view may read its files for long. */
+  private final LoadingCache<List<Scope.Step>, ReentrantLock> building =
+      CacheBuilder.newBuilder().weakValues().build(CacheLoader.from(() -> new ReentrantLock()));
 
   Scopes(PlanningDatabase database) {
     this.database = database;
@@ -95,18 +101,21 @@ final class Scopes {
     if (known.isPresent()) {
       return path(known.get(), scope.searchPath);
     }
-    lock();
+    ReentrantLock lock = building.getUnchecked(scope.steps);
+    lock(lock);
     try {
       known = databases.get(scope.steps);
       if (known.isPresent()) {
         return path(known.get(), scope.searchPath);
       }
       String name = UserNames.newDatabase(UserNames.SCOPE_PREFIX);
-      build(name, scope, context);
+      try (PlanningConnection connection = database.connect()) {
+        build(connection, name, scope, context);
+      }
       retired.addAll(databases.put(scope.steps, name));
       return path(name, scope.searchPath);
     } finally {
-      building.unlock();
+      lock.unlock();
     }
   }
 
@@ -122,20 +131,20 @@ final class Scopes {
         .collect(Collectors.joining(","));
   }
 
-  private void lock() throws RejectedException {
+  private static void lock(ReentrantLock lock) throws RejectedException {
     try {
-      if (building.tryLock(PlannerLimits.CONNECTION_WAIT_MS, TimeUnit.MILLISECONDS)) {
+      if (lock.tryLock(PlannerLimits.CONNECTION_WAIT_MS, TimeUnit.MILLISECONDS)) {
         return;
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    throw new RejectedException("the planner is busy with other views: try again");
+    throw new RejectedException("the planner is busy with these views: try again");
   }
 
-  private void build(String name, Scope scope, StatementContext context)
+  private static void build(
+      PlanningConnection connection, String name, Scope scope, StatementContext context)
       throws RejectedException, SQLException {
-    PlanningConnection connection = database.viewBuilder();
     connection.searchIn(PlanningDatabase.NO_DEFINITIONS);
     connection.execute(SubmitTime.statement(context.submittedAtMs()));
     connection.execute("ATTACH ':memory:' AS " + name);
@@ -152,7 +161,6 @@ final class Scopes {
       connection.execute("DETACH " + name);
       throw e;
     }
-    connection.searchIn(PlanningDatabase.NO_DEFINITIONS);
   }
 
   /**

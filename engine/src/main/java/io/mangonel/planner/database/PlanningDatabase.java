@@ -2,6 +2,7 @@ package io.mangonel.planner.database;
 
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.stage.EngineSettings;
+import io.mangonel.planner.stage.Wildcards;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -62,7 +63,6 @@ public final class PlanningDatabase implements AutoCloseable {
   private long bufferBytes;
 
   private final PlanningConnection builder;
-  private final PlanningConnection viewBuilder;
 
   private PlanningDatabase(Connection root, List<Path> dataDirectories) throws SQLException {
     this.root = root;
@@ -74,8 +74,6 @@ public final class PlanningDatabase implements AutoCloseable {
     builder.execute("SET allowed_paths = [" + Sql.literal(NO_FILE) + "]");
     builder.execute("SET enable_external_access = false");
     builder.execute("CREATE SCHEMA " + FILES);
-    this.viewBuilder = new PlanningConnection(((DuckDBConnection) root).duplicate());
-    all.add(viewBuilder);
     builder.execute("SET disabled_optimizers = '" + String.join(",", disabled()) + "'");
     for (int i = 0; i < PlannerLimits.CONNECTIONS; i++) {
       Connection connection = ((DuckDBConnection) root).duplicate();
@@ -101,8 +99,8 @@ public final class PlanningDatabase implements AutoCloseable {
   }
 
   private static String directories(List<Path> dataDirectories) {
-    return dataDirectories.stream()
-        .map(directory -> Sql.literal(directory.toString()))
+    return Wildcards.allowing(dataDirectories).stream()
+        .map(Sql::literal)
         .collect(Collectors.joining(", ", "[", "]"));
   }
 
@@ -129,11 +127,6 @@ public final class PlanningDatabase implements AutoCloseable {
       builder.execute("SET memory_limit = '" + (PlannerLimits.MEMORY_BYTES_MAX + wanted) + "B'");
       bufferBytes = wanted;
     }
-  }
-
-  /** Makes views; one thread at a time, under a lock of the views' owner. */
-  public PlanningConnection viewBuilder() {
-    return viewBuilder;
   }
 
   /** Waits for a free connection, for a bounded time; give it back with {@link #giveBack}. */

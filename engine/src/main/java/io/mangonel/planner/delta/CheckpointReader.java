@@ -11,7 +11,7 @@ import io.mangonel.planner.database.Json;
 import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.database.PlanningDatabase;
 import io.mangonel.planner.ir.Sql;
-import io.mangonel.planner.stage.FilePlaces;
+import io.mangonel.planner.stage.Wildcards;
 import io.mangonel.planner.table.TableException;
 import java.io.IOException;
 import java.sql.SQLException;
@@ -79,7 +79,7 @@ public record CheckpointReader(PlanningDatabase database, CopyCache cache) {
           .rows(
               query.apply(
                   "FROM read_parquet("
-                      + Sql.literal(FilePlaces.withoutWildcards(path))
+                      + Sql.literal(Wildcards.escaped(path))
                       + ", hive_partitioning = false)"))
           .stream()
           .map(row -> String.valueOf(row.getFirst()))

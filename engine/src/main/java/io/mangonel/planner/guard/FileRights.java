@@ -56,7 +56,9 @@ final class FileRights {
 
   /** Checks a path, and that no symbolic link leads one of its files out of the grants. */
   void requireRead(Privileges reader, String written, String directory) throws SQLException {
-    String path = require(reader, Privilege.READ, written, directory);
+    String path =
+        require(
+            reader, Privilege.READ, inspection.directories().asPattern(written, directory), "/");
     boolean folder = !reader.isAdmin() && FileListing.isDirectory(path);
     if (reader.isAdmin()
         || ObjectUrl.isUrl(path)

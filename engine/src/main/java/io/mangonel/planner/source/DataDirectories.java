@@ -5,6 +5,7 @@ import io.mangonel.input.RemoteNames;
 import io.mangonel.objectstore.ObjectStores;
 import io.mangonel.objectstore.ObjectUrl;
 import io.mangonel.planner.database.RejectedException;
+import io.mangonel.planner.stage.Wildcards;
 import io.mangonel.planner.table.TableException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -54,40 +55,116 @@ public final class DataDirectories {
    * @throws RejectedException when it is not in a data directory
    */
   public String absolute(String pattern, String workingDirectory) throws RejectedException {
-    String absolute = resolved(pattern, workingDirectory);
+    if (!FileFormats.isGlob(pattern)) {
+      requireSameWithoutDots(pattern, workingDirectory);
+    } else if (pattern.endsWith("/") && !pattern.endsWith("**/") && !ObjectUrl.isUrl(pattern)) {
+      throw new RejectedException(
+          "'" + pattern + "' means directories: add a glob of their files, such as *.parquet");
+    }
+    String absolute = asPattern(pattern, workingDirectory);
+    return allowed(pattern, absolute, place(absolute));
+  }
+
+  /** As {@link #absolute}, for a path in which no character is a wildcard. */
+  public String absoluteName(String path, String workingDirectory) throws RejectedException {
+    requireSameWithoutDots(path, workingDirectory);
+    String absolute = resolved(path, workingDirectory);
+    return allowed(path, absolute, absolute);
+  }
+
+  /** Returns a path or glob for a function that DuckDB runs by itself in another directory. */
+  public String anchored(String pattern, String workingDirectory) throws RejectedException {
+    requireNoHome(pattern);
+    if (pattern.startsWith("/")) {
+      return pattern;
+    }
+    String absolute = asPattern(pattern, workingDirectory);
+    // A glob that ends in a slash means directories.
+    return pattern.endsWith("/") && !absolute.endsWith("/") ? absolute + "/" : absolute;
+  }
+
+  private static void requireNoHome(String path) throws RejectedException {
+    if (path.equals("~") || path.startsWith("~/")) {
+      throw new RejectedException(
+          "the server does not know your home directory: write its path in place of ~ in '"
+              + path
+              + "'");
+    }
+  }
+
+  /** To the operating system, {@code link/..} is the directory above the link's target. */
+  private void requireSameWithoutDots(String path, String workingDirectory)
+      throws RejectedException {
+    String steps = path + "/";
+    for (int at = steps.indexOf("/../"); at > 0; at = steps.indexOf("/../", at + 1)) {
+      Optional<Path> link =
+          inside(resolved(steps.substring(0, at), workingDirectory))
+              .filter(Files::isSymbolicLink)
+              .filter(each -> !real(each).resolveSibling("").equals(real(each.resolveSibling(""))));
+      if (link.isPresent()) {
+        throw new RejectedException(
+            "'"
+                + path
+                + "' has .. behind the symbolic link '"
+                + link.get()
+                + "': write it without ..");
+      }
+    }
+  }
+
+  /**
+   * @param place the file or directory that has to be inside
+   */
+  private String allowed(String written, String absolute, String place) throws RejectedException {
+    requireNoHome(written);
     if (absolute.contains("://")) {
-      Optional<String> refusal = stores.refusal(pattern);
+      Optional<String> refusal = stores.refusal(written);
       if (refusal.isPresent()) {
         throw new RejectedException(refusal.get());
       }
-      return pattern;
+      return written;
     }
-
-    Path fixed = Path.of(fixedPart(absolute));
+    Path fixed = Path.of(place);
     if (directories.stream().noneMatch(fixed::startsWith)) {
-      String where = absolute.equals(pattern) ? "" : " (" + absolute + ")";
-      throw new RejectedException(outside("'" + pattern + "'" + where + " is"));
+      String where = absolute.equals(written) ? "" : " (" + absolute + ")";
+      throw new RejectedException(outside("'" + written + "'" + where + " is"));
     }
     requireInside(fixed);
     return absolute;
   }
 
-  /** As {@link #absolute}, for a location in a table's metadata, which is never a pattern. */
+  /** As {@link #absoluteName}, for a location in a table's metadata. */
   public String ofTable(String location, String workingDirectory) {
     try {
-      String path = absolute(location, workingDirectory);
-      if (path.startsWith("/") && FileFormats.isGlob(path)) {
-        requireInside(Path.of(path));
-      }
-      return path;
+      return absoluteName(location, workingDirectory);
     } catch (RejectedException outside) {
       throw new TableException(outside.text());
     }
   }
 
+  /**
+   * As {@link #resolved}, for what DuckDB reads as a glob. The names of the working directory and
+   * of a data directory stand for themselves, also if one is {@code Reports [2024]}.
+   */
+  public String asPattern(String pattern, String workingDirectory) {
+    String absolute = resolved(pattern, Wildcards.escaped(workingDirectory));
+    if (!FileFormats.isGlob(absolute) || placeOf(absolute).isPresent()) {
+      return absolute;
+    }
+    return directories.stream()
+        .map(Path::toString)
+        .filter(directory -> (absolute + "/").startsWith(directory + "/"))
+        .findFirst()
+        .map(directory -> Wildcards.escaped(directory) + absolute.substring(directory.length()))
+        .orElse(absolute);
+  }
+
   /** Returns a URL as it is, and a path in its absolute form. It checks nothing. */
   public static String resolved(String pattern, String workingDirectory) {
-    String path = pattern.startsWith("file:") ? pattern.replaceFirst("^file:(//)?", "") : pattern;
+    String path =
+        pattern.startsWith("file:")
+            ? pattern.replaceFirst("^file:(//(localhost(?=/))?)?", "")
+            : pattern;
     return path.contains("://")
         ? pattern
         : normalize(path.startsWith("/") ? path : workingDirectory + "/" + path);
@@ -143,8 +220,12 @@ public final class DataDirectories {
   /** Returns the part of an absolute pattern without wildcards, if it is in a data directory. */
   public Optional<String> placeOf(String pattern) {
     return pattern.startsWith("/")
-        ? inside(fixedPart(normalize(pattern))).map(Path::toString)
+        ? inside(place(normalize(pattern))).map(Path::toString)
         : Optional.empty();
+  }
+
+  private static String place(String absolute) {
+    return Wildcards.literal(absolute).orElseGet(() -> fixedPart(absolute));
   }
 
   private Optional<Path> inside(String path) {
@@ -191,17 +272,21 @@ public final class DataDirectories {
             });
   }
 
-  /** The directories in front of the first segment with a wildcard; all of it without one. */
+  /** The directory in front of the first segment with a wildcard; all of a path that is no glob. */
   static String fixedPart(String absolute) {
     if (!FileFormats.isGlob(absolute)) {
       return absolute;
     }
-    int wildcard = 0;
-    while (!FileFormats.isGlob(absolute.substring(wildcard, wildcard + 1))) {
-      wildcard++;
+    var fixed = new StringBuilder();
+    String[] segments = absolute.split("/", -1);
+    for (int i = 1; i < segments.length - 1; i++) {
+      Optional<String> name = Wildcards.literal(segments[i]);
+      if (name.isEmpty()) {
+        break;
+      }
+      fixed.append('/').append(name.get());
     }
-    int slash = absolute.lastIndexOf('/', wildcard);
-    return slash <= 0 ? "/" : absolute.substring(0, slash);
+    return fixed.isEmpty() ? "/" : fixed.toString();
   }
 
   /** Without {@code .} and {@code ..}: a path that climbs out of a directory is seen to do so. */

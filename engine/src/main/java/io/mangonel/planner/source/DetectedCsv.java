@@ -4,8 +4,8 @@ import io.mangonel.files.look.Sniffed;
 import io.mangonel.input.RowSyntax;
 import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.ir.Sql;
-import io.mangonel.planner.stage.FilePlaces;
 import io.mangonel.planner.stage.StageInput.Column;
+import io.mangonel.planner.stage.Wildcards;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
@@ -42,7 +42,7 @@ record DetectedCsv(
               SELECT unnest("Columns", recursive := true), "SkipRows", "HasHeader", "Delimiter", "Quote",
                 "Escape", "NewLineDelimiter", "Comment", "DateFormat", "TimestampFormat"
               FROM sniff_csv(%s%s)"""
-                  .formatted(Sql.literal(FilePlaces.withoutWildcards(path)), options));
+                  .formatted(Sql.literal(Wildcards.escaped(path)), options));
     } catch (SQLException refused) {
       return Optional.empty();
     }

@@ -10,6 +10,7 @@ import io.mangonel.planner.database.PlannerLimits;
 import io.mangonel.planner.database.PlanningConnection;
 import io.mangonel.planner.database.RejectedException;
 import io.mangonel.planner.ir.Sql;
+import io.mangonel.planner.stage.Wildcards;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -148,14 +149,21 @@ public final class FileListing {
 
   /** Whether a path without wildcards is a directory. */
   public static boolean isDirectory(String path) {
-    return path.startsWith("/") && !FileFormats.isGlob(path) && Files.isDirectory(Path.of(path));
+    return path.startsWith("/")
+        && Wildcards.literal(path).map(Path::of).filter(Files::isDirectory).isPresent();
   }
 
   private List<FilePin> files(PlanningConnection connection, String pattern)
       throws RejectedException, SQLException {
-    if (!FileFormats.isGlob(pattern) || Files.exists(Path.of(pattern))) {
-      return stamps(List.of(pattern));
-    }
+    // DuckDB takes a glob for a name only if it matches nothing.
+    List<FilePin> matched = FileFormats.isGlob(pattern) ? matching(connection, pattern) : List.of();
+    return matched.isEmpty() && (!FileFormats.isGlob(pattern) || Files.exists(Path.of(pattern)))
+        ? stamps(List.of(pattern))
+        : matched;
+  }
+
+  private List<FilePin> matching(PlanningConnection connection, String pattern)
+      throws RejectedException, SQLException {
     Optional<GlobDirectories> directories = GlobDirectories.of(pattern);
     Optional<Listing> known = listings.get(pattern);
     if (known.isPresent() && known.map(Listing::directories).equals(directories)) {
@@ -184,7 +192,7 @@ public final class FileListing {
    * Returns whether DuckDB might find the files of a write that are not published (rule T16). That
    * takes a glob of directories, without an ending.
    */
-  static boolean mayMeanStaged(String pattern) {
+  public static boolean mayMeanStaged(String pattern) {
     return pattern.endsWith("**")
         || (pattern.endsWith("*")
             && FileFormats.isGlob(pattern.substring(0, pattern.lastIndexOf('/') + 1)));
@@ -201,6 +209,10 @@ public final class FileListing {
   private static Optional<FilePin> stamp(String path) throws RejectedException {
     try {
       var attributes = Files.readAttributes(Path.of(path), BasicFileAttributes.class);
+      if (attributes.isOther()) {
+        throw new RejectedException(
+            path + " is a pipe or device, which can be read only once: copy it to a file");
+      }
       long modifiedMs = attributes.lastModifiedTime().toMillis();
       return Optional.of(new FilePin.Fixed(path, attributes.size(), modifiedMs));
     } catch (NoSuchFileException e) {

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Refuses a glob that leads into something unreadable. DuckDB leaves that out without a word, so a
@@ -43,7 +44,7 @@ final class GlobAccess {
     this.directories = directories;
     this.pattern = pattern;
     this.segments =
-        List.of(pattern.substring(fixed.length()).replaceFirst("^/", "").split("/", -1));
+        Stream.of(pattern.split("/", -1)).skip(1L + Path.of(fixed).getNameCount()).toList();
     this.matchers =
         segments.stream().map(one -> RemoteNames.pattern(one).asMatchPredicate()).toList();
   }
@@ -87,6 +88,9 @@ final class GlobAccess {
         if (isOfSystem(name) || !matchers.get(step.segment).test(name)) {
           continue;
         }
+        if (name.indexOf('\\') >= 0 && mayBeMeant(entry, anyDepth, next)) {
+          throw withBackslash(entry);
+        }
         if (anyDepth) {
           visit(entry, step.segment, LinkOption.NOFOLLOW_LINKS);
         } else {
@@ -114,6 +118,22 @@ final class GlobAccess {
     } catch (IOException failed) {
       throw unreadable(entry, failed);
     }
+  }
+
+  private boolean mayBeMeant(Path entry, boolean anyDepth, int next) {
+    if (Files.isDirectory(entry)) {
+      return anyDepth || next < segments.size();
+    }
+    return anyDepth
+        ? matchers.getLast().test(String.valueOf(entry.getFileName()))
+        : next == segments.size();
+  }
+
+  private RejectedException withBackslash(Path entry) throws RejectedException {
+    directories.requireInside(entry);
+    return new RejectedException(
+        "IO Error: \"%s\" leads to '%s', which DuckDB would leave out for its backslash: rename it"
+            .formatted(pattern, entry));
   }
 
   /** Volumes have such directories, as for trash and snapshots, which only their owner may open. */

@@ -12,7 +12,7 @@ import io.mangonel.planner.parquet.ParquetChunk;
 import io.mangonel.planner.parquet.ParquetColumn;
 import io.mangonel.planner.parquet.ParquetLayout;
 import io.mangonel.planner.source.FileListing.Stamp;
-import io.mangonel.planner.stage.FilePlaces;
+import io.mangonel.planner.stage.Wildcards;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Files;
@@ -189,7 +189,7 @@ public final class ParquetFooters {
         connection
             .rows(
                 "SELECT greatest(1, num_rows), created_by FROM parquet_file_metadata("
-                    + Sql.literal(FilePlaces.withoutWildcards(name))
+                    + Sql.literal(Wildcards.escaped(name))
                     + ")")
             .getFirst();
     return new Footer(

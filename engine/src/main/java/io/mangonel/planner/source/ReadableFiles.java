@@ -8,7 +8,7 @@ import io.mangonel.input.ParquetCopies;
 import io.mangonel.objectstore.ParallelCalls;
 import io.mangonel.planner.database.PlannerLimits;
 import io.mangonel.planner.source.FileListing.Stamp;
-import io.mangonel.planner.stage.FilePlaces;
+import io.mangonel.planner.stage.Wildcards;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -79,8 +79,7 @@ record ReadableFiles(FileCall call, List<Stamp> stamps) {
     if (listed && paths.isEmpty() && !partitioned) {
       return new ReadableFiles(call, stamps);
     }
-    List<String> patterns =
-        stamps.stream().map(stamp -> FilePlaces.withoutWildcards(stamp.path())).toList();
+    List<String> patterns = stamps.stream().map(stamp -> Wildcards.escaped(stamp.path())).toList();
     return new ReadableFiles(new FileCall(call.function(), patterns, call.options()), stamps);
   }
 

@@ -1,6 +1,9 @@
 package io.mangonel.planner.source;
 
+import com.google.common.base.Throwables;
+import io.mangonel.files.Shortage;
 import io.mangonel.input.FilePin;
+import io.mangonel.objectstore.ObjectStoreException;
 import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.cost.TableSource.ColumnStatistics;
 import io.mangonel.planner.database.PlannerLimits;
@@ -17,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -90,13 +94,30 @@ final class Sampler {
     }
   }
 
-  /** A sample that cannot be read costs only estimates: the table stays, and remembers the try. */
+  /**
+   * A sample that cannot be read costs only estimates: the table stays, and remembers a try that
+   * would fail again.
+   */
   Shadow failed(Set<String> needed, double rows, Exception why) {
     TableSource source = old.source();
     LOG.debug("{} is planned without a sample: {}", source.name(), why.getMessage());
-    failed.add(Set.copyOf(needed));
+    if (isPassing(why)) {
+      tables.pauses.begin(old.call());
+    } else {
+      failed.add(Set.copyOf(needed));
+    }
     var statistics = source.statistics().sampled(rows, source.statistics().columns());
     return old.with(source.with(source.name(), statistics), old.tried(), failed, old.sample());
+  }
+
+  private static boolean isPassing(Exception why) {
+    return Throwables.getCausalChain(why).stream()
+        .anyMatch(
+            cause ->
+                cause instanceof TimeoutException
+                    || Shortage.isCauseIn(String.valueOf(cause.getMessage()))
+                    || (cause instanceof ObjectStoreException store
+                        && store.kind() == ObjectStoreException.Kind.UNAVAILABLE));
   }
 
   private Filled withRows(List<Column> columns, Input input) throws IOException, SQLException {

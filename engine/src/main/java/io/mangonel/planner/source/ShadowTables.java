@@ -118,6 +118,7 @@ public final class ShadowTables {
 
   private final PlanningDatabase database;
 
+  final SamplePauses pauses = new SamplePauses();
   private final CopyCache cache;
   private final DataDirectories directories;
   private final FileListing listing;
@@ -282,7 +283,9 @@ public final class ShadowTables {
    */
   public Shadow sample(Shadow old, Set<String> columns, boolean urgent, List<String> retired)
       throws SQLException {
-    if (old.hasTried(columns) || old.failed.stream().anyMatch(columns::containsAll)) {
+    if (old.hasTried(columns)
+        || old.failed.stream().anyMatch(columns::containsAll)
+        || pauses.has(old.call)) {
       return old;
     }
     boolean first = sampling.add(old.call);
@@ -419,7 +422,7 @@ public final class ShadowTables {
       var split =
           keys.isEmpty()
               ? SplitOptions.of(builder, call, stamps, columns)
-              : SplitOptions.ofPartitions(call, stamps, columns);
+              : SplitOptions.ofPartitions(call, pins, stamps, columns);
       if (split.whole() != null && asked.looked()) {
         split = split.orShared(builder, readable, pins, columns, copies);
       }

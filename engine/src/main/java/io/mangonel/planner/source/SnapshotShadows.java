@@ -418,7 +418,7 @@ public final class SnapshotShadows {
   /** As {@link ShadowTables#sample}. A statement of one scan opens no file that it has pruned. */
   public Shadow sample(Shadow old, Set<String> needed, Relation statement, List<String> retired)
       throws SQLException {
-    if (old.hasTried(needed) || old.failed().contains(needed)) {
+    if (old.hasTried(needed) || old.failed().contains(needed) || shadows.pauses.has(old.call())) {
       return old;
     }
     Listing listing = listing(old, statement, true);

@@ -28,6 +28,9 @@ record SplitOptions(String options, @Nullable String whole) {
   private static final String NUL_IN_NAME =
       "a column's name has a NUL character, which SQL cannot spell";
 
+  /** A task that is given such a name would read all files that match it. */
+  private static final String WILDCARD_IN_NAME = "the name of one of its files has * ? or [ in it";
+
   private static final String SPELT_OTHERWISE = "its partitions are not spelt as its columns are";
 
   static SplitOptions of(
@@ -37,8 +40,7 @@ record SplitOptions(String options, @Nullable String whole) {
     }
     if (files.stream().anyMatch(file -> FileFormats.isGlob(file.path()))
         && (files.size() > 1 || !call.patterns().contains(files.getFirst().path()))) {
-      // A task that is given such a name would read all files that match it.
-      return new SplitOptions(call.options(), "the name of one of its files has * ? or [ in it");
+      return new SplitOptions(call.options(), WILDCARD_IN_NAME);
     }
     if (call.function().equals(FileFormats.PARQUET)) {
       return parquet(call.withoutSettledOptions(), files, columns);
@@ -57,7 +59,8 @@ record SplitOptions(String options, @Nullable String whole) {
    * Returns the options of {@link HivePartitions}, which fix the keys' types for any subset of the
    * files.
    */
-  static SplitOptions ofPartitions(FileCall call, List<Stamp> examples, List<Column> columns) {
+  static SplitOptions ofPartitions(
+      FileCall call, List<FilePin> files, List<Stamp> examples, List<Column> columns) {
     if (hasNul(columns)) {
       return new SplitOptions(
           call.options() + hive(call, examples, columns).orElseThrow(), NUL_IN_NAME);
@@ -67,9 +70,11 @@ record SplitOptions(String options, @Nullable String whole) {
     }
     return new SplitOptions(
         call.options() + hive(call, examples, columns).orElseThrow(),
-        call.function().equals(FileFormats.PARQUET)
-            ? parquet(call, examples, columns).whole
-            : "its columns are found in its first files");
+        files.stream().anyMatch(file -> !file.needsCopy() && FileFormats.isGlob(file.path()))
+            ? WILDCARD_IN_NAME
+            : call.function().equals(FileFormats.PARQUET)
+                ? parquet(call, examples, columns).whole
+                : "its columns are found in its first files");
   }
 
   /** Returns the options of {@link SharedTextFiles} where they apply, and else these. */

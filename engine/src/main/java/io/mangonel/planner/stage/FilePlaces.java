@@ -167,14 +167,9 @@ public record FilePlaces(
             : " REPLACE (" + originalName(column) + " AS " + Sql.identifier(column) + ")";
     String files =
         view.files().stream()
-            .map(pin -> Sql.literal(copies.getOrDefault(pin, withoutWildcards(pin.path()))))
+            .map(pin -> Sql.literal(copies.getOrDefault(pin, Wildcards.escaped(pin.path()))))
             .collect(Collectors.joining(", ", "system.main.list_value(", ")"));
     return "SELECT *" + replaced + " FROM " + view.function() + "(" + files + view.options() + ")";
-  }
-
-  /** Returns the glob that matches only this path. */
-  public static String withoutWildcards(String path) {
-    return path.replaceAll("[*?\\[]", "[$0]");
   }
 
   /** Returns the path at which DuckDB reads an input. */

@@ -5,9 +5,9 @@ import io.mangonel.input.Copies;
 import io.mangonel.input.FilePin;
 import io.mangonel.input.ParquetCopies;
 import io.mangonel.planner.ir.Sql;
-import io.mangonel.planner.stage.FilePlaces;
 import io.mangonel.planner.stage.TableField;
 import io.mangonel.planner.stage.TableRead;
+import io.mangonel.planner.stage.Wildcards;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -239,7 +239,7 @@ public final class TableFiles {
 
   private static String list(Stream<String> paths) {
     return paths
-        .map(FilePlaces::withoutWildcards)
+        .map(Wildcards::escaped)
         .map(Sql::literal)
         .collect(Collectors.joining(", ", "system.main.list_value(", ")"));
   }

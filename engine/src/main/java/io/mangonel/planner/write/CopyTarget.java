@@ -69,7 +69,7 @@ public record CopyTarget(WriteTarget target, String options, String partitionBy)
     }
     String path;
     try {
-      path = directories.absolute(copy.target(), workingDirectory);
+      path = directories.absoluteName(copy.target(), workingDirectory);
       if (ObjectUrl.isUrl(path)) {
         path = StoreTarget.path(path);
       }

@@ -9,7 +9,6 @@ import io.mangonel.planner.stage.QueryPlan;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.sql.SQLException;
 import java.util.List;
@@ -48,18 +47,10 @@ class OddFilesTest {
     planned.close();
   }
 
-  private void write(String query, String file) throws SQLException, IOException {
-    Path path = directory.resolve(file);
-    Files.createDirectories(path.resolveSibling(""));
-    Path written = work.resolve("new" + file.substring(file.lastIndexOf('.')));
-    planned.plain().execute("COPY (" + query + ") TO " + Sql.literal(written.toString()));
-    Files.move(written, path, StandardCopyOption.REPLACE_EXISTING);
-  }
-
   @Test
   void columnsThatAreNotReadMayDiffer() throws Exception {
-    write("SELECT 'a' AS old, 1 AS id", "year=2023/t.parquet");
-    write("SELECT 'b' AS new, 2 AS id", "year=2024/t.parquet");
+    planned.write("SELECT 'a' AS old, 1 AS id", "year=2023/t.parquet");
+    planned.write("SELECT 'b' AS new, 2 AS id", "year=2024/t.parquet");
     assertThat(planned.answersAsDuckDb("SELECT count(*) FROM '{dir}/*/*.parquet'")).isTrue();
     assertThat(
             planned.answersAsDuckDb(
@@ -73,7 +64,8 @@ class OddFilesTest {
   @Test
   void theFirstOfAllFilesDecidesAColumnsType() throws Exception {
     for (int i = 0; i < 6; i++) {
-      write(i == 2 || i == 3 ? "SELECT 1 AS a" : "SELECT 0.25::DOUBLE AS a", i + ".parquet");
+      planned.write(
+          i == 2 || i == 3 ? "SELECT 1 AS a" : "SELECT 0.25::DOUBLE AS a", i + ".parquet");
     }
     planned.answersAsDuckDb("FROM '{dir}/*.parquet'");
     planned.answersAsDuckDb("SELECT sum(a) FROM '{dir}/*.parquet'");
@@ -88,7 +80,7 @@ class OddFilesTest {
       })
   void aCallMayEndWithAComma(String sql) throws Exception {
     for (String file : List.of("n=1/t.parquet", "n=2/t.parquet", "n=1/t.csv", "n=2/t.csv")) {
-      write("SELECT 1 AS a", file);
+      planned.write("SELECT 1 AS a", file);
     }
     planned.answersAsDuckDb(sql);
   }
@@ -96,8 +88,8 @@ class OddFilesTest {
   @ParameterizedTest
   @ValueSource(strings = {"parquet", "csv"})
   void hiddenColumnsAreDividedAndMoveNoOthers(String format) throws Exception {
-    write("SELECT 5 AS a, 'x' AS b", "n=1/t." + format);
-    write("SELECT 6 AS a, 'y' AS b", "n=2/t." + format);
+    planned.write("SELECT 5 AS a, 'x' AS b", "n=1/t." + format);
+    planned.write("SELECT 6 AS a, 'y' AS b", "n=2/t." + format);
     String call = " FROM read_" + format + "('{dir}/*/*." + format + "'";
     assertThat(planned.answersAsDuckDb("SELECT filename, sum(a)" + call + ") GROUP BY ALL"))
         .isTrue();
@@ -111,7 +103,7 @@ class OddFilesTest {
 
   @Test
   void rowsKeepTheirNumbersInADividedFile() throws Exception {
-    write("SELECT -i AS a FROM range(300000) t(i)", "t.parquet");
+    planned.write("SELECT -i AS a FROM range(300000) t(i)", "t.parquet");
     assertThat(
             planned.answersAsDuckDb(
                 "SELECT *, file_row_number FROM '{dir}/t.parquet'"
@@ -121,13 +113,14 @@ class OddFilesTest {
 
   @Test
   void aTableFunctionBesideWithNeedsNoConstant() throws Exception {
-    write("SELECT [1, 2] AS l", "t.parquet");
+    planned.write("SELECT [1, 2] AS l", "t.parquet");
     planned.answersAsDuckDb("WITH c AS (FROM '{dir}/t.parquet') SELECT x FROM c, unnest(l) u(x)");
   }
 
   @Test
   void aDirtyCellFailsOnlyStatementsThatReadIt() throws Exception {
-    write("SELECT i AS id, if(i = 21500, 'n/a', '1') AS qty FROM range(22000) r(i)", "dirty.csv");
+    planned.write(
+        "SELECT i AS id, if(i = 21500, 'n/a', '1') AS qty FROM range(22000) r(i)", "dirty.csv");
     planned.plan("SELECT id FROM '{dir}/dirty.csv' WHERE qty > 0 LIMIT 1");
     planned.answersAsDuckDb("SELECT count(*) FROM '{dir}/dirty.csv' WHERE id > 5");
   }
@@ -136,7 +129,7 @@ class OddFilesTest {
   void onlyDirectoriesThatAllFilesHaveArePartitions() throws Exception {
     for (String file :
         List.of("a/id=1", "a/id=2", "b/0", "b/id=1/0", "b/id=2/0", "c/id=1/0", "c/z")) {
-      write("SELECT 7 AS id", file + ".parquet");
+      planned.write("SELECT 7 AS id", file + ".parquet");
     }
     for (String table : List.of("a", "b", "c")) {
       assertThat(planned.answersAsDuckDb("FROM '{dir}/" + table + "/**/*.parquet'")).isTrue();
@@ -145,36 +138,36 @@ class OddFilesTest {
 
   @Test
   void allFilesDecideThePartitionsTypes() throws Exception {
-    write("SELECT 1 AS a", "n=1/d=2024-1-5/t.parquet");
-    write("SELECT 2 AS a", "n=1/d=unknown/t.parquet");
+    planned.write("SELECT 1 AS a", "n=1/d=2024-1-5/t.parquet");
+    planned.write("SELECT 2 AS a", "n=1/d=unknown/t.parquet");
     String read = "FROM read_parquet('{dir}/*/*/*.parquet', ";
     assertThat(planned.answersAsDuckDb(read + "hive_partitioning = true)")).isTrue();
     assertThat(planned.answersAsDuckDb(read + "hive_partitioning=0)")).isTrue();
     assertThat(planned.answersAsDuckDb(read + "hive_types = {n: INT, d: VARCHAR})")).isTrue();
     planned.answersAsDuckDb(read + "hive_types = {n: INT})");
-    write("SELECT 1 AS a", "y/n=2024-02-01/date=2024-1-5/t.parquet");
-    write("SELECT 2 AS a", "y/n=2024-02-01/date=unknown/t.parquet");
+    planned.write("SELECT 1 AS a", "y/n=2024-02-01/date=2024-1-5/t.parquet");
+    planned.write("SELECT 2 AS a", "y/n=2024-02-01/date=unknown/t.parquet");
     planned.answersAsDuckDb("FROM read_parquet('{dir}/y/*/*/*', hive_types = {n: 'date'})");
     planned.answersAsDuckDb(read + "hive_partitioning = true, hive_types_autocast = false)");
   }
 
   @Test
   void aStoredColumnIsNoRowNumber() throws Exception {
-    write("SELECT i * 2 AS file_row_number FROM range(300000) t(i)", "t.parquet");
+    planned.write("SELECT i * 2 AS file_row_number FROM range(300000) t(i)", "t.parquet");
     planned.answersAsDuckDb("SELECT count(*), sum(file_row_number) FROM '{dir}/t.parquet'");
   }
 
   @Test
   void aLaterFilesColumnMayBeSpeltLikeAnAddedOne() throws Exception {
-    write("SELECT 1 AS a", "0.parquet");
-    write("SELECT 2 AS a, 'stored' AS FILENAME", "1.parquet");
+    planned.write("SELECT 1 AS a", "0.parquet");
+    planned.write("SELECT 2 AS a, 'stored' AS FILENAME", "1.parquet");
     planned.answersAsDuckDb("SELECT a, filename FROM '{dir}/*.parquet'");
   }
 
   @Test
   void aFilesNameIsNoPattern() throws Exception {
-    write("SELECT 1 AS a", "report1.parquet");
-    write("SELECT 2 AS a", "report[1].parquet");
+    planned.write("SELECT 1 AS a", "report1.parquet");
+    planned.write("SELECT 2 AS a", "report[1].parquet");
     planned.answersAsDuckDb("FROM '{dir}/*.parquet'");
   }
 
@@ -196,7 +189,7 @@ class OddFilesTest {
       String column = Sql.identifier(text.get());
       for (int file = 0; file < 2; file++) {
         String partition = run % 3 == 2 ? "k=" + text.get().replace('\\', '-') : "d";
-        write(
+        planned.write(
             "SELECT i AS id, DATE '2024-01-30' AS day, 'v' || i AS "
                 + column
                 + " FROM range(3) r(i)",
@@ -240,7 +233,7 @@ class OddFilesTest {
         String path =
             run + (run % 4 < 2 ? "/d/" : "/k=" + name + file + "/") + file + name + format;
         if (parquet) {
-          write("FROM read_csv('" + csv + "')", path);
+          planned.write("FROM read_csv('" + csv + "')", path);
         } else {
           Files.createDirectories(directory.resolve(path).resolveSibling(""));
           Files.copy(csv, directory.resolve(path));
@@ -266,7 +259,7 @@ class OddFilesTest {
 
   @Test
   void aLongListOfValuesIsPlanned() throws Exception {
-    write("FROM range(1000) r(i)", "n.parquet");
+    planned.write("FROM range(1000) r(i)", "n.parquet");
     planned.answersAsDuckDb(
         IntStream.range(0, 60_000)
             .mapToObj(i -> Integer.toString(7 * i))
@@ -296,7 +289,7 @@ class OddFilesTest {
 
   @Test
   void aRememberedListingSeesNewFilesAtEveryLevel() throws Exception {
-    write("SELECT 1 AS a", "t/a/x/0.parquet");
+    planned.write("SELECT 1 AS a", "t/a/x/0.parquet");
     Files.createDirectories(directory.resolve("t/empty/x"));
     String sum = "SELECT sum(a) FROM '{dir}/t/*/*/*.parquet'";
     long time = 0;
@@ -308,7 +301,7 @@ class OddFilesTest {
         }
       }
       planned.answersAsDuckDb(sum);
-      write("SELECT 1 AS a", "t/" + added + "/1.parquet");
+      planned.write("SELECT 1 AS a", "t/" + added + "/1.parquet");
       planned.answersAsDuckDb(sum);
     }
   }
@@ -323,7 +316,7 @@ class OddFilesTest {
 
   @Test
   void partitionsOfManyFilesThatAFilterExcludesAreNotOpened() throws Exception {
-    write("FROM range(5) t(a)", "t.parquet");
+    planned.write("FROM range(5) t(a)", "t.parquet");
     link("t.parquet", "t/k=1/#.parquet", 0, 1_000);
     link("t.parquet", "t/k=2/#.parquet", 0, 3);
     link("t.parquet", "t/k=3/#.parquet", 0, 1);
@@ -341,8 +334,8 @@ class OddFilesTest {
   /** A task that began with a file of integers would round the values of the last file. */
   @Test
   void theFirstOfManyFilesDecidesAColumnsType() throws Exception {
-    write("SELECT 0.25::DOUBLE AS a, 1 AS b", "d.parquet");
-    write("SELECT 1 AS a, 2 AS b", "i.parquet");
+    planned.write("SELECT 0.25::DOUBLE AS a, 1 AS b", "d.parquet");
+    planned.write("SELECT 1 AS a, 2 AS b", "i.parquet");
     link("d.parquet", "t/#.parquet", 0, 1);
     link("i.parquet", "t/#.parquet", 1, 1_000);
     link("d.parquet", "t/#.parquet", 1_000, 1_004);
@@ -358,8 +351,8 @@ class OddFilesTest {
    */
   @Test
   void aTableThatIsReplacedMeanwhileIsStillEstimated() throws Exception {
-    write("FROM range(10000) t(a)", "a.parquet");
-    write("FROM range(10000) t(a)", "b.parquet");
+    planned.write("FROM range(10000) t(a)", "a.parquet");
+    planned.write("FROM range(10000) t(a)", "b.parquet");
     var done = new AtomicBoolean();
     var replacing =
         new FutureTask<>(
@@ -392,7 +385,7 @@ class OddFilesTest {
   /** The samples of these files together are larger than the planning database. */
   @Test
   void manyFilesAreAllEstimated() throws Exception {
-    write("SELECT " + columns(40) + " FROM range(45000) r(i)", "0.parquet");
+    planned.write("SELECT " + columns(40) + " FROM range(45000) r(i)", "0.parquet");
     for (int day = 1; day <= 80; day++) {
       Files.createLink(directory.resolve(day + "a.parquet"), directory.resolve("0.parquet"));
       Files.createLink(directory.resolve(day + "b.parquet"), directory.resolve("0.parquet"));
@@ -408,8 +401,9 @@ class OddFilesTest {
 
   @Test
   void wideFilesAndLongValuesArePlanned() throws Exception {
-    write("SELECT " + columns(5_000) + " FROM range(100) r(i)", "wide.parquet");
-    write("SELECT i, repeat(md5(i::VARCHAR), 30000) AS text FROM range(40) r(i)", "long.parquet");
+    planned.write("SELECT " + columns(5_000) + " FROM range(100) r(i)", "wide.parquet");
+    planned.write(
+        "SELECT i, repeat(md5(i::VARCHAR), 30000) AS text FROM range(40) r(i)", "long.parquet");
     planned.answersAsDuckDb(
         "SELECT count(*) FROM '{dir}/wide.parquet' JOIN '{dir}/long.parquet' ON c7 = i WHERE text >"
             + " 'a'");
@@ -443,13 +437,6 @@ class OddFilesTest {
             planned.answersAsDuckDb(
                 "SELECT k, count(*) FROM '{dir}/*.parquet' WHERE text < '2' GROUP BY k"))
         .isTrue();
-  }
-
-  @Test
-  void aNameThatMatchesAnotherFileHasThatFilesColumns() throws Exception {
-    Files.writeString(directory.resolve("report[1].csv"), "a\n1\n");
-    Files.writeString(directory.resolve("report1.csv"), "b,c\nx,2\n");
-    planned.answersAsDuckDb("FROM '{dir}/report[1].csv'");
   }
 
   /** The planner takes the columns from the sniffer's answer to the look. */
@@ -500,7 +487,7 @@ class OddFilesTest {
   @Test
   void theColumnsOfAnAnswerFollowAReplacedFile() throws Exception {
     for (String name : List.of("old", "newer")) {
-      write("SELECT 1 AS " + name, "t.parquet");
+      planned.write("SELECT 1 AS " + name, "t.parquet");
       for (String sql :
           List.of(
               "FROM '{dir}/t.parquet' LIMIT (SELECT 1)",
@@ -534,8 +521,9 @@ class OddFilesTest {
   @Test
   void aDirectorysValueCountsAndNotTheStoredOne() throws Exception {
     for (int i = 1; i <= 2; i++) {
-      write("SELECT 1999 AS Year, 1 AS id", "case/year=202" + i + "/t.parquet");
-      write("SELECT 7 AS month, 7::BIGINT AS p", "same/month=0%d/p=%d/t.parquet".formatted(i, i));
+      planned.write("SELECT 1999 AS Year, 1 AS id", "case/year=202" + i + "/t.parquet");
+      planned.write(
+          "SELECT 7 AS month, 7::BIGINT AS p", "same/month=0%d/p=%d/t.parquet".formatted(i, i));
     }
     planned.answersAsDuckDb("FROM '{dir}/case/*/*.parquet'");
     planned.answersAsDuckDb("FROM '{dir}/case/year=2021/t.parquet'");
@@ -556,8 +544,8 @@ class OddFilesTest {
         "delim = ']'"
       })
   void aTextInAnOptionHidesNoLaterOption(String option) throws Exception {
-    write("SELECT 1 AS a", "n=1/t.csv");
-    write("SELECT 2 AS a", "n=2/t.csv");
+    planned.write("SELECT 1 AS a", "n=1/t.csv");
+    planned.write("SELECT 2 AS a", "n=2/t.csv");
     planned.answersAsDuckDb(
         "FROM read_csv('{dir}/*/*.csv', "
             + option
@@ -566,8 +554,8 @@ class OddFilesTest {
 
   @Test
   void computedPathsAreDivided() throws Exception {
-    write("SELECT 1 AS k", "1.parquet");
-    write("SELECT 9 AS k", "2.parquet");
+    planned.write("SELECT 1 AS k", "1.parquet");
+    planned.write("SELECT 9 AS k", "2.parquet");
     assertThat(planned.answersAsDuckDb("SELECT sum(k) FROM read_parquet('{dir}/*' || '.parquet')"))
         .isTrue();
   }
@@ -581,7 +569,7 @@ class OddFilesTest {
         "SELECT decimal_division(k::DECIMAL(9, 3), 1.50)::VARCHAR"
       })
   void whatTasksWouldBindOtherwiseRunsWhole(String select) throws Exception {
-    write("FROM range(50) r(k)", "1.parquet");
+    planned.write("FROM range(50) r(k)", "1.parquet");
     String sql = "FROM '{dir}/1.parquet' " + select;
     assertThat(planned.plan(sql).fallback()).isNotNull();
     planned.answersAsDuckDb(sql);
@@ -599,7 +587,7 @@ class OddFilesTest {
             planned.here(
                 "COPY (SELECT range AS k, k AS v FROM range(200000))"
                     + " TO '{dir}/b.parquet' (ROW_GROUP_SIZE 2048)"));
-    write("SELECT range AS k FROM range(20000)", "s.parquet");
+    planned.write("SELECT range AS k FROM range(20000)", "s.parquet");
     planned.plain().execute("SET threads = 1");
     String sql =
         "SELECT v FROM '{dir}/s.parquet' LEFT JOIN '{dir}/b.parquet' USING (k)"
@@ -623,7 +611,8 @@ class OddFilesTest {
         "FROM $numbers a LEFT JOIN $t b ON a.s::INT = b.i"
       })
   void aConditionMeetsOnlyTheRowsOfItsSubquery(String template) throws Exception {
-    write("SELECT range AS i, if(i % 7 = 0, 'x', i::VARCHAR) AS s FROM range(200)", "t.parquet");
+    planned.write(
+        "SELECT range AS i, if(i % 7 = 0, 'x', i::VARCHAR) AS s FROM range(200)", "t.parquet");
 
     planned.answersAsDuckDb(
         template
@@ -635,7 +624,7 @@ class OddFilesTest {
   @Test
   void aComputedPathMayMeanManyJsonFiles() throws Exception {
     for (int i = 0; i < 40; i++) {
-      write("SELECT " + i + " AS a", i + ".json");
+      planned.write("SELECT " + i + " AS a", i + ".json");
     }
     planned.answersAsDuckDb("SELECT sum(a) FROM read_json('{dir}/' || '*.json')");
   }
@@ -643,8 +632,8 @@ class OddFilesTest {
   @ParameterizedTest
   @ValueSource(strings = {"parquet", "csv", "json"})
   void somePatternsMayBeAllowedToMeanNoFile(String format) throws Exception {
-    write("SELECT 1 AS a", "a1." + format);
-    write("SELECT 2 AS a", "a2." + format);
+    planned.write("SELECT 1 AS a", "a1." + format);
+    planned.write("SELECT 2 AS a", "a2." + format);
     planned.answersAsDuckDb(
         "SELECT sum(a) FROM read_" + format + "(['{dir}/b*', '{dir}/a*'], allow_empty = true)");
   }
@@ -652,7 +641,7 @@ class OddFilesTest {
   @Test
   void tasksShareTheParquetFilesOfADirectory() throws Exception {
     for (String file : List.of("k=1/a.parquet", "k=2/b.parquet", "k=2/notes.csv")) {
-      write("SELECT 1 AS a", "t.parquet/" + file);
+      planned.write("SELECT 1 AS a", "t.parquet/" + file);
     }
     for (String table : List.of("'{dir}/t.parquet'", "read_parquet('{dir}/t.parquet/')")) {
       assertThat(
@@ -664,9 +653,9 @@ class OddFilesTest {
 
   @Test
   void anUnfinishedFileDoesNotFailOtherPartitions() throws Exception {
-    write("SELECT 1 AS a", "k=1/t.parquet");
-    write("SELECT 2 AS a", "k=1/u.parquet");
-    write("SELECT 2 AS a", "k=2/t.parquet");
+    planned.write("SELECT 1 AS a", "k=1/t.parquet");
+    planned.write("SELECT 2 AS a", "k=1/u.parquet");
+    planned.write("SELECT 2 AS a", "k=2/t.parquet");
     Files.createFile(directory.resolve("k=2/new.parquet"));
     Files.createDirectory(directory.resolve("none"));
 

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mangonel.planner.PlanRequest;
 import io.mangonel.planner.PlanResult;
 import io.mangonel.planner.Planner;
+import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.stage.QueryPlan;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +25,14 @@ record PlannedFiles(Path directory, Path work, Planner planner, Database plain)
 
   String here(String sql) {
     return sql.replace("{dir}", directory.toString());
+  }
+
+  void write(String query, String file) throws SQLException, IOException {
+    Path path = directory.resolve(file);
+    Files.createDirectories(path.resolveSibling(""));
+    Path written = work.resolve("new" + file.substring(file.lastIndexOf('.')));
+    plain.execute("COPY (" + query + ") TO " + Sql.literal(written.toString()));
+    Files.move(written, path, StandardCopyOption.REPLACE_EXISTING);
   }
 
   QueryPlan plan(String sql) {
