@@ -6,6 +6,7 @@ import io.mangonel.cli.options.BuildVersion;
 import io.mangonel.cli.options.CommandFailure;
 import io.mangonel.cli.options.ListenOptions;
 import io.mangonel.cli.process.ServerStart;
+import io.mangonel.cli.process.StandardOutput;
 import io.mangonel.cli.settings.ConfigFile;
 import io.mangonel.cli.settings.Settings;
 import io.mangonel.cli.terminal.Printable;
@@ -128,8 +129,16 @@ public final class Main {
     }
     if (args.length > 0 && SERVERS.contains(args[0])) {
       ServerStart.begin();
+      System.exit(execute(commandLine(args), System.getenv(), args));
     }
-    System.exit(execute(commandLine(args), System.getenv(), args));
+    var output = StandardOutput.install();
+    int code = execute(commandLine(args), System.getenv(), args);
+    Optional<String> loss = output.loss();
+    if (code == 0 && loss.isPresent()) {
+      System.err.println("error: cannot write the answer: " + loss.get());
+      code = CommandFailure.FAILED;
+    }
+    System.exit(code);
   }
 
   /**

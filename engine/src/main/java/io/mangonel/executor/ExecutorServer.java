@@ -175,7 +175,7 @@ public final class ExecutorServer implements AutoCloseable {
    *     to a running executor; the message is for a person
    */
   public static ExecutorServer start(ExecutorConfig config) throws IOException {
-    return start(config, ExecutorLimits.of(config.workDirectory()));
+    return start(config, null, null);
   }
 
   /** Works like {@link #start(ExecutorConfig)}, with other limits. */
@@ -191,18 +191,20 @@ public final class ExecutorServer implements AutoCloseable {
    */
   public static ExecutorServer startIdle(
       ExecutorConfig config, Function<TaskLaunch, TaskOutcome> outcome) throws IOException {
-    return start(config, ExecutorLimits.of(config.workDirectory()), outcome);
+    return start(config, null, outcome);
   }
 
   private static ExecutorServer start(
       ExecutorConfig config,
-      ExecutorLimits limits,
+      @Nullable ExecutorLimits given,
       @Nullable Function<TaskLaunch, TaskOutcome> idle)
       throws IOException {
     addresses(config.schedulers());
     ExchangeStore.check(config.stores());
     NativeLibrary.sweep();
     WorkDirectory work = WorkDirectory.open(config.workDirectory());
+    // The free space counts only once the last run's spilled data is gone.
+    ExecutorLimits limits = given == null ? ExecutorLimits.of(work.root()) : given;
     DuckDbEngine engine;
     try {
       engine = DuckDbEngine.open(engineConfig(config, work, limits));

@@ -63,6 +63,16 @@ public final class ScratchDirectory {
     Files.createDirectory(
         directory,
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    try {
+      lock(directory);
+    } catch (IOException failed) {
+      release(directory); // The name can then be claimed again.
+      throw failed;
+    }
+    return directory;
+  }
+
+  private static void lock(Path directory) throws IOException {
     // The file gets its name only when it is locked, so that no sweep finds it free before.
     Path unnamed = directory.resolve(LOCK + ".new");
     FileChannel lock =
@@ -70,7 +80,6 @@ public final class ScratchDirectory {
     HELD.put(directory, lock);
     lock.lock();
     Files.move(unnamed, directory.resolve(LOCK));
-    return directory;
   }
 
   /** Deletes a directory of {@link #create} before the process exits. */

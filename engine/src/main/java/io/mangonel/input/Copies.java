@@ -115,7 +115,7 @@ public final class Copies implements AutoCloseable {
     lock(entry);
     try {
       if (!entry.filled) {
-        fill(entry, content);
+        cache.write(() -> fill(entry, content));
         if (entry.pin instanceof FilePin.Remote object) {
           // DuckDB's read_text and read_blob tell this time.
           Files.setLastModifiedTime(Path.of(entry.path), FileTime.fromMillis(object.modifiedMs()));

@@ -1,8 +1,13 @@
 package io.mangonel.input;
 
+import com.google.common.cache.CacheBuilder;
+import com.google.common.cache.CacheLoader;
+import com.google.common.cache.LoadingCache;
 import com.google.common.hash.Hashing;
 import io.mangonel.files.ScratchDirectory;
+import io.mangonel.files.Shortage;
 import io.mangonel.objectstore.ObjectStores;
+import io.mangonel.objectstore.ObjectUrl;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -67,12 +72,12 @@ public final class CopyCache {
 
   private final ObjectStores stores;
 
-  /** Bounds the requests of all tasks together. */
-  final Semaphore requests = new Semaphore(REQUESTS_MAX, true);
+  private final LoadingCache<String, Semaphore> requests =
+      CacheBuilder.newBuilder()
+          .weakValues()
+          .build(CacheLoader.from(() -> new Semaphore(REQUESTS_MAX, true)));
 
-  /**
-   * The buffers of those requests. A new one for each would be most of what an executor allocates.
-   */
+  /** The buffers of requests. A new one for each would be most of what an executor allocates. */
   final Deque<byte[]> buffers = new ConcurrentLinkedDeque<>();
 
   private final Path directory;
@@ -96,7 +101,7 @@ public final class CopyCache {
     this(root, bytesMax, stores, false);
   }
 
-  private CopyCache(Path root, long bytesMax, ObjectStores stores, boolean temporary) {
+  CopyCache(Path root, long bytesMax, ObjectStores stores, boolean temporary) {
     this.stores = stores;
     this.temporary = temporary;
     this.directory = root;
@@ -121,6 +126,15 @@ public final class CopyCache {
     } catch (IOException failed) {
       LOG.warn("{} cannot be deleted: {}", root, failed.toString());
     }
+  }
+
+  /**
+   * Returns the bound on the requests of all tasks to an input's bucket or web server. Each has its
+   * own, so that one which is away holds up no others.
+   */
+  Semaphore requests(FilePin input) {
+    return requests.getUnchecked(
+        ObjectUrl.isUrl(input.path()) ? ObjectUrl.parse(input.path()).bucket() : "");
   }
 
   public ObjectStores stores() {
@@ -233,6 +247,32 @@ public final class CopyCache {
       }
     }
     shrinkTo(bytesMax);
+  }
+
+  /** Something that writes to copies, and may be repeated. */
+  interface Writing {
+    void run() throws IOException;
+  }
+
+  /**
+   * Writes to a copy. If the temporary directory is full, idle copies make room. In a work
+   * directory the task does that, because it has further caches.
+   */
+  void write(Writing writing) throws IOException {
+    for (boolean first = true; ; first = false) {
+      try {
+        writing.run();
+        return;
+      } catch (IOException failed) {
+        if (!temporary || !Shortage.isFullDisk(String.valueOf(failed.getMessage()))) {
+          throw failed;
+        }
+        if (!first || !clear()) {
+          throw new IOException(
+              "the planner cannot copy a file to " + root + ": " + failed.getMessage(), failed);
+        }
+      }
+    }
   }
 
   /** Deletes the copies that nobody uses, and returns whether there were any. */

@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Semaphore;
 
 /**
  * Sparse copies of Parquet objects, which have the footer and the column chunks that were wanted.
@@ -101,26 +102,29 @@ public final class ParquetCopies {
   private void fetchFooter(CopyCache.Entry entry) throws IOException {
     Copies.lock(entry);
     try {
-      if (entry.filled) {
-        return;
+      if (!entry.filled) {
+        copies.cache.write(() -> downloadFooter(entry));
+        entry.filled = true;
       }
-      Path path = Path.of(entry.path);
-      Files.createDirectories(path.resolveSibling(""));
-      Files.write(path, new byte[0]);
-      long size = entry.pin.bytes();
-      long tail = Math.max(0, size - TAIL_BYTES);
-      download(entry, List.of(new Span(tail, size)));
-      long footer = tail == 0 ? 0 : footerStart(path, size);
-      // DuckDB tells the user about a file whose trailer makes no sense.
-      if (footer >= 0 && footer < tail) {
-        download(entry, List.of(new Span(footer, tail)));
-        tail = footer;
-      }
-      entry.content.tail = tail;
-      entry.filled = true;
     } finally {
       entry.filling.unlock();
     }
+  }
+
+  private void downloadFooter(CopyCache.Entry entry) throws IOException {
+    Path path = Path.of(entry.path);
+    Files.createDirectories(path.resolveSibling(""));
+    Files.write(path, new byte[0]);
+    long size = entry.pin.bytes();
+    long tail = Math.max(0, size - TAIL_BYTES);
+    download(entry, List.of(new Span(tail, size)));
+    long footer = tail == 0 ? 0 : footerStart(path, size);
+    // DuckDB tells the user about a file whose trailer makes no sense.
+    if (footer >= 0 && footer < tail) {
+      download(entry, List.of(new Span(footer, tail)));
+      tail = footer;
+    }
+    entry.content.tail = tail;
   }
 
   private static long footerStart(Path path, long size) throws IOException {
@@ -156,7 +160,7 @@ public final class ParquetCopies {
               .filter(span -> span.start < content.tail && !content.spanStarts.contains(span.start))
               .map(span -> new Span(span.start, Math.min(span.end, content.tail)))
               .toList();
-      download(entry, missing);
+      copies.cache.write(() -> download(entry, missing));
       missing.forEach(span -> content.spanStarts.add(span.start));
       if (content.served.size() >= SERVED_MAX) {
         content.served.clear();
@@ -204,8 +208,9 @@ public final class ParquetCopies {
       throws IOException {
     long at = pieces.getFirst().start;
     long length = pieces.getLast().end - at;
+    Semaphore turns = copies.cache.requests(entry.pin);
     try {
-      copies.cache.requests.acquire();
+      turns.acquire();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("the request was stopped");
@@ -234,7 +239,7 @@ public final class ParquetCopies {
       }
     } finally {
       copies.cache.buffers.push(buffer);
-      copies.cache.requests.release();
+      turns.release();
     }
   }
 

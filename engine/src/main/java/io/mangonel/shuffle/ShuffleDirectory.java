@@ -34,10 +34,10 @@ public final class ShuffleDirectory {
   private final DiscardQueue discarded;
   private final String token;
 
-  private ShuffleDirectory(Path root, String token) {
+  private ShuffleDirectory(Path root, Path discarded, String token) {
     this.root = root;
     this.disk = new DiskGauge(root);
-    this.discarded = new DiscardQueue(root.resolveSibling("discarded"));
+    this.discarded = new DiscardQueue(discarded);
     this.token = token;
   }
 
@@ -48,7 +48,9 @@ public final class ShuffleDirectory {
     if (!Files.exists(file)) {
       Files.writeString(file, UUID.randomUUID().toString());
     }
-    return new ShuffleDirectory(root, Files.readString(file));
+    // A full disk would refuse this directory just when a job's files have to go.
+    Path discarded = Files.createDirectories(root.resolveSibling("discarded"));
+    return new ShuffleDirectory(root, discarded, Files.readString(file));
   }
 
   /** Absolute, without links. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.primitives.Bytes;
 import io.mangonel.cluster.Rows;
+import io.mangonel.executor.task.SmallDisk;
 import io.mangonel.objectstore.ObjectStores;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -135,6 +137,36 @@ class CopiesTest {
         Compressed.reading(
             member.path(), new PinnedStream(Path.of(member.path()), 0, member.bytes() + 1))) {
       assertThatThrownBy(in::readAllBytes).hasMessageContaining("shorter");
+    }
+  }
+
+  @Test
+  void eachServerHasItsOwnRequests() {
+    CopyCache cache = cache(0);
+    Semaphore taken = cache.requests(new FilePin.Committed("s3://slow/a", 1, 1));
+
+    assertThat(cache.requests(new FilePin.Committed("s3://slow/b", 1, 1))).isSameAs(taken);
+    assertThat(cache.requests(new FilePin.Committed("s3://quick/a", 1, 1))).isNotSameAs(taken);
+  }
+
+  @Test
+  void idleCopiesMakeRoomInAFullTemporaryDirectory() throws Exception {
+    FilePin first = write("first", new byte[3 << 20]);
+    FilePin second = write("second", new byte[3 << 20]);
+    try (var disk = SmallDisk.mount(directory.resolve("disk"), 4)) {
+      var cache = new CopyCache(disk.path().resolve("copies"), 1 << 30, ObjectStores.none(), true);
+      try {
+        try (var copies = new Copies(cache)) {
+          assertThat(Path.of(copies.of(first, Copies.Extent.WHOLE))).hasSize(first.bytes());
+        }
+        try (var copies = new Copies(cache)) {
+          assertThat(Path.of(copies.of(second, Copies.Extent.WHOLE))).hasSize(second.bytes());
+          assertThatThrownBy(() -> copies.of(first, Copies.Extent.WHOLE))
+              .hasMessageContainingAll(disk.path().toString(), "No space left");
+        }
+      } finally {
+        cache.discard();
+      }
     }
   }
 }

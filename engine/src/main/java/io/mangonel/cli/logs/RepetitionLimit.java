@@ -4,6 +4,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.spi.FilterReply;
+import io.mangonel.audit.AuditLog;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
@@ -55,7 +56,11 @@ final class RepetitionLimit extends TurboFilter {
       @Nullable String format,
       Object @Nullable [] arguments,
       @Nullable Throwable thrown) {
-    if (format == null || format.equals(NOT_LOGGED) || !level.isGreaterOrEqual(Level.WARN)) {
+    if (format == null
+        || format.equals(NOT_LOGGED)
+        || !level.isGreaterOrEqual(Level.WARN)
+        // Its lines stand in for those that the audit log could not take.
+        || logger.getName().equals(AuditLog.class.getName())) {
       return FilterReply.NEUTRAL;
     }
     int hidden;

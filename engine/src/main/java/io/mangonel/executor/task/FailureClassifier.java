@@ -1,5 +1,6 @@
 package io.mangonel.executor.task;
 
+import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.Failure;
 import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.executor.write.RefusedException;
@@ -10,6 +11,7 @@ import io.mangonel.planner.database.DuckDbError;
 import io.mangonel.shuffle.ShuffleReader;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -69,6 +71,13 @@ final class FailureClassifier {
     return failure instanceof Failure.ResourceExhausted
         && Stream.of("No space left on device", "Disk quota exceeded")
             .anyMatch(failure.message()::contains);
+  }
+
+  /** Adds where a disk is full. Java's errors of a write name no file. */
+  static Failure placed(Failure fullDisk, ExecutorId executor, Path workDirectory) {
+    String disk =
+        fullDisk.message().contains("/") ? "" : ", whose work directory is " + workDirectory;
+    return new Failure.ResourceExhausted("on " + executor + disk + ": " + fullDisk.message());
   }
 
   /** Decides what a failure to get an input means for the task. */

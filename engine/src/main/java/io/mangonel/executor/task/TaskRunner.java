@@ -185,6 +185,7 @@ public final class TaskRunner {
       if (FailureClassifier.isFullDisk(failure)) {
         // This makes room for the next attempt.
         emptyCaches();
+        return failed(FailureClassifier.placed(failure, work.executor(), work.root()));
       }
     }
     return outcome;

@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.mangonel.audit.AuditLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,13 +31,17 @@ class RepetitionLimitTest {
     lines.start();
     Logger logger = context.getLogger("test");
     logger.addAppender(lines);
+    Logger audit = context.getLogger(AuditLog.class);
+    audit.addAppender(lines);
     for (int i = 0; i < RepetitionLimit.REPETITIONS_MAX + 7; i++) {
       logger.warn("peer {} is away", i);
       logger.info("task {} starts", i);
+      audit.error("event {}", i);
     }
     logger.error("another");
     assertThat(messages(lines, "peer")).hasSize(RepetitionLimit.REPETITIONS_MAX);
     assertThat(messages(lines, "task")).hasSize(RepetitionLimit.REPETITIONS_MAX + 7);
+    assertThat(messages(lines, "event")).hasSize(RepetitionLimit.REPETITIONS_MAX + 7);
     assertThat(messages(lines, "another")).hasSize(1);
     nowMs.addAndGet(RepetitionLimit.WINDOW_MS);
     logger.setLevel(Level.WARN);

@@ -129,7 +129,12 @@ final class ResourcesTest {
                   Plans.id("j", 2, 0)))
           .isInstanceOfSatisfying(
               Failure.ResourceExhausted.class,
-              failure -> assertThat(failure.message()).contains("No space left on device"));
+              failure ->
+                  assertThat(failure.message())
+                      .contains(
+                          harness.work.executor().value(),
+                          disk.path().toString(),
+                          "No space left on device"));
       // What failed left nothing, so there is room again; and a broken file is still one.
       harness.succeed(small, Plans.id("j", 3, 0));
       Path file = harness.work.shuffle().file(input.files().getFirst().path()).orElseThrow();
