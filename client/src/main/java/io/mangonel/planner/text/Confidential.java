@@ -1,6 +1,8 @@
 package io.mangonel.planner.text;
 
 import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -16,8 +18,13 @@ public final class Confidential {
   /** A URL with a password, or with a key in its query. */
   private static final Pattern URL_WITH_SECRET =
       Pattern.compile(
-          "(?is)[\\w+.:-]{1,32}://([^/@:]*+:[^/@]*+@"
-              + "|[^?]*+\\?.*?(secret|token|password)[\\w-]{0,32}=[\\w+/-])");
+          "(?is)[\\w+.:-]{1,32}://([^/@:]*+:([^/@]*+|(?!\\d+/)[^@]*+)@"
+              + "|[^?]*+\\?.*?((secret|token|password)[\\w-]{0,32}|signature|\\bsig)=[\\w+/-])");
+
+  /** An option with its value, in a text that cannot be taken apart. */
+  private static final Pattern QUOTED_SECRET =
+      Pattern.compile(
+          "(?i)(?:password|secret|token|key_id|access_key|identified by)[ \\t=]{0,40}+'([^'\\n]++)'");
 
   /** A password in a connection string, as ATTACH takes it for other databases. */
   private static final Pattern CONNECTION_SECRET = Pattern.compile("(?i)\\bpassw(or)?d\\s*+=");
@@ -33,7 +40,33 @@ public final class Confidential {
 
   /** Returns whether a text of one or more statements may hold a password or a secret. */
   public static boolean holds(String sql) {
-    return start(sql) >= 0;
+    return start(sql) >= 0 || !withMaskedComments(sql).equals(sql);
+  }
+
+  /** Hides the secrets of statements that are commented out. All else keeps its place. */
+  public static String withMaskedComments(String sql) {
+    if (!(sql.contains("--") || sql.contains("/*")) || !QUOTED_SECRET.matcher(sql).find()) {
+      return sql;
+    }
+    var masked = new StringBuilder(sql);
+    int from = 0;
+    for (Token token : Tokens.of(sql)) {
+      mask(sql, from, token.start(), masked);
+      from = token.end();
+    }
+    mask(sql, from, sql.length(), masked);
+    return masked.toString();
+  }
+
+  private static void mask(String sql, int from, int to, StringBuilder masked) {
+    for (MatchResult secret : QUOTED_SECRET.matcher(sql).region(from, to).results().toList()) {
+      for (int at = secret.start(1); at < secret.end(1); at++) {
+        // Spaces and the marks of comments stay, so that the statement means the same.
+        if (Character.isLetterOrDigit(sql.charAt(at))) {
+          masked.setCharAt(at, 'x');
+        }
+      }
+    }
   }
 
   /** Returns the text up to the first place that may hold one. */
@@ -65,7 +98,16 @@ public final class Confidential {
     if (!HINT.matcher(sql).find()) {
       return -1;
     }
-    List<Token> tokens = Tokens.of(sql);
+    Tokens.Scan scan = Tokens.scan(sql);
+    int start = startAmong(scan.tokens());
+    // Behind a missing quote, strings and words have changed places.
+    Matcher raw = QUOTED_SECRET.matcher(sql);
+    return scan.open() != Tokens.Open.NOTHING && raw.find() && (start < 0 || raw.start() < start)
+        ? raw.start(1) - 1
+        : start;
+  }
+
+  private static int startAmong(List<Token> tokens) {
     int first = 0;
     for (int end = 0; end <= tokens.size(); end++) {
       // A CREATE or ALTER in the middle follows a forgotten semicolon, or an EXPLAIN.
@@ -147,7 +189,8 @@ public final class Confidential {
           .noneMatch(token -> token.is("IDENTIFIED") || token.is("PASSWORD"));
     }
     return first.isSymbol('(')
-        || statement.get(1).is("VARIABLE")
+        || (statement.get(1).is("VARIABLE")
+            && !(statement.size() > 2 && OPTION.matcher(statement.get(2).value()).matches()))
         || first.is("EXPLAIN")
         || StatementHead.QUERY_KEYWORDS.stream().anyMatch(first::is)
         || HARMLESS.stream().anyMatch(first::is);

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.mangonel.cli.options.CommandFailure;
 import io.mangonel.cli.options.OptionRanges;
+import io.mangonel.planner.text.Confidential;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -24,7 +25,7 @@ import picocli.CommandLine.ParseResult;
 public final class SettingsReport {
   private static final Pattern SECRET =
       Pattern.compile("password|secret|token(?!-lifetime)|credential");
-  private static final Pattern USER_INFORMATION = Pattern.compile("(://)[^/@,\\s]+@");
+  private static final Pattern USER_INFORMATION = Pattern.compile("(://)[^,\\s]+@");
   private static final JsonMapper JSON = new JsonMapper();
 
   private final Settings settings;
@@ -131,7 +132,9 @@ public final class SettingsReport {
     if (SECRET.matcher(name).find() && !value.isEmpty()) {
       return "(hidden)";
     }
-    return USER_INFORMATION.matcher(value).replaceAll("$1(hidden)@");
+    return USER_INFORMATION
+        .matcher(name.equals("attach") ? Confidential.redacted(value) : value)
+        .replaceAll("$1(hidden)@");
   }
 
   private static String unit(OptionSpec option) {

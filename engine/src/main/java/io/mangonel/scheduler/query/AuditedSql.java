@@ -33,7 +33,11 @@ final class AuditedSql {
   private static final Pattern WHOLE_URL =
       Pattern.compile("(?is)\\A((?:(https?)|\\w{1,32})://[^?]*+)(\\?.+)");
 
-  private static final Pattern URL_LOGIN = Pattern.compile("(://)(?:" + NO_END + "[^\\s'\"/@])++@");
+  /** A password may have a further @, or the slashes of a key of AWS. */
+  private static final Pattern URL_LOGIN =
+      Pattern.compile(
+          "://(?:(?:" + NO_END + "[^\\s'\"/@])++@)++|://[\\w.-]++:(?!\\d+/)[\\w+/=]++@");
+
   private static final Pattern SPACE_OR_QUOTE = Pattern.compile("[\\s'\"]");
   private static final Pattern SECRET_NAME = Pattern.compile("(?i)passw|secret|token");
 
@@ -42,7 +46,8 @@ final class AuditedSql {
   /**
    * @param accepted whether the statement was run
    */
-  static String of(String sql, boolean accepted) {
+  static String of(String written, boolean accepted) {
+    String sql = Confidential.withMaskedComments(written);
     Optional<Token> secret = secretSetting(sql);
     if (secret.isPresent()) {
       return accepted
@@ -100,7 +105,7 @@ final class AuditedSql {
     }
     return URL_LOGIN
         .matcher(URL_QUERY.matcher(quoted.edited()).replaceAll(AuditedSql::withoutQuery))
-        .replaceAll("$1" + REDACTED + "@");
+        .replaceAll("://" + REDACTED + "@");
   }
 
   /** In a bucket, a question mark without an assignment behind it is a wildcard. */

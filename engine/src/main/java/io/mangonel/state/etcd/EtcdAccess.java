@@ -71,15 +71,15 @@ public record EtcdAccess(List<URI> endpoints, Settings settings) {
   }
 
   private static URI endpoint(String text) {
+    if (text.contains("@")) {
+      throw new IllegalArgumentException(
+          "an endpoint of etcd names no user: give --etcd-user and --etcd-password-file");
+    }
     try {
       URI uri = new URI(text);
       boolean scheme = "http".equals(uri.getScheme()) || "https".equals(uri.getScheme());
       boolean path =
           uri.getPath() != null && !uri.getPath().isEmpty() && !uri.getPath().equals("/");
-      if (uri.getUserInfo() != null) {
-        throw new IllegalArgumentException(
-            "an endpoint of etcd names no user: give --etcd-user and --etcd-password-file");
-      }
       if (scheme && uri.getHost() != null && !path) {
         int port = uri.getPort() < 0 ? PORT : uri.getPort();
         return new URI(uri.getScheme(), null, uri.getHost(), port, null, null, null);

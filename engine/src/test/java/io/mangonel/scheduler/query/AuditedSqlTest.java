@@ -41,6 +41,9 @@ class AuditedSqlTest {
           true  | SET VARIABLE password = 123456                              | password = [redacted]
           true  | FROM 's3://b/part?.csv'                                     | part?.csv
           false | ATTACH 'postgresql://u:hush@h/db' AS p (TYPE postgres)      | ATTACH
+          true  | /* CREATE USER eve PASSWORD 'hush' */ FROM staff            | FROM staff
+          true  | FROM 'https://u:p@hush@example.com/a.csv'                   | @example.com/a.csv
+          true  | FROM 's3a://KEY:ab/hush@bucket/a.csv'                       | @bucket/a.csv
           false | ATTACH 'host=h password=hush' AS p (TYPE postgres)          | ATTACH
           """)
   void keepsWhatHappenedAndDropsSecrets(boolean accepted, String sql, String kept) {
