@@ -26,6 +26,11 @@ final class Retries {
   /** Stores fail single requests in normal operation, so only a series is logged. */
   private static final int LOGGED_FAILURE = 4;
 
+  /** Even the impatient make this many tries, unless those take long. */
+  private static final int LASTING_FAILURE = 3;
+
+  private static final long LASTING_NS = TimeUnit.SECONDS.toNanos(5);
+
   private final long retryMs;
   private final CountDownLatch closed = new CountDownLatch(1);
 
@@ -39,6 +44,7 @@ final class Retries {
   }
 
   <T> T call(ObjectUrl url, Attempt<T> attempt) throws IOException {
+    long startNs = System.nanoTime();
     long firstFailureNs = 0;
     long pauseMs = FIRST_PAUSE_MS;
     for (int failures = 1; ; failures++) {
@@ -53,13 +59,19 @@ final class Retries {
         } else if (failures == LOGGED_FAILURE) {
           LOG.warn("'{}' is tried again for up to {} s: {}", url, retryMs / 1_000, reason(failed));
         }
-        if (TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - firstFailureNs) >= retryMs) {
+        long failingMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - firstFailureNs);
+        boolean lasting = failures >= LASTING_FAILURE || System.nanoTime() - startNs > LASTING_NS;
+        if (failingMs >= retryMs || (lasting && Impatience.givesUp())) {
           throw new ObjectStoreException(
               Kind.UNAVAILABLE,
               url,
-              "the server has been unavailable for %d s (%s): check it and %s, then try again"
+              "the server %s (%s): check it and %s, then try again"
                   .formatted(
-                      retryMs / 1_000, reason(failed), url.isWeb() ? "the URL" : "--s3-endpoint"));
+                      failingMs >= retryMs
+                          ? "has been unavailable for " + retryMs / 1_000 + " s"
+                          : "is unavailable",
+                      reason(failed),
+                      url.isWeb() ? "the URL" : "--s3-endpoint"));
         }
       }
       pause(ThreadLocalRandom.current().nextLong(pauseMs / 2, pauseMs));

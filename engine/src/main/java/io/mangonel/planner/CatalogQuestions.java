@@ -1,5 +1,6 @@
 package io.mangonel.planner;
 
+import io.mangonel.objectstore.Impatience;
 import io.mangonel.planner.bind.AttachedDatabases;
 import io.mangonel.planner.bind.Binding;
 import io.mangonel.planner.bind.Binding.Invalid;
@@ -9,6 +10,7 @@ import io.mangonel.planner.bind.FilesQuestion;
 import io.mangonel.planner.bind.StatementBinder;
 import io.mangonel.planner.bind.StatementBinder.Rows;
 import io.mangonel.planner.bind.StatementContext;
+import io.mangonel.planner.iceberg.AttachedNames;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.names.Definition;
 import io.mangonel.planner.source.FileFormats;
@@ -20,6 +22,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Statements about the catalogue, which the planner answers by itself: SHOW and DESCRIBE, {@code
@@ -27,6 +30,9 @@ import java.util.TreeMap;
  */
 final class CatalogQuestions implements AutoCloseable {
   private static final Set<String> DESCRIBE = Set.of("DESCRIBE", "DESC", "SHOW");
+
+  /** A question waits this long for failing stores, and then shows their views as broken. */
+  private static final long STORES_WAIT_NS = TimeUnit.SECONDS.toNanos(2);
 
   private final StatementBinder binder;
   private final DefinitionBinder definitions;
@@ -51,11 +57,10 @@ final class CatalogQuestions implements AutoCloseable {
                   statement,
                   context,
                   () ->
-                      catalog.answer(
+                      ofDuckDb(
                           question.statement(),
                           context,
-                          AttachedDatabases.neededBy(statement, binder, context),
-                          view -> ownColumns(view, context)))
+                          AttachedDatabases.neededBy(statement, binder, context)))
               : new Rows(
                   List.of(),
                   List.of(),
@@ -67,6 +72,13 @@ final class CatalogQuestions implements AutoCloseable {
         ? FilesQuestion.answer(binder, Tokens.of(statement), context)
             .or(() -> Optional.of(binder.describe(statement, context)))
         : Optional.empty();
+  }
+
+  private Rows ofDuckDb(String question, StatementContext context, AttachedNames names) {
+    long endNs = System.nanoTime() + STORES_WAIT_NS;
+    try (var _ = Impatience.begin(() -> System.nanoTime() - endNs > 0)) {
+      return catalog.answer(question, context, names, view -> ownColumns(view, context));
+    }
   }
 
   /**

@@ -12,12 +12,14 @@ import io.mangonel.planner.names.Definition;
 import io.mangonel.planner.source.DataDirectories;
 import io.mangonel.planner.source.SerializedStatements;
 import io.mangonel.planner.stage.StageInput.Column;
+import io.mangonel.planner.stage.Wildcards;
 import io.mangonel.planner.text.DefinitionKind;
 import io.mangonel.planner.text.StatementHead;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -58,31 +60,65 @@ public final class CatalogDatabase implements AutoCloseable {
    * @param ownColumns gives the columns of a view that DuckDB cannot bind by itself, and none for
    *     others
    */
-  public synchronized Rows answer(
+  public Rows answer(
       String sql,
       StatementContext context,
       AttachedNames names,
       Function<Definition, List<Column>> ownColumns) {
+    Map<Definition, List<Column>> found = new HashMap<>();
+    while (true) {
+      switch (tryToAnswer(sql, context, names, found)) {
+        case Round.Answered(Rows rows) -> {
+          return rows;
+        }
+        // This may wait for a store, so other questions go on meanwhile.
+        case Round.Lacks(List<Definition> views) ->
+            views.forEach(view -> found.put(view, ownColumns.apply(view)));
+      }
+    }
+  }
+
+  /** The outcome of one try to answer. */
+  private sealed interface Round {
+    record Answered(Rows rows) implements Round {}
+
+    record Lacks(List<Definition> views) implements Round {}
+  }
+
+  private synchronized Round tryToAnswer(
+      String sql,
+      StatementContext context,
+      AttachedNames names,
+      Map<Definition, List<Column>> ownColumns) {
     try {
       PlanningConnection open = connection == null ? open() : connection;
       connection = open;
       open.apply(new TreeMap<>()); // No view is bound with the variables of the last question.
-      update(
-          open,
-          sql,
-          context.definitions().stream().filter(each -> !each.isAttached()).toList(),
-          ownColumns);
+      List<Definition> wanted =
+          context.definitions().stream().filter(each -> !each.isAttached()).toList();
+      dropOutdated(open, sql, wanted);
+      List<Definition> unknown =
+          wanted.stream()
+              .filter(each -> each.kind() == DefinitionKind.VIEW)
+              .filter(view -> !applied.contains(view) && !ownColumns.containsKey(view))
+              .toList();
+      if (!unknown.isEmpty()) {
+        return new Round.Lacks(unknown);
+      }
+      addMissing(open, wanted, ownColumns);
       attached.show(open, names);
       open.apply(context.settings());
       open.limitTime(context.settings());
       open.execute("SET schema = " + Sql.literal("mangonel." + quoted(context.currentSchema())));
       Rows answer = bounded(open, SerializedStatements.checked(sql));
-      return new Rows(answer.columns(), answer.rows(), answer.invalid(), names.notices());
+      return new Round.Answered(
+          new Rows(answer.columns(), answer.rows(), answer.invalid(), names.notices()));
     } catch (SQLException e) {
       if (Errors.isFatal(e)) {
         close();
       }
-      return new Rows(List.of(), List.of(), new Invalid(Errors.firstPart(e), null));
+      return new Round.Answered(
+          new Rows(List.of(), List.of(), new Invalid(Errors.firstPart(e), null)));
     }
   }
 
@@ -134,8 +170,8 @@ public final class CatalogDatabase implements AutoCloseable {
       made.execute("SET temp_directory = ''");
       made.execute(
           "SET allowed_directories = "
-              + dataDirectories.stream()
-                  .map(directory -> Sql.literal(directory.toString()))
+              + Wildcards.allowing(dataDirectories).stream()
+                  .map(Sql::literal)
                   .collect(Collectors.joining(", ", "[", "]")));
       made.execute("SET enable_external_access = false");
       made.execute("ATTACH ':memory:' AS " + Definition.DATABASE);
@@ -148,11 +184,7 @@ public final class CatalogDatabase implements AutoCloseable {
     }
   }
 
-  private void update(
-      PlanningConnection open,
-      String question,
-      List<Definition> wanted,
-      Function<Definition, List<Column>> ownColumns)
+  private void dropOutdated(PlanningConnection open, String question, List<Definition> wanted)
       throws SQLException {
     open.execute("USE " + Definition.DATABASE);
     Set<Definition> kept = new HashSet<>(wanted);
@@ -167,17 +199,17 @@ public final class CatalogDatabase implements AutoCloseable {
         applied.remove(gone);
       }
     }
+  }
+
+  private void addMissing(
+      PlanningConnection open, List<Definition> wanted, Map<Definition, List<Column>> ownColumns)
+      throws SQLException {
     Map<Definition, List<Column>> missing = new LinkedHashMap<>();
     wanted.stream()
         .filter(definition -> !applied.contains(definition))
         .sorted(Comparator.comparing(definition -> definition.kind() != DefinitionKind.SCHEMA))
         .forEach(
-            definition ->
-                missing.put(
-                    definition,
-                    definition.kind() == DefinitionKind.SCHEMA
-                        ? List.of()
-                        : ownColumns.apply(definition)));
+            definition -> missing.put(definition, ownColumns.getOrDefault(definition, List.of())));
     // A view may call a macro that cannot be made here, and needs only its stub for that.
     Map<Definition, String> errors = makeAll(open, missing);
     errors.keySet().removeIf(definition -> definition.kind() == DefinitionKind.VIEW);
@@ -214,6 +246,7 @@ public final class CatalogDatabase implements AutoCloseable {
         open.execute(stub(broken.getKey(), Sql.literal(broken.getValue())));
       }
       applied.add(broken.getKey());
+      stale.noteBroken(broken.getKey());
     }
   }
 

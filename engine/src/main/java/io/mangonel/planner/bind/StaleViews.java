@@ -15,6 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -23,6 +24,9 @@ import java.util.stream.Collectors;
  * It goes by the words of their texts, so it errs towards too many.
  */
 final class StaleViews {
+  /** A broken view is tried again after this time, because its store may have come back. */
+  private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(10);
+
   /**
    * @param files the local files that a definition names, and the top directories of its globs
    * @param stamps their sizes and times when they were last looked at
@@ -46,7 +50,14 @@ final class StaleViews {
     }
   }
 
+  private final Map<Definition, Long> brokenAtNs = new HashMap<>();
   private Map<Definition, Seen> known = Map.of();
+
+  void noteBroken(Definition definition) {
+    if (definition.kind() == DefinitionKind.VIEW) {
+      brokenAtNs.put(definition, System.nanoTime());
+    }
+  }
 
   private static Set<String> wordsOf(List<Token> tokens) {
     return tokens.stream()
@@ -60,8 +71,9 @@ final class StaleViews {
   }
 
   /**
-   * Returns the views whose files have changed since the last call, those that a question names or
-   * that these read, and those that read one of them or a definition that has changed.
+   * Returns the views whose files have changed since the last call, those that were broken a while
+   * ago, those that a question names or that these read, and those that read one of them or a
+   * definition that has changed.
    */
   Set<Definition> among(Collection<Definition> definitions, String question) {
     Set<String> asked = wordsOf(Tokens.of(question));
@@ -79,9 +91,18 @@ final class StaleViews {
         .filter(gone -> !present.containsKey(gone))
         .forEach(gone -> changed.add(name(gone)));
     known = present;
+    long nowNs = System.nanoTime();
+    brokenAtNs.keySet().retainAll(present.keySet());
+    brokenAtNs.forEach(
+        (view, atNs) -> {
+          if (nowNs - atNs > RETRY_NS) {
+            changed.add(name(view));
+          }
+        });
     Set<Definition> stale = readers(changed);
     stale.addAll(below(asked));
     stale.removeIf(each -> each.kind() != DefinitionKind.VIEW);
+    stale.forEach(brokenAtNs::remove);
     return stale;
   }
 

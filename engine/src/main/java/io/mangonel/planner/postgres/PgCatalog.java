@@ -4,13 +4,13 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
-import com.google.common.util.concurrent.Striped;
+import com.google.common.cache.CacheLoader;
+import com.google.common.cache.LoadingCache;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.mangonel.planner.database.Errors;
 import io.mangonel.planner.database.LruCache;
 import io.mangonel.planner.iceberg.AttachedNames;
 import io.mangonel.planner.names.Definition;
-import io.mangonel.planner.stage.EngineSettings;
 import io.mangonel.planner.text.TextEdits;
 import io.mangonel.rights.Access;
 import java.io.IOException;
@@ -26,11 +26,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -56,13 +53,13 @@ public final class PgCatalog implements AutoCloseable {
               + " parse_ident txid_current getdatabaseencoding");
 
   private final boolean readsAhead;
-  private final Striped<Semaphore> turns = Striped.semaphore(256, 1);
+  private final long stuckMs;
+  private final LoadingCache<String, Semaphore> turns =
+      CacheBuilder.newBuilder().weakValues().build(CacheLoader.from(() -> new Semaphore(1)));
   private final ViewColumns columns;
   private final LruCache<String, Optional<Set<String>>> parsed = new LruCache<>(256);
-  private final ExecutorService thread =
-      Executors.newSingleThreadExecutor(
-          EngineSettings.threads(Thread.ofPlatform().name("pg-catalog")));
-  private @Nullable PgDatabase database;
+  private PgWorker worker = new PgWorker();
+  private boolean closed;
 
   /** Tools ask many questions in a row, and a listing takes many requests. */
   private final Cache<List<?>, AttachedNames> listed =
@@ -96,6 +93,14 @@ public final class PgCatalog implements AutoCloseable {
    * @param readsAhead whether {@link Asker#finder} may be called later, on another thread
    */
   public PgCatalog(ViewColumns columns, boolean readsAhead) {
+    this(columns, readsAhead, TimeUnit.SECONDS.toMillis(TIMEOUT_SECONDS + 2));
+  }
+
+  /**
+   * @param stuckMs after this time a question that has not ended no longer holds up others
+   */
+  PgCatalog(ViewColumns columns, boolean readsAhead, long stuckMs) {
+    this.stuckMs = stuckMs;
     this.columns = columns;
     this.readsAhead = readsAhead;
   }
@@ -147,7 +152,9 @@ public final class PgCatalog implements AutoCloseable {
     String sql = edits.edited();
     var running = new AtomicReference<@Nullable Statement>();
     Optional<Set<String>> names =
-        parsed.get(sql).orElseGet(() -> await(() -> database().names(sql), asker, running, edits));
+        parsed
+            .get(sql)
+            .orElseGet(() -> await((database, _) -> database.names(sql), asker, running, edits));
     if (sql.length() < 32_768) {
       parsed.put(sql, names);
     }
@@ -166,9 +173,10 @@ public final class PgCatalog implements AutoCloseable {
     Map<String, PgDatabase.Source> sources = sources(needed, contents);
     T answer =
         await(
-            () -> {
-              database().provide(needed, sources, asker);
-              try (PreparedStatement question = database().connection().prepareStatement(sql)) {
+            (database, limit) -> {
+              database.provide(needed, sources, asker);
+              limit.run();
+              try (PreparedStatement question = database.connection().prepareStatement(sql)) {
                 question.setQueryTimeout(TIMEOUT_SECONDS);
                 running.set(question);
                 return reading.read(question);
@@ -254,20 +262,72 @@ public final class PgCatalog implements AutoCloseable {
     return names;
   }
 
-  private PgDatabase database() throws SQLException {
-    if (database == null) {
-      database = new PgDatabase();
-    }
-    return database;
-  }
-
   private <T> T await(
-      Callable<T> work,
+      PgWorker.Work<T> work,
       Asker asker,
       AtomicReference<@Nullable Statement> running,
       TextEdits edits) {
-    // Each user has one place in the queue, so that nobody can fill it.
-    Semaphore turn = turns.get(asker.access.user());
+    Semaphore turn = takeTurn(asker);
+    Placed<T> placed = null;
+    try {
+      placed = place(work);
+      while (true) {
+        try {
+          return placed.order.result().get(CHECK_EVERY_MS, TimeUnit.MILLISECONDS);
+        } catch (TimeoutException _) {
+          asker.check.run();
+          if (placed.worker.isStuckFor(stuckMs)) {
+            replace(placed.worker);
+            if (!placed.order.withdraw()) {
+              throw tooLong();
+            }
+            placed = place(work);
+          }
+        } catch (ExecutionException e) {
+          throw failure(requireNonNull(e.getCause()), edits, placed.worker);
+        }
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw PgException.shutdown();
+    } finally {
+      if (placed == null || placed.order.result().isDone() || placed.order.withdraw()) {
+        turn.release();
+      } else {
+        cancel(running.get());
+        releaseAfter(placed.order.result(), turn, asker);
+      }
+    }
+  }
+
+  /** Nobody but an admin can leave a second worker stuck. */
+  private static void releaseAfter(CompletableFuture<?> result, Semaphore turn, Asker asker) {
+    if (asker.access.privileges().isAdmin()) {
+      turn.release();
+    } else {
+      var _ = result.whenComplete((_, _) -> turn.release());
+    }
+  }
+
+  private record Placed<T>(PgWorker worker, PgWorker.Order<T> order) {}
+
+  private synchronized <T> Placed<T> place(PgWorker.Work<T> work) {
+    if (closed) {
+      throw PgException.shutdown();
+    }
+    return new Placed<>(worker, worker.submit(work));
+  }
+
+  private synchronized void replace(PgWorker old) {
+    if (old.equals(worker) && !closed) {
+      worker = new PgWorker();
+      old.retire();
+    }
+  }
+
+  /** Each user has one place in the queue, so that nobody can fill it. */
+  private Semaphore takeTurn(Asker asker) {
+    Semaphore turn = turns.getUnchecked(asker.access.user());
     for (long waitedMs = 0;
         !Uninterruptibles.tryAcquireUninterruptibly(turn, Duration.ofMillis(CHECK_EVERY_MS));
         waitedMs += CHECK_EVERY_MS) {
@@ -278,26 +338,7 @@ public final class PgCatalog implements AutoCloseable {
             "too many questions about the catalogue wait; try again later");
       }
     }
-    Future<T> result = thread.submit(work);
-    try {
-      while (true) {
-        try {
-          return result.get(CHECK_EVERY_MS, TimeUnit.MILLISECONDS);
-        } catch (TimeoutException _) {
-          asker.check.run();
-        }
-      }
-    } catch (ExecutionException e) {
-      throw failure(requireNonNull(e.getCause()), edits);
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-      throw PgException.shutdown();
-    } finally {
-      turn.release();
-      if (result.cancel(false)) {
-        cancel(running.get());
-      }
-    }
+    return turn;
   }
 
   private static void cancel(@Nullable Statement question) {
@@ -310,38 +351,33 @@ public final class PgCatalog implements AutoCloseable {
     }
   }
 
-  private RuntimeException failure(Throwable cause, TextEdits edits) {
+  private static PgException tooLong() {
+    return new PgException(
+        SqlState.QUERY_CANCELED,
+        "a question about the catalogue has at most " + TIMEOUT_SECONDS + " s");
+  }
+
+  private RuntimeException failure(Throwable cause, TextEdits edits, PgWorker failed) {
     if (cause instanceof SQLException error) {
       String message = String.valueOf(error.getMessage());
       if (Errors.isFatal(error) || message.contains("INTERNAL Error")) {
-        thread.execute(this::discard);
+        replace(failed);
       }
       return message.contains("INTERRUPT Error")
-          ? new PgException(
-              SqlState.QUERY_CANCELED,
-              "a question about the catalogue has at most " + TIMEOUT_SECONDS + " s")
+          ? tooLong()
           : PgException.of(message.stripTrailing(), edits.edited()).before(edits);
     }
     return cause instanceof PgException known ? known : new IllegalStateException(cause);
   }
 
-  private void discard() {
-    PgDatabase open = database;
-    database = null;
-    try {
-      if (open != null) {
-        open.close();
-      }
-    } catch (SQLException e) {
-      throw new IllegalStateException("the catalogue's database does not close", e);
-    }
-  }
-
   @Override
-  public synchronized void close() {
-    if (!thread.isShutdown()) {
-      thread.execute(this::discard);
-      thread.close();
+  public void close() {
+    PgWorker last;
+    synchronized (this) {
+      closed = true;
+      last = worker;
     }
+    last.retire();
+    last.awaitEnd(stuckMs);
   }
 }

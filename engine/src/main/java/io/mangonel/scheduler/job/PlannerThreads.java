@@ -1,5 +1,7 @@
 package io.mangonel.scheduler.job;
 
+import io.mangonel.objectstore.Impatience;
+import io.mangonel.planner.PlanResult;
 import io.mangonel.planner.database.PlannerLimits;
 import io.mangonel.planner.stage.EngineSettings;
 import io.mangonel.planner.text.Confidential;
@@ -15,13 +17,21 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The threads that plan. DuckDB cannot be stopped while it binds, so a statement that has missed
  * its deadline keeps its user's turn, and its thread stays replaced, until it really ends.
  */
 final class PlannerThreads implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(PlannerThreads.class);
+
+  /** With this many slow statements, a store that is away would soon hold all threads. */
+  static final int CROWD = PlannerLimits.SLOW_STATEMENTS_MAX * 3 / 4;
+
   private final ThreadPoolExecutor threads =
       new ThreadPoolExecutor(
           ShellLimits.PLANNERS,
@@ -32,7 +42,15 @@ final class PlannerThreads implements AutoCloseable {
           EngineSettings.threads(Thread.ofPlatform().name("planner-", 0)));
   private final PlanningTurns turns = new PlanningTurns();
   private final long deadlineMs;
-  private int slowStatements;
+  private volatile int slowStatements;
+
+  /**
+   * Who waits for a step.
+   *
+   * @param hasLeft tells whether the outcome is no longer wanted; only the waiting thread asks it
+   * @param stored whether the statement is a stored job, which no client would send again
+   */
+  record Caller(Asker user, String sql, BooleanSupplier hasLeft, boolean stored) {}
 
   /** A step for which a statement waits. */
   private record Awaited(
@@ -68,10 +86,11 @@ final class PlannerThreads implements AutoCloseable {
   }
 
   /** Runs a step in its user's turn, and waits for it until the deadline. */
-  Outcome run(Asker user, String sql, Supplier<Outcome> step) {
+  Outcome run(Caller caller, Supplier<Outcome> step) {
+    Asker user = caller.user;
     var ended = new CompletableFuture<Boolean>();
     if (user.standing() != Asker.Standing.RESTRICTED) {
-      return onPlannerThread(sql, step, ended);
+      return onPlannerThread(caller, step, ended);
     }
     try {
       if (!turns.begin(user.name(), deadlineMs)) {
@@ -83,24 +102,31 @@ final class PlannerThreads implements AutoCloseable {
       return shuttingDown();
     }
     var _ = ended.thenRun(() -> turns.end(user.name()));
-    return onPlannerThread(sql, step, ended);
+    return onPlannerThread(caller, step, ended);
   }
 
   /**
    * @param ended is completed once the step has run, or is certain not to
    */
   private Outcome onPlannerThread(
-      String sql, Supplier<Outcome> step, CompletableFuture<Boolean> ended) {
+      Caller caller, Supplier<Outcome> step, CompletableFuture<Boolean> ended) {
+    var unwanted = new AtomicBoolean();
     var started = new AtomicBoolean();
     var result = new CompletableFuture<Outcome>();
     try {
-      threads.execute(new Awaited(step, started, result, ended));
-    } catch (RejectedExecutionException e) {
+      threads.execute(
+          new Awaited(() -> impatiently(step, caller, unwanted), started, result, ended));
+    } catch (RejectedExecutionException | OutOfMemoryError noThread) {
+      result.cancel(false);
       ended.complete(false);
       return new Outcome.Overloaded("too many statements wait to be planned; try again later");
     }
     try {
-      return await(result, started, ended);
+      return await(
+          result,
+          started,
+          ended,
+          () -> unwanted.set(unwanted.get() || caller.hasLeft.getAsBoolean()));
     } catch (TimeoutException e) {
       result.cancel(false);
       return new Outcome.Overloaded("planning took too long; try again later");
@@ -109,30 +135,65 @@ final class PlannerThreads implements AutoCloseable {
       Thread.currentThread().interrupt();
       return shuttingDown();
     } catch (ExecutionException e) {
-      throw new IllegalStateException(
-          "planning failed: " + Confidential.redacted(sql), e.getCause());
+      LOG.debug("the planning of {} failed", Confidential.redacted(caller.sql));
+      throw new IllegalStateException("planning failed", e.getCause());
+    } finally {
+      unwanted.set(true);
+    }
+  }
+
+  /**
+   * Runs a step that waits for a failing store only while that helps its caller and harms nobody.
+   */
+  private Outcome impatiently(Supplier<Outcome> step, Caller caller, AtomicBoolean unwanted) {
+    var gaveWay = new AtomicBoolean();
+    BooleanSupplier givesUp =
+        () -> {
+          if (!caller.stored && slowStatements >= CROWD) {
+            gaveWay.set(true);
+          }
+          return gaveWay.get() || unwanted.get();
+        };
+    try (var _ = Impatience.begin(givesUp)) {
+      Outcome outcome = step.get();
+      return gaveWay.get()
+              && outcome instanceof Outcome.Planned(PlanResult.Rejected(String message))
+          ? new Outcome.Overloaded("too many statements wait for their files; " + message)
+          : outcome;
     }
   }
 
   /**
    * While a statement is slow, as one is that waits for a store, another thread takes its place.
+   *
+   * @param meanwhile runs regularly during the wait
    */
   private Outcome await(
-      CompletableFuture<Outcome> result, AtomicBoolean started, CompletableFuture<Boolean> ended)
+      CompletableFuture<Outcome> result,
+      AtomicBoolean started,
+      CompletableFuture<Boolean> ended,
+      Runnable meanwhile)
       throws InterruptedException, ExecutionException, TimeoutException {
-    long leftMs = deadlineMs;
-    boolean slow = false;
-    while (!slow && leftMs > ShellLimits.PLANNING_SLOW_MS) {
-      slow = started.get();
+    long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(deadlineMs);
+    boolean counted = false;
+    while (true) {
+      boolean running = started.get();
+      long leftMs = TimeUnit.NANOSECONDS.toMillis(endNs - System.nanoTime());
       try {
-        return Waits.get(result, ShellLimits.PLANNING_SLOW_MS);
+        return Waits.get(result, Math.clamp(leftMs, 0, ShellLimits.PLANNING_SLOW_MS));
       } catch (TimeoutException notYet) {
-        leftMs -= ShellLimits.PLANNING_SLOW_MS;
+        boolean late = leftMs <= ShellLimits.PLANNING_SLOW_MS;
+        if (!counted && (running || late)) {
+          counted = true;
+          countSlow(1);
+          var _ = ended.thenRun(() -> countSlow(-1));
+        }
+        if (late) {
+          throw notYet;
+        }
+        meanwhile.run();
       }
     }
-    countSlow(1);
-    var _ = ended.thenRun(() -> countSlow(-1));
-    return Waits.get(result, leftMs);
   }
 
   private static Outcome shuttingDown() {
@@ -140,8 +201,9 @@ final class PlannerThreads implements AutoCloseable {
   }
 
   private synchronized void countSlow(int change) {
-    slowStatements += change;
-    int size = ShellLimits.PLANNERS + Math.min(slowStatements, PlannerLimits.SLOW_STATEMENTS_MAX);
+    int slow = slowStatements + change;
+    slowStatements = slow;
+    int size = ShellLimits.PLANNERS + Math.min(slow, PlannerLimits.SLOW_STATEMENTS_MAX);
     threads.setMaximumPoolSize(Math.max(size, threads.getCorePoolSize()));
     threads.setCorePoolSize(size);
     threads.setMaximumPoolSize(size);

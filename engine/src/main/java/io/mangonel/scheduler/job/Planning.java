@@ -27,7 +27,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -53,6 +52,7 @@ public final class Planning implements AutoCloseable {
   private final ToLongFunction<List<ExecutorInfo.View>> slotBytes;
   private final ValuePlanning.ValueQuery values;
   private final PlannerThreads threads = new PlannerThreads(ShellLimits.PLANNING_DEADLINE_MS);
+  private final Clock clock = new Clock();
   private final QueryHints hints = new QueryHints();
   private volatile @Nullable Seen seen;
 
@@ -187,11 +187,13 @@ public final class Planning implements AutoCloseable {
     return complete(statement, size, this::measured);
   }
 
+  /** One planning of a statement, with the values that have been found so far. */
+  private interface Step {
+    Outcome plan(PlannerThreads.Caller caller, PlanRequest request, @Nullable KeptTables kept);
+  }
+
   /** Plans a statement, and first runs the queries for the values that it lacks. */
-  private Outcome complete(
-      Statement statement,
-      ClusterSize size,
-      BiFunction<PlanRequest, @Nullable KeptTables, Outcome> step) {
+  private Outcome complete(Statement statement, ClusterSize size, Step step) {
     ValuePlanning.ValueQuery jobs =
         size.executors() > 0
             ? values
@@ -199,7 +201,8 @@ public final class Planning implements AutoCloseable {
     var planning =
         new ValuePlanning(
             statement,
-            (asked, sql, kept) -> step.apply(planRequest(asked, sql, size), kept),
+            (asked, sql, kept) ->
+                step.plan(caller(asked, sql), planRequest(asked, sql, size), kept),
             this::encoded,
             jobs);
     // Without an executor the planner's own DuckDB reads the files of a variable.
@@ -209,9 +212,10 @@ public final class Planning implements AutoCloseable {
         .orElseGet(planning::plan);
   }
 
-  private Outcome measured(PlanRequest request, @Nullable KeptTables kept) {
+  private Outcome measured(
+      PlannerThreads.Caller caller, PlanRequest request, @Nullable KeptTables kept) {
     long startNs = System.nanoTime();
-    Outcome outcome = inTurn(request, kept);
+    Outcome outcome = inTurn(caller, request, kept);
     boolean whole =
         outcome instanceof Outcome.Planned(PlanResult.Query(var plan)) && plan.fallback() != null;
     metrics.planned((System.nanoTime() - startNs) / NANOS_PER_SECOND, whole);
@@ -225,9 +229,10 @@ public final class Planning implements AutoCloseable {
     return complete(statement, size, this::rehearsed);
   }
 
-  private Outcome rehearsed(PlanRequest request, @Nullable KeptTables kept) {
+  private Outcome rehearsed(
+      PlannerThreads.Caller caller, PlanRequest request, @Nullable KeptTables kept) {
     return switch (rehearsal.of(request)) {
-      case PlanRehearsal.Verdict.Harmless() -> measured(request, kept);
+      case PlanRehearsal.Verdict.Harmless() -> measured(caller, request, kept);
       case PlanRehearsal.Verdict.Deadly(String end) ->
           new Outcome.Planned(
               new PlanResult.Rejected(
@@ -254,8 +259,9 @@ public final class Planning implements AutoCloseable {
         plan, parted.getAsBoolean() ? PlanCompression.BYTES_MIN : Integer.MAX_VALUE);
   }
 
-  private Outcome inTurn(PlanRequest request, @Nullable KeptTables kept) {
-    return threads.run(request.access().asker(), request.sql(), () -> onThisThread(request, kept));
+  private Outcome inTurn(
+      PlannerThreads.Caller caller, PlanRequest request, @Nullable KeptTables kept) {
+    return threads.run(caller, () -> onThisThread(request, kept));
   }
 
   private Outcome onThisThread(PlanRequest request, @Nullable KeptTables kept) {
@@ -296,9 +302,19 @@ public final class Planning implements AutoCloseable {
     PlanRequest planRequest =
         planRequest(statement, statement.request().sql(), new ClusterSize(1, 1));
     return threads.run(
-        planRequest.access().asker(),
-        planRequest.sql(),
+        caller(statement, planRequest.sql()),
         () -> new Outcome.ParameterTypes(planner.parameterTypes(planRequest)));
+  }
+
+  private PlannerThreads.Caller caller(Statement statement, String sql) {
+    JobRequest request = statement.request();
+    // A stored job may count as abandoned without being so: see Origin.
+    boolean stored = request.settings().containsKey(JobRequest.FOR_NEW_PLAN);
+    return new PlannerThreads.Caller(
+        statement.access().asker(),
+        sql,
+        () -> !stored && (statement.isAbandoned() || clock.nowMs() >= request.deadlineMs()),
+        stored);
   }
 
   private PlanRequest planRequest(Statement statement, String sql, ClusterSize cluster) {
@@ -328,7 +344,8 @@ public final class Planning implements AutoCloseable {
     return complete(
         statement,
         knownSize(),
-        (request, kept) -> inTurn(request.withSetting(SessionSettings.DIVIDED, ""), kept));
+        (caller, request, kept) ->
+            inTurn(caller, request.withSetting(SessionSettings.DIVIDED, ""), kept));
   }
 
   QueryHints hints() {

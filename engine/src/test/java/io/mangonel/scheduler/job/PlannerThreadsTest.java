@@ -17,8 +17,8 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 class PlannerThreadsTest {
-  private static final Asker ANN = new Asker("ann", Asker.Standing.RESTRICTED, List.of());
-  private static final Asker BOB = new Asker("bob", Asker.Standing.RESTRICTED, List.of());
+  private static final PlannerThreads.Caller ANN = caller("ann");
+  private static final PlannerThreads.Caller BOB = caller("bob");
   private static final Outcome DONE = new Outcome.ParameterTypes(List.of());
 
   @Test
@@ -35,17 +35,15 @@ class PlannerThreadsTest {
         await()
             .until(
                 () ->
-                    threads.run(ANN, "", step) instanceof Outcome.Overloaded
+                    threads.run(ANN, step) instanceof Outcome.Overloaded
                         && stuck.get() == PlanningTurns.AT_ONCE_MAX);
 
-        assertThat(threads.run(ANN, "", () -> DONE))
-            .asString()
-            .contains("too many of your statements");
-        await().until(() -> threads.run(BOB, "", () -> DONE).equals(DONE));
+        assertThat(threads.run(ANN, () -> DONE)).asString().contains("too many of your statements");
+        await().until(() -> threads.run(BOB, () -> DONE).equals(DONE));
       } finally {
         endless.complete(DONE);
       }
-      await().until(() -> threads.run(ANN, "", () -> DONE).equals(DONE));
+      await().until(() -> threads.run(ANN, () -> DONE).equals(DONE));
     }
   }
 
@@ -56,7 +54,7 @@ class PlannerThreadsTest {
     for (int i = 0; i < ShellLimits.PLANNERS; i++) {
       var _ = threads.start(() -> isInterruptedAt(busy));
     }
-    var waiting = new FutureTask<>(() -> threads.run(ANN, "", () -> DONE));
+    var waiting = new FutureTask<>(() -> threads.run(ANN, () -> DONE));
     Thread.startVirtualThread(waiting);
     await().atMost(Duration.ofMinutes(1)).until(() -> threads.waiting() == 1);
 
@@ -72,5 +70,10 @@ class PlannerThreadsTest {
     } catch (InterruptedException stopped) {
       return true;
     }
+  }
+
+  private static PlannerThreads.Caller caller(String name) {
+    return new PlannerThreads.Caller(
+        new Asker(name, Asker.Standing.RESTRICTED, List.of()), "", () -> false, false);
   }
 }

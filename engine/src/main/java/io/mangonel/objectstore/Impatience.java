@@ -1,0 +1,47 @@
+package io.mangonel.objectstore;
+
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * While it is open, the calls of a thread, and of the threads that it starts, may give up a failing
+ * server ahead of {@link StoreSettings.Patience#retryMs}. They fail as they would then. Unlike an
+ * interrupt, this closes no file and stops no call that succeeds.
+ */
+public final class Impatience implements AutoCloseable {
+  private static final InheritableThreadLocal<Impatience> CURRENT = new InheritableThreadLocal<>();
+
+  private final @Nullable Impatience outer = CURRENT.get();
+
+  /** It is null once this is closed, because a thread of a pool may have inherited this. */
+  private volatile @Nullable BooleanSupplier givesUp;
+
+  private Impatience(BooleanSupplier givesUp) {
+    this.givesUp = givesUp;
+  }
+
+  /**
+   * @param givesUp is asked after a failure, on any thread
+   */
+  public static Impatience begin(BooleanSupplier givesUp) {
+    var impatience = new Impatience(givesUp);
+    CURRENT.set(impatience);
+    return impatience;
+  }
+
+  static boolean givesUp() {
+    for (Impatience each = CURRENT.get(); each != null; each = each.outer) {
+      BooleanSupplier test = each.givesUp;
+      if (test != null && test.getAsBoolean()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  @Override
+  public void close() {
+    givesUp = null;
+    CURRENT.set(outer);
+  }
+}
