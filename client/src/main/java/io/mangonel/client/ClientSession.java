@@ -112,7 +112,14 @@ public final class ClientSession implements AutoCloseable {
 
   private FlightInfo start(String statement, String key, Sends earlier) {
     running = new Sent(statement, key, null);
-    FlightInfo info = sendAnywhere(statement, key, earlier);
+    FlightInfo info;
+    try {
+      info = sendAnywhere(statement, key, earlier);
+    } catch (RuntimeException failed) {
+      // A later cancel would send it again to find its job, and by then it might succeed.
+      left(key);
+      throw failed;
+    }
     running = new Sent(statement, key, info);
     if (key.equals(unwantedKey)) {
       cancel();

@@ -1,6 +1,8 @@
 package io.mangonel.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.mangonel.client.ClientSession;
@@ -155,6 +157,25 @@ class EndingJobTest {
       await()
           .atMost(WAIT)
           .until(searches, states -> states.stream().allMatch(JobState.CANCELLED::equals));
+    }
+  }
+
+  @Test
+  void aCancelDoesNotRunAStatementThatWasRefused() {
+    var setup =
+        new ClientSession.Setup(
+            List.of(new HostPort("127.0.0.1", cluster.port())),
+            directory.toString(),
+            new TreeMap<>(),
+            ANSWER_MS);
+    try (var session = new ClientSession(setup, _ -> {});
+        var colleague = new ClientSession(setup, _ -> {})) {
+      assertThatThrownBy(() -> session.execute("DROP VIEW later")).hasMessageContaining("later");
+      colleague.execute("CREATE VIEW later AS SELECT 1").close();
+
+      session.cancel();
+
+      assertThatCode(() -> colleague.execute("DROP VIEW later").close()).doesNotThrowAnyException();
     }
   }
 

@@ -140,6 +140,34 @@ class CopyTest {
   }
 
   @Test
+  void aGlobOfParquetWithoutAnEndingDoesNotReadWhatAWriteHasLeft() throws Exception {
+    Path day = Files.createDirectories(data.resolve("day=1"));
+    Path left = Files.createDirectories(data.resolve(".mangonel-j/0.0"));
+    Rows.ofPlainDuckDb(
+        "COPY (SELECT 7 AS n) TO '%s/a.parquet'; COPY (SELECT 8 AS n) TO '%s/rows' (FORMAT parquet)"
+            .formatted(day, left),
+        "SELECT 1");
+    try (var cluster = cluster()) {
+      for (String filter : List.of("true", "(SELECT count(*) FROM (DESCRIBE SELECT 1)) = 1")) {
+        assertThat(cluster.rows("FROM read_parquet('**') WHERE " + filter, Map.of()).values())
+            .hasToString("[[7, 1]]");
+      }
+    }
+  }
+
+  @Test
+  void aChangeWhoseClientHasLeftIsNotMade() throws IOException {
+    try (var cluster = cluster()) {
+      for (String sql : List.of("COPY (SELECT 1) TO 'n.csv'", "CREATE VIEW v AS SELECT 1")) {
+        assertThat(cluster.queries().submit(cluster.request(sql, Map.of(), sql).until(() -> true)))
+            .isEqualTo(Answer.abandoned());
+      }
+      assertThat(cluster.rows("SHOW TABLES", Map.of()).values()).isEmpty();
+      assertThat(files()).isEmpty();
+    }
+  }
+
+  @Test
   void tooManyPartitionsAreRefusedAfterOneAttempt() throws IOException {
     try (var cluster = cluster()) {
       // Long names fill a status with fewer files.

@@ -227,8 +227,11 @@ final class PgEngine {
     if (named && !reads && request.idempotencyKey() == null && StatementHead.writes(sql)) {
       request = writes.keyed(request, output::notice);
     }
-    Submission submission =
-        value(queries().submit(request.until(interrupts::isCancelledOrGone)), edits);
+    Answer<Submission> answer = queries().submit(request.until(interrupts::isCancelledOrGone));
+    if (answer.equals(Answer.abandoned())) {
+      interrupts.check();
+    }
+    Submission submission = value(answer, edits);
     List<PgColumn> columns = PgColumnNames.of(tokens, columns(submission.columns()));
     return switch (submission) {
       case Submission.Immediate immediate -> texts(columns, immediate.rows());

@@ -123,11 +123,15 @@ public final class ForeignJobs implements AutoCloseable {
    * action is run (rule T15).
    */
   public Runnable reading(JobId job) {
-    List<HostPort> keepers = jobs.inMemory(job).isPresent() ? List.of() : keepers(job);
-    if (keepers.isEmpty()) {
-      return () -> {};
+    try {
+      List<HostPort> keepers = jobs.inMemory(job).isPresent() ? List.of() : keepers(job);
+      if (keepers.isEmpty()) {
+        return () -> {};
+      }
+      keepers.forEach(keeper -> touch(keeper, job));
+    } catch (StateException e) {
+      LOG.info("the keepers of {} are told later that it is read: {}", job, e.getMessage());
     }
-    keepers.forEach(keeper -> touch(keeper, job));
     reads.merge(job, 1, Integer::sum);
     return () -> {
       reads.computeIfPresent(job, (_, count) -> count == 1 ? null : count - 1);

@@ -97,13 +97,18 @@ public final class EventQueue implements AutoCloseable {
   }
 
   private void putItem(Item item) {
+    // The thread's interrupt may have been meant for a write to its client.
+    boolean interrupted = Thread.interrupted();
     try {
       while (!closed && !items.offer(item, ShellLimits.CLOSED_CHECK_MS, TimeUnit.MILLISECONDS)) {
         // The queue is full, because the loop is behind or has just ended.
       }
     } catch (InterruptedException e) {
-      // The scheduler is stopping, so nobody would take the event.
-      Thread.currentThread().interrupt();
+      interrupted = true; // The scheduler is stopping, so nobody would take the event.
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
     }
   }
 

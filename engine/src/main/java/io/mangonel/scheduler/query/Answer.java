@@ -24,6 +24,13 @@ public sealed interface Answer<T> {
   /** There is no such job, or its result is gone. */
   record NotFound<T>(String message) implements Answer<T> {}
 
+  /**
+   * Returns the answer to a statement whose client has cancelled or left before anything was done.
+   */
+  static <T> Answer<T> abandoned() {
+    return new Retryable<>("the statement was cancelled before its start");
+  }
+
   /** Applies {@code next} to the value; anything else stays as it is. */
   default <R> Answer<R> then(Function<? super T, Answer<R>> next) {
     return switch (this) {

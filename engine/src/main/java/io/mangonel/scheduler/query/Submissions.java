@@ -321,6 +321,10 @@ public final class Submissions {
       StatementRequest statement, Planning.Statement asked, EarlyPlans.@Nullable Early early) {
     JobRequest request = asked.request();
     if (request.idempotencyKey().isEmpty()) {
+      // An earlier job is handed out only once, so it must not go to a client that has left.
+      if (asked.isAbandoned()) {
+        return Answer.abandoned();
+      }
       return switch (clientJobs.reattachment().find(request)) {
         case Reattachment.Earlier.None() -> submitNew(statement, asked, early);
         case Reattachment.Earlier.Found(JobId job) -> attach(job);
@@ -400,7 +404,7 @@ public final class Submissions {
     JobTerms.impose(access, statement.identity().account(), settings);
     var request =
         new JobRequest(
-            sql,
+            Confidential.withMaskedComments(sql),
             settings,
             statement.workingDirectory(),
             Objects.requireNonNullElse(statement.storedSession(), ""),
@@ -481,7 +485,10 @@ public final class Submissions {
           return attach(before.get(), request);
         }
         // Nothing was done, so the key stays free for a later sending that finds its files.
-        if (!Confidential.holds(request.sql()) && !asked.isAbandoned()) {
+        if (asked.isAbandoned()) {
+          return Answer.abandoned();
+        }
+        if (!Confidential.holds(request.sql())) {
           starts.recordRejected(request.underKey(""), message);
         }
       }
@@ -553,6 +560,9 @@ public final class Submissions {
   private Answer<Submission> start(
       StatementRequest statement, Planning.Statement asked, PlanResult result) {
     if (changes(result)) {
+      if (asked.isAbandoned()) {
+        return Answer.abandoned();
+      }
       clientJobs.reattachment().moveOn(asked.request());
       return transactions.change(asked.request(), () -> perform(statement, asked, result));
     }

@@ -1,5 +1,6 @@
 package io.mangonel.wire.peer;
 
+import io.grpc.Context;
 import io.mangonel.core.task.JobId;
 import io.mangonel.wire.Channels;
 import io.mangonel.wire.HostPort;
@@ -22,6 +23,7 @@ import io.mangonel.wire.server.Calls;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** Asks other schedulers. Each method blocks up to its deadline: call it on a virtual thread. */
 public final class PeerClient {
@@ -57,7 +59,7 @@ public final class PeerClient {
 
   public Reply<Received> readResult(HostPort peer, JobId job) {
     var request = ReadResultRequest.newBuilder().setJob(job.value()).build();
-    return Calls.ask(peer, () -> stub(peer, WireLimits.CONTROL_DEADLINE_MS).readResult(request));
+    return detached(peer, () -> stub(peer, WireLimits.CONTROL_DEADLINE_MS).readResult(request));
   }
 
   /**
@@ -79,7 +81,7 @@ public final class PeerClient {
             .setHash(resent.hash())
             .setQuestion(question)
             .build();
-    return Calls.ask(
+    return detached(
         peer,
         () -> {
           ReattachResponse answer = stub(peer, WireLimits.CONTROL_DEADLINE_MS).reattach(request);
@@ -91,12 +93,25 @@ public final class PeerClient {
 
   public Reply<Received> moveOn(HostPort peer, String principal, String session) {
     var request = MoveOnRequest.newBuilder().setPrincipal(principal).setSession(session).build();
-    return Calls.ask(peer, () -> stub(peer, WireLimits.CONTROL_DEADLINE_MS).moveOn(request));
+    return detached(peer, () -> stub(peer, WireLimits.CONTROL_DEADLINE_MS).moveOn(request));
   }
 
   public Reply<Received> cancelByKey(HostPort peer, long key) {
     var request = CancelByKeyRequest.newBuilder().setKey(key).build();
-    return Calls.ask(peer, () -> stub(peer, WireLimits.CONTROL_DEADLINE_MS).cancelByKey(request));
+    return detached(peer, () -> stub(peer, WireLimits.CONTROL_DEADLINE_MS).cancelByKey(request));
+  }
+
+  /**
+   * Makes a call that does not end with the client's call that this thread serves. A peer would
+   * otherwise seem silent, and a write whose job it has would run again.
+   */
+  private static <T> Reply<T> detached(HostPort peer, Supplier<T> call) {
+    Context before = Context.ROOT.attach();
+    try {
+      return Calls.ask(peer, call);
+    } finally {
+      Context.ROOT.detach(before);
+    }
   }
 
   private PeerServiceBlockingStub stub(HostPort peer, long deadlineMs) {

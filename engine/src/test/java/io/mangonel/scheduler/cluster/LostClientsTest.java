@@ -3,6 +3,7 @@ package io.mangonel.scheduler.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
+import io.grpc.Context;
 import io.mangonel.core.record.JobRequest;
 import io.mangonel.core.task.JobId;
 import io.mangonel.scheduler.job.JobDirectory;
@@ -43,8 +44,14 @@ class LostClientsTest {
         var peer = new HostPort("127.0.0.1", server.port());
         var client = new PeerClient(channels);
 
-        assertThat(client.reattach(peer, LostClients.resent(COPY), true))
-            .isEqualTo(new Reply.Answered<>(new Reattached(Optional.of(JOB), false)));
+        // The call of the client that has sent it may end meanwhile.
+        try (Context.CancellableContext call = Context.current().withCancellation()) {
+          call.cancel(null);
+          call.run(
+              () ->
+                  assertThat(client.reattach(peer, LostClients.resent(COPY), true))
+                      .isEqualTo(new Reply.Answered<>(new Reattached(Optional.of(JOB), false))));
+        }
         assertThat(client.reattach(peer, LostClients.resent(COPY), true))
             .isEqualTo(new Reply.Answered<>(new Reattached(Optional.empty(), false)));
       }

@@ -33,4 +33,17 @@ class EventQueueTest {
       assertThat(taken.subList(ShellLimits.QUEUE_ITEMS_MAX, taken.size())).isEqualTo(late);
     }
   }
+
+  /** A download whose client has stalled ends on such a thread, and must let its result go. */
+  @Test
+  void anInterruptedThreadLosesNoEvent() {
+    try (var queue = new EventQueue()) {
+      Thread.currentThread().interrupt();
+
+      queue.put(new Event.ReadingEnds(new JobId("read")));
+
+      assertThat(Thread.interrupted()).isTrue();
+      assertThat(queue.size()).isOne();
+    }
+  }
 }
