@@ -181,7 +181,8 @@ MACRO pg_show_all_settings() AS TABLE FROM pg_settings;
 -- The session.
 
 MACRO current_database, current_catalog() AS 'mangonel';
-VARIABLE paths_ = (SELECT [list(schema_ ORDER BY rank_), list(schema_ ORDER BY rank_) FILTER (rank_ >= 2)]
+VARIABLE paths_ = (SELECT [list(schema_ ORDER BY rank_ ASC),
+    list(schema_ ORDER BY rank_ ASC) FILTER (rank_ >= 2)]
   FROM schemas_ WHERE rank_ >= 0);
 MACRO current_schemas(x_) AS getvariable('paths_')[if(x_, 1, 2)];
 MACRO current_schema() AS current_schemas(false)[1];

@@ -58,6 +58,14 @@ public final class ClientSession implements AutoCloseable {
 
   private volatile boolean abandoned;
 
+  /** What other threads need to know of {@link #memory}. */
+  private volatile boolean sessionChanged;
+
+  private volatile boolean restoring;
+
+  /** Whether the statement that runs may have reached a scheduler. */
+  private boolean mayHaveArrived;
+
   /**
    * How it talks.
    *
@@ -102,6 +110,9 @@ public final class ClientSession implements AutoCloseable {
   public QueryResult execute(String statement) {
     interrupted = false;
     abandoned = false;
+    mayHaveArrived = false;
+    sessionChanged = memory.isChanged();
+    restoring = memory.isLost();
     wakes.drainPermits();
     String key = UUID.randomUUID().toString();
     FlightInfo info = start(statement, key, Sends.NONE);
@@ -120,6 +131,7 @@ public final class ClientSession implements AutoCloseable {
       left(key);
       throw failed;
     }
+    mayHaveArrived = true;
     running = new Sent(statement, key, info);
     if (key.equals(unwantedKey)) {
       cancel();
@@ -158,6 +170,7 @@ public final class ClientSession implements AutoCloseable {
       return sendInterruptibly(to, statement, key, before.get());
     } catch (FlightRuntimeException e) {
       boolean broke = LinkFailures.isOutOfReach(e) && !LinkFailures.isRefused(e);
+      mayHaveArrived |= broke;
       before.updateAndGet(sends -> sends.another(broke));
       throw e;
     }
@@ -186,7 +199,10 @@ public final class ClientSession implements AutoCloseable {
         memory.lost();
       }
     }
+    restoring = true;
     restore(to);
+    sessionChanged = memory.isChanged();
+    restoring = false;
     return to.send(statement, key, memory.isChanged(), before.another(false));
   }
 
@@ -352,12 +368,19 @@ public final class ClientSession implements AutoCloseable {
       boolean hopeless = !contacted && misses.values().stream().allMatch(Miss::foreign);
       if (hopeless
           || TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - brokenNs) >= setup.retryMs) {
-        throw new ClientException(Kind.UNREACHABLE, nobodyAnswers(), jobId, e);
+        throw new ClientException(Kind.UNREACHABLE, nobodyAnswers() + openWrite(), jobId, e);
       }
       if (!contacted && failures == setup.addresses.size()) {
         announce(nobodyAnswers());
       }
       pause();
+    }
+
+    private String openWrite() {
+      Sent sent = running;
+      return sent != null && mayHaveArrived && StatementHead.writes(sent.statement)
+          ? " (the write may go on when one is back: see 'mangonel jobs list' before you repeat it)"
+          : "";
     }
 
     private String nobodyAnswers() {
@@ -487,11 +510,11 @@ public final class ClientSession implements AutoCloseable {
     return false;
   }
 
-  private static boolean cancelled(SchedulerLink at, Sent sent) {
+  private boolean cancelled(SchedulerLink at, Sent sent) {
     FlightInfo info = sent.info;
-    if (info == null) {
+    if (info == null && !restoring) {
       // Perhaps it runs already, and only the answer is on its way: its key names it.
-      info = at.sendBriefly(sent.statement, sent.key).orElse(null);
+      info = at.sendBriefly(sent.statement, sent.key, sessionChanged).orElse(null);
     }
     return info != null && at.cancel(info);
   }

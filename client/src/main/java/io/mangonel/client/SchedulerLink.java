@@ -237,11 +237,14 @@ public final class SchedulerLink implements AutoCloseable {
 
   /** As {@link #send}, but it waits only briefly, and has no answer when there is none. */
   public Optional<FlightInfo> sendBriefly(String statement) {
-    return sendBriefly(statement, UUID.randomUUID().toString());
+    return sendBriefly(statement, UUID.randomUUID().toString(), false);
   }
 
-  Optional<FlightInfo> sendBriefly(String statement, String key) {
+  Optional<FlightInfo> sendBriefly(String statement, String key, boolean sessionChanged) {
     FlightCallHeaders once = new FlightCallHeaders();
+    if (sessionChanged) {
+      once.insert(ClientHeaders.SESSION_CHANGED, "yes");
+    }
     once.insert(ClientHeaders.IDEMPOTENCY_KEY, ClientHeaders.encode(key));
     try {
       return Optional.of(

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import org.apache.arrow.flight.CallStatus;
 import org.apache.arrow.flight.FlightDescriptor;
 import org.apache.arrow.flight.FlightInfo;
+import org.apache.arrow.flight.FlightRuntimeException;
 import org.apache.arrow.flight.FlightStream;
 import org.apache.arrow.flight.PollInfo;
 import org.apache.arrow.flight.Result;
@@ -117,10 +118,27 @@ final class PreparedStatementCommands {
     }
     long changed = 0;
     for (int row = 0; row < rows.size(); row++) {
-      long count = statements.update(text(prepared.withValues(rows.get(row))).inRow(row));
+      long count = updateRow(prepared.withValues(rows.get(row)), row);
       changed = count < 0 || changed < 0 ? -1 : changed + count;
     }
     return changed;
+  }
+
+  private long updateRow(Handle.Prepared bound, int row) throws IOException {
+    try {
+      return statements.update(text(bound).inRow(row));
+    } catch (FlightRuntimeException failed) {
+      CallStatus status = failed.status();
+      throw row == 0
+          ? failed
+          : status
+              .withDescription(
+                  status.description()
+                      + "\nThis is row "
+                      + (row + 1)
+                      + " of the batch. The rows ahead of it are done, and stay.")
+              .toRuntimeException();
+    }
   }
 
   /** A stream without rows that has the parameters' columns does not mean the earlier values. */

@@ -311,7 +311,12 @@ final class StatementCommands {
           asCaller().awaitResult(job, client, FlightSqlLimits.RESULT_WAIT_MS);
       boolean retryable = answer instanceof Answer.Retryable;
       if (!retryable || last) {
-        Optional<ResultStream> opened = FlightCalls.known(answer, ahead);
+        Optional<ResultStream> opened =
+            FlightCalls.known(
+                retryable && asCaller().job(job) instanceof Answer.Retryable
+                    ? answer.withoutOutcomeOf(job)
+                    : answer,
+                ahead);
         if (opened.isPresent()) {
           return opened.get();
         }

@@ -1,5 +1,8 @@
 package io.mangonel.objectstore;
 
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +18,9 @@ public final class Impatience implements AutoCloseable {
 
   /** It is null once this is closed, because a thread of a pool may have inherited this. */
   private volatile @Nullable BooleanSupplier givesUp;
+
+  /** The buckets and web servers that were given up, and why. They are not tried again. */
+  private final Map<String, String> outages = new ConcurrentHashMap<>();
 
   private Impatience(BooleanSupplier givesUp) {
     this.givesUp = givesUp;
@@ -37,6 +43,18 @@ public final class Impatience implements AutoCloseable {
       }
     }
     return false;
+  }
+
+  static void noteOutage(String server, String problem) {
+    open().ifPresent(impatience -> impatience.outages.put(server, problem));
+  }
+
+  static Optional<String> outage(String server) {
+    return open().map(impatience -> impatience.outages.get(server));
+  }
+
+  private static Optional<Impatience> open() {
+    return Optional.ofNullable(CURRENT.get()).filter(impatience -> impatience.givesUp != null);
   }
 
   @Override

@@ -98,6 +98,11 @@ public final class ObjectStores implements AutoCloseable {
     return refusal(url).isEmpty();
   }
 
+  /** Returns how many calls have ended because their server was unavailable. */
+  public long outages() {
+    return retries.outages();
+  }
+
   /** Says why a URL is not allowed and what to do, or is empty if it is allowed. */
   public Optional<String> refusal(String url) {
     if (!ObjectUrl.isUrl(url)) {

@@ -5,9 +5,11 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.security.cert.CertificateException;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.slf4j.Logger;
@@ -32,6 +34,7 @@ final class Retries {
   private static final long LASTING_NS = TimeUnit.SECONDS.toNanos(5);
 
   private final long retryMs;
+  private final AtomicLong outages = new AtomicLong();
   private final CountDownLatch closed = new CountDownLatch(1);
 
   /** One try of a call. */
@@ -44,6 +47,10 @@ final class Retries {
   }
 
   <T> T call(ObjectUrl url, Attempt<T> attempt) throws IOException {
+    Optional<String> known = Impatience.outage(url.bucket());
+    if (known.isPresent()) {
+      throw unavailable(url, known.get());
+    }
     long startNs = System.nanoTime();
     long firstFailureNs = 0;
     long pauseMs = FIRST_PAUSE_MS;
@@ -62,8 +69,7 @@ final class Retries {
         long failingMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - firstFailureNs);
         boolean lasting = failures >= LASTING_FAILURE || System.nanoTime() - startNs > LASTING_NS;
         if (failingMs >= retryMs || (lasting && Impatience.givesUp())) {
-          throw new ObjectStoreException(
-              Kind.UNAVAILABLE,
+          throw unavailable(
               url,
               "the server %s (%s): check it and %s, then try again"
                   .formatted(
@@ -77,6 +83,16 @@ final class Retries {
       pause(ThreadLocalRandom.current().nextLong(pauseMs / 2, pauseMs));
       pauseMs = Math.min(2 * pauseMs, PAUSE_MAX_MS);
     }
+  }
+
+  private ObjectStoreException unavailable(ObjectUrl url, String problem) {
+    outages.incrementAndGet();
+    Impatience.noteOutage(url.bucket(), problem);
+    return new ObjectStoreException(Kind.UNAVAILABLE, url, problem);
+  }
+
+  long outages() {
+    return outages.get();
   }
 
   /** Whether an HTTP status asks the client to try again. */

@@ -22,6 +22,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -210,7 +211,7 @@ final class DefinitionStatements {
       return rejected(malformed.get().message(), malformed.get().range(), 0);
     }
     String name = Sql.identifier(head.name());
-    if (binder.complaint(DefinitionSet.VALUE_OF + name).isEmpty()) {
+    if (binder.complaint(DefinitionSet.VALUE_OF + name, new TreeMap<>()).isEmpty()) {
       return new PlanResult.Rejected("DuckDB has a type named \"" + head.name() + "\" already");
     }
     List<Token> tokens = Tokens.of(request.sql().substring(head.bodyStart()));

@@ -267,7 +267,8 @@ public final class Planner implements AutoCloseable {
             target.checkSql(
                 bound.columns().stream()
                     .map(column -> new CopyTarget.Column(column.name(), column.type()))
-                    .toList()));
+                    .toList()),
+            request.settings());
     if (wrong.isPresent()) {
       return new PlanResult.Rejected(wrong.get());
     }

@@ -108,7 +108,7 @@ class AbsentStoreTest {
 
     left.set(true);
 
-    assertThat(answer.get(SOON_S, TimeUnit.SECONDS)).isEqualTo(Answer.abandoned());
+    assertThat(answer.get(SOON_S, TimeUnit.SECONDS)).asString().contains("is unavailable");
   }
 
   @Test

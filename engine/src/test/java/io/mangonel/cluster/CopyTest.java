@@ -26,6 +26,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -152,6 +153,8 @@ class CopyTest {
         assertThat(cluster.rows("FROM read_parquet('**') WHERE " + filter, Map.of()).values())
             .hasToString("[[7, 1]]");
       }
+      assertThat(cluster.rows("SELECT n, file_index FROM read_parquet('**')", Map.of()).values())
+          .hasToString("[[7, 0]]");
     }
   }
 
@@ -281,8 +284,13 @@ class CopyTest {
                       new PeerClient(channels),
                       clock);
 
-              assertThat(reattachment.find(stored.request(copy).orElseThrow()))
+              assertThat(reattachment.find(stored.request(copy).orElseThrow(), () -> false))
                   .isEqualTo(new Reattachment.Earlier.Unsettled(copy));
+              var searches = new AtomicInteger();
+              assertThat(
+                      reattachment.find(
+                          stored.request(copy).orElseThrow(), () -> searches.incrementAndGet() > 2))
+                  .isEqualTo(new Reattachment.Earlier.Unwanted());
             }
           });
       assertThat(cluster.submit("COPY (" + ENDLESS + ") TO 'n.parquet'", Map.of())).isEqualTo(copy);

@@ -407,6 +407,23 @@ final class GrantsTest {
   }
 
   @Test
+  void aDirectoryDoesNotLeadToALinkedFile() throws IOException {
+    Path folder = Files.createDirectories(cluster.data.resolve("open/folder/below"));
+    Files.writeString(folder.resolve("a.csv"), "n\n1\n");
+    assertThat(cluster.run("ann", "FROM read_csv('open/folder')")).isEqualTo("1");
+
+    Files.createSymbolicLink(folder.resolve("b.csv"), cluster.data.resolve("open2/a.csv"));
+
+    try {
+      assertThat(cluster.run("ann", "FROM read_csv('open/folder')"))
+          .contains("a symbolic link")
+          .doesNotContain("HIDDEN");
+    } finally {
+      Files.delete(folder.resolve("b.csv"));
+    }
+  }
+
+  @Test
   void onlyTheLinksThatATableReadsAreChecked() throws IOException, SQLException {
     Path table = cluster.data.resolve("open/iceberg");
     try (var duckDb = new PlanningConnection(DriverManager.getConnection("jdbc:duckdb:"))) {

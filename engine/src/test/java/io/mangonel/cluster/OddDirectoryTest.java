@@ -6,6 +6,7 @@ import io.mangonel.cli.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,7 +32,9 @@ class OddDirectoryTest {
       assertThat(answer(cluster, "FROM '*.csv' ORDER BY a")).isEqualTo("[[1], [2]]");
       assertThat(answer(cluster, "SELECT filename FROM 'y.csv'"))
           .isEqualTo("[[" + data + "/y.csv]]");
-      assertThat(answer(cluster, "SELECT count(*) FROM glob('*.csv')")).isEqualTo("[[2]]");
+      for (String glob : List.of("*.csv", data + "/*.csv")) {
+        assertThat(answer(cluster, "SELECT count(*) FROM glob('" + glob + "')")).isEqualTo("[[2]]");
+      }
 
       answer(
           cluster,

@@ -299,6 +299,23 @@ class FlightSqlServiceTest {
   }
 
   @Test
+  void aBatchThatFailsSaysWhichRowsStay() throws Exception {
+    var numbers = new IntVector("1", allocator);
+    List.of(0, 1).forEach(row -> numbers.setSafe(row, row * 1_000));
+    numbers.setValueCount(2);
+    try (var values = VectorSchemaRoot.of(numbers);
+        var update =
+            client.prepare(
+                "COPY (SELECT ?::INT::TINYINT AS n) TO '"
+                    + directory
+                    + "/half/' (FORMAT parquet, APPEND)")) {
+      update.setParameters(values);
+      assertThatThrownBy(update::executeUpdate)
+          .hasMessageContainingAll("1000", "row 2 of the batch");
+    }
+  }
+
+  @Test
   void aBatchWithoutRowsDoesNotRepeatTheLastValues() throws Exception {
     String target = directory + "/none";
     var numbers = new IntVector("1", allocator);

@@ -142,6 +142,25 @@ class PgProtocolTest {
   }
 
   @Test
+  void aFailedParseLeavesNoUnnamedStatement() throws Exception {
+    try (var client = new Raw(cluster.port()).logIn()) {
+      assertThat(client.send("P", "\0SELECT 1\0\0\0").send("S", "").read()).isEqualTo("1Z");
+      assertThat(client.send("P", "\0SELECT 1; SELECT 2\0\0\0").send("S", "").read())
+          .isEqualTo("[42601]Z");
+      assertThat(client.send("B", "\0".repeat(8)).send("S", "").read()).isEqualTo("[26000]Z");
+    }
+  }
+
+  @Test
+  void theDefaultOrderLeavesTheSearchPathAlone() throws Exception {
+    try (Connection client = cluster.connect("ada", "")) {
+      run(client, "SET default_order = 'DESC'; SET search_path = sales");
+      assertThat(run(client, "SELECT current_schemas(false)[1] FROM pg_namespace LIMIT 1"))
+          .containsExactly("sales");
+    }
+  }
+
+  @Test
   void aWrongMessageEndsOnlyItsStatement() throws Exception {
     try (var client = new Raw(cluster.port()).logIn()) {
       assertThat(client.send("Q", "SELECT 1").read()).isEqualTo("[08P01]Z");
@@ -298,6 +317,11 @@ class PgProtocolTest {
           .containsExactly("main,de");
       run(client, "SET integer_division = true; CREATE TEMP VIEW mine AS SELECT 7 AS n");
       assertThat(run(client, "SELECT n / 2 FROM mine")).containsExactly("3");
+      run(client, "BEGIN; SET LOCAL statement_timeout = '9s'; RESET ALL");
+      assertThat(run(client, "SHOW statement_timeout")).containsExactly("0");
+      run(client, "DISCARD TEMP");
+      assertThat(error(client, "ROLLBACK")).contains("These stay: DISCARD");
+      run(client, "SET integer_division = true; CREATE TEMP VIEW mine AS SELECT 7 AS n");
       run(client, "DISCARD ALL");
       assertThat(error(client, "FROM mine")).startsWith("42P01");
       assertThat(run(client, "SELECT 7 / 2")).containsExactly("3.5");

@@ -137,7 +137,7 @@ class ClientProcessTest {
 
   @Test
   void aClientThatMayNotWaitSaysThatItsSchedulerIsAway() throws Exception {
-    String statement = SlowStatement.of("cancelled", 600);
+    String statement = "COPY (" + SlowStatement.of("cancelled", 600) + ") TO 'data/late.csv'";
     try (MangonelProcess sql = mangonel("sql", "-c", statement, "--retry-ms", "0")) {
       awaitRunning(statement);
       cluster().scheduler().kill();
@@ -146,7 +146,7 @@ class ClientProcessTest {
         assertThat(sql.errors().lines())
             .singleElement()
             .asString()
-            .contains("no scheduler answers");
+            .contains("no scheduler answers", "the write may go on");
       } finally {
         cluster().startSchedulerAgain();
       }

@@ -11,6 +11,7 @@ import io.mangonel.client.MangonelClient;
 import io.mangonel.client.QueryResult;
 import io.mangonel.client.SchedulerLink;
 import io.mangonel.client.TableEntry;
+import io.mangonel.planner.text.StatementHead;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -33,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 public final class StatementSession implements AutoCloseable {
   private final ClientSession session;
   private @Nullable QueryResult result;
+  private boolean changes;
   private List<String> notices = List.of();
 
   /**
@@ -77,6 +79,10 @@ public final class StatementSession implements AutoCloseable {
   public FlightInfo execute(String statement) {
     QueryResult started = translated(() -> session.execute(statement));
     result = started;
+    StatementHead head = StatementHead.of(statement);
+    changes =
+        StatementHead.writes(statement)
+            || !(head instanceof StatementHead.Query || head instanceof StatementHead.Explain);
     return started.info();
   }
 
@@ -96,7 +102,8 @@ public final class StatementSession implements AutoCloseable {
     }
     result = null;
     try {
-      while (!session.isInterrupted()
+      // A cancel may come too late for a change, whose outcome is therefore always read.
+      while ((changes || !session.isInterrupted())
           && !enough.getAsBoolean()
           && translated(() -> current.next())) {
         reader.read(current.batch());
@@ -106,7 +113,10 @@ public final class StatementSession implements AutoCloseable {
       current.leave();
     }
     if (session.isInterrupted()) {
-      throw CommandFailure.failed("interrupted: the rest of the answer is left out");
+      throw CommandFailure.failed(
+          changes
+              ? "interrupted too late: the statement is done"
+              : "interrupted: the rest of the answer is left out");
     }
   }
 

@@ -295,13 +295,12 @@ final class Rewriting {
    */
   private void anchor(TextEdits edits, FileReference call, String workingDirectory)
       throws RejectedException {
-    if (workingDirectory.equals(System.getProperty("user.dir"))) {
-      return;
-    }
+    boolean here = workingDirectory.equals(System.getProperty("user.dir"));
     var paths = new ArrayList<String>();
     for (String path : call.patterns()) {
       try {
-        paths.add(directories.anchored(path, workingDirectory));
+        paths.add(
+            here && !path.startsWith("/") ? path : directories.anchored(path, workingDirectory));
       } catch (RejectedException e) {
         throw at(call, e);
       }
@@ -336,8 +335,14 @@ final class Rewriting {
       return;
     }
     FileReference file = written.withOptions(options.get());
-    if (naming.apply(resolve(file, patterns, "")).isEmpty()) {
-      replacePaths(edits, file, patterns);
+    Shadow plain = resolve(file, patterns, "");
+    if (naming.apply(plain).isEmpty()) {
+      replacePaths(
+          edits,
+          file,
+          looks && file.call()
+              ? FileListing.withoutStaged(patterns, plain.source().pins())
+              : patterns);
       return;
     }
     Shadow shadow = shadow(file, patterns, edits);
@@ -584,10 +589,7 @@ final class Rewriting {
               function,
               patterns,
               file.options() + moreOptions,
-              looks
-                  && (FileFormats.isText(function)
-                      || (function.equals(FileFormats.PARQUET)
-                          && patterns.stream().anyMatch(FileListing::mayMeanStaged)))));
+              looks && FileFormats.isText(function)));
     } catch (RejectedException e) {
       throw at(file, e);
     } catch (SQLException e) {

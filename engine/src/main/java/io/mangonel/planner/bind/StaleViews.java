@@ -93,9 +93,10 @@ final class StaleViews {
     known = present;
     long nowNs = System.nanoTime();
     brokenAtNs.keySet().retainAll(present.keySet());
+    boolean ofColumns = asked.stream().anyMatch(word -> word.contains("column"));
     brokenAtNs.forEach(
         (view, atNs) -> {
-          if (nowNs - atNs > RETRY_NS) {
+          if (ofColumns && nowNs - atNs > RETRY_NS) {
             changed.add(name(view));
           }
         });

@@ -214,10 +214,11 @@ public final class StatementBinder implements AutoCloseable {
   }
 
   /** Returns DuckDB's error for a statement that reads no table, or empty if DuckDB accepts it. */
-  public Optional<String> complaint(String sql) {
+  public Optional<String> complaint(String sql, SortedMap<String, String> settings) {
     try {
       return with(
           (here, connection) -> {
+            connection.apply(settings);
             connection.rows(sql);
             return Optional.<String>empty();
           });

@@ -11,6 +11,7 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -51,12 +52,13 @@ public final class PlanningConnection implements AutoCloseable {
       return;
     }
     partlyApplied = true;
-    for (String name : applied.keySet()) {
-      if (!wanted.containsKey(name)) {
+    // A value is an expression, which must not read what another session has left.
+    for (String name : List.copyOf(applied.keySet())) {
+      if (!Objects.equals(wanted.get(name), applied.get(name))) {
         execute(SessionSettings.resetStatement(name));
+        applied.remove(name);
       }
     }
-    applied.keySet().retainAll(wanted.keySet());
     for (var entry : wanted.entrySet()) {
       execute(SessionSettings.setStatement(entry.getKey(), entry.getValue()));
       applied.put(entry.getKey(), entry.getValue());

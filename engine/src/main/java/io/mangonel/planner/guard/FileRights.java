@@ -67,7 +67,8 @@ final class FileRights {
       return;
     }
     PathPrefixes granted = reader.prefixes(Privilege.READ);
-    if (!inspection.glob(folder ? path + "/**" : path).stream().allMatch(granted::cover)) {
+    // A glob that ends in ** would leave out the links to files.
+    if (!inspection.glob(folder ? path + "/**/*" : path).stream().allMatch(granted::cover)) {
       throw DeniedException.because(
           "a symbolic link in '"
               + path

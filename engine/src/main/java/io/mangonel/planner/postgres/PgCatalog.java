@@ -45,6 +45,7 @@ public final class PgCatalog implements AutoCloseable {
   private static final int TIMEOUT_SECONDS = 10;
   private static final long CHECK_EVERY_MS = 50;
   private static final long WAIT_MAX_MS = 30_000;
+  private static final int STUCK_WORKERS_MAX = 2;
   private static final Set<String> PLACES =
       PgTokens.words("current_catalog current_database current_schema");
   private static final Set<String> OTHER_NAMES =
@@ -59,6 +60,7 @@ public final class PgCatalog implements AutoCloseable {
   private final ViewColumns columns;
   private final LruCache<String, Optional<Set<String>>> parsed = new LruCache<>(256);
   private PgWorker worker = new PgWorker();
+  private final List<PgWorker> stuck = new ArrayList<>();
   private boolean closed;
 
   /** Tools ask many questions in a row, and a listing takes many requests. */
@@ -277,9 +279,12 @@ public final class PgCatalog implements AutoCloseable {
         } catch (TimeoutException _) {
           asker.check.run();
           if (placed.worker.isStuckFor(stuckMs)) {
-            replace(placed.worker);
+            boolean replaced = leaveBehind(placed.worker);
             if (!placed.order.withdraw()) {
               throw tooLong();
+            }
+            if (!replaced) {
+              throw tooMany();
             }
             placed = place(work);
           }
@@ -318,6 +323,22 @@ public final class PgCatalog implements AutoCloseable {
     return new Placed<>(worker, worker.submit(work));
   }
 
+  /** Returns false if too many workers are stuck already. */
+  private synchronized boolean leaveBehind(PgWorker old) {
+    stuck.removeIf(each -> !each.isStuckFor(stuckMs));
+    if (old.equals(worker) && stuck.size() < STUCK_WORKERS_MAX) {
+      stuck.add(old);
+      replace(old);
+    }
+    return !old.equals(worker);
+  }
+
+  private static PgException tooMany() {
+    return new PgException(
+        SqlState.INSUFFICIENT_RESOURCES,
+        "too many questions about the catalogue wait; try again later");
+  }
+
   private synchronized void replace(PgWorker old) {
     if (old.equals(worker) && !closed) {
       worker = new PgWorker();
@@ -333,9 +354,7 @@ public final class PgCatalog implements AutoCloseable {
         waitedMs += CHECK_EVERY_MS) {
       asker.check.run();
       if (waitedMs > WAIT_MAX_MS) {
-        throw new PgException(
-            SqlState.INSUFFICIENT_RESOURCES,
-            "too many questions about the catalogue wait; try again later");
+        throw tooMany();
       }
     }
     return turn;

@@ -75,10 +75,13 @@ public final class DataDirectories {
   /** Returns a path or glob for a function that DuckDB runs by itself in another directory. */
   public String anchored(String pattern, String workingDirectory) throws RejectedException {
     requireNoHome(pattern);
-    if (pattern.startsWith("/")) {
+    String absolute = asPattern(pattern, workingDirectory);
+    if (pattern.startsWith("/") && absolute.equals(normalize(pattern))) {
       return pattern;
     }
-    String absolute = asPattern(pattern, workingDirectory);
+    if (!FileFormats.isGlob(pattern)) {
+      requireSameWithoutDots(pattern, workingDirectory);
+    }
     // A glob that ends in a slash means directories.
     return pattern.endsWith("/") && !absolute.endsWith("/") ? absolute + "/" : absolute;
   }

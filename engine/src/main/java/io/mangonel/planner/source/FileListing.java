@@ -192,10 +192,17 @@ public final class FileListing {
    * Returns whether DuckDB might find the files of a write that are not published (rule T16). That
    * takes a glob of directories, without an ending.
    */
-  public static boolean mayMeanStaged(String pattern) {
+  static boolean mayMeanStaged(String pattern) {
     return pattern.endsWith("**")
         || (pattern.endsWith("*")
             && FileFormats.isGlob(pattern.substring(0, pattern.lastIndexOf('/') + 1)));
+  }
+
+  /** Returns the patterns, or else the names of their files if {@link #mayMeanStaged} holds. */
+  public static List<String> withoutStaged(List<String> patterns, List<FilePin> files) {
+    return patterns.stream().anyMatch(FileListing::mayMeanStaged)
+        ? files.stream().map(file -> Wildcards.escaped(file.path())).toList()
+        : patterns;
   }
 
   private static List<FilePin> stamps(List<String> paths) throws RejectedException {

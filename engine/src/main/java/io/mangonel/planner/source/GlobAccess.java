@@ -125,7 +125,8 @@ final class GlobAccess {
       return anyDepth || next < segments.size();
     }
     return anyDepth
-        ? matchers.getLast().test(String.valueOf(entry.getFileName()))
+        ? next >= segments.size() - 1
+            && matchers.getLast().test(String.valueOf(entry.getFileName()))
         : next == segments.size();
   }
 

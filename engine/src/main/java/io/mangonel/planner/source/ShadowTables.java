@@ -5,6 +5,7 @@ import io.mangonel.input.Copies;
 import io.mangonel.input.CopyCache;
 import io.mangonel.input.FilePin;
 import io.mangonel.input.ParquetCopies;
+import io.mangonel.objectstore.ObjectUrl;
 import io.mangonel.planner.cost.TableSource;
 import io.mangonel.planner.cost.TableSource.SourceFile;
 import io.mangonel.planner.cost.TableSource.TableStatistics;
@@ -166,6 +167,7 @@ public final class ShadowTables {
     if (known.isPresent()) {
       return known.get();
     }
+    long outages = cache.stores().outages();
     try (PlanningConnection builder = database.connect();
         var copies = new Copies(cache)) {
       if (InspectingFunction.of(call.function()).isPresent()) {
@@ -207,6 +209,12 @@ public final class ShadowTables {
             shadow = shadow.with(divided, shadow.tried, shadow.failed, shadow.sample);
           }
           if (!readable.grewInPlace(files)) {
+            if (cache.stores().outages() != outages
+                && files.stream().anyMatch(file -> ObjectUrl.isUrl(file.path()))) {
+              // What could not be looked at is left undivided, which must not last.
+              retired.add(shadow.qualifiedName());
+              return shadow;
+            }
             return keepChanged(shadow, retired);
           }
           retired.add(shadow.qualifiedName());

@@ -228,7 +228,7 @@ final class PgEngine {
       request = writes.keyed(request, output::notice);
     }
     Answer<Submission> answer = queries().submit(request.until(interrupts::isCancelledOrGone));
-    if (answer.equals(Answer.abandoned())) {
+    if (answer instanceof Answer.UserFault || answer.equals(Answer.abandoned())) {
       interrupts.check();
     }
     Submission submission = value(answer, edits);
@@ -358,12 +358,16 @@ final class PgEngine {
   /**
    * Forgets the temporary definitions and variables. A named session keeps them beyond its
    * connection.
+   *
+   * @return whether there may have been any
    */
-  void discard(boolean atEnd) {
-    if (named ? !atEnd : ownState) {
+  boolean discard(boolean atEnd) {
+    boolean closes = named ? !atEnd : ownState;
+    if (closes) {
       PgJob.value(queries().closeSession(plain("")), "");
       ownState = false;
     }
+    return closes;
   }
 
   /** Returns the schemas of the search path that exist. */

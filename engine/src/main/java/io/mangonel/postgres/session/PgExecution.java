@@ -183,7 +183,9 @@ final class PgExecution {
       case PgCommand.Assign assign -> set(assign);
       case PgCommand.ResetAll _ -> settings.resetAll();
       case PgCommand.Discard(boolean all) -> {
-        engine.discard(false);
+        if (engine.discard(false) && transaction.isOpen()) {
+          transaction.changed("DISCARD");
+        }
         if (all) {
           settings.resetAll();
           named.closePortals(true);

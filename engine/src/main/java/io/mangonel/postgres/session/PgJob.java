@@ -43,6 +43,9 @@ final class PgJob {
     while (true) {
       Answer<Optional<ResultStream>> answer = queries.awaitResult(id, client, WAIT_MS);
       boolean retryable = answer instanceof Answer.Retryable;
+      if (retryable && last && writes && summary().isEmpty()) {
+        answer = answer.withoutOutcomeOf(id);
+      }
       Optional<ResultStream> rows = retryable && !last ? Optional.empty() : value(answer, sql);
       if (rows.isPresent()) {
         return rows.get();

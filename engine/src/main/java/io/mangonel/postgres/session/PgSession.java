@@ -238,6 +238,9 @@ public final class PgSession implements AutoCloseable {
     String text = message.string();
     int[] types = IntStream.range(0, message.uint16()).map(_ -> message.int32()).toArray();
     message.end();
+    if (name.isEmpty()) {
+      named.closeStatement(name); // After a failure, a Bind must not find the previous one.
+    }
     List<Range> statements = statements(text);
     if (statements.size() > 1) {
       throw new PgException(

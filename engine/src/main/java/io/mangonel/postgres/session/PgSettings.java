@@ -1,5 +1,6 @@
 package io.mangonel.postgres.session;
 
+import com.google.common.collect.Maps;
 import io.mangonel.planner.database.SessionSettings;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.postgres.PgDefaults;
@@ -83,7 +84,7 @@ final class PgSettings {
   }
 
   void resetAll() {
-    values = new Values(first, values.local);
+    values = new Values(first, Map.copyOf(Maps.filterKeys(values.local, READ_ONLY::equals)));
   }
 
   Optional<String> find(String name) {

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -77,6 +78,9 @@ public final class Reattachment {
 
     record Found(JobId job) implements Earlier {}
 
+    /** The client has left. A job is handed out only once, so it waits for the next sending. */
+    record Unwanted() implements Earlier {}
+
     /** It writes, and its job has lost its first owner and has been handed out by no other. */
     record Unsettled(JobId job) implements Earlier {}
   }
@@ -85,7 +89,7 @@ public final class Reattachment {
    * Finds the job that the statement started when it was sent before. While its owner may be dead,
    * and nobody has taken it over, this waits for a bounded time.
    */
-  public Earlier find(JobRequest request) {
+  public Earlier find(JobRequest request, BooleanSupplier hasLeft) {
     if (request.session().isEmpty() || !request.idempotencyKey().isEmpty()) {
       return new Earlier.None();
     }
@@ -101,6 +105,9 @@ public final class Reattachment {
     long deadlineMs = clock.nowMs() + ShellLimits.REATTACH_WAIT_MS;
     boolean hasWaited = false;
     for (int inVain = 0; inVain < ShellLimits.REATTACH_SEARCHES_MAX; inVain++) {
+      if (hasLeft.getAsBoolean()) {
+        return new Earlier.Unwanted();
+      }
       // A job can be taken over, and end, while the search waits for its silent owner.
       List<StoredState.Header> ahead = writes ? stored.headers() : List.of();
       Search search = search(resent, writes);

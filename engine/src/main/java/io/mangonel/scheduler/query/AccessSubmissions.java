@@ -90,6 +90,9 @@ final class AccessSubmissions {
 
   private Answer<Submission> change(
       StatementRequest statement, AccessStatement parsed, Planning.Statement asked) {
+    if (asked.isAbandoned()) {
+      return Answer.abandoned();
+    }
     if (parsed instanceof AccessStatement.RenameView) {
       movesOn.accept(asked.request());
     }

@@ -1,5 +1,6 @@
 package io.mangonel.scheduler.query;
 
+import io.mangonel.core.task.JobId;
 import java.util.function.Function;
 
 /**
@@ -29,6 +30,14 @@ public sealed interface Answer<T> {
    */
   static <T> Answer<T> abandoned() {
     return new Retryable<>("the statement was cancelled before its start");
+  }
+
+  /** Adds to a retryable error that this job may go on nevertheless. */
+  default Answer<T> withoutOutcomeOf(JobId job) {
+    return this instanceof Retryable<T>(String message)
+        ? new Retryable<>(
+            message + ". Job " + job + " may still run: look at it before you repeat a write")
+        : this;
   }
 
   /** Applies {@code next} to the value; anything else stays as it is. */

@@ -80,10 +80,10 @@ public final class JobStarts {
     try {
       acceptance = Waits.get(job.acceptance(), ShellLimits.ACCEPT_DEADLINE_MS);
     } catch (TimeoutException e) {
-      return late(id, request);
+      return late(id, request, plan);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      return new Answer.Retryable<>("the scheduler is shutting down");
+      return unknown("the scheduler is shutting down", id, plan);
     } catch (ExecutionException e) {
       throw new IllegalStateException("nobody fails an acceptance", e);
     }
@@ -94,7 +94,7 @@ public final class JobStarts {
       case TrackedJob.Acceptance.Refused(String message, boolean retryable) ->
           retryable ? new Answer.Retryable<>(message) : new Answer.UserFault<>(message);
       case TrackedJob.Acceptance.Exists(JobId existing) -> attach.apply(existing);
-      case TrackedJob.Acceptance.Left() -> new Answer.Retryable<>("the scheduler is shutting down");
+      case TrackedJob.Acceptance.Left() -> unknown("the scheduler is shutting down", id, plan);
     };
   }
 
@@ -102,10 +102,16 @@ public final class JobStarts {
    * Answers a submit whose commit is late. A job with an idempotency key goes on, because a
    * repetition finds it. Nobody could find any other job, so it is cancelled.
    */
-  private Answer<Submission> late(JobId id, JobRequest request) {
+  private Answer<Submission> late(JobId id, JobRequest request, PlannedQuery plan) {
     if (request.idempotencyKey().isEmpty()) {
       events.put(new Event.CancelRequested(id, "the state store did not store the job in time"));
     }
-    return new Answer.Retryable<>("the state store does not answer; try again later");
+    return unknown("the state store does not answer; try again later", id, plan);
+  }
+
+  /** Answers a submit whose job may or may not be stored. */
+  private static Answer<Submission> unknown(String reason, JobId id, PlannedQuery plan) {
+    Answer<Submission> answer = new Answer.Retryable<>(reason);
+    return PlannedQuery.readsOnly(plan.plan()) ? answer : answer.withoutOutcomeOf(id);
   }
 }

@@ -321,11 +321,8 @@ public final class Submissions {
       StatementRequest statement, Planning.Statement asked, EarlyPlans.@Nullable Early early) {
     JobRequest request = asked.request();
     if (request.idempotencyKey().isEmpty()) {
-      // An earlier job is handed out only once, so it must not go to a client that has left.
-      if (asked.isAbandoned()) {
-        return Answer.abandoned();
-      }
-      return switch (clientJobs.reattachment().find(request)) {
+      return switch (clientJobs.reattachment().find(request, asked::isAbandoned)) {
+        case Reattachment.Earlier.Unwanted() -> Answer.abandoned();
         case Reattachment.Earlier.None() -> submitNew(statement, asked, early);
         case Reattachment.Earlier.Found(JobId job) -> attach(job);
         case Reattachment.Earlier.Unsettled(JobId job) ->
@@ -402,9 +399,11 @@ public final class Submissions {
     }
     Access access = catalog.access(statement, meaning);
     JobTerms.impose(access, statement.identity().account(), settings);
+    // A write keeps its text, by which schedulers of all versions know it when it is sent again.
+    String masked = Confidential.withMaskedComments(sql);
     var request =
         new JobRequest(
-            Confidential.withMaskedComments(sql),
+            masked.equals(sql) || StatementHead.writes(sql) ? sql : masked,
             settings,
             statement.workingDirectory(),
             Objects.requireNonNullElse(statement.storedSession(), ""),
@@ -485,10 +484,7 @@ public final class Submissions {
           return attach(before.get(), request);
         }
         // Nothing was done, so the key stays free for a later sending that finds its files.
-        if (asked.isAbandoned()) {
-          return Answer.abandoned();
-        }
-        if (!Confidential.holds(request.sql())) {
+        if (!Confidential.holds(request.sql()) && !asked.isAbandoned()) {
           starts.recordRejected(request.underKey(""), message);
         }
       }

@@ -7,6 +7,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -27,6 +28,17 @@ final class PlanningConnectionTest {
                   .rows("SELECT range, getvariable('pin') FROM range(2) ORDER BY 1")
                   .getFirst())
           .containsExactly("0", null);
+    }
+  }
+
+  @Test
+  void aVariableCannotReadThatOfTheLastSession() throws SQLException {
+    try (var connection = new PlanningConnection(DriverManager.getConnection("jdbc:duckdb:"))) {
+      connection.apply(new TreeMap<>(Map.of("variable pin", "1234")));
+
+      connection.apply(new TreeMap<>(Map.of("variable pin", "getvariable('pin')")));
+
+      assertThat(connection.rows("SELECT getvariable('pin')").getFirst()).containsOnlyNulls();
     }
   }
 }
