@@ -74,6 +74,19 @@ final class AgentEffects {
 
   private void delete(JobId job) {
     jobOver.accept(job);
+    if (shuffle.hasStaged(job)) {
+      try {
+        // A share that hangs would keep the carrier of a virtual thread from the heartbeats.
+        Thread.ofPlatform().daemon().name("delete").start(() -> remove(job));
+        return;
+      } catch (OutOfMemoryError refused) {
+        LOG.debug("no thread deletes the files of job {}", job, refused);
+      }
+    }
+    remove(job);
+  }
+
+  private void remove(JobId job) {
     try {
       shuffle.removeJob(job);
     } catch (IOException failed) {

@@ -5,8 +5,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The mounts of this machine. No file can be renamed from one to another, even on one device. */
 public final class Mounts {
@@ -23,12 +25,23 @@ public final class Mounts {
     }
     String real = path.toRealPath() + "/";
     return device
-        + new String(Files.readAllBytes(TABLE), StandardCharsets.UTF_8)
-            .lines()
-            .map(line -> unescaped(line.split(" ", 3)[1]))
+        + points()
             .filter(point -> real.startsWith(point + "/"))
             .max(Comparator.comparingInt(String::length))
             .orElse("/");
+  }
+
+  /** Returns the mount points inside a directory, whose path has no symbolic link. */
+  public static List<Path> below(Path directory) throws IOException {
+    return Files.isReadable(TABLE)
+        ? points().filter(point -> point.startsWith(directory + "/")).map(Path::of).toList()
+        : List.of();
+  }
+
+  private static Stream<String> points() throws IOException {
+    return new String(Files.readAllBytes(TABLE), StandardCharsets.UTF_8)
+        .lines()
+        .map(line -> unescaped(line.split(" ", 3)[1]));
   }
 
   private static String unescaped(String field) {

@@ -168,6 +168,21 @@ public final class ShuffleDirectory {
     delete(directory);
   }
 
+  /** Returns whether {@link #removeJob} may have to delete files in a data directory. */
+  public boolean hasStaged(JobId job) {
+    Path directory = jobDirectory(job);
+    try {
+      for (Path attempt : Files.isDirectory(directory) ? attempts(directory) : List.<Path>of()) {
+        if (StagedFiles.of(attempt).isPresent()) {
+          return true;
+        }
+      }
+      return false;
+    } catch (IOException unreadable) {
+      return true;
+    }
+  }
+
   /** Deletes what attempts of a job wrote; the job is over. */
   public void removeJob(JobId job) throws IOException {
     Path directory = jobDirectory(job);

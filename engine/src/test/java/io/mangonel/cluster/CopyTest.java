@@ -255,6 +255,8 @@ class CopyTest {
       assertThat(fault(cluster, "COPY (SELECT 1) TO 'file' (FORMAT csv, PER_THREAD_OUTPUT)"))
           .contains("file' is a file");
       assertThat(fault(cluster, "COPY (SELECT 1) TO '.mangonel-out/'")).contains("are reserved");
+      assertThat(fault(cluster, "COPY (SELECT 1) TO '' (PER_THREAD_OUTPUT, OVERWRITE)"))
+          .contains("is empty");
       assertThat(fault(cluster, "CREATE TABLE t AS SELECT 1")).contains("COPY");
       assertThat(fault(cluster, "INSERT INTO t VALUES (1)")).contains("COPY");
       await()
@@ -295,6 +297,29 @@ class CopyTest {
           });
       assertThat(cluster.submit("COPY (" + ENDLESS + ") TO 'n.parquet'", Map.of())).isEqualTo(copy);
       cluster.queries().cancel(copy);
+    }
+  }
+
+  @Test
+  void aPartitionOnAnotherVolumeLeavesTheTargetAsItIs() throws IOException {
+    Files.writeString(Files.createDirectories(data.resolve("t/k=0")).resolve("old.csv"), "n\n1\n");
+    try (var _ = SmallDisk.mount(data.resolve("t/k=1"), 4);
+        var cluster = cluster()) {
+      for (String mode : List.of("APPEND", "OVERWRITE")) {
+        JobId copy =
+            cluster.submit(
+                "COPY (SELECT 1 AS n, range AS k FROM range(2)) TO 't' (PARTITION_BY k, "
+                    + mode
+                    + ")",
+                Map.of());
+
+        assertThat(cluster.queries().openResult(copy, TestCluster.ANSWER_WAIT_MS))
+            .asString()
+            .contains("k=1' is on another volume");
+        await()
+            .atMost(WAIT)
+            .untilAsserted(() -> assertThat(files()).containsExactly("t/k=0/old.csv"));
+      }
     }
   }
 

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tables of a REST catalogue are read as their user, and with the credentials that it vends. */
@@ -448,10 +449,16 @@ class IcebergCatalogTest {
     }
   }
 
-  /** The scheduler gives a launch up after ten seconds, and the next attempt takes the answer. */
-  @Test
-  void aCatalogueThatIsSlowerThanALaunchIsWaitedFor() throws Exception {
-    remote("slow", false);
+  /**
+   * The scheduler gives a launch up after ten seconds, and an executor its reservation after three,
+   * unless it is a lane's. The next attempt takes the answer.
+   */
+  @ParameterizedTest
+  @CsvSource({"12, SELECT sum(id) FROM %s, 36", "5, COPY (FROM %s) TO 'slow.csv', 9"})
+  void aCatalogueThatIsSlowerThanALaunchIsWaitedFor(int seconds, String sql, String rows)
+      throws Exception {
+    remote("slow" + seconds, false);
+    cluster.admin("GRANT WRITE ON PATH '" + cluster.data + "' TO ann");
     answers("ann", "SELECT 1", "1"); // A scheduler that has missed a change of rights plans twice.
     var loads = new AtomicInteger();
     catalog.onLoad =
@@ -459,12 +466,16 @@ class IcebergCatalogTest {
           vend(answer);
           if (loads.incrementAndGet() > 1) {
             await()
-                .pollDelay(Duration.ofSeconds(12))
+                .pollDelay(Duration.ofSeconds(seconds))
                 .atMost(Duration.ofMinutes(1))
                 .until(() -> true);
           }
         };
 
-    answers("ann", "SELECT sum(id) FROM lake.remote.slow", "36");
+    try {
+      answers("ann", sql.formatted("lake.remote.slow" + seconds), rows);
+    } finally {
+      cluster.admin("REVOKE WRITE ON PATH '" + cluster.data + "' FROM ann");
+    }
   }
 }

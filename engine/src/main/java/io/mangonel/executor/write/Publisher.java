@@ -7,6 +7,7 @@ import io.mangonel.core.task.OutputFile;
 import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.files.DirectoryLock;
 import io.mangonel.files.Durable;
+import io.mangonel.files.Mounts;
 import io.mangonel.planner.stage.WriteTarget;
 import io.mangonel.planner.stage.WriteTarget.IfExists;
 import io.mangonel.shuffle.Checksums;
@@ -24,8 +25,10 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -115,6 +118,9 @@ public final class Publisher {
       if (untouched && target.ifExists() == IfExists.REFUSE && !foreign().isEmpty()) {
         throw RefusedException.ofFullDirectory(target);
       }
+      if (untouched) {
+        requireOneVolume();
+      }
       if (untouched && target.ifExists() == IfExists.OVERWRITE) {
         replace();
       }
@@ -129,6 +135,30 @@ public final class Publisher {
       }
     }
     return true;
+  }
+
+  /** No file can be renamed to another volume, and a failure halfway would leave half a table. */
+  private void requireOneVolume() throws IOException, RefusedException {
+    Path real = path.toRealPath();
+    List<Path> mounts = Mounts.below(real);
+    if (target.ifExists() == IfExists.OVERWRITE && !mounts.isEmpty()) {
+      throw RefusedException.ofOtherVolume(mounts.getFirst());
+    }
+    Object device = Files.getAttribute(real, "unix:dev");
+    Set<Path> seen = new HashSet<>();
+    for (Written file : files) {
+      for (Path directory = file.last().getParent();
+          directory != null && !directory.equals(path) && seen.add(directory);
+          directory = directory.getParent()) {
+        // OVERWRITE moves a link away, and makes a directory in its place.
+        if (target.ifExists() != IfExists.OVERWRITE
+            && Files.isDirectory(directory)
+            && (mounts.contains(directory.toRealPath())
+                || !Files.getAttribute(directory, "unix:dev").equals(device))) {
+          throw RefusedException.ofOtherVolume(directory);
+        }
+      }
+    }
   }
 
   private long renameAll() throws IOException {
@@ -253,7 +283,8 @@ public final class Publisher {
   /** Hidden directories are of jobs, this one or others: what they hold is not the target's. */
   private static FileVisitResult intoUnlessHidden(Path directory) {
     boolean hidden = String.valueOf(directory.getFileName()).startsWith(WriteTarget.HIDDEN);
-    return hidden || isOfVolume(directory)
+    // A server that runs in the target keeps its state there.
+    return hidden || isOfVolume(directory) || directory.endsWith(".mangonel")
         ? FileVisitResult.SKIP_SUBTREE
         : FileVisitResult.CONTINUE;
   }

@@ -1,6 +1,7 @@
 package io.mangonel.executor.write;
 
 import io.mangonel.planner.stage.WriteTarget;
+import java.nio.file.Path;
 
 /** What the statement asks for cannot be done; the message is for the user. */
 public final class RefusedException extends Exception {
@@ -40,6 +41,14 @@ public final class RefusedException extends Exception {
   static RefusedException ofFullDirectory(WriteTarget target) {
     return new RefusedException(
         "the directory '" + target.path() + "' is not empty: OVERWRITE or APPEND allows it",
+        Kind.LEAVES_TARGET);
+  }
+
+  static RefusedException ofOtherVolume(Path directory) {
+    return new RefusedException(
+        "'"
+            + directory
+            + "' is on another volume than the target: write to it with a statement of its own",
         Kind.LEAVES_TARGET);
   }
 

@@ -32,6 +32,10 @@ public final class Staging {
   /** No statement writes nothing for so long. */
   static final long ABANDONED_MS = Duration.ofDays(7).toMillis();
 
+  /** A glob of the ids that schedulers make. A user's {@code .mangonel-backup} is no job's. */
+  private static final String JOB_IDS =
+      "00000000-000000-000-".replace("0", "[0-9]") + "[0-9a-f]".repeat(8);
+
   private static final int CREATE_TRIES_MAX = 100;
 
   private static final Logger LOG = LoggerFactory.getLogger(Staging.class);
@@ -139,7 +143,7 @@ public final class Staging {
   void sweep() {
     Path parent = Path.of(target.parent());
     try (DirectoryStream<Path> hidden =
-        Files.newDirectoryStream(parent, WriteTarget.HIDDEN + "*")) {
+        Files.newDirectoryStream(parent, WriteTarget.HIDDEN + JOB_IDS)) {
       // Publishing has just changed the parent, which thus tells the time of the file server.
       long nowMs =
           Math.min(System.currentTimeMillis(), Files.getLastModifiedTime(parent).toMillis());

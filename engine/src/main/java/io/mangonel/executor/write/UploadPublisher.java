@@ -153,8 +153,8 @@ public final class UploadPublisher {
                       .formatted(url, job.value())
                   : ("'%s' is missing: somebody deleted it or aborted its upload,"
                           + " or the store lost it. Check the"
-                          + " bucket's lifecycle rules, delete any objects named %s-*,"
-                          + " and run the statement again")
+                          + " bucket's lifecycle rules. Unless the statement has replaced its own"
+                          + " input, delete any objects named %s-*, and run the statement again")
                       .formatted(url, job.value()));
       case Publication.Done _ -> step;
     };

@@ -128,7 +128,8 @@ public final class ForeignJobs implements AutoCloseable {
       if (keepers.isEmpty()) {
         return () -> {};
       }
-      keepers.forEach(keeper -> touch(keeper, job));
+      keepers.forEach(
+          keeper -> Thread.ofVirtual().name("read-" + job).start(() -> touch(keeper, job)));
     } catch (StateException e) {
       LOG.info("the keepers of {} are told later that it is read: {}", job, e.getMessage());
     }

@@ -1,5 +1,7 @@
 package io.mangonel.scheduler.job;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.base.Throwables;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
@@ -38,6 +40,12 @@ final class VendedKeys {
 
   private static final Duration LAUNCH_WAIT = Duration.ofMillis(500);
 
+  /**
+   * An answer that took this long may have outlasted its attempt's reservation (rule T9). It serves
+   * the next attempt too, which would otherwise be late in the same way.
+   */
+  private static final Duration LATE = Duration.ofSeconds(1);
+
   /** A catalogue is waited for as long as an object store. */
   private static final Duration PATIENCE =
       Duration.ofMillis(StoreSettings.Patience.DEFAULTS.retryMs());
@@ -75,6 +83,12 @@ final class VendedKeys {
       answers.put(request.getKey(), await(request.getValue()));
     }
     recent.putAll(answers);
+    answers.forEach(
+        (key, answer) -> {
+          if (System.nanoTime() - requireNonNull(asked.get(key)).sinceNs > LATE.toNanos()) {
+            recent.put(new Key(key.subject, attempt + 1), answer);
+          }
+        });
     answers.keySet().forEach(key -> pending.invalidate(key.subject));
     answers.values().forEach(keys::addAll);
     return keys;

@@ -171,20 +171,30 @@ class PublisherTest {
   @Test
   void whatIsAbandonedIsSwept() throws Exception {
     write(1);
-    Path abandoned = Files.createDirectories(data.resolve(".mangonel-j0/0.0"));
-    Path young = Files.createDirectories(data.resolve(".mangonel-j2/0.0"));
+    Path abandoned =
+        Files.createDirectories(data.resolve(".mangonel-20260131-235959-123-9f3c2a40/0.0"));
+    Path young =
+        Files.createDirectories(data.resolve(".mangonel-20260131-235959-123-9f3c2a42/0.0"));
+    Path backup = Files.createDirectory(data.resolve(".mangonel-backup"));
     Files.writeString(abandoned.resolve("rows"), "old");
     Files.writeString(young.resolve("rows"), "new");
     FileTime longAgo = FileTime.fromMillis(System.currentTimeMillis() - Staging.ABANDONED_MS - 1);
     for (Path path :
-        List.of(abandoned.resolve("rows"), abandoned, data.resolve(".mangonel-j0"), young, data)) {
+        List.of(
+            abandoned.resolve("rows"),
+            abandoned,
+            data.resolve(".mangonel-20260131-235959-123-9f3c2a40"),
+            young,
+            backup,
+            data)) {
       Files.setLastModifiedTime(path, longAgo);
     }
 
     publisher(file(), 1).publish(LATER);
 
-    assertThat(all()).containsExactly(".mangonel-j2/0.0/rows", "x.csv");
-    assertThat(data.resolve(".mangonel-j0")).doesNotExist();
+    assertThat(all()).containsExactly(".mangonel-20260131-235959-123-9f3c2a42/0.0/rows", "x.csv");
+    assertThat(backup).exists();
+    assertThat(data.resolve(".mangonel-20260131-235959-123-9f3c2a40")).doesNotExist();
   }
 
   @Test
