@@ -68,7 +68,7 @@ public final class WireLimits {
   /** A peer that sends no chunk of a fetch for this long counts as unreachable. */
   public static final long FETCH_STALL_MS = 15_000;
 
-  /** The deadline for fetching one file. */
+  /** The deadline of one call of a fetch. The next call continues it. */
   public static final long FETCH_DEADLINE_MS = 600_000;
 
   /** The time between two checks for overdue waits. */

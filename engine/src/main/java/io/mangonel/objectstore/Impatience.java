@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * While it is open, the calls of a thread, and of the threads that it starts, may give up a failing
  * server ahead of {@link StoreSettings.Patience#retryMs}. They fail as they would then. Unlike an
- * interrupt, this closes no file and stops no call that succeeds.
+ * interrupt, this closes no file and stops no call to a server that answers.
  */
 public final class Impatience implements AutoCloseable {
   private static final InheritableThreadLocal<Impatience> CURRENT = new InheritableThreadLocal<>();
@@ -19,7 +19,7 @@ public final class Impatience implements AutoCloseable {
   /** It is null once this is closed, because a thread of a pool may have inherited this. */
   private volatile @Nullable BooleanSupplier givesUp;
 
-  /** The buckets and web servers that were given up, and why. They are not tried again. */
+  /** The buckets and web servers that were out of reach, and why. They are not tried again. */
   private final Map<String, String> outages = new ConcurrentHashMap<>();
 
   private Impatience(BooleanSupplier givesUp) {

@@ -1,8 +1,11 @@
 package io.mangonel.objectstore;
 
+import com.google.common.base.Throwables;
 import io.mangonel.objectstore.ObjectStoreException.Kind;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.net.SocketException;
+import java.net.UnknownHostException;
 import java.security.cert.CertificateException;
 import java.util.Objects;
 import java.util.Optional;
@@ -49,7 +52,7 @@ final class Retries {
   <T> T call(ObjectUrl url, Attempt<T> attempt) throws IOException {
     Optional<String> known = Impatience.outage(url.bucket());
     if (known.isPresent()) {
-      throw unavailable(url, known.get());
+      throw unavailable(url, true, known.get());
     }
     long startNs = System.nanoTime();
     long firstFailureNs = 0;
@@ -71,6 +74,7 @@ final class Retries {
         if (failingMs >= retryMs || (lasting && Impatience.givesUp())) {
           throw unavailable(
               url,
+              isOfServer(failed),
               "the server %s (%s): check it and %s, then try again"
                   .formatted(
                       failingMs >= retryMs
@@ -85,10 +89,22 @@ final class Retries {
     }
   }
 
-  private ObjectStoreException unavailable(ObjectUrl url, String problem) {
+  private ObjectStoreException unavailable(ObjectUrl url, boolean ofServer, String problem) {
     outages.incrementAndGet();
-    Impatience.noteOutage(url.bucket(), problem);
+    if (ofServer) {
+      Impatience.noteOutage(url.bucket(), problem);
+    }
     return new ObjectStoreException(Kind.UNAVAILABLE, url, problem);
+  }
+
+  /** An answer with an error's status may concern one object alone. */
+  private static boolean isOfServer(IOException failed) {
+    return Throwables.getCausalChain(failed).stream()
+        .anyMatch(
+            cause ->
+                cause instanceof SocketException
+                    || cause instanceof UnknownHostException
+                    || cause instanceof InterruptedIOException);
   }
 
   long outages() {

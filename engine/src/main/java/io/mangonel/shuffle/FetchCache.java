@@ -18,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -257,18 +258,24 @@ public final class FetchCache implements AutoCloseable {
   private Optional<Fetched> download(ExecutorId holder, HostPort peer, OutputFile file, Path target)
       throws IOException, InterruptedException {
     long pauseMs = ShuffleLimits.FETCH_RETRY_MS;
+    CRC32C checksum = new CRC32C();
+    Files.write(target, new byte[0]);
     for (int tries = 1; ; tries++) {
+      long offset = Files.size(target);
       Reply<Long> reply;
-      CRC32C checksum = new CRC32C();
       try (OutputStream out =
           new CheckedOutputStream(
-              new BufferedOutputStream(Files.newOutputStream(target)), checksum)) {
-        reply = client.fetchPartition(peer, new FileRequest(holder, file.path()), out);
+              new BufferedOutputStream(Files.newOutputStream(target, StandardOpenOption.APPEND)),
+              checksum)) {
+        reply =
+            client.fetchPartition(
+                peer, new FileRequest(holder, file.path(), OutputFile.NO_CHECKSUM, offset), out);
       }
       String failure =
           switch (reply) {
             case Reply.Answered<Long> answered -> {
-              Optional<String> wrong = wrong(file, answered.value(), checksum.getValue(), target);
+              Optional<String> wrong =
+                  wrong(file, offset + answered.value(), checksum.getValue(), target);
               if (wrong.isEmpty()) {
                 yield "";
               }
@@ -291,6 +298,11 @@ public final class FetchCache implements AutoCloseable {
       }
       if (!(reply instanceof Reply.Unreachable || reply instanceof Reply.TimedOut)) {
         return Optional.of(new Fetched.Lost(message));
+      }
+      if (Files.size(target) > offset) {
+        // A large file may outlast any number of calls, each of which goes on where the last ended.
+        tries = 1;
+        pauseMs = ShuffleLimits.FETCH_RETRY_MS;
       }
       if (tries == ShuffleLimits.FETCH_TRIES || closed.await(pauseMs, TimeUnit.MILLISECONDS)) {
         return Optional.of(new Fetched.Unreachable(message));

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ShuffleDirectory {
   private static final String TOKEN_FILE = "token";
+  private static final String JOB_PREFIX = "job-";
 
   private final Path root;
   private final DiskGauge disk;
@@ -107,7 +108,10 @@ public final class ShuffleDirectory {
 
   /** The directory of each job that left something. */
   public List<Path> jobs() throws IOException {
-    return children(root);
+    // The directory may be a volume of its own, or have a user's files.
+    return children(root).stream()
+        .filter(child -> String.valueOf(child.getFileName()).startsWith(JOB_PREFIX))
+        .toList();
   }
 
   /**
@@ -197,7 +201,7 @@ public final class ShuffleDirectory {
 
   /** Returns the directory for all attempts of a job. It may not exist. */
   public Path jobDirectory(JobId job) {
-    return root.resolve("job-" + encode(job.value()));
+    return root.resolve(JOB_PREFIX + encode(job.value()));
   }
 
   /**

@@ -4,6 +4,7 @@ import io.trino.tpch.TpchEntity;
 import io.trino.tpch.TpchTable;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -29,7 +30,13 @@ final class PartWriter {
   static <E extends TpchEntity> long write(
       TpchTable<E> table, double scaleFactor, int part, int parts, Path file)
       throws IOException, SQLException {
-    Files.createDirectories(file.toAbsolutePath().getParent());
+    Path folder = file.toAbsolutePath().resolveSibling("");
+    // A generation on another machine takes this one for dead, and may have deleted its first
+    // parts.
+    if (!Files.isDirectory(folder.resolveSibling(""))) {
+      throw new NoSuchFileException(folder.resolveSibling("").toString());
+    }
+    Files.createDirectories(folder);
     // One thread for each: the parts are what runs in parallel, and rows keep their order.
     Properties settings = new Properties();
     settings.setProperty("threads", "1");

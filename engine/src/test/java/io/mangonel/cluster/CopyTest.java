@@ -153,8 +153,15 @@ class CopyTest {
         assertThat(cluster.rows("FROM read_parquet('**') WHERE " + filter, Map.of()).values())
             .hasToString("[[7, 1]]");
       }
+      cluster.execute("CREATE VIEW v AS FROM read_parquet('*/*')");
       assertThat(cluster.rows("SELECT n, file_index FROM read_parquet('**')", Map.of()).values())
           .hasToString("[[7, 0]]");
+
+      Files.copy(day.resolve("a.parquet"), day.resolve("b.parquet"));
+
+      assertThat(cluster.rows("FROM v", Map.of()).values()).hasSize(2);
+      assertThat(cluster.rows("SELECT (SELECT count(*) FROM read_parquet('**'))", Map.of()).names())
+          .containsExactly("(SELECT count_star() FROM read_parquet('" + data + "/**'))");
     }
   }
 

@@ -7,6 +7,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.stub.ServerCalls;
+import io.grpc.stub.StreamObserver;
 import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.Incarnation;
 import io.mangonel.core.task.InputLocation;
@@ -78,6 +79,10 @@ final class FetchCacheTest {
                       if (request.getPath().startsWith("slow")) {
                         awaitRelease();
                       }
+                      if (request.getPath().startsWith("long")) {
+                        sendTenth(request, observer);
+                        return;
+                      }
                       observer.onNext(
                           FetchPartitionResponse.newBuilder()
                               .setChunk(ByteString.copyFrom(content(request.getPath())))
@@ -99,6 +104,21 @@ final class FetchCacheTest {
   void close() {
     channels.close();
     server.close();
+  }
+
+  private static void sendTenth(
+      FetchPartitionRequest request, StreamObserver<FetchPartitionResponse> observer) {
+    int from = (int) request.getOffset();
+    observer.onNext(
+        FetchPartitionResponse.newBuilder()
+            .setChunk(ByteString.copyFrom(content(request.getPath()), from, FILE_BYTES / 10))
+            .setTotalBytes(FILE_BYTES)
+            .build());
+    if (from + FILE_BYTES / 10 < FILE_BYTES) {
+      observer.onError(Status.DEADLINE_EXCEEDED.asRuntimeException());
+    } else {
+      observer.onCompleted();
+    }
   }
 
   private void awaitRelease() {
@@ -153,6 +173,14 @@ final class FetchCacheTest {
     get("c.parquet");
     get("b.parquet");
     assertThat(Files.size(link)).isEqualTo(FILE_BYTES);
+  }
+
+  @Test
+  void aFileThatOutlastsManyCallsIsFetchedPieceByPiece() {
+    Path link = nextLink();
+
+    assertThat(get("long.parquet", FILE_BYTES, link)).isEqualTo(new Fetched.Here());
+    assertThat(link).hasBinaryContent(content("long.parquet"));
   }
 
   @Test

@@ -285,6 +285,28 @@ final class GrpcServerTest {
     assertThat(fetch(file("refused"))).isInstanceOf(Reply.NotFound.class);
   }
 
+  private final CompletableFuture<Boolean> readerHasHeard = new CompletableFuture<>();
+
+  @Test
+  void aLongCheckOfAFileIsNoStall() throws IOException {
+    int bytes = 32 << 20;
+    Files.write(directory.resolve("slow"), new byte[bytes]);
+    var target =
+        new ByteArrayOutputStream() {
+          @Override
+          public synchronized void write(byte[] chunk, int offset, int length) {
+            readerHasHeard.complete(true);
+          }
+        };
+    try {
+      assertThat(
+              executors.fetchPartition(peer, new FileRequest(EXECUTOR, "slow", INTACT, 0), target))
+          .isEqualTo(new Reply.Answered<>((long) bytes));
+    } finally {
+      readerHasHeard.complete(false);
+    }
+  }
+
   /** What is not with whoever has the port now is not lost. */
   @Test
   void anotherExecutorAtTheAddressRefusesAndKnowsNothingOfTheFile() throws IOException {
@@ -573,7 +595,7 @@ final class GrpcServerTest {
       if (file.startsWith(directory.resolve("failing"))) {
         throw new FileSystemException(file.toString(), null, String.valueOf(file.getFileName()));
       }
-      return checksum == INTACT;
+      return checksum == INTACT && (!file.endsWith("slow") || readerHasHeard.join());
     }
   }
 }

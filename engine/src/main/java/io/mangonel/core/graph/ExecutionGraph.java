@@ -381,6 +381,11 @@ public final class ExecutionGraph {
     return List.of(transition);
   }
 
+  /** Returns the size of the list that {@link #beginPublishing} would fix, or else 0. */
+  public long bytesToPublish() {
+    return done() || publishing || !stages.written() ? 0 : stages.bytesOfWrittenNames();
+  }
+
   /** Returns whether publishing has begun, which cannot be undone (rule T16). */
   public boolean publishing() {
     return publishing;

@@ -6,8 +6,10 @@ import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.Incarnation;
 import io.mangonel.core.task.InputLocation;
 import io.mangonel.core.task.JobId;
+import io.mangonel.core.task.OutputFile;
 import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.core.task.TaskStatus;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -34,6 +36,11 @@ final class Stages {
 
   /** A preferred partition is looked for this far behind the first that waits. */
   private static final int PREFERRED_AHEAD_MAX = 1_024;
+
+  /** What a launch spends on one input, and on each of its files beside the path. */
+  private static final int WRITER_BYTES = 256;
+
+  private static final int FILE_BYTES = 40;
 
   final Topology topology;
   private final JobId job;
@@ -89,6 +96,23 @@ final class Stages {
   boolean written() {
     StageSpec root = root().spec;
     return root.kind() == StageKind.PUBLISH && resolved(root.id());
+  }
+
+  /** Returns the most that the written files take in the launch that publishes them. */
+  long bytesOfWrittenNames() {
+    long bytes = 0;
+    for (StageEdge edge : root().spec.inputs()) {
+      Stage writer = get(edge.producer());
+      for (int partition = 0; partition < writer.spec.tasks(); partition++) {
+        if (writer.task(partition) instanceof Task.Successful winner) {
+          bytes += WRITER_BYTES;
+          for (OutputFile file : winner.output().files()) {
+            bytes += FILE_BYTES + file.path().getBytes(StandardCharsets.UTF_8).length;
+          }
+        }
+      }
+    }
+    return bytes;
   }
 
   /** Whether every stage it reads is complete. */

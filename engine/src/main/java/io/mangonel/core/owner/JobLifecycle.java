@@ -25,6 +25,9 @@ import java.util.TreeSet;
  * after their retention.
  */
 final class JobLifecycle {
+  private static final String TOO_MANY_FILES =
+      "the statement has written more files than can be published: partition by fewer values";
+
   private final OwnerLimits limits;
   private final Committer committer;
   private final TaskManager tasks;
@@ -254,6 +257,11 @@ final class JobLifecycle {
       return;
     }
     cancel(job, graph.takeObsolete());
+    if (graph.bytesToPublish() > limits.publishedBytesMax()) {
+      // Publishing cannot be cancelled, and its launch would never arrive (rule T16).
+      end(job, new TerminalRecord.Failed(TOO_MANY_FILES, false, nowMs), nowMs);
+      return;
+    }
     if (tasks.changed(job, ExecutionGraph::beginPublishing, nowMs)) {
       madeEpoch(
           job, committer.gathered()); // Every later owner must know which files are being renamed.

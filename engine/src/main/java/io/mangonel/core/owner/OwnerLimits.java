@@ -14,7 +14,8 @@ public record OwnerLimits(
     int planChunkBytes,
     int snapshotEvery,
     long retentionMs,
-    int endedBytesMax) {
+    int endedBytesMax,
+    int publishedBytesMax) {
   // Time.
 
   /** The longest time between two ticks. */
@@ -63,6 +64,9 @@ public record OwnerLimits(
 
   /** So it is when their statements and logs are larger, after a tenth of its retention. */
   private static final int ENDED_BYTES_MAX = 32 << 20;
+
+  /** One message lists all files of a write for publishing, and no message exceeds 32 MiB. */
+  private static final int PUBLISHED_BYTES_MAX = 31 << 20;
 
   // The store.
 
@@ -162,7 +166,8 @@ public record OwnerLimits(
           PLAN_CHUNK_BYTES,
           SNAPSHOT_EVERY,
           RETENTION_MS,
-          ENDED_BYTES_MAX);
+          ENDED_BYTES_MAX,
+          PUBLISHED_BYTES_MAX);
 
   /**
    * A task that ran out of a resource waits this long for an executor that has not tried it. Those
@@ -193,6 +198,7 @@ public record OwnerLimits(
         planChunkBytes,
         snapshotEvery,
         newRetentionMs,
-        endedBytesMax);
+        endedBytesMax,
+        publishedBytesMax);
   }
 }

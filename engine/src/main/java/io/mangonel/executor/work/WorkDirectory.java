@@ -16,12 +16,16 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The directory that belongs to one executor: node id, lock, shuffle files (which outlive a
  * restart), and what does not: inputs of running tasks, fetched files, spilled data.
  */
 public final class WorkDirectory implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(WorkDirectory.class);
+
   /** The directories that each start deletes. */
   private static final List<String> TRANSIENT =
       List.of("inputs", "copies", "decoded", "fetched", "spill");
@@ -65,6 +69,11 @@ public final class WorkDirectory implements AutoCloseable {
     FileChannel lock = lock(root);
     try {
       for (String leftover : TRANSIENT) {
+        if (Files.isSymbolicLink(root.resolve(leftover))) {
+          LOG.warn(
+              "the link {} is removed: to use another disk, put all of --work-dir there",
+              root.resolve(leftover));
+        }
         ShuffleDirectory.delete(root.resolve(leftover));
       }
       Files.createDirectories(root.resolve("inputs"));

@@ -12,6 +12,7 @@ import io.mangonel.planner.names.NeededDefinition;
 import io.mangonel.planner.names.NeededDefinition.Body;
 import io.mangonel.planner.names.ParsedStatement;
 import io.mangonel.planner.names.Reference;
+import io.mangonel.planner.source.FileListing;
 import io.mangonel.planner.source.NestedWrites;
 import io.mangonel.planner.source.ShadowTables.Shadow;
 import io.mangonel.planner.stage.StageInput;
@@ -28,6 +29,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -342,7 +344,28 @@ record Prepared(
       named.replaceAll(
           column -> new StageInput.Column(column.name().replace(view, file), column.type()));
     }
+    for (Shadow shadow : used) {
+      if (FileListing.mayMeanStaged(shadow.call().patterns())) {
+        named.replaceAll(column -> withPatterns(column, shadow));
+      }
+    }
     return named;
+  }
+
+  /** Takes back what {@link FileListing#withoutStaged} has done to a column's name. */
+  private static StageInput.Column withPatterns(StageInput.Column column, Shadow shadow) {
+    if (!column.name().contains("'/")) {
+      return column;
+    }
+    List<String> patterns = shadow.call().patterns();
+    String files = asInName(FileListing.withoutStaged(patterns, shadow.source().pins()));
+    return new StageInput.Column(column.name().replace(files, asInName(patterns)), column.type());
+  }
+
+  private static String asInName(List<String> paths) {
+    return paths.size() == 1
+        ? Sql.literal(paths.getFirst())
+        : paths.stream().map(Sql::literal).collect(Collectors.joining(", ", "list_value(", ")"));
   }
 
   /** A statement that does not bind over shadow tables would not over views of its logs either. */

@@ -159,7 +159,11 @@ final class Rewriting {
     return reports.isEmpty()
         && globs.isEmpty()
         && (computed == null || !computed.hasValues())
-        && used.values().stream().allMatch(shadow -> shadow.reading().asWritten());
+        && used.values().stream()
+            .allMatch(
+                shadow ->
+                    shadow.reading().asWritten()
+                        && !FileListing.mayMeanStaged(shadow.call().patterns()));
   }
 
   /** Returns whether the texts so far read files that no table stands for. */

@@ -27,6 +27,9 @@ final class StaleViews {
   /** A broken view is tried again after this time, because its store may have come back. */
   private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(10);
 
+  /** The words of SHOW ALL TABLES and of its short forms. */
+  private static final Set<String> SHOW_COLUMNS = Set.of("all", "describe", "desc");
+
   /**
    * @param files the local files that a definition names, and the top directories of its globs
    * @param stamps their sizes and times when they were last looked at
@@ -93,7 +96,8 @@ final class StaleViews {
     known = present;
     long nowNs = System.nanoTime();
     brokenAtNs.keySet().retainAll(present.keySet());
-    boolean ofColumns = asked.stream().anyMatch(word -> word.contains("column"));
+    boolean ofColumns =
+        asked.stream().anyMatch(word -> word.contains("column") || SHOW_COLUMNS.contains(word));
     brokenAtNs.forEach(
         (view, atNs) -> {
           if (ofColumns && nowNs - atNs > RETRY_NS) {

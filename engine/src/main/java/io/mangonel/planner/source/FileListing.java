@@ -192,7 +192,11 @@ public final class FileListing {
    * Returns whether DuckDB might find the files of a write that are not published (rule T16). That
    * takes a glob of directories, without an ending.
    */
-  static boolean mayMeanStaged(String pattern) {
+  public static boolean mayMeanStaged(List<String> patterns) {
+    return patterns.stream().anyMatch(FileListing::mayMeanStaged);
+  }
+
+  private static boolean mayMeanStaged(String pattern) {
     return pattern.endsWith("**")
         || (pattern.endsWith("*")
             && FileFormats.isGlob(pattern.substring(0, pattern.lastIndexOf('/') + 1)));
@@ -200,7 +204,7 @@ public final class FileListing {
 
   /** Returns the patterns, or else the names of their files if {@link #mayMeanStaged} holds. */
   public static List<String> withoutStaged(List<String> patterns, List<FilePin> files) {
-    return patterns.stream().anyMatch(FileListing::mayMeanStaged)
+    return mayMeanStaged(patterns)
         ? files.stream().map(file -> Wildcards.escaped(file.path())).toList()
         : patterns;
   }

@@ -76,10 +76,7 @@ record ReadableFiles(FileCall call, List<Stamp> stamps) {
       List<String> first = files.stream().limit(SNIFFED_FILES).map(FilePin::path).toList();
       return new ReadableFiles(new FileCall(call.function(), first, ""), stamps);
     }
-    if (listed
-        && paths.isEmpty()
-        && !partitioned
-        && call.patterns().stream().noneMatch(FileListing::mayMeanStaged)) {
+    if (listed && paths.isEmpty() && !partitioned && !FileListing.mayMeanStaged(call.patterns())) {
       return new ReadableFiles(call, stamps);
     }
     List<String> patterns = stamps.stream().map(stamp -> Wildcards.escaped(stamp.path())).toList();

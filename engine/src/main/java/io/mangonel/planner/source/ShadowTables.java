@@ -181,8 +181,7 @@ public final class ShadowTables {
           new Reading(
               decision.call(),
               decision.call().equals(call)
-                  && !(call.looked()
-                      && call.patterns().stream().anyMatch(FileListing::mayMeanStaged))
+                  && !(call.looked() && FileListing.mayMeanStaged(call.patterns()))
                   && files.equals(pins)
                   && files.stream().noneMatch(FilePin::needsCopy),
               files.stream().anyMatch(FilePin.Growing.class::isInstance),

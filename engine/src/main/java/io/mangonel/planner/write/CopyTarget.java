@@ -67,7 +67,7 @@ public record CopyTarget(WriteTarget target, String options, String partitionBy)
     if (FileFormats.isGlob(copy.target())) {
       throw new RejectedException("COPY writes to one path, without * ? [", at);
     }
-    // A script whose variable is not set must not overwrite the directory above.
+    // These would overwrite more than DuckDB does, as for a script whose variable is not set.
     if (copy.target().isEmpty()
         || (ObjectUrl.isUrl(copy.target()) && copy.target().endsWith("//"))) {
       throw new RejectedException("the last name of COPY's target is empty", at);

@@ -12,6 +12,7 @@ import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.stage.StagePlan;
 import io.mangonel.planner.stage.TaskTerms;
+import io.mangonel.planner.text.Confidential;
 import io.mangonel.scheduler.insight.JobHistories;
 import io.mangonel.scheduler.insight.JobHistory;
 import io.mangonel.scheduler.job.JobDirectory;
@@ -106,7 +107,7 @@ public final class JobReports {
     return new JobSummary(
         job,
         state,
-        request.sql(),
+        Confidential.withMaskedComments(request.sql()),
         request.principal(),
         request.account(),
         request.settings().getOrDefault(JobSummary.APPLICATION, ""),
@@ -222,7 +223,7 @@ public final class JobReports {
     return new JobSummary(
         line.job(),
         end == null ? state(line.phase()) : state(end),
-        line.request().sql(),
+        Confidential.withMaskedComments(line.request().sql()),
         line.request().principal(),
         line.request().account(),
         line.request().settings().getOrDefault(JobSummary.APPLICATION, ""),
@@ -243,7 +244,7 @@ public final class JobReports {
     return new JobSummary(
         ended.job(),
         state(end),
-        ended.request().sql(),
+        Confidential.withMaskedComments(ended.request().sql()),
         ended.request().principal(),
         ended.request().account(),
         ended.request().settings().getOrDefault(JobSummary.APPLICATION, ""),

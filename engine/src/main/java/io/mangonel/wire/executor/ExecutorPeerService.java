@@ -180,7 +180,9 @@ public final class ExecutorPeerService implements ExecutorServiceGrpc.AsyncServi
       Path file,
       ServerCallStreamObserver<FetchPartitionResponse> call) {
     try {
-      if (!request.hasChecksum() || endpoint.isIntact(file, request.getChecksum())) {
+      if (!request.hasChecksum()
+          || FileSender.meanwhile(
+              file, call, () -> endpoint.isIntact(file, request.getChecksum()))) {
         FileSender.send(file, request.getOffset(), call);
         return;
       }

@@ -7,17 +7,23 @@ import io.mangonel.files.Shortage;
 import io.mangonel.wire.WireLimits;
 import io.mangonel.wire.proto.FetchPartitionResponse;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Sends one file as fast as the reader takes it. All methods run on the call's own executor. */
 final class FileSender {
   private static final Logger LOG = LoggerFactory.getLogger(FileSender.class);
+  private static final long SLOW_CHECK_BYTES_MIN = 32 << 20;
 
   private final FileChannel file;
   private final ServerCallStreamObserver<FetchPartitionResponse> call;
@@ -52,6 +58,35 @@ final class FileSender {
               .asRuntimeException());
     } catch (IOException unreadable) {
       call.onError(failure(unreadable));
+    }
+  }
+
+  /** A check that reads all of a file. */
+  interface Check {
+    boolean passes() throws IOException;
+  }
+
+  /** Runs a check, and sends empty chunks meanwhile, so that the reader takes it for no stall. */
+  static boolean meanwhile(
+      Path path, ServerCallStreamObserver<FetchPartitionResponse> call, Check check)
+      throws IOException {
+    long bytes = path.toFile().length();
+    if (bytes < SLOW_CHECK_BYTES_MIN) {
+      return check.passes();
+    }
+    var passed = new FutureTask<>(check::passes);
+    Thread.ofVirtual().name("file-check").start(passed);
+    while (true) {
+      try {
+        return passed.get(WireLimits.FETCH_STALL_MS / 3, TimeUnit.MILLISECONDS);
+      } catch (TimeoutException notYet) {
+        call.onNext(FetchPartitionResponse.newBuilder().setTotalBytes(bytes).build());
+      } catch (ExecutionException failed) {
+        throw failed.getCause() instanceof IOException cause ? cause : new IOException(failed);
+      } catch (InterruptedException stopped) {
+        Thread.currentThread().interrupt();
+        throw new InterruptedIOException("the executor stops");
+      }
     }
   }
 

@@ -84,7 +84,9 @@ final class OwnerScript {
                   Integer.parseInt(
                       w.named("snapshot-every", String.valueOf(usual.snapshotEvery()))),
                   usual.retentionMs(),
-                  Integer.parseInt(w.named("ended-bytes", String.valueOf(usual.endedBytesMax())))));
+                  Integer.parseInt(w.named("ended-bytes", String.valueOf(usual.endedBytesMax()))),
+                  Integer.parseInt(
+                      w.named("published-bytes", String.valueOf(usual.publishedBytesMax())))));
       return "";
     }
     if (w.at(0).equals("inherit")) { // Suspicion of one is off until then; was=s8+s9, its names.

@@ -50,6 +50,15 @@ final class AttemptRecordsTest {
   }
 
   @Test
+  void whatIsOfNoJobStays() throws Exception {
+    nextRun(attempt(0));
+    Path own = Files.createDirectories(directory.resolve("shuffle/thesis/draft"));
+
+    assertThat(nextRun()).containsExactly(attempt(0));
+    assertThat(own).exists();
+  }
+
+  @Test
   void aRemovedAttemptIsForgotten() throws Exception {
     nextRun(attempt(0), attempt(1));
     TaskAttemptId loser = attempt(0).id();

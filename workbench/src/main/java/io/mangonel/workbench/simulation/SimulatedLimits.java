@@ -37,7 +37,8 @@ final class SimulatedLimits {
         small ? CHUNK_BYTES_MIN + random.nextInt(2 * CHUNK_BYTES_MIN) : d.planChunkBytes(),
         1 + random.nextInt(SNAPSHOT_EVERY_MAX),
         RETENTION_MS,
-        OwnerLimits.DEFAULTS.endedBytesMax());
+        d.endedBytesMax(),
+        d.publishedBytesMax());
   }
 
   static AgentLimits agent(Random random, Scenario scenario) {
