@@ -65,7 +65,8 @@ public final class FlightSqlService implements AutoCloseable {
                 poll.addTo(flight.bindService()),
                 sessions,
                 new Handshake(),
-                new Caller.Interceptor());
+                new Caller.Interceptor(),
+                new ShortErrors());
   }
 
   public BindableService service() {

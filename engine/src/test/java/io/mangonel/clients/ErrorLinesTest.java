@@ -2,6 +2,7 @@ package io.mangonel.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.mangonel.client.ClientException;
 import io.mangonel.client.MangonelClient;
@@ -11,6 +12,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -123,5 +125,28 @@ class ErrorLinesTest {
   void aCastInAViewNamesItsColumnAndNoLine() {
     assertThat(errorOf("SELECT sum(n), '" + "-".repeat(200) + "' FROM numbers", "hash"))
         .endsWith("to INT32 when casting from source column s");
+  }
+
+  /** A value of a task, and one of the planner that no commit could hold. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "SELECT repeat('語', 3000 + a::INT)::BIGINT FROM t",
+        "FROM range(repeat('x', 2000000)::BIGINT)"
+      })
+  void anErrorThatQuotesALongValueArrives(String sql) {
+    try (var client = connect("auto")) {
+      assertThatThrownBy(() -> client.execute(sql).readAll())
+          .hasMessageContainingAll("Could not convert string", "are left out")
+          .isInstanceOfSatisfying(
+              ClientException.class,
+              e -> assertThat(e.kind()).isEqualTo(ClientException.Kind.FAILED));
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(
+              () ->
+                  cluster.jobs().stream().anyMatch(job -> job.sql().equals(sql) && !job.isOpen()));
+      assertThat(client.execute("FROM t").readAll()).hasSize(60);
+    }
   }
 }

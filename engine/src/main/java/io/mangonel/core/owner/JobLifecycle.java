@@ -10,6 +10,7 @@ import io.mangonel.core.record.RecordCodec;
 import io.mangonel.core.record.StoredJob;
 import io.mangonel.core.record.TerminalRecord;
 import io.mangonel.core.task.ExecutorId;
+import io.mangonel.core.task.Failure;
 import io.mangonel.core.task.JobId;
 import io.mangonel.core.task.TaskAttemptId;
 import java.util.Comparator;
@@ -335,7 +336,13 @@ final class JobLifecycle {
     return new TerminalRecord.Failed(message, false, finished.endedAtMs());
   }
 
-  void end(Job job, TerminalRecord record, long nowMs) {
+  void end(Job job, TerminalRecord end, long nowMs) {
+    // A record that fits in no commit would end this scheduler, and each next owner (rule D9).
+    TerminalRecord record =
+        end instanceof TerminalRecord.Failed(String message, boolean retryable, long atMs)
+            ? new TerminalRecord.Failed(
+                Failure.shortened(message, OwnerLimits.ERROR_CHARACTERS_MAX), retryable, atMs)
+            : end;
     int all = job.graph == null ? 0 : job.graph.taskCount();
     int done = job.graph == null ? 0 : job.graph.successfulTasks();
     job.end = record;

@@ -10,6 +10,13 @@ public sealed interface Failure {
   String PARTLY_PUBLISHED =
       ". Some of the job's files may be visible: check the target before you write again";
 
+  /** Returns the beginning of a long message. DuckDB quotes values, however long they are. */
+  static String shortened(String message, int charactersMax) {
+    return message.length() <= charactersMax
+        ? message
+        : message.substring(0, charactersMax) + "... (" + message.length() + " characters in all)";
+  }
+
   /** Returns a one-line message for the user. */
   String message();
 

@@ -27,7 +27,7 @@ final class FailureClassifier {
   private static final List<String> MISSING =
       List.of("No such file or directory", "Permission denied", "Is a directory");
 
-  /** DuckDB's messages quote values, however long they are; a report is kept in the store. */
+  /** A report is kept in the store. */
   static final int MESSAGE_CHARS_MAX = 64 << 10;
 
   private FailureClassifier() {}
@@ -38,13 +38,7 @@ final class FailureClassifier {
    */
   static Failure classify(
       DuckDbError error, String told, Map<String, TaskAttemptId> shuffleInputs) {
-    String message =
-        told.length() <= MESSAGE_CHARS_MAX
-            ? told
-            : told.substring(0, MESSAGE_CHARS_MAX)
-                + "... ("
-                + told.length()
-                + " characters in all)";
+    String message = Failure.shortened(told, MESSAGE_CHARS_MAX);
     Optional<Failure> ofShuffle =
         shuffleInputs.entrySet().stream()
             .filter(input -> error.text().contains(input.getKey()))

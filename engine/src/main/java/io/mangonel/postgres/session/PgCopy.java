@@ -9,6 +9,7 @@ import io.mangonel.planner.postgres.PgLiterals;
 import io.mangonel.planner.postgres.PgTokens;
 import io.mangonel.planner.postgres.SqlState;
 import io.mangonel.postgres.frame.PgBuffer;
+import io.mangonel.postgres.frame.PgLimits;
 import io.mangonel.postgres.frame.PgOutput;
 import io.mangonel.postgres.value.PgRows;
 import java.util.Arrays;
@@ -86,6 +87,7 @@ final class PgCopy {
     List<Boolean> quoted =
         folded.stream().map(name -> forced.contains("*") || forced.contains(name)).toList();
     result.read(0, _ -> binary, (_, _) -> {});
+    PgLimits.check(names.size(), Short.MAX_VALUE, "columns");
     PgBuffer start = output.begin('H').put(binary ? 1 : 0).int16(names.size());
     names.forEach(_ -> start.int16(binary ? 1 : 0));
     output.end();

@@ -70,20 +70,22 @@ public final class LaunchBatches {
       if (plan.isEmpty()) {
         continue;
       }
-      launches.add(launch);
-      bytes += LAUNCH_BYTES + bytesOfInputs(launch);
-      // A stage's tasks share one plan, and that of the latest attempt has new credentials.
-      String stage = launch.id().job() + "/" + launch.id().stage();
-      if (launch.id().attempt() > attempts.getOrDefault(stage, -1)) {
-        attempts.put(stage, launch.id().attempt());
-        bytes += plans.put(stage, plan.get()) == null ? plan.get().plan().length() : 0;
-      }
-      if (bytes >= WireLimits.BATCH_BYTES_MAX) {
+      int own = LAUNCH_BYTES + bytesOfInputs(launch);
+      // A launch with very many inputs may need a whole message.
+      if (!launches.isEmpty() && bytes + own >= WireLimits.BATCH_BYTES_MAX) {
         batches.add(batch(to, message, launches, plans));
         launches.clear();
         plans.clear();
         attempts.clear();
         bytes = 0;
+      }
+      launches.add(launch);
+      bytes += own;
+      // A stage's tasks share one plan, and that of the latest attempt has new credentials.
+      String stage = launch.id().job() + "/" + launch.id().stage();
+      if (launch.id().attempt() > attempts.getOrDefault(stage, -1)) {
+        attempts.put(stage, launch.id().attempt());
+        bytes += plans.put(stage, plan.get()) == null ? plan.get().plan().length() : 0;
       }
     }
     if (!launches.isEmpty()) {

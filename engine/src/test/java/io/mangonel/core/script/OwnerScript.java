@@ -173,7 +173,9 @@ final class OwnerScript {
               w.job(1), new JobPlan(Words.stages(w.at(2)), body(w.named("bytes", "3"))));
       case "divided" ->
           new Event.JobDivided(w.job(1), new JobPlan(Words.stages(w.at(2)), body("3")));
-      case "reject-plan" -> new Event.PlanningFailed(w.job(1), "no such table", false);
+      case "reject-plan" ->
+          new Event.PlanningFailed(
+              w.job(1), "no such table".repeat(Integer.parseInt(w.named("times", "1"))), false);
       case "cancel" -> new Event.CancelRequested(w.job(1), "asked");
       case "executor" -> new Event.Received(new Register(Stored.executor(w), w.attempts(2)));
       case "load-executor" -> new Event.ExecutorLoaded(Stored.executor(w));
@@ -453,7 +455,13 @@ final class OwnerScript {
       case Effect.RowsReady(var job, var part) -> "rows-ready " + job + " " + part.attempt();
       case Effect.JobFinished(var job, var record) ->
           "job-finished " + job + " " + record.result().stream().map(p -> p.attempt()).toList();
-      case Effect.JobFailed(var job, var record) -> "job-failed " + job + ": " + record.message();
+      case Effect.JobFailed(var job, var record) ->
+          "job-failed "
+              + job
+              + ": "
+              + (record.message().length() > 1_000
+                  ? record.message().length() + " characters"
+                  : record.message());
       case Effect.JobCancelled(var job, _) -> "job-cancelled " + job;
       case Effect.ListOrphans() -> "list-orphans";
       case Effect.ClaimJobs(var owner, var jobs) -> "claim of " + owner + " " + jobs;
