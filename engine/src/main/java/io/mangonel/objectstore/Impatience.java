@@ -2,6 +2,7 @@ package io.mangonel.objectstore;
 
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -9,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * While it is open, the calls of a thread, and of the threads that it starts, may give up a failing
  * server ahead of {@link StoreSettings.Patience#retryMs}. They fail as they would then. Unlike an
- * interrupt, this closes no file and stops no call to a server that answers.
+ * interrupt, this closes no file and stops no call that is under way.
  */
 public final class Impatience implements AutoCloseable {
   private static final InheritableThreadLocal<Impatience> CURRENT = new InheritableThreadLocal<>();
@@ -19,8 +20,10 @@ public final class Impatience implements AutoCloseable {
   /** It is null once this is closed, because a thread of a pool may have inherited this. */
   private volatile @Nullable BooleanSupplier givesUp;
 
-  /** The buckets and web servers that were out of reach, and why. They are not tried again. */
+  /** The buckets and web servers that were given up, and why. They are not tried again. */
   private final Map<String, String> outages = new ConcurrentHashMap<>();
+
+  private final Set<String> suspected = ConcurrentHashMap.newKeySet();
 
   private Impatience(BooleanSupplier givesUp) {
     this.givesUp = givesUp;
@@ -45,8 +48,13 @@ public final class Impatience implements AutoCloseable {
     return false;
   }
 
-  static void noteOutage(String server, String problem) {
-    open().ifPresent(impatience -> impatience.outages.put(server, problem));
+  /**
+   * @param certain whether the server itself is out of reach; else it takes a second failure
+   */
+  static void noteOutage(String server, String problem, boolean certain) {
+    open()
+        .filter(impatience -> certain || !impatience.suspected.add(server))
+        .ifPresent(impatience -> impatience.outages.put(server, problem));
   }
 
   static Optional<String> outage(String server) {

@@ -91,9 +91,7 @@ final class Retries {
 
   private ObjectStoreException unavailable(ObjectUrl url, boolean ofServer, String problem) {
     outages.incrementAndGet();
-    if (ofServer) {
-      Impatience.noteOutage(url.bucket(), problem);
-    }
+    Impatience.noteOutage(url.bucket(), problem, ofServer);
     return new ObjectStoreException(Kind.UNAVAILABLE, url, problem);
   }
 

@@ -166,6 +166,19 @@ class CopyTest {
   }
 
   @Test
+  void aKeyThatNoCommitCouldHoldNamesOneJob() throws IOException {
+    try (var cluster = cluster()) {
+      String copy = "COPY (SELECT 1) TO 'n.csv'";
+      String key = "/".repeat(400_000);
+      JobId job = cluster.submit(copy, Map.of(), key);
+
+      assertThat(cluster.rows(job).values()).hasToString("[[1]]");
+      assertThat(cluster.submit(copy, Map.of(), key)).isEqualTo(job);
+      assertThat(cluster.submit(copy, Map.of(), key + "/")).isNotEqualTo(job);
+    }
+  }
+
+  @Test
   void aChangeWhoseClientHasLeftIsNotMade() throws IOException {
     try (var cluster = cluster()) {
       for (String sql : List.of("COPY (SELECT 1) TO 'n.csv'", "CREATE VIEW v AS SELECT 1")) {

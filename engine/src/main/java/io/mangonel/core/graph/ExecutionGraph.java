@@ -274,7 +274,8 @@ public final class ExecutionGraph {
               new GraphTransition.TaskFailed(status.id(), new Failure.LaunchRejected(message));
           case TaskOutcome.Failed(var failed) ->
               new GraphTransition.TaskFailed(
-                  status.id(), stages.get(status.id().stage()).judged(status, failed, limits));
+                  status.id(),
+                  stages.get(status.id().stage()).judged(status, failed.stored(), limits));
         };
     apply(transition);
     return List.of(transition);

@@ -341,7 +341,7 @@ final class JobLifecycle {
     TerminalRecord record =
         end instanceof TerminalRecord.Failed(String message, boolean retryable, long atMs)
             ? new TerminalRecord.Failed(
-                Failure.shortened(message, OwnerLimits.ERROR_CHARACTERS_MAX), retryable, atMs)
+                Failure.shortened(message, Failure.STORED_CHARACTERS_MAX), retryable, atMs)
             : end;
     int all = job.graph == null ? 0 : job.graph.taskCount();
     int done = job.graph == null ? 0 : job.graph.successfulTasks();

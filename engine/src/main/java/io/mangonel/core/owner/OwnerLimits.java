@@ -73,9 +73,6 @@ public record OwnerLimits(
   /** The largest request. It has to fit into one commit. */
   public static final int REQUEST_BYTES_MAX = 512 << 10;
 
-  /** A job keeps this much of its error, which is twice what a task reports. */
-  public static final int ERROR_CHARACTERS_MAX = 128 << 10;
-
   /** Plans and snapshots are stored in pieces of this size. */
   private static final int PLAN_CHUNK_BYTES = 256 << 10;
 

@@ -6,6 +6,9 @@ import io.mangonel.core.UnreadableRecordException;
 
 /** Why a task attempt did not succeed. The kind alone decides what happens next. */
 public sealed interface Failure {
+  /** The store keeps this much of an error, which is twice what DuckDB's errors are cut to. */
+  int STORED_CHARACTERS_MAX = 128 << 10;
+
   /** Ends the message of a job that fails after it may have begun to publish. */
   String PARTLY_PUBLISHED =
       ". Some of the job's files may be visible: check the target before you write again";
@@ -15,6 +18,22 @@ public sealed interface Failure {
     return message.length() <= charactersMax
         ? message
         : message.substring(0, charactersMax) + "... (" + message.length() + " characters in all)";
+  }
+
+  /** Returns it with a message that fits into a commit, whatever an executor has sent (rule D9). */
+  default Failure stored() {
+    String cut = shortened(message(), STORED_CHARACTERS_MAX);
+    return switch (this) {
+      case UserError _ -> new UserError(cut);
+      case Inaccessible _ -> new Inaccessible(cut);
+      case ResourceExhausted _ -> new ResourceExhausted(cut);
+      case Io _ -> new Io(cut);
+      case FetchFailed(var producer, _) -> new FetchFailed(producer, cut);
+      case InputChanged(var path, _) -> new InputChanged(path, cut);
+      case Killed _ -> new Killed(cut);
+      // These quote nothing of a user's.
+      case HolderUnreachable _, ExecutorLost _, LaunchRejected _ -> this;
+    };
   }
 
   /** Returns a one-line message for the user. */

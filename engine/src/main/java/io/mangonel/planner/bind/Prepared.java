@@ -359,7 +359,11 @@ record Prepared(
     }
     List<String> patterns = shadow.call().patterns();
     String files = asInName(FileListing.withoutStaged(patterns, shadow.source().pins()));
-    return new StageInput.Column(column.name().replace(files, asInName(patterns)), column.type());
+    String name = column.name();
+    for (String call : List.of("read_parquet(", "parquet_scan(")) {
+      name = name.replace(call + files, call + asInName(patterns));
+    }
+    return new StageInput.Column(name, column.type());
   }
 
   private static String asInName(List<String> paths) {

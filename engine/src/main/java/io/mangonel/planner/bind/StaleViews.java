@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -27,8 +28,9 @@ final class StaleViews {
   /** A broken view is tried again after this time, because its store may have come back. */
   private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(10);
 
-  /** The words of SHOW ALL TABLES and of its short forms. */
-  private static final Set<String> SHOW_COLUMNS = Set.of("all", "describe", "desc");
+  /** SHOW ALL TABLES and its short forms, which show columns. */
+  private static final Pattern SHOWS_ALL =
+      Pattern.compile("(?i)\\bshow\\s++all\\b|^\\s*+(show|describe|desc)[\\s;]*+$");
 
   /**
    * @param files the local files that a definition names, and the top directories of its globs
@@ -97,7 +99,8 @@ final class StaleViews {
     long nowNs = System.nanoTime();
     brokenAtNs.keySet().retainAll(present.keySet());
     boolean ofColumns =
-        asked.stream().anyMatch(word -> word.contains("column") || SHOW_COLUMNS.contains(word));
+        asked.stream().anyMatch(word -> word.contains("column"))
+            || SHOWS_ALL.matcher(question).find();
     brokenAtNs.forEach(
         (view, atNs) -> {
           if (ofColumns && nowNs - atNs > RETRY_NS) {

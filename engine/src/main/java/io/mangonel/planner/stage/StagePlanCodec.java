@@ -69,7 +69,10 @@ public final class StagePlanCodec {
       JsonMapper.builder(
               JsonFactory.builder()
                   .streamReadConstraints(
-                      StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE).build())
+                      StreamReadConstraints.builder()
+                          .maxStringLength(Integer.MAX_VALUE)
+                          .maxNameLength(Integer.MAX_VALUE)
+                          .build())
                   .build())
           .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
           .addMixIn(QueryPlan.class, Versioned.class)

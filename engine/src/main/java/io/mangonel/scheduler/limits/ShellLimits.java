@@ -22,6 +22,9 @@ public final class ShellLimits {
   /** Plans of jobs that were taken over that are read before they are needed, at once. */
   public static final int PLANS_READ_AHEAD = 4;
 
+  /** A longer idempotency key is stored as its hash. */
+  public static final int KEY_BYTES_MAX = 2_048;
+
   /** Statements planned at once: planning is CPU work on platform threads. */
   public static final int PLANNERS = Math.max(2, Runtime.getRuntime().availableProcessors());
 

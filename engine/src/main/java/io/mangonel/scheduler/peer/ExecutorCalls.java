@@ -32,7 +32,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
@@ -58,6 +60,8 @@ public final class ExecutorCalls {
   /** Launches wait here for their call. The core never gets further ahead than fits. */
   private final Turns<Incarnation, TaskLaunch> turns =
       new Turns<>(ShellLimits.LAUNCH_CALLS_MAX, ShellLimits.LAUNCHES_WAITING_MAX);
+
+  private final Set<TaskAttemptId> underWay = ConcurrentHashMap.newKeySet();
 
   /** The removals of jobs that end together are merged into one call. */
   private final Turns<Incarnation, JobEpoch> removals =
@@ -112,10 +116,7 @@ public final class ExecutorCalls {
       // Such a call waits for its task, so it takes no turn. It holds a slot, which bounds them.
       case LaunchTasks light when batches.isLight(light) -> launch(to, light, this::awaitTask);
       case LaunchTasks(var target, var self, var launches) ->
-          turns.send(
-              target,
-              launches,
-              some -> launch(to, new LaunchTasks(target, self, some), this::awaitAnswers));
+          turns.send(target, launches, some -> launchOnce(to, new LaunchTasks(target, self, some)));
       case CancelTasks cancel -> call(to, peer -> client.cancelTasks(peer, cancel));
       case AdoptJobs adoption ->
           call(to, peer -> client.adoptJobs(peer, to, adoption)).ifPresent(this::received);
@@ -124,6 +125,24 @@ public final class ExecutorCalls {
       case AcknowledgeStatuses(var target, var attempts) ->
           acknowledgements.send(
               target, attempts, some -> acknowledge(to, new AcknowledgeStatuses(target, some)));
+    }
+  }
+
+  /** A repetition would only take the link from a large launch that is still under way. */
+  private void launchOnce(ExecutorId to, LaunchTasks message) {
+    List<TaskLaunch> fresh = new ArrayList<>();
+    for (TaskLaunch launch : message.launches()) {
+      if (underWay.add(launch.id())) {
+        fresh.add(launch);
+      }
+    }
+    try {
+      if (!fresh.isEmpty()) {
+        launch(
+            to, new LaunchTasks(message.target(), message.scheduler(), fresh), this::awaitAnswers);
+      }
+    } finally {
+      fresh.forEach(launch -> underWay.remove(launch.id()));
     }
   }
 

@@ -1,7 +1,9 @@
 package io.mangonel.scheduler.query;
 
+import com.google.common.hash.Hashing;
 import io.mangonel.identity.Identity;
 import io.mangonel.scheduler.limits.ShellLimits;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -109,8 +111,15 @@ public record StatementRequest(
     return sessionId == null ? null : identity.scoped(sessionId);
   }
 
+  /** A long key is stored as its hash, because a commit has no room for it (rule D9). */
   @Nullable String storedKey() {
-    return idempotencyKey == null ? null : identity.scoped(idempotencyKey);
+    if (idempotencyKey == null) {
+      return null;
+    }
+    return identity.scoped(
+        idempotencyKey.getBytes(StandardCharsets.UTF_8).length <= ShellLimits.KEY_BYTES_MAX
+            ? idempotencyKey
+            : Hashing.sha256().hashUnencodedChars(idempotencyKey).toString());
   }
 
   /** Returns the same statement as another user's. */

@@ -48,6 +48,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -354,10 +355,17 @@ final class OwnerScript {
     return id.isEmpty() ? null : Words.reservation(w, 1, id, nowMs + 3_000);
   }
 
+  private static Optional<String> lengthIfLong(String message) {
+    return message.length() > 1_000
+        ? Optional.of(message.length() + " characters")
+        : Optional.empty();
+  }
+
   private static Failure failure(Words w) {
     return switch (w.at(3)) {
       case "changed" -> new Failure.InputChanged("/f", "input file /f is gone");
-      case "user" -> new Failure.UserError("division by zero");
+      case "user" ->
+          new Failure.UserError("division by zero".repeat(Integer.parseInt(w.named("times", "1"))));
       case "inaccessible" -> new Failure.Inaccessible("access is denied");
       case "io" -> new Failure.Io("disk");
       case "full" -> new Failure.ResourceExhausted("no space left");
@@ -428,7 +436,11 @@ final class OwnerScript {
       case GraphTransition.TaskLaunched(var id, var at, _) -> "launched " + id + " on " + at;
       case GraphTransition.TaskSucceeded(var id, _) -> "succeeded " + id;
       case GraphTransition.TaskFailed(var id, var failure) ->
-          "failed " + id + " " + failure.getClass().getSimpleName();
+          "failed "
+              + id
+              + " "
+              + failure.getClass().getSimpleName()
+              + lengthIfLong(failure.message()).map(length -> " of " + length).orElse("");
       case GraphTransition.ExecutorGone(_, var run, _, _) -> "gone " + run;
       case GraphTransition.RowsSent(int partition) -> "rows-sent " + partition;
       case GraphTransition.PublishingBegun() -> "publishing";
@@ -456,12 +468,7 @@ final class OwnerScript {
       case Effect.JobFinished(var job, var record) ->
           "job-finished " + job + " " + record.result().stream().map(p -> p.attempt()).toList();
       case Effect.JobFailed(var job, var record) ->
-          "job-failed "
-              + job
-              + ": "
-              + (record.message().length() > 1_000
-                  ? record.message().length() + " characters"
-                  : record.message());
+          "job-failed " + job + ": " + lengthIfLong(record.message()).orElse(record.message());
       case Effect.JobCancelled(var job, _) -> "job-cancelled " + job;
       case Effect.ListOrphans() -> "list-orphans";
       case Effect.ClaimJobs(var owner, var jobs) -> "claim of " + owner + " " + jobs;
