@@ -72,6 +72,7 @@ public final class CopyCache {
 
   private final ObjectStores stores;
 
+  /** An entry goes when no request holds it. */
   private final LoadingCache<String, Semaphore> requests =
       CacheBuilder.newBuilder()
           .weakValues()

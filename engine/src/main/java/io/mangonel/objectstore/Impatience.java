@@ -23,6 +23,7 @@ public final class Impatience implements AutoCloseable {
   /** The buckets and web servers that were given up, and why. They are not tried again. */
   private final Map<String, String> outages = new ConcurrentHashMap<>();
 
+  /** Those of which one object was given up. */
   private final Set<String> suspected = ConcurrentHashMap.newKeySet();
 
   private Impatience(BooleanSupplier givesUp) {

@@ -59,6 +59,7 @@ class OddDirectoryTest {
     Programs.run(data, "mkfifo", "pipe.csv");
     try (var cluster = new TestCluster(directory.resolve("cluster"), data, "memory", 1)) {
       assertThat(answer(cluster, "FROM 'beside/../x.csv'")).isEqualTo("[[1]]");
+      assertThat(answer(cluster, "FROM '" + "a/../".repeat(50_000) + "x.csv'")).isEqualTo("[[1]]");
       assertThat(answer(cluster, "FROM 'file://localhost" + data + "/x.csv'")).isEqualTo("[[1]]");
       assertThat(answer(cluster, "FROM glob('releases/*/')")).isEqualTo("[[" + release + "]]");
       Map.of(

@@ -27,6 +27,9 @@ public final class DataDirectories {
               + " are disabled by configuration",
           Pattern.DOTALL);
 
+  /** The operating system follows no longer path. */
+  private static final int PATH_CHARACTERS_MAX = 4_096;
+
   private final List<Path> directories;
   private final ObjectStores stores;
 
@@ -98,7 +101,7 @@ public final class DataDirectories {
   /** To the operating system, {@code link/..} is the directory above the link's target. */
   private void requireSameWithoutDots(String path, String workingDirectory)
       throws RejectedException {
-    String steps = path + "/";
+    String steps = path.length() < PATH_CHARACTERS_MAX ? path + "/" : "";
     for (int at = steps.indexOf("/../"); at > 0; at = steps.indexOf("/../", at + 1)) {
       Optional<Path> link =
           inside(resolved(steps.substring(0, at), workingDirectory))
