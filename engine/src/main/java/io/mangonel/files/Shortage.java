@@ -4,10 +4,11 @@ import java.util.List;
 
 /** Recognises a limit of this machine, which says nothing about the file that has met it. */
 public final class Shortage {
-  /** The system's words for such a limit. */
-  private static final List<String> OF_DISK =
+  /** The system's words for a full disk. */
+  public static final List<String> OF_DISK =
       List.of("No space left on device", "Disk quota exceeded");
 
+  /** Its words for the other limits. */
   private static final List<String> OTHERS =
       List.of("Too many open files", "Too many open files in system", "Cannot allocate memory");
 

@@ -134,13 +134,7 @@ class EndingJobTest {
     "SET VARIABLE v = (SELECT max(hash(range)) FROM range(100000000000000)), value of a variable"
   })
   void aClientCancelsTheSearchForValues(String sql, String title) {
-    var setup =
-        new ClientSession.Setup(
-            List.of(new HostPort("127.0.0.1", cluster.port())),
-            directory.toString(),
-            new TreeMap<>(),
-            ANSWER_MS);
-    try (var session = new ClientSession(setup, _ -> {})) {
+    try (var session = newSession()) {
       var answer =
           CompletableFuture.runAsync(() -> session.execute(sql), Thread::startVirtualThread);
       Callable<List<JobState>> searches =
@@ -162,14 +156,8 @@ class EndingJobTest {
 
   @Test
   void aCancelDoesNotRunAStatementThatWasRefused() {
-    var setup =
-        new ClientSession.Setup(
-            List.of(new HostPort("127.0.0.1", cluster.port())),
-            directory.toString(),
-            new TreeMap<>(),
-            ANSWER_MS);
-    try (var session = new ClientSession(setup, _ -> {});
-        var colleague = new ClientSession(setup, _ -> {})) {
+    try (var session = newSession();
+        var colleague = newSession()) {
       assertThatThrownBy(() -> session.execute("DROP VIEW later")).hasMessageContaining("later");
       colleague.execute("CREATE VIEW later AS SELECT 1").close();
 
@@ -283,5 +271,15 @@ class EndingJobTest {
                     .anyMatch(job -> job.sql().equals(copy.sql()) && !job.isOpen()));
     Files.writeString(directory.resolve("late.csv"), "n\n1\n");
     assertThat(rows(submit(copy))).isEqualTo(1);
+  }
+
+  private ClientSession newSession() {
+    var setup =
+        new ClientSession.Setup(
+            List.of(new HostPort("127.0.0.1", cluster.port())),
+            directory.toString(),
+            new TreeMap<>(),
+            ANSWER_MS);
+    return new ClientSession(setup, _ -> {});
   }
 }

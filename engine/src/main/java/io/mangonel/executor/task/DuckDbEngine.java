@@ -146,8 +146,7 @@ public final class DuckDbEngine implements AutoCloseable {
       // DuckDB ignores this limit when it is given as a property.
       statement.execute(
           "SET max_temp_directory_size = " + Sql.literal(bytes(config.spillBytesMax())));
-      statement.execute(
-          "SET allowed_directories = " + names(Wildcards.allowing(config.allowedDirectories())));
+      statement.execute(Wildcards.allowing(config.allowedDirectories()));
       statement.execute("SET enable_external_access = false");
       List<String> allowed = new ArrayList<>(EngineSettings.OF_SESSIONS);
       allowed.addAll(EngineSettings.OF_MEASURING);

@@ -15,7 +15,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,8 +62,7 @@ final class FailureClassifier {
 
   static boolean isFullDisk(Failure failure) {
     return failure instanceof Failure.ResourceExhausted
-        && Stream.of("No space left on device", "Disk quota exceeded")
-            .anyMatch(failure.message()::contains);
+        && Shortage.OF_DISK.stream().anyMatch(failure.message()::contains);
   }
 
   /** Adds where a disk is full. Java's errors of a write name no file. */

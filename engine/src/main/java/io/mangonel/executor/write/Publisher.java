@@ -141,8 +141,11 @@ public final class Publisher {
   private void requireOneVolume() throws IOException, RefusedException {
     Path real = path.toRealPath();
     List<Path> mounts = Mounts.below(real);
-    if (target.ifExists() == IfExists.OVERWRITE && !mounts.isEmpty()) {
-      throw RefusedException.ofOtherVolume(mounts.getFirst());
+    if (target.ifExists() == IfExists.OVERWRITE) {
+      if (!mounts.isEmpty()) {
+        throw RefusedException.ofOtherVolume(mounts.getFirst());
+      }
+      return; // It moves a link away, and makes a directory in its place.
     }
     Object device = Files.getAttribute(real, "unix:dev");
     Set<Path> seen = new HashSet<>();
@@ -150,9 +153,7 @@ public final class Publisher {
       for (Path directory = file.last().getParent();
           directory != null && !directory.equals(path) && seen.add(directory);
           directory = directory.getParent()) {
-        // OVERWRITE moves a link away, and makes a directory in its place.
-        if (target.ifExists() != IfExists.OVERWRITE
-            && Files.isDirectory(directory)
+        if (Files.isDirectory(directory)
             && (mounts.contains(directory.toRealPath())
                 || !Files.getAttribute(directory, "unix:dev").equals(device))) {
           throw RefusedException.ofOtherVolume(directory);

@@ -168,11 +168,7 @@ public final class CatalogDatabase implements AutoCloseable {
       made.execute("SET autoload_known_extensions = false");
       made.execute("SET memory_limit = '" + PlannerLimits.MEMORY_MAX + "'");
       made.execute("SET temp_directory = ''");
-      made.execute(
-          "SET allowed_directories = "
-              + Wildcards.allowing(dataDirectories).stream()
-                  .map(Sql::literal)
-                  .collect(Collectors.joining(", ", "[", "]")));
+      made.execute(Wildcards.allowing(dataDirectories));
       made.execute("SET enable_external_access = false");
       made.execute("ATTACH ':memory:' AS " + Definition.DATABASE);
       made.execute("USE " + Definition.DATABASE);

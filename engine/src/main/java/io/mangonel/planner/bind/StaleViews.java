@@ -96,22 +96,24 @@ final class StaleViews {
         .filter(gone -> !present.containsKey(gone))
         .forEach(gone -> changed.add(name(gone)));
     known = present;
-    long nowNs = System.nanoTime();
     brokenAtNs.keySet().retainAll(present.keySet());
-    boolean ofColumns =
-        asked.stream().anyMatch(word -> word.contains("column"))
-            || SHOWS_ALL.matcher(question).find();
-    brokenAtNs.forEach(
-        (view, atNs) -> {
-          if (ofColumns && nowNs - atNs > RETRY_NS) {
-            changed.add(name(view));
-          }
-        });
+    if (asked.stream().anyMatch(word -> word.contains("column"))
+        || SHOWS_ALL.matcher(question).find()) {
+      changed.addAll(brokenLongAgo());
+    }
     Set<Definition> stale = readers(changed);
     stale.addAll(below(asked));
     stale.removeIf(each -> each.kind() != DefinitionKind.VIEW);
     stale.forEach(brokenAtNs::remove);
     return stale;
+  }
+
+  private List<String> brokenLongAgo() {
+    long nowNs = System.nanoTime();
+    return brokenAtNs.entrySet().stream()
+        .filter(broken -> nowNs - broken.getValue() > RETRY_NS)
+        .map(broken -> name(broken.getKey()))
+        .toList();
   }
 
   /** Returns the definitions of these names, and all that lead to them. */

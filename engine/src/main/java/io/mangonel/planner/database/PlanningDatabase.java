@@ -14,7 +14,6 @@ import java.util.Set;
 import java.util.concurrent.BlockingDeque;
 import java.util.concurrent.LinkedBlockingDeque;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import org.duckdb.DuckDBConnection;
 import org.jspecify.annotations.Nullable;
 
@@ -70,7 +69,7 @@ public final class PlanningDatabase implements AutoCloseable {
     builder.execute("SET memory_limit = '" + PlannerLimits.MEMORY_MAX + "'");
     builder.execute("SET temp_directory = ''");
     builder.execute("SET enable_external_file_cache = false");
-    builder.execute("SET allowed_directories = " + directories(dataDirectories));
+    builder.execute(Wildcards.allowing(dataDirectories));
     builder.execute("SET allowed_paths = [" + Sql.literal(NO_FILE) + "]");
     builder.execute("SET enable_external_access = false");
     builder.execute("CREATE SCHEMA " + FILES);
@@ -96,12 +95,6 @@ public final class PlanningDatabase implements AutoCloseable {
       root.close();
       throw e;
     }
-  }
-
-  private static String directories(List<Path> dataDirectories) {
-    return Wildcards.allowing(dataDirectories).stream()
-        .map(Sql::literal)
-        .collect(Collectors.joining(", ", "[", "]"));
   }
 
   private List<String> disabled() throws SQLException {

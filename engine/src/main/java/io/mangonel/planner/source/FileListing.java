@@ -155,11 +155,12 @@ public final class FileListing {
 
   private List<FilePin> files(PlanningConnection connection, String pattern)
       throws RejectedException, SQLException {
+    if (!FileFormats.isGlob(pattern)) {
+      return stamps(List.of(pattern));
+    }
     // DuckDB takes a glob for a name only if it matches nothing.
-    List<FilePin> matched = FileFormats.isGlob(pattern) ? matching(connection, pattern) : List.of();
-    return matched.isEmpty() && (!FileFormats.isGlob(pattern) || Files.exists(Path.of(pattern)))
-        ? stamps(List.of(pattern))
-        : matched;
+    List<FilePin> matched = matching(connection, pattern);
+    return matched.isEmpty() && Files.exists(Path.of(pattern)) ? stamps(List.of(pattern)) : matched;
   }
 
   private List<FilePin> matching(PlanningConnection connection, String pattern)

@@ -68,13 +68,15 @@ record SplitOptions(String options, @Nullable String whole) {
     if (!columns.stream().map(Column::name).toList().containsAll(hiveKeys(examples.getFirst()))) {
       return new SplitOptions(call.options(), SPELT_OTHERWISE);
     }
+    String options = call.options() + hive(call, examples, columns).orElseThrow();
+    if (files.stream().anyMatch(file -> !file.needsCopy() && FileFormats.isGlob(file.path()))) {
+      return new SplitOptions(options, WILDCARD_IN_NAME);
+    }
     return new SplitOptions(
-        call.options() + hive(call, examples, columns).orElseThrow(),
-        files.stream().anyMatch(file -> !file.needsCopy() && FileFormats.isGlob(file.path()))
-            ? WILDCARD_IN_NAME
-            : call.function().equals(FileFormats.PARQUET)
-                ? parquet(call, examples, columns).whole
-                : "its columns are found in its first files");
+        options,
+        call.function().equals(FileFormats.PARQUET)
+            ? parquet(call, examples, columns).whole
+            : "its columns are found in its first files");
   }
 
   /** Returns the options of {@link SharedTextFiles} where they apply, and else these. */

@@ -1,9 +1,11 @@
 package io.mangonel.planner.stage;
 
+import io.mangonel.planner.ir.Sql;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Paths that have the characters which DuckDB takes for wildcards. */
@@ -24,12 +26,13 @@ public final class Wildcards {
     return Optional.of(path).filter(each -> escaped(each).equals(glob));
   }
 
-  /** Returns DuckDB's {@code allowed_directories}. It checks a glob as if that were a path. */
-  public static List<String> allowing(List<Path> directories) {
+  /** Returns the statement that lets DuckDB use these directories. It checks a glob as a path. */
+  public static String allowing(List<Path> directories) {
     return directories.stream()
         .map(Path::toString)
         .flatMap(path -> Stream.of(path, escaped(path)))
         .distinct()
-        .toList();
+        .map(Sql::literal)
+        .collect(Collectors.joining(", ", "SET allowed_directories = [", "]"));
   }
 }

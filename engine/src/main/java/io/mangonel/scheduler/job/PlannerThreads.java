@@ -30,7 +30,7 @@ final class PlannerThreads implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PlannerThreads.class);
 
   /** With this many slow statements, a store that is away would soon hold all threads. */
-  static final int CROWD = PlannerLimits.SLOW_STATEMENTS_MAX * 3 / 4;
+  private static final int CROWD = PlannerLimits.SLOW_STATEMENTS_MAX * 3 / 4;
 
   private final ThreadPoolExecutor threads =
       new ThreadPoolExecutor(
