@@ -55,6 +55,9 @@ final class Job {
   /** Whether it waits for a plan that replaces its graph (rules D13, D18). */
   boolean replanning;
 
+  /** Whether an earlier owner may have ended while it made that plan (rule T14). */
+  boolean failedWhenClaimed;
+
   /**
    * The change for whose commit launches and adoptions wait. At first it is the change that made
    * the epoch (rule D4), or 0 if a claim did; later it is the change that divided the job (rule
@@ -214,6 +217,7 @@ final class Job {
         .flag(small)
         .flag(answered)
         .flag(replanning)
+        .flag(failedWhenClaimed)
         .number(planChunks);
     out.text(ownerBefore == null ? "" : ownerBefore.value());
     out.text(id.value())
@@ -234,6 +238,7 @@ final class Job {
         (o, e) ->
             o.text(e.getKey().value())
                 .text(e.getValue().incarnation().value())
+                .text(e.getValue().reader().value())
                 .number(e.getValue().sinceMs()));
     out.flag(graph != null);
     if (graph != null) {

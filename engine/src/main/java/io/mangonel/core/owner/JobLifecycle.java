@@ -208,7 +208,8 @@ final class JobLifecycle {
   private void planAgain(Job job, ExecutionGraph old, long nowMs) {
     if (!job.replanning) {
       job.replanning = true;
-      boolean suspect = job.epoch - job.planEpoch >= OwnerLimits.UNSUSPECTED_CLAIMS_MAX;
+      boolean suspect =
+          job.failedWhenClaimed && job.epoch - job.planEpoch >= OwnerLimits.UNSUSPECTED_CLAIMS_MAX;
       committer.answerAfterCommit(
           new Effect.PlanJob(job.id, job.request, suspect, old.plan() + 1, old.exhaustion()),
           nowMs);

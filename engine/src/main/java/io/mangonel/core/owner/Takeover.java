@@ -135,6 +135,7 @@ final class Takeover {
     job.planChunks = plan.firstChunk() + plan.chunks();
     ExecutionGraph graph = graph(stored, plan, limits);
     job.graph = graph;
+    job.failedWhenClaimed = job.needsNewPlan();
     job.log().resume(stored);
     job.plannedAtMs = plan.plannedAtMs();
     for (ExecutorId id : graph.executors()) {

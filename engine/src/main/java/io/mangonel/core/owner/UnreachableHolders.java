@@ -6,9 +6,12 @@ import io.mangonel.core.record.ExecutorInfo;
 import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.Failure;
 import io.mangonel.core.task.Incarnation;
+import io.mangonel.core.task.InputLocation;
 import io.mangonel.core.task.JobId;
+import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.core.task.TaskOutcome;
 import io.mangonel.core.task.TaskStatus;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -40,9 +43,10 @@ final class UnreachableHolders {
   /**
    * An incarnation, and since when readers could not reach it.
    *
+   * @param reader the executor that reported it; others may reach the holder all the time
    * @param again whether this is a repeated failure, and the executor was heard from in between
    */
-  record Unreached(Incarnation incarnation, long sinceMs, boolean again) {}
+  record Unreached(Incarnation incarnation, ExecutorId reader, long sinceMs, boolean again) {}
 
   /**
    * Decides what a {@link Failure.HolderUnreachable} means. Any other status is returned as it is.
@@ -75,7 +79,7 @@ final class UnreachableHolders {
       return notRun; // It was given up meanwhile.
     }
     Incarnation now = executors.info(holder.get()).map(ExecutorInfo::incarnation).orElse(null);
-    if (now == null || isCutOff(job, holder.get(), now, nowMs)) {
+    if (now == null || isCutOff(job, holder.get(), status.executor(), now, nowMs)) {
       return new Failure.FetchFailed(silent.producer(), silent.message());
     }
     waiting.computeIfAbsent(holder.get(), _ -> new TreeSet<>()).add(job.id);
@@ -84,33 +88,41 @@ final class UnreachableHolders {
   }
 
   /** Whether readers could not reach the executor for a long time although it was alive. */
-  private boolean isCutOff(Job job, ExecutorId holder, Incarnation now, long nowMs) {
+  private boolean isCutOff(
+      Job job, ExecutorId holder, ExecutorId reader, Incarnation now, long nowMs) {
     Unreached before = job.unreached.get(holder);
     if (before == null || !before.incarnation().equals(now)) {
-      job.unreached.put(holder, new Unreached(now, nowMs, false));
+      job.unreached.put(holder, new Unreached(now, reader, nowMs, false));
       return false;
     }
     if (!before.again()) {
       if (executors.heardAtMs(holder) > before.sinceMs()) {
-        job.unreached.put(holder, new Unreached(now, nowMs, true));
+        job.unreached.put(holder, new Unreached(now, reader, nowMs, true));
       }
       return false;
     }
     return executors.heardAtMs(holder) - before.sinceMs() > lastWordMs;
   }
 
-  /** Notes that the executors whose outputs were read are reachable again. */
+  /** Ends the outages that an executor has reported of the holders from which it has now read. */
   private void reached(TaskStatus status) {
-    tasks
-        .find(status.id().job())
-        .filter(job -> !job.unreached.isEmpty())
-        .ifPresent(
-            job -> {
-              ExecutionGraph graph = job.graph;
-              if (graph != null) {
-                status.inputs().forEach(i -> graph.holder(i).ifPresent(job.unreached::remove));
-              }
-            });
+    TaskAttemptId id = status.id();
+    Job job = tasks.find(id.job()).orElse(null);
+    ExecutionGraph graph = job == null || job.unreached.isEmpty() ? null : job.graph;
+    if (job == null
+        || graph == null
+        || !graph.isRunning(id)
+        || graph.state(id.stage()) != ExecutionGraph.StageState.RUNNING) {
+      return;
+    }
+    // The status names only the inputs that cannot be reproduced.
+    List<InputLocation> inputs = graph.inputs(id.stage(), id.partition());
+    job.unreached
+        .entrySet()
+        .removeIf(
+            outage ->
+                outage.getValue().reader().equals(status.executor())
+                    && inputs.stream().anyMatch(input -> input.executor().equals(outage.getKey())));
   }
 
   /** A sign of life, or the executor was given up. */
