@@ -3,7 +3,6 @@ package io.mangonel.client;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.Channels;
-import java.util.Set;
 import org.apache.arrow.flight.CallStatus;
 import org.apache.arrow.flight.FlightStream;
 import org.apache.arrow.memory.BufferAllocator;
@@ -43,7 +42,7 @@ public sealed interface Batches extends AutoCloseable {
 
     @Override
     public VectorSchemaRoot root() {
-      return stream.getRoot();
+      return Interrupts.keeping(stream::getRoot);
     }
 
     @Override
@@ -57,12 +56,9 @@ public sealed interface Batches extends AutoCloseable {
     private final ReadChannel messages;
     private final BufferAllocator allocator;
     private final VectorSchemaRoot root;
-    private final Set<Attached> open;
+    private final OpenAnswers open;
 
-    /**
-     * @param open has it until it is closed
-     */
-    Attached(Schema schema, InputStream batches, BufferAllocator allocator, Set<Attached> open) {
+    Attached(Schema schema, InputStream batches, BufferAllocator allocator, OpenAnswers open) {
       this.open = open;
       this.messages = new ReadChannel(Channels.newChannel(batches));
       this.allocator = allocator;
@@ -71,9 +67,10 @@ public sealed interface Batches extends AutoCloseable {
 
     @Override
     public boolean next() {
-      if (!open.contains(this)) {
-        throw CallStatus.CANCELLED.withDescription("the client is closed").toRuntimeException();
-      }
+      return open.next(this, this::load);
+    }
+
+    private boolean load() {
       try {
         MessageMetadataResult head = MessageSerializer.readMessage(messages);
         if (head == null) {
@@ -100,9 +97,7 @@ public sealed interface Batches extends AutoCloseable {
 
     @Override
     public void close() {
-      if (open.remove(this)) {
-        root.close();
-      }
+      open.close(this);
     }
   }
 }

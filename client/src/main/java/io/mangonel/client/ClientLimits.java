@@ -36,10 +36,19 @@ final class ClientLimits {
   /** A wish to cancel: whoever has it is about to leave. */
   static final long CANCEL_TIMEOUT_MS = 2_000;
 
+  /** How long the end of a stream that was cancelled may take to arrive. */
+  static final long DRAIN_MAX_MS = 5_000;
+
   /** Between two tries, at first; each pause is twice the one before. */
   static final long PAUSE_MIN_MS = 50;
 
   static final long PAUSE_MAX_MS = 1_000;
+
+  /** A call that a scheduler has held for so long ends an outage, and its time to try again. */
+  static final long BETWEEN_OUTAGES_MIN_MS = 1_000;
+
+  /** How often that time begins anew for one answer, because the call may break each time. */
+  static final int OUTAGES_MAX = 100;
 
   /** How often a statement is sent again because its job went with its scheduler. */
   static final int SENDINGS_AGAIN_MAX = 3;

@@ -14,8 +14,12 @@ import io.grpc.stub.MetadataUtils;
 import io.mangonel.wire.Channels;
 import io.mangonel.wire.UnusableHostException;
 import io.netty.handler.ssl.SslContextBuilder;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.Base64;
+import java.util.Optional;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -74,6 +78,17 @@ public final class ClientLogin {
 
   public boolean usesTls() {
     return !equals(NONE);
+  }
+
+  /** Returns when the client's certificate was written; empty without one. */
+  Optional<FileTime> certificateTime() {
+    try {
+      return certificate == null
+          ? Optional.empty()
+          : Optional.of(Files.getLastModifiedTime(certificate));
+    } catch (IOException gone) {
+      return Optional.empty();
+    }
   }
 
   NettyChannelBuilder channelTo(String host, int port) {

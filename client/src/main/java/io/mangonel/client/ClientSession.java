@@ -2,21 +2,22 @@ package io.mangonel.client;
 
 import io.mangonel.client.ClientException.Kind;
 import io.mangonel.planner.text.StatementHead;
+import io.mangonel.wire.Channels;
 import io.mangonel.wire.HostPort;
+import io.mangonel.wire.UnusableHostException;
 import io.mangonel.wire.VariableValues;
-import java.math.BigDecimal;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.UUID;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Collectors;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.apache.arrow.flight.FlightInfo;
 import org.apache.arrow.flight.FlightRuntimeException;
 import org.apache.arrow.flight.FlightStatusCode;
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClientSession implements AutoCloseable {
   private static final String FORGOTTEN = "the scheduler had forgotten this session";
+  private static final String MAY_RUN = "; the statement may still run: see 'mangonel jobs list'";
 
   private final Setup setup;
   private final ClientLogin login;
@@ -48,8 +50,11 @@ public final class ClientSession implements AutoCloseable {
 
   private final @Nullable Presence presence;
 
-  /** The thread that waits for the scheduler to take a statement. */
-  private volatile @Nullable Thread sending;
+  /** The thread that waits for a connection, or for the scheduler to take a statement. */
+  private @Nullable Thread sending;
+
+  /** Guards {@link #sending}, so that no interrupt comes after the wait that it is to end. */
+  private final Object sendingLock = new Object();
 
   private volatile boolean interrupted;
 
@@ -57,6 +62,10 @@ public final class ClientSession implements AutoCloseable {
   private volatile String unwantedKey = "";
 
   private volatile boolean abandoned;
+  private volatile boolean closed;
+
+  /** How many writes were sent whose answer was not read to its end. */
+  private final AtomicLong unendedWrites = new AtomicLong();
 
   /** What other threads need to know of {@link #memory}. */
   private volatile boolean sessionChanged;
@@ -94,9 +103,28 @@ public final class ClientSession implements AutoCloseable {
   /** Makes a session that logs in. */
   public ClientSession(Setup setup, ClientLogin login, Consumer<String> notices) {
     this.login = login;
-    this.setup = setup;
+    this.setup = withUsableAddresses(setup, notices);
     this.notices = notices;
     this.presence = setup.addresses.size() > 1 ? Presence.watch(() -> link) : null;
+  }
+
+  /** An address to which no connection can be made would end all failing over. */
+  private static Setup withUsableAddresses(Setup setup, Consumer<String> notices) {
+    var usable = new ArrayList<HostPort>();
+    var faults = new ArrayList<String>();
+    for (HostPort each : setup.addresses) {
+      try {
+        var _ = Channels.builder(each.host(), each.port());
+        usable.add(each);
+      } catch (UnusableHostException e) {
+        faults.add(e.getMessage() + "; that address is left out");
+      }
+    }
+    if (usable.isEmpty()) {
+      return setup;
+    }
+    faults.forEach(notices);
+    return new Setup(usable, setup.directory, setup.settings, setup.retryMs);
   }
 
   /**
@@ -110,7 +138,9 @@ public final class ClientSession implements AutoCloseable {
   public QueryResult execute(String statement) {
     interrupted = false;
     abandoned = false;
+    closed = false;
     mayHaveArrived = false;
+    unendedWrites.addAndGet(StatementHead.writes(statement) ? 1 : 0);
     sessionChanged = memory.isChanged();
     restoring = memory.isLost();
     wakes.drainPermits();
@@ -118,7 +148,27 @@ public final class ClientSession implements AutoCloseable {
     FlightInfo info = start(statement, key, Sends.NONE);
     // A change of the session needs no job, so it is done whether or not its answer is read.
     memory.ran(statement, info.getSchemaOptional().flatMap(VariableValues::of));
+    overruling(statement)
+        .ifPresent(
+            name -> notices.accept(name + " is given for all statements, and stays as it is"));
     return new QueryResult(this, key, info);
+  }
+
+  /** Returns the setting of all statements that hides what this statement sets. */
+  private Optional<String> overruling(String statement) {
+    if (setup.settings.isEmpty()) {
+      return Optional.empty();
+    }
+    String changed =
+        switch (StatementHead.of(statement)) {
+          case StatementHead.Use _ -> "schema";
+          case StatementHead.Setting set -> (set.variable() ? "variable " : "") + set.name();
+          case StatementHead _ -> "";
+        };
+    UnaryOperator<String> plain = name -> name.equalsIgnoreCase("search_path") ? "schema" : name;
+    return setup.settings.keySet().stream()
+        .filter(name -> plain.apply(name).equalsIgnoreCase(plain.apply(changed)))
+        .findFirst();
   }
 
   private FlightInfo start(String statement, String key, Sends earlier) {
@@ -133,7 +183,7 @@ public final class ClientSession implements AutoCloseable {
     }
     mayHaveArrived = true;
     running = new Sent(statement, key, info);
-    if (key.equals(unwantedKey)) {
+    if (isUnwanted(key)) {
       cancel();
     }
     return info;
@@ -167,7 +217,7 @@ public final class ClientSession implements AutoCloseable {
   private FlightInfo sendCounting(
       SchedulerLink to, String statement, String key, AtomicReference<Sends> before) {
     try {
-      return sendInterruptibly(to, statement, key, before.get());
+      return interruptibly(() -> sendKeepingSession(to, statement, key, before.get()));
     } catch (FlightRuntimeException e) {
       boolean broke = LinkFailures.isOutOfReach(e) && !LinkFailures.isRefused(e);
       mayHaveArrived |= broke;
@@ -176,13 +226,20 @@ public final class ClientSession implements AutoCloseable {
     }
   }
 
-  private FlightInfo sendInterruptibly(
-      SchedulerLink to, String statement, String key, Sends before) {
-    sending = Thread.currentThread();
+  /** Makes a call that {@link #abandon} can end. */
+  private <T> T interruptibly(Supplier<T> call) {
+    synchronized (sendingLock) {
+      sending = Thread.currentThread();
+    }
     try {
-      return sendKeepingSession(to, statement, key, before);
+      return call.get();
     } finally {
-      sending = null;
+      synchronized (sendingLock) {
+        if (sending == null) {
+          var _ = Thread.interrupted(); // It is that of abandon(), and not the caller's.
+        }
+        sending = null;
+      }
     }
   }
 
@@ -251,6 +308,19 @@ public final class ClientSession implements AutoCloseable {
         FORGOTTEN + "; set again: " + (memory.names().isEmpty() ? "nothing" : memory.names()));
   }
 
+  /** The answer of the statement with this key was read to its end. */
+  void ended(String key) {
+    if (running(key).filter(sent -> StatementHead.writes(sent.statement)).isPresent()) {
+      unendedWrites.decrementAndGet();
+    }
+    left(key);
+  }
+
+  /** Whether the statement with this key was to be cancelled, perhaps while nobody was in reach. */
+  boolean isUnwanted(String key) {
+    return key.equals(unwantedKey);
+  }
+
   /** Nobody reads the rows of the statement with this key any more. */
   void left(String key) {
     if (running(key).isPresent()) {
@@ -270,6 +340,7 @@ public final class ClientSession implements AutoCloseable {
    */
   public <T> T ask(Function<SchedulerLink, T> question) {
     abandoned = false;
+    closed = false;
     return exchange("", to -> askOrGiveUp(to, question));
   }
 
@@ -305,107 +376,60 @@ public final class ClientSession implements AutoCloseable {
   }
 
   <T> T exchange(String jobId, Function<SchedulerLink, T> exchange) {
-    var patience = new Patience();
+    var tries = new ExchangeTries(setup, notices, wakes);
     while (true) {
+      endIfStopped(null, jobId);
       SchedulerLink asked = connect();
-      asked.channel().connectWithin(patience.connectTimeoutMs());
       try {
+        if (interruptibly(() -> tries.begin(asked.channel()))) {
+          endIfAbandoned(null, jobId);
+        }
         T answer = exchange.apply(asked);
         contacted = true;
         return answer;
       } catch (FlightRuntimeException e) {
         endIfAbandoned(e, jobId);
+        endIfStopped(e, jobId);
+        if (e.status().code() == FlightStatusCode.UNAUTHENTICATED
+            && asked.channel().hasOldCertificate()) {
+          closeLink();
+          continue;
+        }
         Miss miss = asked.channel().explain(e).orElse(null);
         if (miss == null) {
           contacted = true;
           throw LinkFailures.exception(e, asked.address(), jobId);
         }
         disconnect();
-        patience.use(e, asked.address(), miss, jobId);
+        if (!tries.awaitNextTry(asked.address(), e, miss, contacted)) {
+          throw new ClientException(
+              Kind.UNREACHABLE, tries.nobodyAnswers() + openWrite(), jobId, e);
+        }
         endIfAbandoned(e, jobId);
       }
     }
   }
 
-  private void endIfAbandoned(FlightRuntimeException e, String jobId) {
+  private void endIfAbandoned(@Nullable FlightRuntimeException e, String jobId) {
     if (abandoned) {
-      // A send that was interrupted leaves its mark on the thread.
-      var _ = Thread.interrupted();
       disconnect();
-      throw new ClientException(
-          Kind.ABANDONED,
-          "not waiting any longer; the statement may still run: see 'mangonel jobs list'",
-          jobId,
-          e);
+      throw new ClientException(Kind.ABANDONED, "not waiting any longer" + MAY_RUN, jobId, e);
     }
   }
 
-  /** The tries of one exchange: every address once, then round after round until the time is up. */
-  private final class Patience {
-    private final Map<HostPort, Miss> misses = new LinkedHashMap<>();
-    private long brokenNs;
-    private long pauseMs = ClientLimits.PAUSE_MIN_MS;
-    private int failures;
-
-    long connectTimeoutMs() {
-      boolean othersUntried = failures + 1 < setup.addresses.size();
-      return othersUntried ? ClientLimits.CONNECT_BRIEFLY_MS : ClientLimits.CONNECT_TIMEOUT_MS;
+  /** Either ends a call as a broken connection does, after which it would be made again. */
+  private void endIfStopped(@Nullable FlightRuntimeException e, String jobId) {
+    if (closed || Thread.currentThread().isInterrupted()) {
+      String reason = closed ? "the client is closed" : "the thread is interrupted";
+      throw new ClientException(Kind.ABANDONED, reason + (mayHaveArrived ? MAY_RUN : ""), jobId, e);
     }
+  }
 
-    /** Returns when the next try is due; throws the failure when there is none. */
-    void use(FlightRuntimeException e, HostPort asked, Miss miss, String jobId) {
-      misses.put(asked, miss);
-      if (failures++ == 0) {
-        brokenNs = System.nanoTime();
-        if (contacted) {
-          announce("the scheduler at " + asked + " does not answer");
-        }
-      }
-      if (failures < setup.addresses.size()) {
-        return;
-      }
-      // A port at which a scheduler has answered may be another program's only for a moment.
-      boolean hopeless = !contacted && misses.values().stream().allMatch(Miss::foreign);
-      if (hopeless
-          || TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - brokenNs) >= setup.retryMs) {
-        throw new ClientException(Kind.UNREACHABLE, nobodyAnswers() + openWrite(), jobId, e);
-      }
-      if (!contacted && failures == setup.addresses.size()) {
-        announce(nobodyAnswers());
-      }
-      pause();
-    }
-
-    private String openWrite() {
-      Sent sent = running;
-      return sent != null && mayHaveArrived && StatementHead.writes(sent.statement)
-          ? " (the write may go on when one is back: see 'mangonel jobs list' before you repeat it)"
-          : "";
-    }
-
-    private String nobodyAnswers() {
-      return misses.entrySet().stream()
-          .map(tried -> tried.getValue().at(tried.getKey().toString()))
-          .collect(Collectors.joining(", ", "no scheduler answers at ", ""));
-    }
-
-    private void announce(String trouble) {
-      if (setup.retryMs > 0) {
-        String seconds = BigDecimal.valueOf(setup.retryMs, 3).stripTrailingZeros().toPlainString();
-        notices.accept(trouble + "; trying again for up to " + seconds + " s");
-      }
-    }
-
-    private void pause() {
-      try {
-        var _ = wakes.tryAcquire(pauseMs, TimeUnit.MILLISECONDS);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new ClientException(
-            Kind.ABANDONED, "interrupted while no scheduler was in reach", "", e);
-      }
-      pauseMs = Math.min(ClientLimits.PAUSE_MAX_MS, 2 * pauseMs);
-    }
+  private String openWrite() {
+    Sent sent = running;
+    return sent != null && mayHaveArrived && StatementHead.writes(sent.statement)
+        ? " (the write may go on when one is back: see 'mangonel jobs list' before you repeat it)"
+        : "";
   }
 
   private SchedulerLink connect() {
@@ -413,6 +437,9 @@ public final class ClientSession implements AutoCloseable {
     if (open == null) {
       open = newLink(setup.addresses.get(address));
       link = open;
+      if (closed) {
+        closeLink();
+      }
     }
     return open;
   }
@@ -423,9 +450,13 @@ public final class ClientSession implements AutoCloseable {
 
   /** The next exchange goes to the next address. */
   private void disconnect() {
+    address = (address + 1) % setup.addresses.size();
+    closeLink();
+  }
+
+  private void closeLink() {
     SchedulerLink open = link;
     link = null;
-    address = (address + 1) % setup.addresses.size();
     if (open != null) {
       open.close();
     }
@@ -452,9 +483,11 @@ public final class ClientSession implements AutoCloseable {
     if (open != null) {
       open.abandon();
     }
-    Thread sender = sending;
-    if (sender != null) {
-      sender.interrupt();
+    synchronized (sendingLock) {
+      if (sending != null) {
+        sending.interrupt();
+        sending = null;
+      }
     }
   }
 
@@ -519,15 +552,19 @@ public final class ClientSession implements AutoCloseable {
     return info != null && at.cancel(info);
   }
 
+  /** Ends the connection and all waiting for it. A later statement makes a new one. */
   @Override
   public void close() {
+    closed = true;
+    wakes.release();
     if (presence != null) {
       presence.close();
     }
     SchedulerLink open = link;
-    link = null;
-    if (open != null) {
-      open.close();
+    // A write that is planned again needs the session's definitions.
+    if (open != null && memory.isChanged() && unendedWrites.get() == 0) {
+      open.closeSession();
     }
+    closeLink();
   }
 }

@@ -14,6 +14,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.handler.ssl.NotSslRecordException;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
+import java.nio.file.attribute.FileTime;
 import java.security.cert.CertificateException;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
@@ -30,6 +31,8 @@ final class LinkChannel {
   private final String host;
   private final int port;
   private final boolean tls;
+  private final ClientLogin login;
+  private final Optional<FileTime> certified;
   private final ManagedChannel channel;
   private volatile long connectTimeoutMs = ClientLimits.CONNECT_TIMEOUT_MS;
   private volatile boolean everConnected;
@@ -37,6 +40,8 @@ final class LinkChannel {
 
   LinkChannel(String host, int port, ClientLogin login) {
     this.tls = login.usesTls();
+    this.login = login;
+    this.certified = login.certificateTime();
     this.host = host;
     this.port = port;
     channel =
@@ -55,6 +60,12 @@ final class LinkChannel {
     return channel;
   }
 
+  /** Whether the client's certificate was replaced after this channel had read it. */
+  boolean hasOldCertificate() {
+    Optional<FileTime> present = login.certificateTime();
+    return present.isPresent() && !present.equals(certified);
+  }
+
   boolean usesTls() {
     return tls;
   }
@@ -64,6 +75,15 @@ final class LinkChannel {
    * login waits for the state store, and a scheduler whose store is down is still there.
    */
   boolean answersWithoutLogin() {
+    return probe() != Status.Code.DEADLINE_EXCEEDED;
+  }
+
+  /** Returns whether a server answers in time, and not only a proxy in front of it. */
+  boolean answersProbe() {
+    return probe() == Status.Code.UNIMPLEMENTED;
+  }
+
+  private Status.Code probe() {
     var empty = ProtoUtils.marshaller(Empty.getDefaultInstance());
     var method =
         MethodDescriptor.newBuilder(empty, empty)
@@ -77,9 +97,9 @@ final class LinkChannel {
           CallOptions.DEFAULT.withDeadlineAfter(
               ClientLimits.PRESENCE_TIMEOUT_MS, TimeUnit.MILLISECONDS),
           Empty.getDefaultInstance());
-      return true;
+      return Status.Code.OK;
     } catch (StatusRuntimeException e) {
-      return e.getStatus().getCode() != Status.Code.DEADLINE_EXCEEDED;
+      return e.getStatus().getCode();
     }
   }
 

@@ -54,7 +54,7 @@ public final class LinkFailures {
     return has(e, ClientHeaders.ANSWERED);
   }
 
-  static boolean isCausedBy(FlightRuntimeException e, Class<? extends Throwable> kind) {
+  static boolean isCausedBy(RuntimeException e, Class<? extends Throwable> kind) {
     for (Throwable cause = e.getCause(); cause != null; cause = cause.getCause()) {
       if (kind.isInstance(cause)) {
         return true;

@@ -74,7 +74,7 @@ public final class QueryResult implements AutoCloseable {
     if (!more) {
       ended = true;
       closeStream();
-      session.left(key);
+      session.ended(key);
     }
     return more;
   }
@@ -103,6 +103,9 @@ public final class QueryResult implements AutoCloseable {
         open = link.batches(info);
         stream = open;
         seenRows = 0;
+        if (session.isUnwanted(key)) {
+          var _ = link.cancel(info);
+        }
       }
       while (open.next()) {
         VectorSchemaRoot root = open.root();
@@ -187,7 +190,7 @@ public final class QueryResult implements AutoCloseable {
   public void close() {
     closeStream();
     if (!ended) {
-      session.cancel(key);
+      Interrupts.deferring(() -> session.cancel(key));
     }
     session.left(key);
   }

@@ -1,5 +1,6 @@
 package io.mangonel.client;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.mangonel.wire.ArrowMemory;
 import io.mangonel.wire.AttachedRows;
 import io.mangonel.wire.ClientHeaders;
@@ -13,17 +14,19 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.apache.arrow.flight.Action;
 import org.apache.arrow.flight.CallHeaders;
 import org.apache.arrow.flight.CallOption;
 import org.apache.arrow.flight.CallOptions;
 import org.apache.arrow.flight.CancelFlightInfoRequest;
+import org.apache.arrow.flight.CloseSessionRequest;
 import org.apache.arrow.flight.FlightCallHeaders;
 import org.apache.arrow.flight.FlightClient;
 import org.apache.arrow.flight.FlightGrpcUtils;
@@ -60,7 +63,7 @@ public final class SchedulerLink implements AutoCloseable {
   private final FlightSqlClient sql;
   private final HostPort address;
   private final CallOption headers;
-  private final Set<Batches.Attached> attached = ConcurrentHashMap.newKeySet();
+  private final OpenAnswers answers = new OpenAnswers();
   private volatile @Nullable FlightStream receiving;
   private volatile boolean awaiting;
 
@@ -176,8 +179,8 @@ public final class SchedulerLink implements AutoCloseable {
     }
     var batches =
         new Batches.Attached(
-            info.getSchemaOptional().orElseThrow(), rows.get(), allocator, attached);
-    attached.add(batches);
+            info.getSchemaOptional().orElseThrow(), rows.get(), allocator, answers);
+    answers.add(batches, batches.root()::close);
     return batches;
   }
 
@@ -185,6 +188,7 @@ public final class SchedulerLink implements AutoCloseable {
   public FlightStream open(FlightInfo info) {
     channel.awaitConnection();
     FlightStream stream = sql.getStream(info.getEndpoints().getFirst().getTicket(), headers);
+    answers.add(stream, () -> drain(stream));
     receiving = stream;
     return stream;
   }
@@ -192,16 +196,34 @@ public final class SchedulerLink implements AutoCloseable {
   /** Ends what {@link #open} opened. */
   public void close(FlightStream stream) {
     receiving = null;
+    answers.close(stream);
+  }
+
+  /**
+   * An interrupt would end Flight's close halfway, and one that came earlier can make it endless.
+   */
+  private void drain(FlightStream stream) {
+    var closing =
+        new FutureTask<>(
+            () -> {
+              stream.close();
+              return stream;
+            });
+    Thread.startVirtualThread(closing);
     try {
-      stream.close();
-    } catch (Exception e) {
-      throw new IllegalStateException("cannot close a stream from " + address, e);
+      var _ =
+          Uninterruptibles.getUninterruptibly(
+              closing, ClientLimits.DRAIN_MAX_MS, TimeUnit.MILLISECONDS);
+    } catch (ExecutionException e) {
+      throw new IllegalStateException("cannot close a stream from " + address, e.getCause());
+    } catch (TimeoutException endless) {
+      closing.cancel(true);
     }
   }
 
   /** Waits for the next batch of what {@link #open} opened. */
   boolean next(FlightStream stream) {
-    return awaited(stream::next);
+    return answers.next(stream, () -> awaited(() -> Interrupts.keeping(stream::next)));
   }
 
   /**
@@ -281,7 +303,7 @@ public final class SchedulerLink implements AutoCloseable {
         }
       }
     } finally {
-      close(stream);
+      drain(stream);
     }
     return tables;
   }
@@ -336,13 +358,31 @@ public final class SchedulerLink implements AutoCloseable {
     }
   }
 
+  /** Has the scheduler forget the session, if it answers within a short time. */
+  void closeSession() {
+    var brief = CallOptions.timeout(ClientLimits.CANCEL_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+    try {
+      Interrupts.deferring(() -> sql.closeSession(new CloseSessionRequest(), headers, brief));
+    } catch (RuntimeException e) {
+      // The caller's source of tokens may be closed already.
+      LOG.debug("the session is left to expire at {}", address, e);
+    }
+  }
+
+  /** Ends all calls. Rows that another thread may be reading are freed with their answer. */
   @Override
   public void close() {
+    channel.grpc().shutdownNow();
+    answers.closeAll(() -> Interrupts.deferring(this::end));
+  }
+
+  private void end() {
     try {
-      attached.forEach(Batches::close);
       sql.close();
       flight.close();
       ArrowMemory.close(allocator);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     } catch (Exception e) {
       // All answers were read, so it is of no use to the caller to fail for it.
       LOG.warn("the connection to {} did not end cleanly", address, e);

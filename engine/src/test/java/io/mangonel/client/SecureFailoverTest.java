@@ -47,4 +47,26 @@ class SecureFailoverTest {
       assertThat(cluster.file("audit.jsonl")).isEmptyFile();
     }
   }
+
+  @Test
+  @SuppressWarnings("try") // A closed client connects anew.
+  void aRenewedCertificateTakesThePlaceOfOneThatHasExpired() throws Exception {
+    try (var cluster = new SecureCluster(directory);
+        var client =
+            MangonelClient.connect(
+                cluster.address(0),
+                MangonelClient.Options.DEFAULTS,
+                cluster.certified("bob", 3_600))) {
+      // The first call of a cold cluster may take longer than the certificate lives.
+      assertThat(client.execute("SELECT 1").readAll()).hasSize(1);
+      client.close();
+      var _ = cluster.certified("bob", 6);
+      assertThat(client.execute("SELECT 1").readAll()).hasSize(1);
+      await()
+          .atMost(SecureCluster.WAIT)
+          .untilAsserted(() -> assertThatThrownBy(() -> client.execute("SELECT 1").close()));
+      var _ = cluster.certified("bob", 3_600);
+      assertThat(client.execute("SELECT 1").readAll()).hasSize(1);
+    }
+  }
 }

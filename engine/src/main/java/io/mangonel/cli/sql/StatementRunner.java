@@ -40,10 +40,11 @@ public final class StatementRunner implements AutoCloseable {
       Output output,
       Screen screen,
       PrintStream err) {
-    this.session = new StatementSession(addresses, login, settings, retryMs, this::notice);
     this.output = output;
     this.screen = screen;
     this.err = err;
+    // It comes last, because it may have a notice at once.
+    this.session = new StatementSession(addresses, login, settings, retryMs, this::notice);
   }
 
   public StatementSession session() {
