@@ -52,13 +52,17 @@ final class SharedPaths {
         : Optional.empty();
   }
 
-  /** Checks that a scheduler sees the hidden directory that an attempt has just made. */
-  Optional<Failure> beforeWriting(TaskAttemptId id, WriteTarget target) {
-    List<PathState> there = scheduler.apply(id, List.of(target.parent(), staged(id, target)));
+  /**
+   * Checks that a scheduler sees the hidden directory that an attempt has just made.
+   *
+   * @param own the attempt's directory; the job's may be one that another executor has made
+   */
+  Optional<Failure> beforeWriting(TaskAttemptId id, WriteTarget target, Path own) {
+    List<PathState> there = scheduler.apply(id, List.of(target.parent(), own.toString()));
     // The end of the job removes the directory for everybody.
     if (there.size() < 2
         || there.getLast() != PathState.MISSING
-        || directories.state(staged(id, target)) == PathState.MISSING) {
+        || directories.state(own.toString()) == PathState.MISSING) {
       return Optional.empty();
     }
     String problem =

@@ -307,8 +307,7 @@ public final class TaskRunner {
         && plan.output() instanceof StageOutput.Write write
         && !write.target().inStore()) {
       try {
-        var _ = stagedDirectory(run.id, write);
-        unseen = shared.beforeWriting(run.id, write.target());
+        unseen = shared.beforeWriting(run.id, write.target(), stagedDirectory(run.id, write));
       } catch (RefusedException refused) {
         return failed(FailureClassifier.ofRefusal(refused));
       }

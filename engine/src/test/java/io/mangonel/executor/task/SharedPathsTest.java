@@ -1,0 +1,48 @@
+package io.mangonel.executor.task;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mangonel.core.task.Failure;
+import io.mangonel.core.task.JobId;
+import io.mangonel.core.task.TaskAttemptId;
+import io.mangonel.executor.write.Staging;
+import io.mangonel.planner.source.DataDirectories;
+import io.mangonel.planner.stage.WriteTarget;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Rule T19 for a write of several tasks, where an executor has another directory under the name.
+ */
+class SharedPathsTest {
+  @TempDir Path here;
+  @TempDir Path there;
+
+  @Test
+  void theDirectoryThatAnotherTaskHasMadeProvesNothing() throws IOException {
+    var id = new TaskAttemptId(new JobId("j"), 1, 0, 1, 1, Plans.SCHEDULER, 0);
+    var target =
+        new WriteTarget(here + "/out", true, WriteTarget.IfExists.APPEND, here.toString(), "csv");
+    Path own = Files.createDirectories(Staging.root(target, id.job()).resolve("own"));
+    Path ownThere = there.resolve(here.relativize(own));
+    Files.createDirectories(ownThere.resolveSibling("other"));
+    Files.writeString(there.resolve("a.csv"), "n\n1\n");
+    var scheduler = new DataDirectories(List.of(there));
+    var shared =
+        new SharedPaths(
+            new DataDirectories(List.of(here)),
+            (_, paths) ->
+                paths.stream()
+                    .map(path -> scheduler.state(path.replace(here.toString(), there.toString())))
+                    .toList());
+
+    assertThat(shared.beforeWriting(id, target, own))
+        .containsInstanceOf(Failure.Inaccessible.class);
+    Files.createDirectory(ownThere);
+    assertThat(shared.beforeWriting(id, target, own)).isEmpty();
+  }
+}
