@@ -13,6 +13,7 @@ import io.mangonel.planner.bind.StatementContext;
 import io.mangonel.planner.iceberg.AttachedNames;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.names.Definition;
+import io.mangonel.planner.names.Definitions;
 import io.mangonel.planner.source.FileFormats;
 import io.mangonel.planner.stage.StageInput;
 import io.mangonel.planner.text.DefinitionKind;
@@ -95,11 +96,14 @@ final class CatalogQuestions implements AutoCloseable {
         || !(view.looksAtFiles() || view.createSql().contains("://") || ofTable)) {
       return List.of();
     }
-    // All sessions share the answer, so no session's settings apply.
+    // All sessions share the answer, so no session's settings or temporary namesakes apply.
     var shared =
         new StatementContext(
             new TreeMap<>(),
-            context.definitions(),
+            view.temporary() || context.definitions().stream().noneMatch(Definition::temporary)
+                ? context.definitions()
+                : Definitions.of(
+                    context.definitions().stream().filter(each -> !each.temporary()).toList()),
             context.workingDirectory(),
             context.submittedAtMs(),
             context.access());

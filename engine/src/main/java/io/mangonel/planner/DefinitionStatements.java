@@ -1,5 +1,6 @@
 package io.mangonel.planner;
 
+import io.mangonel.planner.bind.Binding;
 import io.mangonel.planner.bind.Binding.Bound;
 import io.mangonel.planner.bind.Binding.Invalid;
 import io.mangonel.planner.bind.DefinitionBinder;
@@ -9,7 +10,6 @@ import io.mangonel.planner.database.Variables;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.names.Definition;
 import io.mangonel.planner.names.DefinitionSet;
-import io.mangonel.planner.stage.EngineSettings;
 import io.mangonel.planner.text.DefinitionKind;
 import io.mangonel.planner.text.ErrorText;
 import io.mangonel.planner.text.StatementHead;
@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /** CREATE of schemas, views and macros, and USE: checked against what there is. */
 final class DefinitionStatements {
+  private static final String TEMPORARY = "temp";
   private static final Set<String> RESERVED =
       Set.of("temp", "memory", "system", "information_schema", "pg_catalog", "files");
 
@@ -79,7 +80,7 @@ final class DefinitionStatements {
     if (schema.isEmpty()) {
       return noSchema(head.schema());
     }
-    return switch (binder.bind(body, Planner.context(request, request.definitions()))) {
+    return switch (head.temporary() ? boundFor(request, body) : boundIn(schema.get(), body)) {
       case Invalid invalid -> rejected(invalid.message(), invalid.range(), head.bodyStart());
       case Bound bound -> {
         String columns = head.columns() == null ? namesWithDatabase(bound) : head.columns();
@@ -95,6 +96,20 @@ final class DefinitionStatements {
         yield checked(withReading(view), head.orReplace(), head.ifNotExists());
       }
     };
+  }
+
+  /** A shared view finds names in its own schema, but its macros do in their caller's. */
+  private Binding boundIn(String schema, String body) {
+    Binding own = boundFor(request.withSetting(SessionSettings.SCHEMA, schema), body);
+    return own instanceof Invalid
+            && !schema("").equals(Optional.of(schema))
+            && boundFor(request, body) instanceof Bound fromHere
+        ? fromHere
+        : own;
+  }
+
+  private Binding boundFor(PlanRequest asker, String body) {
+    return binder.bind(body, Planner.context(asker, asker.definitions()));
   }
 
   /**
@@ -114,7 +129,7 @@ final class DefinitionStatements {
    * made with.
    */
   private String withDivision(String sql) {
-    if (!Boolean.parseBoolean(request.settings().get(EngineSettings.INTEGER_DIVISION))) {
+    if (!SessionSettings.truncates(request.settings())) {
       return sql;
     }
     SortedSet<Integer> slashes =
@@ -228,7 +243,9 @@ final class DefinitionStatements {
             head.name(),
             "CREATE TYPE " + name + " AS " + body,
             head.temporary());
-    return (head.orReplace() ? inUse(head.schema(), head.name()) : Optional.<PlanResult>empty())
+    return (head.orReplace()
+            ? inUse(head.temporary() ? TEMPORARY : schema.get(), head.name())
+            : Optional.<PlanResult>empty())
         .orElseGet(() -> checked(type, head.orReplace(), head.ifNotExists()));
   }
 
@@ -250,8 +267,13 @@ final class DefinitionStatements {
 
   /** Why a type cannot go: others are made of it. */
   private Optional<PlanResult> inUse(String schema, String name) {
-    List<String> dependents =
-        definitions.typesMadeOf(schema, name, Planner.context(request, request.definitions()));
+    // A query takes a temporary type also under the name of main, which a change does not.
+    boolean shared = !schema.isEmpty() && !schema.equalsIgnoreCase(TEMPORARY);
+    List<Definition> seen =
+        request.definitions().stream()
+            .filter(each -> !(shared && each.temporary() && each.name().equalsIgnoreCase(name)))
+            .toList();
+    List<String> dependents = definitions.typesMadeOf(schema, name, Planner.context(request, seen));
     return dependents.isEmpty()
         ? Optional.empty()
         : Optional.of(

@@ -204,7 +204,7 @@ public final class Planner implements AutoCloseable {
       case StatementHead.Setting setting ->
           SettingStatements.isSchema(setting)
               ? useSetting(request, setting)
-              : SettingStatements.plan(binder, setting, request.settings());
+              : SettingStatements.plan(binder, setting, request);
       case StatementHead.Other other -> other(request, other);
     };
   }

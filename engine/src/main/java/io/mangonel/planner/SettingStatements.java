@@ -1,5 +1,7 @@
 package io.mangonel.planner;
 
+import io.mangonel.planner.bind.Binding.Invalid;
+import io.mangonel.planner.bind.DefinitionBinder;
 import io.mangonel.planner.bind.StatementBinder;
 import io.mangonel.planner.bind.StatementBinder.Rows;
 import io.mangonel.planner.bind.StatementBinder.SettingValue;
@@ -20,6 +22,7 @@ import java.util.SortedMap;
 /** SET and RESET. */
 final class SettingStatements {
   private static final String SHOW = "SHOW";
+  private static final String SELECT = "SELECT ";
 
   private SettingStatements() {}
 
@@ -30,8 +33,8 @@ final class SettingStatements {
         && SessionSettings.isSchema(statement.name());
   }
 
-  static PlanResult plan(
-      StatementBinder binder, Setting statement, SortedMap<String, String> settings) {
+  static PlanResult plan(StatementBinder binder, Setting statement, PlanRequest request) {
+    SortedMap<String, String> settings = request.settings();
     if (statement.global()) {
       return new PlanResult.Rejected(
           "SET GLOBAL is not possible: a setting belongs to a session. Write SET "
@@ -43,7 +46,7 @@ final class SettingStatements {
       String expression = statement.value();
       return expression == null
           ? new PlanResult.Set(name, null)
-          : result(name, binder.evaluateVariable(wordAsText(expression), settings));
+          : variable(binder, name, wordAsText(expression), request);
     }
     Optional<String> name = SessionSettings.canonicalName(statement.name());
     if (name.isEmpty()) {
@@ -64,6 +67,26 @@ final class SettingStatements {
     return values.isEmpty()
         ? result(name.get(), binder.evaluateSetting(name.get(), expression, settings))
         : oneOf(name.get(), expression, values);
+  }
+
+  /** The planner's own DuckDB would look for a relative path in the server's directory. */
+  private static PlanResult variable(
+      StatementBinder binder, String name, String expression, PlanRequest request) {
+    String query = SELECT + expression;
+    if (Tokens.of(expression).stream().noneMatch(token -> token.is("FROM"))
+        || binder.syntaxError(query).isPresent()) {
+      return result(name, binder.evaluateVariable(expression, request.settings()));
+    }
+    var absolute =
+        new DefinitionBinder(binder)
+            .absolute(query, Planner.context(request, request.definitions()));
+    Invalid refused = absolute.invalid();
+    return refused != null
+        ? new PlanResult.Rejected(refused.message())
+        : result(
+            name,
+            binder.evaluateVariable(
+                absolute.text().substring(SELECT.length()), request.settings()));
   }
 
   /**

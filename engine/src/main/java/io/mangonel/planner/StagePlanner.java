@@ -241,7 +241,7 @@ final class StagePlanner {
   }
 
   private static JoinMode joinMode(PlanRequest request) {
-    return switch (request.settings().getOrDefault(SessionSettings.JOIN_MODE, "auto")) {
+    return switch (SessionSettings.joinMode(request.settings())) {
       case "hash" -> JoinMode.HASH;
       case "broadcast" -> JoinMode.BROADCAST;
       default -> JoinMode.AUTO;

@@ -137,6 +137,10 @@ class IcebergCatalogTest {
         ADMIN,
         "CREATE SECRET s (TYPE s3, ENDPOINT 'http://localhost', USE_SSL true)",
         "without http://");
+    refuses(ADMIN, "FROM iceberg_snapshots(lake.sales.orders, ref = 'main')", "by WHERE");
+    refuses(ADMIN, "CREATE SECRET s (TYPE iceberg, TOKEN 'a', CLIENT_SECRET 'b')", "either TOKEN");
+    refuses(ADMIN, catalog.attach("other", ", READ_ONLY"), "given twice");
+    refuses(ADMIN, catalog.attach("other", ", SECRET"), "needs the name");
     cluster.admin(
         "CREATE SECRET s (TYPE s3, URL_STYLE 'PATH', SCOPE 's3://none')", "DROP SECRET s");
   }

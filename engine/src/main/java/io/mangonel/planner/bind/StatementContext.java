@@ -6,6 +6,7 @@ import io.mangonel.planner.names.DefinitionSet;
 import io.mangonel.planner.names.Definitions;
 import io.mangonel.planner.names.NeededDefinition;
 import io.mangonel.planner.source.ShadowTables.Shadow;
+import io.mangonel.planner.text.DefinitionKind;
 import io.mangonel.rights.Access;
 import java.util.List;
 import java.util.SortedMap;
@@ -40,9 +41,16 @@ public record StatementContext(
         settings, definitions, workingDirectory, submittedAtMs, access, found);
   }
 
-  /** Where names without a schema are looked up. */
+  /** Where names without a schema are looked up, as its creator wrote it. */
   String currentSchema() {
-    return settings.getOrDefault(SessionSettings.SCHEMA, Definition.MAIN);
+    String named = settings.getOrDefault(SessionSettings.SCHEMA, Definition.MAIN);
+    return named.equalsIgnoreCase(Definition.MAIN)
+        ? Definition.MAIN
+        : definitions.named(named).stream()
+            .filter(each -> each.kind() == DefinitionKind.SCHEMA)
+            .map(Definition::name)
+            .findFirst()
+            .orElse(named);
   }
 
   Prepared.Names names(DefinitionSet all, List<NeededDefinition> needed) {

@@ -87,12 +87,15 @@ public final class TableOpener {
   String report(FileCall call, StatementContext context, SeenVersions seen) {
     try {
       TableOptions options = icebergOptions(call, context);
+      boolean listsAll = call.function().equals("iceberg_snapshots");
+      if (listsAll && OF_SNAPSHOT.stream().anyMatch(options.values()::containsKey)) {
+        throw new TableException(
+            "iceberg_snapshots lists all snapshots: choose among them by WHERE");
+      }
       IcebergTable table =
           iceberg(call, options, context)
               .asFirstSeen(seen.iceberg(), options.get("version").orElse(""));
-      return call.function().equals("iceberg_snapshots")
-          ? table.snapshotsSql()
-          : chosen(table, options).entriesSql();
+      return listsAll ? table.snapshotsSql() : chosen(table, options).entriesSql();
     } catch (IOException | RuntimeException failed) {
       throw TableException.of(String.join(".", call.patterns()), failed);
     }

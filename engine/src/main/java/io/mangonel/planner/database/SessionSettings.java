@@ -64,6 +64,9 @@ public final class SessionSettings {
 
   private static final Pattern TIMEOUT = Pattern.compile("[0-9]{1,15}");
 
+  /** The texts that DuckDB casts to true. */
+  private static final Pattern TRUE = Pattern.compile("(?i)t|true|y|yes|1");
+
   private SessionSettings() {}
 
   /** The setting's name as DuckDB or we spell it; empty when a session may not set it. */
@@ -88,7 +91,7 @@ public final class SessionSettings {
   /** The value of one of our settings, by any spelling of its name; empty for another name. */
   public static Optional<String> valueOfOurs(String name, SortedMap<String, String> settings) {
     return switch (name.toLowerCase(Locale.ROOT)) {
-      case JOIN_MODE -> Optional.of(settings.getOrDefault(JOIN_MODE, "auto"));
+      case JOIN_MODE -> Optional.of(joinMode(settings));
       case FILE_READING -> Optional.of(settings.getOrDefault(FILE_READING, "auto"));
       case STATEMENT_TIMEOUT -> Optional.of(settings.getOrDefault(STATEMENT_TIMEOUT, "0"));
       default -> Optional.empty();
@@ -154,6 +157,9 @@ public final class SessionSettings {
             result.put(name, value);
           }
         });
+    if (truncates(settings)) {
+      result.put(EngineSettings.INTEGER_DIVISION, "true"); // Executors look for this spelling.
+    }
     return result;
   }
 
@@ -175,5 +181,40 @@ public final class SessionSettings {
 
   private static String variable(String name) {
     return Sql.identifier(name.substring(VARIABLE_PREFIX.length()));
+  }
+
+  /**
+   * Returns settings that a client has sent beside a statement, under the names that {@code SET}
+   * stores. The values keep their spelling, by which all versions know a statement that is resent.
+   */
+  public static SortedMap<String, String> asSet(SortedMap<String, String> sent) {
+    var settings = new TreeMap<String, String>();
+    sent.forEach(
+        (name, value) ->
+            settings.put(isSchema(name) ? SCHEMA : canonicalName(name).orElse(name), value));
+    return settings;
+  }
+
+  /** Returns whether {@code /} divides integers without a fraction. */
+  public static boolean truncates(SortedMap<String, String> settings) {
+    return TRUE.matcher(settings.getOrDefault(EngineSettings.INTEGER_DIVISION, "")).matches();
+  }
+
+  public static String joinMode(SortedMap<String, String> settings) {
+    return settings.getOrDefault(JOIN_MODE, "auto").toLowerCase(Locale.ROOT);
+  }
+
+  /** Returns why a setting that is sent beside a statement has no effect; empty if it has one. */
+  public static Optional<String> whyIgnored(String name, String value) {
+    Optional<String> known = canonicalName(name);
+    if (known.isEmpty()) {
+      return isSchema(name) || isVariable(name)
+          ? Optional.empty()
+          : Optional.of("the settings are " + SCHEMA + ", " + allowedNames());
+    }
+    List<String> values = valuesOf(known.get());
+    return values.isEmpty() || values.contains(value.toLowerCase(Locale.ROOT))
+        ? Optional.empty()
+        : Optional.of("its values are " + String.join(", ", values));
   }
 }

@@ -67,9 +67,14 @@ public record Attachment(
             "ATTACH does not take %s; its options are %s. Credentials belong in CREATE SECRET"
                 .formatted(option, String.join(", ", OPTIONS)));
       }
-      options.put(
-          option,
-          !tokens.isEmpty() && tokens.getFirst().isName() ? tokens.removeFirst().value() : "");
+      String value =
+          !tokens.isEmpty() && tokens.getFirst().isName() ? tokens.removeFirst().value() : "";
+      if (options.put(option, value) != null) {
+        throw new TableException("the option " + option + " is given twice");
+      }
+      if (option.equals("SECRET") && value.isEmpty()) {
+        throw new TableException("SECRET needs the name of a secret");
+      }
     }
     String endpoint = options.getOrDefault("ENDPOINT", "").replaceFirst("/+$", "");
     String tokenServer = options.getOrDefault("OAUTH2_SERVER_URI", endpoint + "/v1/oauth/tokens");

@@ -62,7 +62,7 @@ final class RestCalls {
   /** An answer, whose body is missing if it is not JSON. */
   record Response(int status, JsonNode body) {}
 
-  private record Bearer(String token, long renewAtNs) {}
+  private record Bearer(String token, long renewAtNs, long endsAtNs) {}
 
   private final Attachment attachment;
   private final Map<String, String> secret;
@@ -208,28 +208,43 @@ final class RestCalls {
     }
     Bearer known = bearer;
     if (known == null || System.nanoTime() - known.renewAtNs >= 0) {
-      String form =
-          "grant_type=client_credentials&client_id=%s&client_secret=%s&scope=%s"
-              .formatted(
-                  encoded(option("client_id")),
-                  encoded(option("client_secret")),
-                  encoded(secret.getOrDefault("oauth2_scope", "PRINCIPAL_ROLE:ALL")));
-      JsonNode granted =
-          require(
-              send(
-                  HttpRequest.newBuilder(tokenServer())
-                      .header("Content-Type", "application/x-www-form-urlencoded")
-                      .POST(HttpRequest.BodyPublishers.ofString(form))
-                      .build()),
-              "the login");
-      known =
-          new Bearer(
-              granted.path("access_token").asText(),
-              System.nanoTime()
-                  + TimeUnit.SECONDS.toNanos(granted.path("expires_in").asLong(TOKEN_SECONDS)) / 2);
+      known = renewed(known);
       bearer = known;
     }
     return known.token;
+  }
+
+  /** While the token server is out of reach, a token is used to its end. */
+  private Bearer renewed(@Nullable Bearer old) throws IOException {
+    try {
+      return granted();
+    } catch (IOException away) {
+      long leftNs = old == null ? 0 : old.endsAtNs - System.nanoTime();
+      if (old == null || leftNs <= 0 || away instanceof InterruptedIOException) {
+        throw away;
+      }
+      return new Bearer(old.token, old.endsAtNs - leftNs / 2, old.endsAtNs);
+    }
+  }
+
+  private Bearer granted() throws IOException {
+    String form =
+        "grant_type=client_credentials&client_id=%s&client_secret=%s&scope=%s"
+            .formatted(
+                encoded(option("client_id")),
+                encoded(option("client_secret")),
+                encoded(secret.getOrDefault("oauth2_scope", "PRINCIPAL_ROLE:ALL")));
+    JsonNode granted =
+        require(
+            send(
+                HttpRequest.newBuilder(tokenServer())
+                    .header("Content-Type", "application/x-www-form-urlencoded")
+                    .POST(HttpRequest.BodyPublishers.ofString(form))
+                    .build()),
+            "the login");
+    long nowNs = System.nanoTime();
+    long lifeNs = TimeUnit.SECONDS.toNanos(granted.path("expires_in").asLong(TOKEN_SECONDS));
+    return new Bearer(granted.path("access_token").asText(), nowNs + lifeNs / 2, nowNs + lifeNs);
   }
 
   /**

@@ -24,9 +24,9 @@ public final class RestCatalog {
   private final RestCalls calls;
   private final Map<String, String> config = new HashMap<>();
 
-  RestCatalog(Attachment attachment, Map<String, String> secret) throws IOException {
+  RestCatalog(Attachment attachment, RestCalls calls) throws IOException {
     this.attachment = attachment;
-    this.calls = new RestCalls(attachment, secret);
+    this.calls = calls;
     String warehouse = attachment.warehouse();
     JsonNode answer =
         calls.require(

@@ -19,20 +19,17 @@ public final class RestCatalogs {
 
   private record Key(String attach, Map<String, String> secret) {}
 
-  private record Known(RestCatalog catalog, long sinceNs) {}
+  private record Known(RestCatalog catalog, RestCalls calls, long sinceNs) {}
 
   private final LruCache<Key, Known> known = new LruCache<>(IDENTITIES_MAX);
 
   /** Returns a catalogue under its shared identity if it has one, else under the user's. */
   public RestCatalog of(Attachment attachment, Access access) throws IOException {
     var key = new Key(attachment.sql(), secret(attachment, access));
-    Known found =
-        known
-            .get(key)
-            .filter(each -> System.nanoTime() - each.sinceNs < CONFIGURATION_NS)
-            .orElse(null);
-    if (found == null) {
-      found = new Known(new RestCatalog(attachment, key.secret), System.nanoTime());
+    Known found = known.get(key).orElse(null);
+    if (found == null || System.nanoTime() - found.sinceNs >= CONFIGURATION_NS) {
+      RestCalls calls = found == null ? new RestCalls(attachment, key.secret) : found.calls;
+      found = new Known(new RestCatalog(attachment, calls), calls, System.nanoTime());
       known.put(key, found);
     }
     return found.catalog;

@@ -17,8 +17,8 @@ import java.util.regex.Pattern;
  * A {@code SET VARIABLE} whose expression reads rows or definitions, so that a job finds its value.
  *
  * @param query makes of the statement the query of the value, as a literal
- * @param namesDefinition whether it may need a view, macro, type or the current schema, which only
- *     a query sees
+ * @param namesDefinition whether it may need a view, macro, type, the current schema or the user,
+ *     which only a query sees
  */
 public record OpenVariable(String name, TextEdits query, boolean namesDefinition) {
   /** It explains the query in lists of jobs. */
@@ -28,6 +28,10 @@ public record OpenVariable(String name, TextEdits query, boolean namesDefinition
   private static final List<String> SESSION =
       List.of("CURRENT_SCHEMA", "CURRENT_SCHEMAS", "CURRENT_DATABASE", "CURRENT_CATALOG");
 
+  /** Behind a login, these are macros that only a query gets. */
+  private static final List<String> USER =
+      List.of("CURRENT_USER", "SESSION_USER", "CURRENT_ROLE", "USER", "HAS_ROLE", "PG_HAS_ROLE");
+
   private static final Pattern KEYWORD =
       Pattern.compile("\\bvariable\\b", Pattern.CASE_INSENSITIVE);
 
@@ -36,7 +40,10 @@ public record OpenVariable(String name, TextEdits query, boolean namesDefinition
     return KEYWORD.matcher(sql).find();
   }
 
-  public static Optional<OpenVariable> of(String sql, List<Definition> definitions) {
+  /**
+   * @param login whether the statement has a user
+   */
+  public static Optional<OpenVariable> of(String sql, List<Definition> definitions, boolean login) {
     if (!mayBe(sql) || !(StatementHead.of(sql) instanceof StatementHead.Setting set)) {
       return Optional.empty();
     }
@@ -46,7 +53,9 @@ public record OpenVariable(String name, TextEdits query, boolean namesDefinition
     }
     List<Token> tokens = Tokens.of(value);
     Definitions known = Definitions.of(definitions);
-    boolean asksSession = tokens.stream().anyMatch(token -> SESSION.stream().anyMatch(token::is));
+    boolean asksSession =
+        tokens.stream().anyMatch(token -> SESSION.stream().anyMatch(token::is))
+            || (login && tokens.stream().anyMatch(token -> USER.stream().anyMatch(token::is)));
     boolean names =
         tokens.size() > 1
             && tokens.stream()

@@ -1,5 +1,6 @@
 package io.mangonel.planner.postgres;
 
+import com.google.common.base.Ascii;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.mangonel.planner.names.Definition;
@@ -12,7 +13,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -113,7 +113,7 @@ public final class ViewColumns {
       return granted.isEmpty()
           ? found.known.columns
           : found.known.columns.stream()
-              .filter(column -> granted.contains(column.name().toLowerCase(Locale.ROOT)))
+              .filter(column -> granted.contains(Ascii.toLowerCase(column.name())))
               .toList();
     }
   }

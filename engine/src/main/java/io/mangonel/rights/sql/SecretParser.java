@@ -67,6 +67,9 @@ final class SecretParser {
       require(
           scopes.isEmpty(),
           "a secret of type iceberg has no SCOPE: name its catalogue by ENDPOINT");
+      require(
+          !options.containsKey("token") || !options.containsKey("client_secret"),
+          "give either TOKEN, or CLIENT_ID and CLIENT_SECRET");
     } else {
       checkStore(options, scopes, type.equals("s3") ? "s3://" : "gs://");
     }

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -51,6 +52,12 @@ public final class TestCatalog implements AutoCloseable {
    * one.
    */
   public final Set<String> tokens = ConcurrentHashMap.newKeySet();
+
+  /** The life of a new token; with 0, the token server is down. */
+  public volatile int tokenSeconds = 3_600;
+
+  /** How many logins came while it was down. */
+  public final AtomicInteger refusedLogins = new AtomicInteger();
 
   /** The tokens with which tables were loaded, in order. */
   public final List<String> loads = new CopyOnWriteArrayList<>();
@@ -136,6 +143,10 @@ public final class TestCatalog implements AutoCloseable {
   private ObjectNode answer(HttpExchange exchange) throws IOException {
     String path = exchange.getRequestURI().getRawPath().substring(1);
     if (path.equals("v1/oauth/tokens")) {
+      if (tokenSeconds == 0) {
+        refusedLogins.incrementAndGet();
+        throw new IllegalStateException("the token server is down");
+      }
       var form =
           RESTUtil.decodeFormData(
               new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
@@ -153,7 +164,7 @@ public final class TestCatalog implements AutoCloseable {
       }
       String token = "issued-" + UUID.randomUUID();
       tokens.add(token);
-      return json.createObjectNode().put("access_token", token).put("expires_in", 3_600);
+      return json.createObjectNode().put("access_token", token).put("expires_in", tokenSeconds);
     }
     String token =
         String.valueOf(exchange.getRequestHeaders().getFirst("Authorization"))
