@@ -58,6 +58,11 @@ public record ScramVerifier(int iterations, Bytes salt, Bytes storedKey, Bytes s
         ITERATIONS, Bytes.of(Arrays.copyOf(salt, SALT_BYTES)), randomKey(), randomKey());
   }
 
+  /** Returns a hash against which a guess takes as long as against a verifier. */
+  public static byte[] slowHash(String text, byte[] salt) {
+    return salted(text.toCharArray(), salt, ITERATIONS);
+  }
+
   static Bytes randomKey() {
     return Bytes.of(ScramFunctions.salt(32, RANDOM));
   }

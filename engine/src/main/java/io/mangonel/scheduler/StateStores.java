@@ -9,9 +9,12 @@ import io.mangonel.state.etcd.EtcdStateBackend;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Opens the store that a configuration names. */
 public final class StateStores {
+  private static final Logger LOG = LoggerFactory.getLogger(StateStores.class);
   private static final String ROCKSDB_PREFIX = "rocksdb:";
   private static final String ETCD_PREFIX = "etcd:";
 
@@ -38,7 +41,11 @@ public final class StateStores {
       }
       if (state.startsWith(ETCD_PREFIX)) {
         var endpoints = EtcdAccess.endpoints(state.substring(ETCD_PREFIX.length()));
-        return new Opened(EtcdStateBackend.open(new EtcdAccess(endpoints, config.etcd())), true);
+        var access = new EtcdAccess(endpoints, config.etcd());
+        if (access.ignoresTlsFiles()) {
+          LOG.warn("the TLS files for etcd are not used, and nothing is encrypted: write https://");
+        }
+        return new Opened(EtcdStateBackend.open(access), true);
       }
     } catch (StateException | IllegalArgumentException e) {
       throw new IOException(e.getMessage(), e);

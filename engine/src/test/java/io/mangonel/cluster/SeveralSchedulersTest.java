@@ -313,6 +313,28 @@ class SeveralSchedulersTest {
     await().atMost(BOUND).until(() -> !isKept(read));
   }
 
+  @Test
+  @Tag(EXPIRES)
+  void aResultThatIsReadIsKeptByItsHeir() throws IOException {
+    SchedulerServer owner = schedulers.removeFirst();
+    while (schedulers.size() > 1) {
+      schedulers.removeLast().close();
+    }
+    SchedulerServer heir = schedulers.getFirst();
+    JobId read = submit(owner, LARGE, null);
+    await().atMost(BOUND).until(() -> isEnded(owner, read));
+    try (ResultStream result = value(heir.queries().openResult(read, ANSWER_MS))) {
+      owner.close();
+      for (String alias : List.of(" t", " u")) {
+        JobId later = submit(heir, LARGE + alias, null);
+        await().atMost(BOUND).until(() -> isEnded(heir, later) && !isKept(later));
+      }
+      assertThat(isKept(read)).isTrue();
+      assertThat(Rows.of(List.of("i", "text"), result.arrow()).values()).hasSize(200_000);
+    }
+    await().atMost(BOUND).until(() -> !isKept(read));
+  }
+
   private static boolean isEnded(SchedulerServer owner, JobId job) {
     return value(owner.queries().job(job)).summary().state() == JobState.COMPLETED;
   }

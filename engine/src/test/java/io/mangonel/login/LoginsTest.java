@@ -582,6 +582,20 @@ class LoginsTest {
   }
 
   @Test
+  void aLoginThatHasEndedRunsNoMoreStatementsOfItsMessage() throws Exception {
+    cluster.run("root", "CREATE USER max SUPERUSER PASSWORD 'of max'");
+    var options = new Properties();
+    options.setProperty("preferQueryMode", "simple");
+    try (var connection = cluster.postgres("max", "of max", "", options);
+        var statement = connection.createStatement()) {
+      assertThatThrownBy(
+              () -> statement.execute("ALTER USER max PASSWORD 'another'; CREATE USER late"))
+          .hasMessageContaining("FATAL");
+      assertThat(cluster.users.find("late")).isEmpty();
+    }
+  }
+
+  @Test
   void plainHttpIsToldToUseHttps() throws Exception {
     var answer =
         cluster.send(

@@ -216,6 +216,12 @@ public final class SecureCluster implements AutoCloseable {
     return tls().withPassword(user, password(user));
   }
 
+  /** Writes a user's certificate anew, and returns a login with its files. */
+  public ClientLogin certified(String user, int lifetimeS) throws IOException {
+    maker.createClient(user, Duration.ofSeconds(lifetimeS));
+    return tls().withCertificate(file("client." + user + ".crt"), file("client." + user + ".key"));
+  }
+
   MangonelClient client(int scheduler, ClientLogin login) {
     return MangonelClient.connect(
         address(scheduler),

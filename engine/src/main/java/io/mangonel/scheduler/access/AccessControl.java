@@ -1,10 +1,12 @@
 package io.mangonel.scheduler.access;
 
+import com.google.common.hash.HashCode;
 import com.google.common.hash.Hashing;
 import io.mangonel.catalog.Catalog;
 import io.mangonel.catalog.Catalog.Amendment;
 import io.mangonel.catalog.CatalogOutcome;
 import io.mangonel.core.record.JobRequest;
+import io.mangonel.identity.ScramVerifier;
 import io.mangonel.identity.UserStore;
 import io.mangonel.planner.database.SessionSettings;
 import io.mangonel.planner.ir.Sql;
@@ -54,21 +56,18 @@ public final class AccessControl {
   /**
    * Commits a change, unless it was committed under the same idempotency key before.
    *
+   * @param sql the statement's whole text
    * @param request with a text that holds no secret
    */
   public CatalogOutcome change(
       AccessStatement statement,
+      String sql,
       JobRequest request,
       Definitions catalogs,
       Access asked,
       Trial trial) {
     boolean keyed = !request.idempotencyKey().isEmpty();
-    String digest =
-        Hashing.sha256()
-            .hashUnencodedChars(
-                String.join("\0", request.principal(), request.idempotencyKey(), request.sql()))
-            .toString()
-            .substring(0, DIGEST_CHARACTERS);
+    String digest = keyed ? digest(sql, request) : "";
     String schema = request.settings().getOrDefault(SessionSettings.SCHEMA, Definition.MAIN);
     return catalog.amend(
         known -> {
@@ -93,6 +92,23 @@ public final class AccessControl {
               ? new Amendment(next.rights().remembering(digest), next.guards(), next.operations())
               : next;
         });
+  }
+
+  /**
+   * Another password under the same key is another statement, and as hard to guess as a stored one.
+   */
+  private static String digest(String sql, JobRequest request) {
+    HashCode open =
+        Hashing.sha256()
+            .hashUnencodedChars(
+                String.join("\0", request.principal(), request.idempotencyKey(), request.sql()));
+    HashCode whole =
+        sql.equals(request.sql())
+            ? open
+            : HashCode.fromBytes(
+                ScramVerifier.slowHash(
+                    Hashing.sha256().hashUnencodedChars(sql).toString(), open.asBytes()));
+    return whole.toString().substring(0, DIGEST_CHARACTERS);
   }
 
   private Amendment rename(AccessStatement.RenameView rename, ObjectChanges objects) {

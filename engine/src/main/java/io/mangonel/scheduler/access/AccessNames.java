@@ -131,6 +131,12 @@ record AccessNames(
             .flatMap(some -> some)
             .collect(Collectors.toSet());
     String database = Definition.DATABASE;
+    if (target.name().size() == 1
+        && !List.of(Kind.DATABASE, Kind.SCHEMA, Kind.SECRET).contains(kind)
+        && !existing.contains(Securable.schema(schema))) {
+      throw new DeniedException(
+          "the schema \"" + schema + "\" is gone: USE main, or another schema");
+    }
     for (List<String> prefix :
         List.of(
             List.of(database, schema),

@@ -161,21 +161,15 @@ public final class ForeignJobs implements AutoCloseable {
   }
 
   /**
-   * Returns the other schedulers that may keep the result. That is the job's owner, or any if it is
-   * dead, because the one that has inherited the job may no longer be the first.
+   * Returns the schedulers that may keep the result. That is the job's owner, or any if it is dead,
+   * because the one that has inherited the job may no longer be the first. This one is among them,
+   * because it has not counted the readers that came before it inherited the job.
    */
   private List<HostPort> keepers(JobId job) {
     return stored
         .ended(job)
         .map(StoredState.Ended::owner)
-        .filter(owner -> !owner.equals(self))
-        .map(
-            owner ->
-                members
-                    .address(owner)
-                    .map(List::of)
-                    .orElseGet(
-                        () -> members.others(self).stream().map(Members.Other::address).toList()))
+        .map(owner -> members.address(owner).map(List::of).orElseGet(members::addresses))
         .orElse(List.of());
   }
 

@@ -6,7 +6,6 @@ import io.mangonel.core.task.JobId;
 import io.mangonel.planner.database.LruCache;
 import io.mangonel.planner.text.StatementHead;
 import io.mangonel.scheduler.job.JobDirectory;
-import io.mangonel.scheduler.job.TrackedJob;
 import io.mangonel.scheduler.limits.ShellLimits;
 import io.mangonel.scheduler.loop.Clock;
 import io.mangonel.scheduler.store.SubmitRecord;
@@ -17,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Lists the jobs that were taken over and whose clients lost their scheduler. A client without an
@@ -28,13 +28,17 @@ public final class LostClients {
   private final Clock clock;
 
   /** When sessions last changed something. A read that began earlier may be taken over later. */
-  private final LruCache<List<String>, Long> movedOnMs =
-      new LruCache<>(ShellLimits.LOST_CLIENTS_MAX);
+  private LruCache<List<String>, Long> movedOnMs = new LruCache<>(ShellLimits.LOST_CLIENTS_MAX);
 
   private final LruCache<String, Reattached> handedOut =
       new LruCache<>(ShellLimits.LOST_CLIENTS_MAX);
 
-  private final Map<JobId, Resent> waiting = new TreeMap<>();
+  /**
+   * @param end is kept here, because a busy scheduler soon drops an ended job from its memory
+   */
+  private record Waiting(Resent resent, CompletableFuture<TerminalRecord> end) {}
+
+  private final Map<JobId, Waiting> waiting = new TreeMap<>();
 
   public LostClients(JobDirectory jobs, Clock clock) {
     this.jobs = jobs;
@@ -48,11 +52,20 @@ public final class LostClients {
                 < movedOnMs.get(List.of(request.principal(), request.session())).orElse(0L)
             && !StatementHead.writes(request.sql());
     if (!outdated && !request.session().isEmpty() && request.idempotencyKey().isEmpty()) {
-      waiting.put(job, resent(request));
+      jobs.inMemory(job)
+          .ifPresent(known -> waiting.put(job, new Waiting(resent(request), known.end())));
       if (waiting.size() > ShellLimits.LOST_CLIENTS_MAX) {
         waiting.remove(waiting.keySet().iterator().next());
       }
     }
+  }
+
+  /**
+   * Keeps the changes of which this process's last incarnation has heard. Its jobs are not listed
+   * again, because their sessions may have gone on while it was no member.
+   */
+  public synchronized void inherit(LostClients closed) {
+    movedOnMs = closed.movedOnMs;
   }
 
   /** Returns the parts of a request by which a resent statement is recognized. */
@@ -75,30 +88,27 @@ public final class LostClients {
 
   /** Hands out the oldest job of this statement, which no other client then gets. */
   public synchronized Reattached reattach(Resent resent) {
-    waiting.keySet().removeIf(job -> !isWorthWaitingFor(job));
+    waiting.values().removeIf(one -> !isWorthWaitingFor(one.end));
     Optional<JobId> found = Optional.empty();
     boolean more = false;
-    for (Iterator<Map.Entry<JobId, Resent>> each = waiting.entrySet().iterator();
+    for (Iterator<Map.Entry<JobId, Waiting>> each = waiting.entrySet().iterator();
         each.hasNext(); ) {
-      Map.Entry<JobId, Resent> one = each.next();
-      if (found.isEmpty() && one.getValue().equals(resent)) {
+      Map.Entry<JobId, Waiting> one = each.next();
+      if (found.isEmpty() && one.getValue().resent.equals(resent)) {
         found = Optional.of(one.getKey());
         each.remove();
       } else {
-        more |= isOf(one.getValue(), resent.principal(), resent.session());
+        more |= isOf(one.getValue().resent, resent.principal(), resent.session());
       }
     }
     return new Reattached(found, more);
   }
 
   /** Whether the job runs or has finished recently. A failed job is better run again. */
-  private boolean isWorthWaitingFor(JobId job) {
-    Optional<TrackedJob> tracked = jobs.inMemory(job);
-    if (tracked.isEmpty() || !tracked.get().end().isDone()) {
-      return tracked.isPresent();
-    }
-    return tracked.get().end().join() instanceof TerminalRecord.Finished(var _, long endedAtMs)
-        && clock.nowMs() - endedAtMs < ShellLimits.LOST_CLIENT_MAX_MS;
+  private boolean isWorthWaitingFor(CompletableFuture<TerminalRecord> end) {
+    return !end.isDone()
+        || (end.join() instanceof TerminalRecord.Finished(var _, long endedAtMs)
+            && clock.nowMs() - endedAtMs < ShellLimits.LOST_CLIENT_MAX_MS);
   }
 
   /** Somebody came with the job's ticket. */
@@ -109,7 +119,7 @@ public final class LostClients {
   /** Notes that the session has changed something, so that its later statements start new jobs. */
   public synchronized void moveOn(String principal, String session) {
     movedOnMs.put(List.of(principal, session), clock.nowMs());
-    waiting.values().removeIf(one -> isOf(one, principal, session));
+    waiting.values().removeIf(one -> isOf(one.resent, principal, session));
   }
 
   private static boolean isOf(Resent one, String principal, String session) {

@@ -196,20 +196,17 @@ public final class Reattachment {
    * start new jobs.
    */
   public void moveOn(JobRequest request) {
-    var session = new Session(request.principal(), request.session());
-    if (!session.id.isEmpty() && settled.getOrDefault(session, -1L) != members.gone()) {
-      moveOn(session.principal, session.id);
+    // Also a session with nothing to find may have a running read, which is taken over later.
+    if (!request.session().isEmpty()) {
+      moveOn(request.principal(), request.session());
     }
   }
 
-  /**
-   * Does so for a session that several clients share, and which may therefore have running reads.
-   */
+  /** Does so for another session than a request's, such as one that several clients share. */
   public void moveOn(String principal, String id) {
-    var session = new Session(principal, id);
-    lost.moveOn(session.principal, session.id);
+    lost.moveOn(principal, id);
     for (Members.Other other : members.others(self)) {
-      var _ = client.moveOn(other.address(), session.principal, session.id);
+      var _ = client.moveOn(other.address(), principal, id);
     }
   }
 }

@@ -95,12 +95,12 @@ public final class JobDirectory {
 
   /**
    * Takes over the waiting clients of an incarnation that lost its key. They are answered from the
-   * store. A client whose submit was not accepted is told to send it again.
+   * store. A submit that was not accepted may be stored all the same.
    */
   public void inherit(JobDirectory lost) {
     var again =
-        new TrackedJob.Acceptance.Refused(
-            "the scheduler lost its membership in the cluster: send the statement again", true);
+        new TrackedJob.Acceptance.Left(
+            "the scheduler lost its membership in the cluster; try again later");
     for (Map<JobId, TrackedJob> all : List.of(lost.jobs, lost.foreign)) {
       for (TrackedJob job : all.values()) {
         job.acceptance().complete(again);

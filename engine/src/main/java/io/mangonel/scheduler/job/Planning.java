@@ -100,6 +100,11 @@ public final class Planning implements AutoCloseable {
     public Statement with(JobRequest other) {
       return new Statement(other, definitions, access, abandoned);
     }
+
+    /** Returns the variable that it sets, if a job finds its value. */
+    public Optional<OpenVariable> variable() {
+      return OpenVariable.of(request.sql(), definitions, access.isChecked());
+    }
   }
 
   /**
@@ -206,7 +211,8 @@ public final class Planning implements AutoCloseable {
             this::encoded,
             jobs);
     // Without an executor the planner's own DuckDB reads the files of a variable.
-    return OpenVariable.of(statement.request().sql(), statement.definitions())
+    return statement
+        .variable()
         .filter(variable -> variable.namesDefinition() || size.executors() > 0)
         .map(planning::plan)
         .orElseGet(planning::plan);

@@ -40,8 +40,8 @@ public final class TrackedJob {
 
     record Refused(String message, boolean retryable) implements Acceptance {}
 
-    /** This process ends; whether it was taken the store knows. */
-    record Left() implements Acceptance {}
+    /** This process ends, or has lost its key; whether it was taken the store knows. */
+    record Left(String reason) implements Acceptance {}
 
     /** Another submit under its idempotency key was first, and asks for the same. */
     record Exists(JobId existing) implements Acceptance {}
@@ -102,7 +102,7 @@ public final class TrackedJob {
 
   /** This process ends: nobody hears anything more of the job here. */
   void leave() {
-    acceptance.complete(new Acceptance.Left());
+    acceptance.complete(new Acceptance.Left("the scheduler is shutting down"));
     left.complete(null);
   }
 

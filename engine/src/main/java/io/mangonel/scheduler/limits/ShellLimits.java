@@ -25,6 +25,12 @@ public final class ShellLimits {
   /** A longer idempotency key is stored as its hash. */
   public static final int KEY_BYTES_MAX = 2_048;
 
+  /**
+   * A key of up to this size is also looked for without its hash. Escaped, it fits a request to
+   * etcd.
+   */
+  public static final int OLD_KEY_BYTES_MAX = 256 << 10;
+
   /** Statements planned at once: planning is CPU work on platform threads. */
   public static final int PLANNERS = Math.max(2, Runtime.getRuntime().availableProcessors());
 

@@ -104,6 +104,7 @@ final class AccessSubmissions {
                     .control()
                     .change(
                         parsed,
+                        StatementSize.boundIfPossible(statement),
                         asked.request(),
                         Definitions.of(asked.definitions()),
                         asked.access(),

@@ -102,10 +102,7 @@ public final class CatalogStatements {
     SortedMap<String, String> settings = new TreeMap<>();
     settings.put(SessionSettings.TIME_ZONE, meaning.timeZone());
     meaning.session().ifPresent(known -> settings.putAll(known.settings()));
-    statement
-        .settings()
-        .forEach(
-            (name, value) -> settings.put(SessionSettings.canonicalName(name).orElse(name), value));
+    settings.putAll(SessionSettings.asSet(statement.settings()));
     return settings;
   }
 
@@ -210,9 +207,9 @@ public final class CatalogStatements {
     return drop(statement, meant(statement, drop), by);
   }
 
-  /** As in DuckDB, DROP MACRO takes a table macro if there is no other of the name. */
+  /** As in DuckDB, DROP MACRO takes a table macro if no other of the name is as near. */
   private PlanResult.Drop meant(StatementRequest statement, PlanResult.Drop drop) {
-    if (drop.kind() != DefinitionKind.MACRO || exists(statement, drop)) {
+    if (drop.kind() != DefinitionKind.MACRO) {
       return drop;
     }
     var table =
@@ -222,11 +219,19 @@ public final class CatalogStatements {
             drop.name(),
             drop.ifExists(),
             drop.cascade());
-    return exists(statement, table) ? table : drop;
+    return distance(statement, table) < distance(statement, drop) ? table : drop;
   }
 
-  private boolean exists(StatementRequest statement, PlanResult.Drop drop) {
-    return isTemporary(statement, drop) || isShared(drop, schemaOf(statement, drop));
+  /** Returns how many places are searched ahead of the one that has the name. */
+  private int distance(StatementRequest statement, PlanResult.Drop drop) {
+    if (isTemporary(statement, drop)) {
+      return 0;
+    }
+    String schema = schemaOf(statement, drop);
+    if (!isShared(drop, schema)) {
+      return Integer.MAX_VALUE;
+    }
+    return schema.equalsIgnoreCase(Definition.MAIN) ? 2 : 1;
   }
 
   private Answer<Submission> drop(
@@ -240,9 +245,25 @@ public final class CatalogStatements {
               ? catalog.dropped(drop.kind(), drop.name(), by)
               : outcome);
     }
+    String sent = SessionSettings.asSet(statement.settings()).get(SessionSettings.SCHEMA);
+    if (sent != null
+        && drop.schema().isEmpty()
+        && drop.kind() != DefinitionKind.SCHEMA
+        && !isSchema(sent)) {
+      // The name would be looked up in main.
+      return new Answer.UserFault<>(
+          "the statement is sent with the schema \"%s\", which does not exist: nothing is dropped"
+              .formatted(sent));
+    }
     String schema = schemaOf(statement, drop);
     return answer(
         catalog.drop(drop.kind(), schema, drop.name(), by, drop.ifExists(), drop.cascade()));
+  }
+
+  private boolean isSchema(String name) {
+    return name.equalsIgnoreCase(Definition.MAIN)
+        || catalog.definitions().stream()
+            .anyMatch(each -> each.isNamed(DefinitionKind.SCHEMA, name, name));
   }
 
   private boolean isTemporary(StatementRequest statement, PlanResult.Drop drop) {

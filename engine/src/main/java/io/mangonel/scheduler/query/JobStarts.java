@@ -94,7 +94,7 @@ public final class JobStarts {
       case TrackedJob.Acceptance.Refused(String message, boolean retryable) ->
           retryable ? new Answer.Retryable<>(message) : new Answer.UserFault<>(message);
       case TrackedJob.Acceptance.Exists(JobId existing) -> attach.apply(existing);
-      case TrackedJob.Acceptance.Left() -> unknown("the scheduler is shutting down", id, plan);
+      case TrackedJob.Acceptance.Left(String reason) -> unknown(reason, id, plan);
     };
   }
 

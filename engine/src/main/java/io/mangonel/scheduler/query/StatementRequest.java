@@ -5,6 +5,7 @@ import io.mangonel.identity.Identity;
 import io.mangonel.scheduler.limits.ShellLimits;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
@@ -120,6 +121,14 @@ public record StatementRequest(
         idempotencyKey.getBytes(StandardCharsets.UTF_8).length <= ShellLimits.KEY_BYTES_MAX
             ? idempotencyKey
             : Hashing.sha256().hashUnencodedChars(idempotencyKey).toString());
+  }
+
+  /** Returns a long key as commit 0e47bae has stored it, if a commit had room for it. */
+  Optional<String> unhashedKey() {
+    return Optional.ofNullable(idempotencyKey)
+        .filter(key -> key.getBytes(StandardCharsets.UTF_8).length <= ShellLimits.OLD_KEY_BYTES_MAX)
+        .map(identity::scoped)
+        .filter(whole -> !whole.equals(storedKey()));
   }
 
   /** Returns the same statement as another user's. */

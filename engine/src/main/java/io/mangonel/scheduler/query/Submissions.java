@@ -7,7 +7,6 @@ import io.mangonel.core.task.JobId;
 import io.mangonel.identity.Identity;
 import io.mangonel.planner.PlanResult;
 import io.mangonel.planner.database.SessionSettings;
-import io.mangonel.planner.pivot.OpenVariable;
 import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.stage.QueryPlan.ResultColumn;
 import io.mangonel.planner.text.Confidential;
@@ -118,7 +117,7 @@ public final class Submissions {
   }
 
   private Planning.Outcome forColumns(Planning.Statement asked) {
-    if (OpenVariable.of(asked.request().sql(), asked.definitions()).isPresent()) {
+    if (asked.variable().isPresent()) {
       // It has no columns, whatever its job would find.
       return new Planning.Outcome.Planned(new PlanResult.Done());
     }
@@ -324,14 +323,15 @@ public final class Submissions {
       return switch (clientJobs.reattachment().find(request, asked::isAbandoned)) {
         case Reattachment.Earlier.Unwanted() -> Answer.abandoned();
         case Reattachment.Earlier.None() -> submitNew(statement, asked, early);
-        case Reattachment.Earlier.Found(JobId job) -> attach(job);
+        case Reattachment.Earlier.Found(JobId job) ->
+            runsAnew(request, job) ? submitNew(statement, asked, early) : attach(job);
         case Reattachment.Earlier.Unsettled(JobId job) ->
             new Answer.Retryable<>(
                 "job " + job + " of the same statement is still open; send it again later");
       };
     }
     // This look only saves planning. The commit decides which submit is first.
-    return (statement.firstSend() ? Optional.<SubmitRecord>empty() : before(request))
+    return (statement.firstSend() ? Optional.<SubmitRecord>empty() : before(statement, request))
         .map(before -> submitAgain(before, statement, asked))
         .orElseGet(() -> submitNew(statement, asked, early));
   }
@@ -343,20 +343,28 @@ public final class Submissions {
   private Answer<Submission> submitAgain(
       SubmitRecord before, StatementRequest statement, Planning.Statement asked) {
     JobRequest request = asked.request();
-    if (!before.isOf(request)
-        || StatementHead.writes(request.sql())
-        || !clientJobs.earlier().isAnswerGone(before.job())) {
+    if (!before.isOf(request) || !runsAnew(request, before.job())) {
       return attach(before, request);
     }
     String key = request.idempotencyKey().split(AFTER, 2)[0] + AFTER + before.job();
     return submit(statement, asked.with(request.underKey(key)), null);
   }
 
+  /** Whether a repeated statement is a read whose earlier job's answer is gone. */
+  private boolean runsAnew(JobRequest request, JobId earlier) {
+    return !StatementHead.writes(request.sql()) && clientJobs.earlier().isAnswerGone(earlier);
+  }
+
   /** Returns the earlier submit under the request's idempotency key, if there is one. */
-  private Optional<SubmitRecord> before(JobRequest request) {
-    return request.idempotencyKey().isEmpty()
-        ? Optional.empty()
-        : stored.submit(request.principal(), request.idempotencyKey());
+  private Optional<SubmitRecord> before(StatementRequest statement, JobRequest request) {
+    if (request.idempotencyKey().isEmpty()) {
+      return Optional.empty();
+    }
+    Optional<SubmitRecord> found = stored.submit(request.principal(), request.idempotencyKey());
+    // A read may run again, under a key that is derived from its first.
+    return found.isEmpty() && StatementHead.writes(request.sql())
+        ? statement.unhashedKey().flatMap(key -> stored.submit(request.principal(), key))
+        : found;
   }
 
   /** Builds the job's request, in which the values stand in place of the parameters. */
@@ -479,7 +487,7 @@ public final class Submissions {
       Answer<PlanResult> result = planned(statement, outcome);
       if (result instanceof Answer.UserFault<PlanResult>(String message)) {
         // The obstacle may be the files that an earlier sending under this key has written.
-        Optional<SubmitRecord> before = before(request);
+        Optional<SubmitRecord> before = before(statement, request);
         if (before.isPresent()) {
           return attach(before.get(), request);
         }
@@ -560,7 +568,10 @@ public final class Submissions {
         return Answer.abandoned();
       }
       clientJobs.reattachment().moveOn(asked.request());
-      return transactions.change(asked.request(), () -> perform(statement, asked, result));
+      // Telling a silent scheduler takes seconds.
+      return asked.isAbandoned()
+          ? Answer.abandoned()
+          : transactions.change(asked.request(), () -> perform(statement, asked, result));
     }
     return perform(statement, asked, result);
   }

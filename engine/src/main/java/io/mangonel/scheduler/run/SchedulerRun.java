@@ -556,6 +556,7 @@ public final class SchedulerRun implements AutoCloseable {
   /** Takes over the in-memory state of the previous incarnation. Call it before {@link #start}. */
   public void inherit(SchedulerRun closed) {
     jobs.inherit(closed.jobs);
+    clientJobs.lost().inherit(closed.clientJobs.lost());
     Started run = closed.started;
     suspicionOffUntilMs = run == null ? closed.suspicionOffUntilMs : run.core.suspicionOffUntilMs();
   }

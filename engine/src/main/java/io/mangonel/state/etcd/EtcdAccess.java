@@ -96,6 +96,11 @@ public record EtcdAccess(List<URI> endpoints, Settings settings) {
     return new EtcdAccess(List.of(endpoint), settings);
   }
 
+  /** Whether TLS files are named for endpoints that speak plain text. */
+  public boolean ignoresTlsFiles() {
+    return !encrypted() && !settings.tls.equals(Tls.NONE);
+  }
+
   boolean encrypted() {
     return endpoints.getFirst().getScheme().equals("https");
   }

@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.fail;
 
 import io.grpc.Context;
 import io.mangonel.core.record.JobRequest;
+import io.mangonel.core.record.TerminalRecord;
+import io.mangonel.core.task.Incarnation;
 import io.mangonel.core.task.JobId;
 import io.mangonel.scheduler.job.JobDirectory;
 import io.mangonel.scheduler.loop.Clock;
+import io.mangonel.scheduler.loop.EventQueue;
 import io.mangonel.scheduler.store.StoredState;
 import io.mangonel.state.MemoryStateBackend;
 import io.mangonel.wire.Channels;
@@ -55,6 +58,48 @@ class LostClientsTest {
         assertThat(client.reattach(peer, LostClients.resent(COPY), true))
             .isEqualTo(new Reply.Answered<>(new Reattached(Optional.empty(), false)));
       }
+    }
+  }
+
+  @Test
+  void aFinishedWriteIsFoundAfterManyOtherJobs() {
+    try (var backend = MemoryStateBackend.open()) {
+      var clock = new Clock();
+      var finished = new TerminalRecord.Finished(List.of(), clock.nowMs());
+      var jobs = new JobDirectory(new StoredState(backend));
+      var lost = new LostClients(jobs, clock);
+      jobs.adopt(JOB, COPY);
+      lost.add(JOB, COPY);
+      jobs.end(JOB, finished);
+      for (int other = 0; jobs.inMemory(JOB).isPresent(); other++) {
+        jobs.end(jobs.track(new JobId("other" + other), COPY, null).id(), finished);
+      }
+
+      assertThat(lost.reattach(LostClients.resent(COPY)))
+          .isEqualTo(new Reattached(Optional.of(JOB), false));
+    }
+  }
+
+  @Test
+  void aChangeOutdatesTheReadsOfASessionThatHadNothingToFind() {
+    try (var backend = MemoryStateBackend.open();
+        var channels = new Channels()) {
+      var stored = new StoredState(backend);
+      var jobs = new JobDirectory(stored);
+      var lost = new LostClients(jobs, new Clock());
+      var members = new Members(backend, stored, new EventQueue(), _ -> {}, _ -> {});
+      var reattachment =
+          new Reattachment(
+              new Incarnation("s"), members, stored, lost, new PeerClient(channels), new Clock());
+      var read = new JobRequest("FROM v", new TreeMap<>(), "/", "session", "ada", "", 0, "", 0);
+      assertThat(reattachment.find(read, () -> false)).isEqualTo(new Reattachment.Earlier.None());
+      reattachment.moveOn(COPY);
+      var next = new LostClients(jobs, new Clock());
+      next.inherit(lost);
+      jobs.adopt(JOB, read);
+      next.add(JOB, read);
+
+      assertThat(next.reattach(LostClients.resent(read)).job()).isEmpty();
     }
   }
 

@@ -15,6 +15,7 @@ import io.mangonel.state.StateBackend;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -41,6 +42,17 @@ class JobDirectoryTest {
 
       assertThat(ids.stream().filter(id -> jobs.inMemory(id).isPresent()))
           .containsExactlyElementsOf(ids.subList(ended - kept, ended));
+    }
+  }
+
+  @Test
+  void aSubmitThatWasOpenWhenTheKeyWasLostIsNotCalledRefused() {
+    try (StateBackend store = MemoryStateBackend.open()) {
+      var fenced = new JobDirectory(new StoredState(store));
+      TrackedJob job = fenced.track(new JobId("j"), REQUEST, null);
+      new JobDirectory(new StoredState(store)).inherit(fenced);
+
+      assertThat(job.acceptance().getNow(null)).isInstanceOf(TrackedJob.Acceptance.Left.class);
     }
   }
 }

@@ -164,6 +164,7 @@ final class SimulatedRights {
             new AccessControl(catalog(at), new UserStore(at))
                 .change(
                     statement,
+                    sql,
                     request(sql, ADMIN.name(), new TreeMap<>()).underKey(key),
                     Definitions.of(List.of()),
                     access,
