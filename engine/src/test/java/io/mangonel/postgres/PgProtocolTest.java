@@ -302,6 +302,20 @@ class PgProtocolTest {
   }
 
   @Test
+  void aSettingThatEndsWithItsStatementGetsAWarning() throws Exception {
+    try (Connection client = cluster.connect("ada", "");
+        var statement = client.createStatement()) {
+      statement.execute("SET TRANSACTION READ ONLY");
+      assertThat((Throwable) statement.getWarnings())
+          .hasMessage("SET TRANSACTION can only be used in transaction blocks");
+      statement.execute("SET LOCAL statement_timeout = '9s'; SELECT 1");
+      assertThat((Throwable) statement.getWarnings()).isNull();
+      statement.execute("BEGIN; SET LOCAL statement_timeout = '9s'");
+      assertThat((Throwable) statement.getWarnings()).isNull();
+    }
+  }
+
+  @Test
   void aRollbackUndoesSettingsAndNamesWhatStays() throws Exception {
     try (Connection client = cluster.connect("ada", "")) {
       run(

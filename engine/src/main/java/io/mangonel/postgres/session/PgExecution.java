@@ -38,6 +38,9 @@ final class PgExecution {
   private final PgOutput output;
   private final PgColumnKeeper keeper;
 
+  /** How the last statement began, if it has set something for a transaction outside a block. */
+  private String unusedSetting = "";
+
   PgExecution(
       PgEngine engine,
       PgSettings settings,
@@ -141,6 +144,7 @@ final class PgExecution {
    * @param simple whether it came by the simple protocol, in which rows come with their description
    */
   void run(PgPortal portal, long limit, boolean simple) {
+    unusedSetting = "";
     admit(portal);
     if (portal.spent) {
       throw new PgException(SqlState.WRONG_STATE, "the portal has run already");
@@ -179,8 +183,8 @@ final class PgExecution {
       case PgCommand.Savepoint(String name) -> transaction.savepoint(name);
       case PgCommand.Release(String name) -> transaction.release(name);
       case PgCommand.RollbackTo(String name) -> transaction.rollBackTo(name);
-      case PgCommand.SetModes set -> set.modes().forEach(this::set);
-      case PgCommand.Assign assign -> set(assign);
+      case PgCommand.SetModes set -> set(set.modes(), "SET TRANSACTION");
+      case PgCommand.Assign assign -> set(List.of(assign), "SET LOCAL");
       case PgCommand.ResetAll _ -> settings.resetAll();
       case PgCommand.Discard(boolean all) -> {
         if (engine.discard(false) && transaction.isOpen()) {
@@ -217,6 +221,21 @@ final class PgExecution {
                   });
     }
     return tag;
+  }
+
+  private void set(List<PgCommand.Assign> assigns, String localForm) {
+    assigns.forEach(this::set);
+    if (!transaction.isOpen() && assigns.stream().anyMatch(PgCommand.Assign::local)) {
+      unusedSetting = localForm;
+    }
+  }
+
+  /** Warns, as PostgreSQL does, if a setting ends with the statement that has made it. */
+  void warnOfUnusedSetting() {
+    if (!unusedSetting.isEmpty()) {
+      settings.warn(unusedSetting + " can only be used in transaction blocks");
+      unusedSetting = "";
+    }
   }
 
   void set(PgCommand.Assign assign) {

@@ -121,8 +121,7 @@ public final class PgSession implements AutoCloseable {
       }
       if (idle || System.nanoTime() - identifiedNs > IDENTITY_NS) {
         idle = false;
-        engine.identify(login.get());
-        identifiedNs = System.nanoTime();
+        identify();
       }
       engine.writes().confirm(message.arrivedNs());
       dispatch(message);
@@ -140,6 +139,11 @@ public final class PgSession implements AutoCloseable {
     if (type == 'Q' || type == 'S' || type == 'F') {
       ready();
     }
+  }
+
+  private void identify() {
+    engine.identify(login.get());
+    identifiedNs = System.nanoTime();
   }
 
   /** Acts on the client's Terminate. */
@@ -182,6 +186,7 @@ public final class PgSession implements AutoCloseable {
   public void ready() {
     if (!transaction.isOpen()) {
       named.closePortals(false);
+      execution.warnOfUnusedSetting();
       settings.endTransaction();
     }
     skipsToSync = false;
@@ -198,6 +203,9 @@ public final class PgSession implements AutoCloseable {
     message.end();
 
     for (Range statement : statements(sql)) {
+      if (statement.start() > 0) {
+        identify(); // The user may have been removed while the last one ran.
+      }
       PgException.within(
           TextEdits.keeping(sql, statement),
           text -> {
