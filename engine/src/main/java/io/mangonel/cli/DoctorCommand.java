@@ -51,6 +51,13 @@ final class DoctorCommand implements Callable<Integer> {
   @Mixin private EngineOptions engine = new EngineOptions();
 
   @Option(
+      names = "--bind",
+      paramLabel = "ADDRESS",
+      defaultValue = "127.0.0.1",
+      description = "Address whose ports are checked. Default: ${DEFAULT-VALUE}.")
+  private String bind = "127.0.0.1";
+
+  @Option(
       names = "--executors",
       paramLabel = "N",
       defaultValue = "1",
@@ -122,23 +129,22 @@ final class DoctorCommand implements Callable<Integer> {
 
   private List<Finding> places() {
     List<Finding> findings = new ArrayList<>();
-    findings.add(PlaceChecks.port("--port", "127.0.0.1", ports.port(), this::isSchedulerAt));
+    findings.add(PlaceChecks.port("--port", bind, ports.port(), this::isSchedulerAt));
     findings.add(
         PlaceChecks.port(
             "--http-port",
-            "127.0.0.1",
+            bind,
             ports.httpPort(),
             port ->
-                CertificateChecks.isNodeAt(port, login.authority())
-                    || PlaceChecks.hasOurMetrics(port)));
+                CertificateChecks.isNodeAt(bind, port, login.authority())
+                    || PlaceChecks.hasOurMetrics(bind, port)));
     // Our scheduler's other port tells whether this one is likely to be ours, too.
     ports
         .pgPort()
         .ifPresent(
             pgPort ->
                 findings.add(
-                    PlaceChecks.port(
-                        "--pg-port", "127.0.0.1", pgPort, _ -> isSchedulerAt(ports.port()))));
+                    PlaceChecks.port("--pg-port", bind, pgPort, _ -> isSchedulerAt(ports.port()))));
     Path root = directory.root();
     findings.add(PlaceChecks.writable("directory", root));
     findings.add(
@@ -159,8 +165,8 @@ final class DoctorCommand implements Callable<Integer> {
   }
 
   private boolean isSchedulerAt(int port) {
-    return CertificateChecks.isNodeAt(port, login.authority())
-        || SchedulerConnection.answers(new HostAndPort("127.0.0.1", port));
+    return CertificateChecks.isNodeAt(bind, port, login.authority())
+        || SchedulerConnection.answers(new HostAndPort(bind, port));
   }
 
   private static String text(List<Finding> findings) {

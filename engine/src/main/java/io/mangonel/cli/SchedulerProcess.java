@@ -67,10 +67,13 @@ final class SchedulerProcess implements AutoCloseable {
     }
   }
 
-  /** What relative paths are relative to when a client names no directory. */
+  /**
+   * What relative paths are relative to when a client names no directory. It is a part of what a
+   * resent write is known by, so it must not depend on where a scheduler was started.
+   */
   private static Path directory(SchedulerConfig config) {
     return config.dataDirectories().isEmpty()
-        ? Path.of("").toAbsolutePath()
+        ? Path.of("").toAbsolutePath().getRoot()
         : config.dataDirectories().getFirst();
   }
 

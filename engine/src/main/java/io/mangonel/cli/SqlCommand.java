@@ -14,9 +14,11 @@ import io.mangonel.cli.sql.Interpreter;
 import io.mangonel.cli.sql.Output;
 import io.mangonel.cli.sql.Output.Timing;
 import io.mangonel.cli.sql.StatementRunner;
+import io.mangonel.cli.terminal.Printable;
 import io.mangonel.cli.terminal.Screen;
 import io.mangonel.client.ClientLogin;
 import io.mangonel.planner.database.SessionSettings;
+import io.mangonel.scheduler.query.JobSummary;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
@@ -25,11 +27,13 @@ import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -89,7 +93,7 @@ final class SqlCommand implements Callable<Integer> {
   @Option(
       names = "--set",
       paramLabel = "NAME=VALUE",
-      description = "A setting for all statements, as with SET; can be repeated.")
+      description = "A setting for all statements, which SET does not change; can be repeated.")
   private Map<String, String> settings = Map.of();
 
   @Option(
@@ -126,18 +130,34 @@ final class SqlCommand implements Callable<Integer> {
     ServerLogging.silenceLibraries();
     Screen screen = new Screen(System.getenv());
     boolean shell = command == null && file == null && screen.isInputTerminal();
+    warnings().forEach(warning -> System.err.println("mangonel: " + Printable.lines(warning)));
     if (urls.isEmpty()) {
-      if (Stream.of("--user", "--token-file", "--tls-cert")
-          .anyMatch(Main.settings(spec.commandLine())::isWritten)) {
-        System.err.println(
-            "mangonel: there is no --url, so the statements run here, without a login");
-      }
       try (EmbeddedCluster cluster =
           EmbeddedCluster.forStatements(data.checkedOrCurrent(), data.storesOrAllBuckets())) {
         return run(screen, shell, List.of(cluster.address()));
       }
     }
     return run(screen, shell, addresses());
+  }
+
+  /** Returns a line for each written option that has no effect. */
+  private List<String> warnings() {
+    var warnings = new ArrayList<String>();
+    Predicate<String> written = Main.settings(spec.commandLine())::isWritten;
+    if (urls.isEmpty() && Stream.of("--user", "--token-file", "--tls-cert").anyMatch(written)) {
+      warnings.add("there is no --url, so the statements run here, without a login");
+    }
+    spec.optionsMap().keySet().stream()
+        .filter(name -> !urls.isEmpty() && (name.equals("--data-dirs") || name.startsWith("--s3-")))
+        .filter(written)
+        .map(name -> name + " has no effect: the scheduler at " + urls.getFirst() + " has its own")
+        .forEach(warnings::add);
+    settings.forEach(
+        (name, value) ->
+            SessionSettings.whyIgnored(name, value)
+                .filter(_ -> !name.equals(JobSummary.APPLICATION))
+                .ifPresent(why -> warnings.add("--set " + name + " has no effect: " + why)));
+    return warnings;
   }
 
   private List<HostAndPort> addresses() {

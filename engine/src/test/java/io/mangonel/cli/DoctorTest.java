@@ -18,6 +18,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code mangonel doctor} on this machine. */
@@ -79,6 +81,16 @@ class DoctorTest {
     }
     assertThat(findings.values()).noneMatch(finding -> grade(finding).equals("fail"));
     assertThat(exitCode).isZero();
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX) // Others have one loopback address.
+  void aPortIsCheckedAtTheAddressThatIsBound() throws Exception {
+    try (var taken = new ServerSocket(0, 50, InetAddress.getAllByName("127.0.0.2")[0])) {
+      String port = String.valueOf(taken.getLocalPort());
+      var findings = findings("--bind", "127.0.0.2", "--port", "0", "--http-port", port);
+      assertThat(one(findings, "port " + port).path("detail").asText()).contains("another program");
+    }
   }
 
   @Test

@@ -62,6 +62,33 @@ class SqlProcessTest {
   }
 
   @Test
+  void settingsWithoutEffectAreNamed() throws Exception {
+    MangonelProcess sql =
+        finished(
+            "sql",
+            "--set=time_zone=UTC",
+            "--set=mangonel_file_reading=duck",
+            "--set=mangonel_join_mode=HASH",
+            "--set=search_path=main",
+            "-c",
+            "USE main; SHOW mangonel_join_mode");
+    assertThat(sql.output()).contains("hash");
+    assertThat(sql.errors().lines())
+        .satisfiesExactly(
+            line -> assertThat(line).contains("--set time_zone has no effect", "TimeZone"),
+            line -> assertThat(line).contains("its values are auto, duckdb"),
+            line -> assertThat(line).contains("search_path is given for all statements"));
+  }
+
+  @Test
+  void anAddressThatCannotBeCalledIsNamed() throws Exception {
+    MangonelProcess sql =
+        finished("sql", "--url", "127.0.0.1:1,bad_name:2", "--retry-ms", "0", "-c", "SELECT 1");
+    assertThat(sql.errors())
+        .contains("'bad_name' cannot be called", "no scheduler answers at 127.0.0.1:1");
+  }
+
+  @Test
   void wrongSqlShowsWhere() throws Exception {
     MangonelProcess sql = finished("sql", "-c", "SELECT 1 FORM t");
     assertThat(sql.process().exitValue()).isEqualTo(1);
@@ -89,7 +116,9 @@ class SqlProcessTest {
         .matches("ready flight=grpc://127\\.0\\.0\\.1:\\d+ http=http://127\\.0\\.0\\.1:\\d+\n");
     String url = server.output().replaceAll("(?s).*grpc://(\\S+) .*", "$1");
 
-    MangonelProcess sql = finished("sql", "--url", url, "--format", "json", "-c", "SELECT 42 AS x");
+    MangonelProcess sql =
+        finished("sql", "--url", url, "--s3-anonymous", "--format", "json", "-c", "SELECT 42 AS x");
+    assertThat(sql.errors()).contains("--s3-anonymous has no effect: the scheduler at " + url);
     assertThat(sql.output()).as(sql.errors()).isEqualTo("[{\"x\":42}]\n");
     MangonelProcess jobs = finished("jobs", "list", "--url", url);
     assertThat(jobs.output()).contains("COMPLETED").contains("SELECT 42 AS x");

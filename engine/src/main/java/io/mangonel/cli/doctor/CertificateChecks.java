@@ -8,7 +8,6 @@ import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
@@ -108,7 +107,7 @@ public final class CertificateChecks {
   }
 
   /** Returns whether a port of this machine shows a certificate that the authority has signed. */
-  public static boolean isNodeAt(int port, @Nullable Path authority) {
+  public static boolean isNodeAt(String host, int port, @Nullable Path authority) {
     if (authority == null) {
       return false;
     }
@@ -119,12 +118,7 @@ public final class CertificateChecks {
                   .sslProvider(SslProvider.JDK)
                   .trustManager(PemFiles.certificates(authority))
                   .build();
-      try (var socket =
-          (SSLSocket)
-              context
-                  .context()
-                  .getSocketFactory()
-                  .createSocket(InetAddress.getLoopbackAddress(), port)) {
+      try (var socket = (SSLSocket) context.context().getSocketFactory().createSocket(host, port)) {
         socket.setSoTimeout(PlaceChecks.CONNECT_MAX_MS);
         socket.startHandshake();
         return true;

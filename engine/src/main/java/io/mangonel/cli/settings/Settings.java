@@ -24,6 +24,7 @@ public final class Settings implements IDefaultValueProvider {
   private static final Map<String, List<String>> CHECKED =
       Map.of(
           "doctor.memory", List.of("executor"),
+          "doctor.bind", List.of("scheduler"),
           "doctor.port", List.of("scheduler"),
           "doctor.http-port", List.of("scheduler"),
           "doctor.pg-port", List.of("scheduler"),
