@@ -299,17 +299,16 @@ final class MetadataCommands {
   static Predicate<String> like(String pattern) {
     // Each part between two % keeps its first match. Backtracking would take exponential time.
     StringBuilder regex = new StringBuilder("(?>");
-    for (int i = 0; i < pattern.length(); i++) {
-      char c = pattern.charAt(i);
-      if (c == '\\' && i + 1 < pattern.length()) {
-        i++;
-        regex.append(Pattern.quote(String.valueOf(pattern.charAt(i))));
+    for (var characters = pattern.codePoints().iterator(); characters.hasNext(); ) {
+      int c = characters.nextInt();
+      if (c == '\\' && characters.hasNext()) {
+        regex.append(Pattern.quote(Character.toString(characters.nextInt())));
       } else if (c == '%') {
         regex.append(")(?>.*?");
       } else if (c == '_') {
         regex.append('.');
       } else {
-        regex.append(Pattern.quote(String.valueOf(c)));
+        regex.append(Pattern.quote(Character.toString(c)));
       }
     }
     Pattern compiled =

@@ -3,17 +3,13 @@ package io.mangonel.flightsql;
 import com.google.protobuf.Any;
 import com.google.protobuf.ByteString;
 import io.mangonel.flightsql.parameter.AnyNumbers;
-import io.mangonel.flightsql.parameter.ArrowLiterals;
 import io.mangonel.flightsql.parameter.LiteralBudget;
-import io.mangonel.flightsql.parameter.UnsupportedParameterException;
+import io.mangonel.planner.text.Parameters;
 import io.mangonel.scheduler.query.Preparation;
 import java.io.IOException;
-import java.time.DateTimeException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.apache.arrow.flight.CallStatus;
 import org.apache.arrow.flight.FlightDescriptor;
 import org.apache.arrow.flight.FlightInfo;
@@ -24,8 +20,6 @@ import org.apache.arrow.flight.Result;
 import org.apache.arrow.flight.sql.impl.FlightSql.ActionCreatePreparedStatementResult;
 import org.apache.arrow.flight.sql.impl.FlightSql.DoPutPreparedStatementResult;
 import org.apache.arrow.vector.FieldVector;
-import org.apache.arrow.vector.TimeStampMilliVector;
-import org.apache.arrow.vector.dictionary.DictionaryEncoder;
 import org.apache.arrow.vector.types.pojo.Field;
 import org.apache.arrow.vector.types.pojo.Schema;
 import org.jspecify.annotations.Nullable;
@@ -37,10 +31,12 @@ import org.jspecify.annotations.Nullable;
 final class PreparedStatementCommands {
   private final StatementCommands statements;
   private final ResultSchemas schemas;
+  private final ParameterColumns values;
 
   PreparedStatementCommands(StatementCommands statements, ResultSchemas schemas) {
     this.statements = statements;
     this.schemas = schemas;
+    this.values = new ParameterColumns(schemas);
   }
 
   /** An empty dataset schema tells the client that the statement is an update. */
@@ -152,8 +148,11 @@ final class PreparedStatementCommands {
   private List<List<String>> rows(Handle.Prepared prepared, FlightStream stream) {
     List<List<String>> rows = new ArrayList<>();
     var budget = new LiteralBudget(FlightSqlLimits.PARAMETER_CHARACTERS_MAX);
+    List<String> parameters =
+        prepared.types().size() < 2 ? List.of() : Parameters.of(prepared.sql()).names();
     while (stream.next()) {
-      List<FieldVector> vectors = stream.getRoot().getFieldVectors();
+      List<FieldVector> vectors =
+          ParameterColumns.inOrder(parameters, stream.getRoot().getFieldVectors());
       if (vectors.isEmpty()) {
         continue;
       }
@@ -166,7 +165,7 @@ final class PreparedStatementCommands {
       List<List<String>> columns = new ArrayList<>();
       for (int i = 0; i < vectors.size(); i++) {
         String type = i < prepared.types().size() ? prepared.types().get(i) : null;
-        columns.add(column(vectors.get(i), type, stream, budget));
+        columns.add(values.literals(vectors.get(i), type, stream.getDictionaryProvider(), budget));
       }
       for (int row = 0; row < stream.getRoot().getRowCount(); row++) {
         int at = row;
@@ -174,63 +173,6 @@ final class PreparedStatementCommands {
       }
     }
     return rows;
-  }
-
-  private List<String> column(
-      FieldVector vector, @Nullable String type, FlightStream stream, LiteralBudget budget) {
-    try {
-      if (vector.getField().getDictionary() != null) {
-        long id = vector.getField().getDictionary().getId();
-        try (var decoded =
-            (FieldVector)
-                DictionaryEncoder.decode(vector, stream.getDictionaryProvider().lookup(id))) {
-          return literals(decoded, type).map(budget::spend).toList();
-        }
-      }
-      return literals(vector, type).map(budget::spend).toList();
-    } catch (UnsupportedParameterException e) {
-      throw CallStatus.INVALID_ARGUMENT
-          .withDescription("parameter " + vector.getName() + ": " + e.getMessage())
-          .toRuntimeException();
-    } catch (ArithmeticException | DateTimeException e) {
-      throw CallStatus.INVALID_ARGUMENT
-          .withDescription(
-              "parameter " + vector.getName() + " is outside the range of its type in DuckDB")
-          .toRuntimeException();
-    }
-  }
-
-  /**
-   * Returns literals of the types that DuckDB expects where the sent values fit them, and otherwise
-   * of the sent types.
-   */
-  private Stream<String> literals(FieldVector vector, @Nullable String type) {
-    IntStream rows = IntStream.range(0, vector.getValueCount());
-    if (type != null && AnyNumbers.areIn(vector)) {
-      return rows.mapToObj(row -> AnyNumbers.literal(vector, row, type));
-    }
-    if (type == null || !isFormOf(vector.getField(), type)) {
-      boolean text = type == null || type.equals("VARCHAR");
-      return rows.mapToObj(
-          row -> text ? ArrowLiterals.of(vector, row) : ArrowLiterals.untyped(vector, row));
-    }
-    Stream<String> sent = rows.mapToObj(row -> ArrowLiterals.of(vector, row));
-    // Seconds are announced as milliseconds, which a cast would round ahead of a comparison.
-    return type.equals("TIMESTAMP_S") && hasFractions(vector)
-        ? sent
-        : sent.map(literal -> "CAST(" + literal + " AS " + type + ")");
-  }
-
-  private static boolean hasFractions(FieldVector vector) {
-    return vector instanceof TimeStampMilliVector times
-        && IntStream.range(0, times.getValueCount())
-            .anyMatch(row -> !times.isNull(row) && times.get(row) % 1_000 != 0);
-  }
-
-  private boolean isFormOf(Field sent, String type) {
-    String client = Preparation.Parameter.clientType(type);
-    return Stream.of(schemas.parameter("", client), schemas.field("", client))
-        .anyMatch(form -> ResultSchemas.sameLayout(List.of(form), List.of(sent)));
   }
 
   private static StatementCommands.Text text(Handle.Prepared prepared) {

@@ -629,4 +629,19 @@ class JdbcDriverTest {
       assertThat(row.getString(1)).isEqualTo("a\u00A0");
     }
   }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"E'it\\'s'", "e'\\\\' || E'\\'' || '\\'", "/* it's */ 'a'"})
+  void aValueKeepsItsSpacesBehindALoneQuote(String ahead) throws SQLException {
+    try (PreparedStatement statement =
+            connection.prepareStatement("SELECT " + ahead + ", ?::TEXT");
+        Statement plain = connection.createStatement()) {
+      statement.setString(1, "x\u00A0y");
+      try (ResultSet row = statement.executeQuery()) {
+        assertThat(row.next()).isTrue();
+        assertThat(row.getString(2)).isEqualTo("x\u00A0y");
+        assertThat(row.getString(1)).isEqualTo(text(plain, "SELECT " + ahead));
+      }
+    }
+  }
 }

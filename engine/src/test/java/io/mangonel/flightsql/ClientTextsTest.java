@@ -40,7 +40,7 @@ final class ClientTextsTest {
   @CsvSource({
     "%, '', true", "'', a, false", "A_c, abC, true", "a\\_c, abc, false", "a\\%, a%, true",
     "%a, aba, true", "%a, ab, false", "a%a, a, false", "%ab%b, abab, true", "b%a%, aba, false",
-    "%a_c%%d, aabcdd, true", "a.c, abc, false"
+    "%a_c%%d, aabcdd, true", "a.c, abc, false", "𠮷_, 𠮷𠮷, true", "\\𠮷, 𠮷, true"
   })
   void patternsMatchLikeSql(String pattern, String name, boolean matches) {
     assertThat(MetadataCommands.like(pattern).test(name)).isEqualTo(matches);

@@ -350,6 +350,28 @@ class FlightSqlServiceTest {
     assertRefused("SELECT ?::TIMESTAMP", time, "parameter 1 is outside the range");
   }
 
+  @Test
+  void namedValuesGoToTheirNamesAndOthersByPosition() throws Exception {
+    assertThat(difference("SELECT $a - $b", "B", "a")).containsExactly("9");
+    assertThat(difference("SELECT $a - $b", "b", "c")).containsExactly("-9");
+    assertThat(difference("SELECT $1 - $2", "2", "1")).containsExactly("-9");
+  }
+
+  private List<String> difference(String sql, String ofOne, String ofTen) throws Exception {
+    try (var values = VectorSchemaRoot.of(number(ofOne, 1), number(ofTen, 10));
+        var query = client.prepare(sql)) {
+      query.setParameters(values);
+      return rows(query.execute());
+    }
+  }
+
+  private IntVector number(String name, int value) {
+    var number = new IntVector(name, allocator);
+    number.setSafe(0, value);
+    number.setValueCount(1);
+    return number;
+  }
+
   private void assertRefused(String sql, FieldVector value, String message) {
     value.setValueCount(1);
     try (var values = VectorSchemaRoot.of(value);

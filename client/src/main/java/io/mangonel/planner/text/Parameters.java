@@ -85,6 +85,11 @@ public final class Parameters {
     return number <= names.size() ? names.get(number - 1) : Integer.toString(number);
   }
 
+  /** Returns the names of those that have one, in lower case and in the order of their numbers. */
+  public List<String> names() {
+    return List.copyOf(names);
+  }
+
   /** The statement with every parameter written as {@code $number}. */
   public String numbered() {
     return replaced(number -> "$" + number).edited();
@@ -110,9 +115,9 @@ public final class Parameters {
   /** The edits that {@link #bound} makes. */
   public TextEdits binding(List<String> literals) {
     TextEdits edits = replaced(number -> literals.get(number - 1));
-    // DuckDB replaces Unicode spaces outside quotes, and takes a quote in a block comment for a
-    // real one.
-    if (sql.contains("/*")
+    // DuckDB replaces Unicode spaces outside quotes, and takes a quote in a block comment or behind
+    // a backslash for a real one.
+    if ((sql.contains("/*") || sql.contains("\\'"))
         && literals.stream()
             .flatMapToInt(String::chars)
             .anyMatch(
@@ -126,10 +131,23 @@ public final class Parameters {
         if (sql.substring(gapStart, gapEnd).contains("/*")) {
           edits.replace(gapStart, gapEnd, " ");
         }
+        if (token.kind() == Kind.STRING && Character.isLetter(sql.charAt(token.start()))) {
+          doubleEscapedQuotes(token, edits);
+        }
         gapStart = token.end();
       }
     }
     return edits;
+  }
+
+  private void doubleEscapedQuotes(Token escapeString, TextEdits edits) {
+    int at = escapeString.start();
+    while (at < escapeString.end()) {
+      if (sql.startsWith("\\'", at)) {
+        edits.replace(at, at + 1, "'");
+      }
+      at += sql.charAt(at) == '\\' ? 2 : 1;
+    }
   }
 
   /** An error of the statement with values, about the statement as it was written. */

@@ -2,7 +2,6 @@ package io.mangonel.flightsql.parameter;
 
 import io.mangonel.planner.ir.Sql;
 import java.math.BigDecimal;
-import java.time.Duration;
 import java.time.Period;
 import java.time.temporal.ChronoUnit;
 import java.util.HexFormat;
@@ -24,6 +23,7 @@ import org.apache.arrow.vector.TimeNanoVector;
 import org.apache.arrow.vector.TimeSecVector;
 import org.apache.arrow.vector.TimeStampVector;
 import org.apache.arrow.vector.complex.BaseListVector;
+import org.apache.arrow.vector.complex.LargeListVector;
 import org.apache.arrow.vector.complex.MapVector;
 import org.apache.arrow.vector.complex.StructVector;
 import org.apache.arrow.vector.types.TimeUnit;
@@ -87,8 +87,8 @@ public final class ArrowLiterals {
       case ArrowType.Date _, ArrowType.Time _, ArrowType.Timestamp _ -> temporal(vector, row);
       case ArrowType.Duration _, ArrowType.Interval _ -> interval(vector, row);
       // Drivers send an empty list so, because they cannot tell the type of its elements.
-      case ArrowType.List _
-          when data((BaseListVector) vector).getField().getType() instanceof ArrowType.Null ->
+      case ArrowType.List _, ArrowType.LargeList _
+          when data(vector).getField().getType() instanceof ArrowType.Null ->
           nested(vector, row);
       case ArrowType.List _,
           ArrowType.LargeList _,
@@ -175,9 +175,9 @@ public final class ArrowLiterals {
       }
       case IntervalYearVector months -> TemporalLiterals.interval(months.get(row), 0, 0);
       case IntervalDayVector days -> {
-        Duration value = days.getObject(row);
-        long ms = value.minusDays(value.toDays()).toMillis();
-        yield TemporalLiterals.interval(0, value.toDays(), ms * NANOS_PER_MS);
+        long ms = IntervalDayVector.getMilliseconds(days.getDataBuffer(), row);
+        yield TemporalLiterals.interval(
+            0, IntervalDayVector.getDays(days.getDataBuffer(), row), ms * NANOS_PER_MS);
       }
       case IntervalMonthDayNanoVector all -> {
         Period period = all.getObject(row).getPeriod();
@@ -192,6 +192,11 @@ public final class ArrowLiterals {
     return switch (vector) {
       case MapVector map -> map(map, row);
       case BaseListVector list -> elements(list, data(list), row);
+      case LargeListVector list ->
+          elements(
+              data(list),
+              Math.toIntExact(list.getElementStartIndex(row)),
+              Math.toIntExact(list.getElementEndIndex(row)));
       case StructVector struct ->
           struct.getChildrenFromFields().stream()
               .map(child -> Sql.literal(child.getName()) + ": " + of(child, row))
@@ -201,7 +206,7 @@ public final class ArrowLiterals {
     };
   }
 
-  private static FieldVector data(BaseListVector list) {
+  private static FieldVector data(FieldVector list) {
     return list.getChildrenFromFields().getFirst();
   }
 
@@ -213,7 +218,11 @@ public final class ArrowLiterals {
   }
 
   private static String elements(BaseListVector list, FieldVector data, int row) {
-    return IntStream.range(list.getElementStartIndex(row), list.getElementEndIndex(row))
+    return elements(data, list.getElementStartIndex(row), list.getElementEndIndex(row));
+  }
+
+  private static String elements(FieldVector data, int start, int end) {
+    return IntStream.range(start, end)
         .mapToObj(i -> of(data, i))
         .map(new LiteralBudget(NESTED_CHARACTERS_MAX)::spend)
         .collect(Collectors.joining(", ", "[", "]"));

@@ -4,7 +4,7 @@ package io.mangonel.flightsql.parameter;
 public final class UnsupportedParameterException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  UnsupportedParameterException(String message) {
+  public UnsupportedParameterException(String message) {
     super(message);
   }
 }

@@ -11,8 +11,11 @@ import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.RootAllocator;
 import org.apache.arrow.vector.DurationVector;
 import org.apache.arrow.vector.FieldVector;
+import org.apache.arrow.vector.IntVector;
+import org.apache.arrow.vector.IntervalDayVector;
 import org.apache.arrow.vector.IntervalMonthDayNanoVector;
 import org.apache.arrow.vector.TimeStampNanoTZVector;
+import org.apache.arrow.vector.complex.LargeListVector;
 import org.apache.arrow.vector.ipc.ArrowReader;
 import org.apache.arrow.vector.types.TimeUnit;
 import org.apache.arrow.vector.types.pojo.ArrowType;
@@ -145,6 +148,38 @@ class ArrowLiteralsTest {
       for (FieldVector vector : new FieldVector[] {interval, zoned, duration}) {
         assertThat(ArrowLiterals.of(vector, 0)).as(vector.getField().toString()).isNotEmpty();
       }
+    }
+  }
+
+  @Test
+  void aLargeListIsAList() throws SQLException {
+    try (var list = LargeListVector.empty("l", allocator);
+        var empty = LargeListVector.empty("e", allocator)) {
+      IntVector numbers =
+          list.<IntVector>addOrGetVector(FieldType.nullable(new ArrowType.Int(32, true)))
+              .getVector();
+      for (int row = 0; row < 2; row++) {
+        numbers.setSafe((int) list.startNewValue(row), row + 7);
+        list.endValue(row, 1);
+      }
+      list.setValueCount(2);
+      assertThat(typeAndText(ArrowLiterals.of(list, 1))).isEqualTo("INTEGER[] [8]");
+
+      empty.addOrGetVector(FieldType.nullable(ArrowType.Null.INSTANCE));
+      empty.startNewValue(0);
+      empty.endValue(0, 0);
+      empty.setValueCount(1);
+      assertThat(ArrowLiterals.of(empty, 0)).isEqualTo("[]");
+    }
+  }
+
+  /** A day has 23 or 25 hours when the clocks change. */
+  @Test
+  void daysAndHoursStayApart() throws SQLException {
+    try (var interval = new IntervalDayVector("i", allocator)) {
+      interval.setSafe(0, -2, 86_400_000);
+      interval.setValueCount(1);
+      assertThat(typeAndText(ArrowLiterals.of(interval, 0))).isEqualTo("INTERVAL -2 days 24:00:00");
     }
   }
 }
