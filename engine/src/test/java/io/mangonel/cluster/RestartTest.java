@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.mangonel.core.Bytes;
+import io.mangonel.core.RecordWriter;
 import io.mangonel.core.task.JobId;
 import io.mangonel.executor.ExecutorServer;
 import io.mangonel.scheduler.query.Answer;
@@ -16,6 +17,7 @@ import io.mangonel.shuffle.ShuffleDirectory;
 import io.mangonel.state.Keyspace;
 import io.mangonel.state.RocksDbStateBackend;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.DriverManager;
@@ -179,6 +181,54 @@ class RestartTest {
 
       await().atMost(WAIT).until(() -> states(cluster).containsValue(JobState.FAILED));
       assertThat(states(cluster)).hasSize(1);
+      assertThat(cluster.fatal()).isNull();
+    }
+  }
+
+  /** The job's end is taken back, as if the scheduler had died ahead of that commit. */
+  @Test
+  void aRejectedWriteDoesNotRunAfterARestart() throws IOException {
+    Path target = data.resolve("out.csv");
+    JobId job;
+    try (var cluster = cluster(1)) {
+      String copy = "COPY (FROM 'late.parquet') TO '" + target + "'";
+      assertThat(cluster.queries().submit(cluster.request(copy, Map.of())))
+          .isInstanceOf(Answer.UserFault.class);
+      await().atMost(WAIT).until(() -> states(cluster).containsValue(JobState.FAILED));
+      job = list(cluster).getFirst().id();
+    }
+    try (var store = RocksDbStateBackend.open(directory.resolve("state"), _ -> {})) {
+      store.delete(Keyspace.FAILED_JOBS, job.value());
+      Bytes header = new RecordWriter().number(1).text("gone").number(1).toBytes();
+      store.put(Keyspace.QUEUED_JOBS, "header/" + job.value(), header);
+    }
+    Files.copy(data.resolve("t.parquet"), data.resolve("late.parquet"));
+    try (var cluster = cluster(1)) {
+      assertThat(cluster.queries().openResult(job, TestCluster.ANSWER_WAIT_MS))
+          .isInstanceOfSatisfying(
+              Answer.UserFault.class, fault -> assertThat(fault.message()).contains("rejected"));
+      assertThat(target).doesNotExist();
+    }
+  }
+
+  @Test
+  void aJobWhosePlanIsOfALaterVersionIsCancelled() throws IOException {
+    JobId job;
+    try (var cluster = cluster(1)) {
+      job = cluster.submit(ENDLESS, Map.of());
+      await().atMost(WAIT).until(() -> running(cluster, job));
+    }
+    try (var store = RocksDbStateBackend.open(directory.resolve("state"), _ -> {})) {
+      byte[] plan = "{\"format\":99}".getBytes(StandardCharsets.UTF_8);
+      String key = store.scanKeys(Keyspace.ACTIVE_JOBS, "plan/" + job.value(), "", 1).getFirst();
+      store.put(Keyspace.ACTIVE_JOBS, key, Bytes.of(plan));
+    }
+    try (var cluster = cluster(1)) {
+      assertThat(cluster.queries().openResult(job, TestCluster.ANSWER_WAIT_MS))
+          .isInstanceOfSatisfying(
+              Answer.UserFault.class, fault -> assertThat(fault.message()).contains("format 99"));
+      assertThat(cluster.rows("SELECT count(*) FROM 't.parquet'", Map.of()).values())
+          .containsExactly(List.of(1000L));
       assertThat(cluster.fatal()).isNull();
     }
   }

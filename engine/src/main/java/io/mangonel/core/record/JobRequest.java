@@ -44,6 +44,9 @@ public record JobRequest(
    */
   public static final String FOR_NEW_PLAN = TERM + "for_new_plan";
 
+  /** Marks a job whose client was told that it cannot be planned, so that no owner runs it. */
+  public static final String REJECTED = TERM + "rejected";
+
   public JobRequest {
     settings = Collections.unmodifiableSortedMap(new TreeMap<>(settings));
   }
@@ -100,8 +103,17 @@ public record JobRequest(
 
   /** Returns the request with the term {@link #FOR_NEW_PLAN}. */
   public JobRequest forNewPlan() {
+    return marked(FOR_NEW_PLAN);
+  }
+
+  /** Returns the request with the term {@link #REJECTED}. */
+  public JobRequest rejected() {
+    return marked(REJECTED);
+  }
+
+  private JobRequest marked(String term) {
     var marked = new TreeMap<>(settings);
-    marked.put(FOR_NEW_PLAN, "");
+    marked.put(term, "");
     return new JobRequest(
         sql,
         marked,

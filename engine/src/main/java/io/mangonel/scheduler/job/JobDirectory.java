@@ -13,12 +13,16 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The jobs that this scheduler knows, with their plans and waiting clients. Ended jobs are evicted
  * oldest first, and read from the store on demand. It is thread-safe.
  */
 public final class JobDirectory {
+  private static final Logger LOG = LoggerFactory.getLogger(JobDirectory.class);
+
   private record Kept(JobId job, long bytes) {}
 
   private final Map<JobId, TrackedJob> jobs = new ConcurrentHashMap<>();
@@ -214,16 +218,23 @@ public final class JobDirectory {
     if (!job.hasPlanFrom(number)) {
       job.reading().lock(); // One thread reads the plan while the others wait.
       try {
-        if (!job.hasPlanFrom(number)) {
-          store
-              .planBody(job.id())
-              .map(body -> PlannedQuery.decode(body.bytes()).withNumber(body.number()))
-              .ifPresent(job::plan);
+        if (!job.hasPlanFrom(number) && job.planFault().isEmpty()) {
+          store.planBody(job.id()).ifPresent(body -> decode(job, body));
         }
       } finally {
         job.reading().unlock();
       }
     }
     return job.plan();
+  }
+
+  /** The plan of a later version must not end this scheduler, and each that inherits the job. */
+  private static void decode(TrackedJob job, StoredState.PlanBody body) {
+    try {
+      job.plan(PlannedQuery.decode(body.bytes()).withNumber(body.number()));
+    } catch (IllegalArgumentException unreadable) {
+      LOG.warn("the plan of job {} cannot be read: it is damaged, or of a later version", job.id());
+      job.planFault(String.valueOf(unreadable.getMessage()));
+    }
   }
 }

@@ -51,9 +51,12 @@ public final class JobPlanning {
 
   /** Answers the effect with an event. A job that was just submitted has its plan already. */
   public void planJob(Effect.PlanJob effect) {
-    Optional<String> rejected = jobs.inMemory(effect.job()).flatMap(TrackedJob::rejection);
-    if (rejected.isPresent()) {
-      events.put(new Event.PlanningFailed(effect.job(), rejected.get(), false));
+    if (effect.request().settings().containsKey(JobRequest.REJECTED)) {
+      String why =
+          jobs.inMemory(effect.job())
+              .flatMap(TrackedJob::rejection)
+              .orElse("the statement was rejected, and only its client was told why");
+      events.put(new Event.PlanningFailed(effect.job(), why, false));
       return;
     }
     if (effect.plan() > 0) {

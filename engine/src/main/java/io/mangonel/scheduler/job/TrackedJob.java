@@ -30,6 +30,7 @@ public final class TrackedJob {
 
   private volatile @Nullable PlannedQuery plan;
   private volatile @Nullable String rejection;
+  private volatile @Nullable String planFault;
 
   /** It is kept until the job ends. */
   private volatile @Nullable Origin origin;
@@ -68,6 +69,15 @@ public final class TrackedJob {
 
   void forgetOrigin() {
     origin = null;
+  }
+
+  void planFault(String reason) {
+    planFault = reason;
+  }
+
+  /** Returns why this version cannot read the stored plan, if it has found that. */
+  public Optional<String> planFault() {
+    return Optional.ofNullable(planFault);
   }
 
   Optional<String> rejection() {

@@ -1,14 +1,17 @@
 package io.mangonel.scheduler.peer;
 
 import io.mangonel.core.message.ToExecutor.LaunchTasks;
+import io.mangonel.core.owner.Event;
 import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.InputLocation;
+import io.mangonel.core.task.JobId;
 import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.core.task.TaskLaunch;
 import io.mangonel.scheduler.job.JobDirectory;
 import io.mangonel.scheduler.job.PlannedQuery;
 import io.mangonel.scheduler.job.TaskKeys;
 import io.mangonel.scheduler.job.TrackedJob;
+import io.mangonel.scheduler.loop.EventQueue;
 import io.mangonel.state.StateException;
 import io.mangonel.wire.WireLimits;
 import io.mangonel.wire.executor.ExecutorMessages.LaunchBatch;
@@ -40,6 +43,7 @@ public final class LaunchBatches {
   private final JobDirectory jobs;
   private final ExecutorDirectory executors;
   private final RecentOutputs outputs;
+  private final EventQueue events;
   private final String exchange;
 
   /**
@@ -50,7 +54,9 @@ public final class LaunchBatches {
       JobDirectory jobs,
       ExecutorDirectory executors,
       RecentOutputs outputs,
+      EventQueue events,
       String exchange) {
+    this.events = events;
     this.keys = keys;
     this.jobs = jobs;
     this.executors = executors;
@@ -68,6 +74,7 @@ public final class LaunchBatches {
     for (TaskLaunch launch : message.launches()) {
       Optional<PlanBytes> plan = plan(launch);
       if (plan.isEmpty()) {
+        cancelIfUnreadable(launch.id().job());
         continue;
       }
       int own = LAUNCH_BYTES + bytesOfInputs(launch);
@@ -92,6 +99,14 @@ public final class LaunchBatches {
       batches.add(batch(to, message, launches, plans));
     }
     return batches;
+  }
+
+  /** The launch would otherwise be repeated for ever, and keep its slot. */
+  private void cancelIfUnreadable(JobId job) {
+    jobs.inMemory(job)
+        .flatMap(TrackedJob::planFault)
+        .map(fault -> "this version cannot read its plan (" + fault + "); run the statement again")
+        .ifPresent(reason -> events.put(new Event.CancelRequested(job, reason)));
   }
 
   /** Returns whether this is the only task of a light job, and nothing else. */

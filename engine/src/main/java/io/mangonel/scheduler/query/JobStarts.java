@@ -42,7 +42,8 @@ public final class JobStarts {
    * Records a statement that cannot be planned as a failed job, because people look for it in the
    * list.
    */
-  void recordRejected(JobRequest request, String message) {
+  void recordRejected(JobRequest asked, String message) {
+    JobRequest request = asked.rejected();
     JobId id = ids.next(request.submittedAtMs(), false);
     jobs.track(id, request, null).rejected(message);
     if (!events.offer(new Event.JobQueued(id, request))) {

@@ -296,7 +296,12 @@ public final class SchedulerRun implements AutoCloseable {
             client,
             executors,
             new LaunchBatches(
-                new TaskKeys(setup.statements), jobs, executors, outputs, setup.exchange.folder()),
+                new TaskKeys(setup.statements),
+                jobs,
+                executors,
+                outputs,
+                events,
+                setup.exchange.folder()),
             polls,
             events,
             setup.clock);
