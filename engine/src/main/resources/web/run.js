@@ -40,6 +40,7 @@ export class Run {
     this.startedAt = performance.now();
     this.ended = new AbortController();
     this.job = '';
+    this.cancelWanted = false;
     this.error = '';
     /** @type {Api['Job'] | undefined} */
     this.state = undefined;
@@ -79,6 +80,9 @@ export class Run {
         return;
       }
       this.change('running', {job: answer.job});
+      if (this.cancelWanted) {
+        await this.patiently(() => cancel(this.job)).catch((problem) => announce(problem.message));
+      }
       await this.read(0);
     } catch (problem) {
       this.fail(problem);
@@ -99,6 +103,7 @@ export class Run {
         if (!(problem instanceof ApiError) || !isUnanswered(problem) || tries > TRIES_MAX) throw problem;
         announce('The scheduler does not answer; trying again');
         await new Promise((go) => setTimeout(go, Math.min(3000, 300 * (tries + 1 + least))));
+        if (this.cancelWanted && !this.job) throw problem; // Sending it again could start it.
       }
     }
   }
@@ -162,9 +167,13 @@ export class Run {
         + (this.repeats ? ' To start it anew, add a comment to its text.' : '')});
   }
 
+  /** The scheduler goes on planning if nobody waits, so the first wish waits for the job's id. */
   async cancel() {
     if (this.job) await cancel(this.job);
-    else {
+    else if (!this.cancelWanted) {
+      this.cancelWanted = true;
+      this.onChange(this);
+    } else {
       this.ended.abort();
       this.giveUp('The page stopped waiting.');
     }

@@ -172,8 +172,10 @@ export function open(main) {
     const link = run.job && h('a', {href: `#/jobs/${encodeURIComponent(run.job)}`}, 'Stages and time line');
     if (run.runs) {
       const tasks = run.state?.tasks ? ` ${run.state.done_tasks} of ${run.state.tasks} tasks` : '';
+      const notice = run.cancelWanted && !run.job
+          ? 'It is cancelled once it is planned. Cancel again to stop waiting.' : run.state?.notice;
       show(line, badge(run.phase === 'running' ? run.state?.state ?? 'RUNNING' : 'QUEUED'),
-          h('span', null, took + tasks), run.state?.notice && h('span', null, run.state.notice), link);
+          h('span', null, took + tasks), notice && h('span', null, notice), link);
     } else if (run.phase === 'failed') {
       show(line, badge('FAILED'), h('span', null, took), link);
     } else if (run.page) {

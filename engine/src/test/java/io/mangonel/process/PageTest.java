@@ -467,6 +467,17 @@ class PageTest {
   }
 
   @Test
+  void aCancelThatComesAheadOfTheJobEndsIt() {
+    open("#/sql");
+    write(SlowStatement.of("cancelled early", 600));
+    // No answer arrives between two clicks of one script.
+    page()
+        .evaluate(
+            "['.primary', '.danger'].forEach(b => document.querySelector('.editor-bar ' + b).click())");
+    page().awaitText(".error", "was cancelled");
+  }
+
+  @Test
   void aNarrowScreenNeedsNoSidewaysScrolling() throws Exception {
     String job = submit("SELECT k, count(*) FROM 'l/*.parquet' GROUP BY k");
     awaitState(job, "COMPLETED");
