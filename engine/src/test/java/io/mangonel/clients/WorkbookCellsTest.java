@@ -96,6 +96,22 @@ final class WorkbookCellsTest {
   }
 
   @Test
+  void noticesAdviseOnlyWhatReadsAWorkbook() throws IOException {
+    String book =
+        workbook(
+            "advice.xlsx",
+            List.of(
+                List.of("position", "day", "amount"),
+                List.of("1.1", "01/02/2024", "n/a"),
+                List.of("1.10", "03/04/2024", 1)));
+    assertThat(run(client, "FROM " + book).notices())
+        .anyMatch(notice -> notice.contains("read_xlsx with all_varchar"))
+        .anyMatch(notice -> notice.contains("read_xlsx with the option dateformat"))
+        .anyMatch(notice -> notice.contains("n/a"))
+        .noneMatch(notice -> notice.contains("read_csv") || notice.contains("nullstr"));
+  }
+
+  @Test
   void theCellsOfAWorkbookAreReadAsItShowsThem() throws IOException {
     String book =
         workbook(

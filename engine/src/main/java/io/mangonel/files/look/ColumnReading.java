@@ -54,7 +54,6 @@ final class ColumnReading {
 
   private static final String MARKS =
       "read_csv with the options decimal_separator and thousands decides";
-  private static final String AS_TEXT = "read_csv with all_varchar = true keeps the text";
   private static final String BY_SQL = "replace and TRY_CAST make numbers of it";
   private static final Pattern DATE_NAME = Pattern.compile("(?i)(.*[ _])?(date|day|datum)");
 
@@ -63,8 +62,8 @@ final class ColumnReading {
   private final Customs customs;
   private final boolean gaps;
 
-  /** What settles a doubt about the marks of numbers. */
-  private final String marks;
+  /** Whether it is in a workbook, whose reader has few of the options. */
+  private final boolean sheet;
 
   private final List<Remark> told = new ArrayList<>();
   private CellForm form = new CellForm.Unchanged();
@@ -81,7 +80,7 @@ final class ColumnReading {
     this.tally = tally;
     this.customs = customs;
     this.gaps = tally.count(CellKind.GAP) > 0;
-    this.marks = given.sheet() == null ? MARKS : BY_SQL;
+    this.sheet = given.sheet() != null;
     if (given.texts()) {
       return;
     }
@@ -103,11 +102,21 @@ final class ColumnReading {
     if (gaps && doubt == null) {
       form = form instanceof CellForm.Unchanged ? new CellForm.WithGaps() : form;
       changes = true;
-      tell(
-          Level.NOTICE,
-          tally.example(CellKind.GAP),
-          "NULL; read_csv with the option nullstr decides");
+      tell(Level.NOTICE, tally.example(CellKind.GAP), "NULL" + csvOption("nullstr"));
     }
+  }
+
+  /** Returns what settles a doubt about the marks of numbers. */
+  private String marks() {
+    return sheet ? BY_SQL : MARKS;
+  }
+
+  private String reader() {
+    return sheet ? "read_xlsx" : "read_csv";
+  }
+
+  private String csvOption(String option) {
+    return sheet ? "" : "; read_csv with the option " + option + " decides";
   }
 
   private void numbers() {
@@ -132,7 +141,7 @@ final class ColumnReading {
       return;
     }
     if (tally.has(Trait.GROUPED) && !tally.has(Trait.UNEVEN_GROUPS) && whole) {
-      doubt(Trait.GROUPED, "it may be one number; " + marks);
+      doubt(Trait.GROUPED, "it may be one number; " + marks());
       return;
     }
     form =
@@ -152,9 +161,12 @@ final class ColumnReading {
       tellValue(
           Level.NOTICE,
           tally.example(Trait.UNDECIDED),
-          ", by the notation of the other numbers; " + marks);
+          ", by the notation of the other numbers; " + marks());
     } else if (accounting || !unit.isEmpty() || mayBePhone) {
-      tellValue(Level.NOTICE, tally.example(accounting ? sign : Trait.DECORATED), "; " + AS_TEXT);
+      tellValue(
+          Level.NOTICE,
+          tally.example(accounting ? sign : Trait.DECORATED),
+          "; " + reader() + " with all_varchar = true keeps the text");
     } else if (changes) {
       tellValue(Level.DETAIL, tally.example(Trait.DECORATED), "");
     } else if (!gaps && !tally.has(Trait.NO_SERIAL) && DATE_NAME.matcher(name).matches()) {
@@ -174,7 +186,7 @@ final class ColumnReading {
           && (!customs.point || tally.has(Trait.SURE_COMMA))) {
         return ',';
       }
-      doubt(Trait.COMMA, "it may be a number with a decimal comma; " + marks);
+      doubt(Trait.COMMA, "it may be a number with a decimal comma; " + marks());
       return null;
     }
     if (tally.has(Trait.POINT)) {
@@ -193,13 +205,15 @@ final class ColumnReading {
     if ((comma || point) && !(groups && tally.has(Trait.UNGROUPED))) {
       return comma ? ',' : '.';
     }
-    doubt(Trait.EITHER_MARK, "its mark may stand before decimals or after thousands; " + marks);
+    doubt(Trait.EITHER_MARK, "its mark may stand before decimals or after thousands; " + marks());
     return null;
   }
 
   private void dates() {
     String option =
-        "; read_csv with the option "
+        "; "
+            + reader()
+            + " with the option "
             + (tally.has(Trait.TIMED) ? "timestampformat" : "dateformat")
             + " decides";
     boolean day = tally.has(Trait.DAY_FIRST);
@@ -266,7 +280,7 @@ final class ColumnReading {
       doubt =
           new Doubt(
               tally.example(CellKind.TEXT),
-              "most cells are numbers or dates; read_csv with the option nullstr or skip decides",
+              "most cells are numbers or dates" + csvOption("nullstr or skip"),
               true);
     }
   }
@@ -386,7 +400,7 @@ final class ColumnReading {
           remark(
               Level.DOUBT,
               tally.example(CellKind.NUMBER),
-              "text because of a value further on; read_csv with the option nullstr or types decides"));
+              "text because of a value further on" + csvOption("nullstr or types")));
     }
     if (open == null) {
       return told;
