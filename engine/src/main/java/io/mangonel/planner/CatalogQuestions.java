@@ -10,6 +10,7 @@ import io.mangonel.planner.bind.FilesQuestion;
 import io.mangonel.planner.bind.StatementBinder;
 import io.mangonel.planner.bind.StatementBinder.Rows;
 import io.mangonel.planner.bind.StatementContext;
+import io.mangonel.planner.database.SessionSettings;
 import io.mangonel.planner.iceberg.AttachedNames;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.names.Definition;
@@ -97,9 +98,11 @@ final class CatalogQuestions implements AutoCloseable {
       return List.of();
     }
     // All sessions share the answer, so no session's settings or temporary namesakes apply.
+    var settings = new TreeMap<>(context.settings());
+    settings.keySet().removeIf(name -> !view.temporary() || !name.equals(SessionSettings.SCHEMA));
     var shared =
         new StatementContext(
-            new TreeMap<>(),
+            settings,
             view.temporary() || context.definitions().stream().noneMatch(Definition::temporary)
                 ? context.definitions()
                 : Definitions.of(

@@ -47,6 +47,9 @@ public final class CatalogDatabase implements AutoCloseable {
   private @Nullable PlanningConnection connection;
   private AttachedDatabases attached = new AttachedDatabases();
 
+  /** The schema of the last question, in which temporary definitions find their names. */
+  private String usedSchema = Definition.MAIN;
+
   /**
    * @param dataDirectories where views may look for their files
    */
@@ -96,7 +99,7 @@ public final class CatalogDatabase implements AutoCloseable {
       open.apply(new TreeMap<>()); // No view is bound with the variables of the last question.
       List<Definition> wanted =
           context.definitions().stream().filter(each -> !each.isAttached()).toList();
-      dropOutdated(open, sql, wanted);
+      dropOutdated(open, sql, wanted, context.currentSchema());
       List<Definition> unknown =
           wanted.stream()
               .filter(each -> each.kind() == DefinitionKind.VIEW)
@@ -124,6 +127,10 @@ public final class CatalogDatabase implements AutoCloseable {
 
   private static boolean isType(Definition definition) {
     return definition.kind() == DefinitionKind.TYPE;
+  }
+
+  private static boolean followsUse(Definition definition) {
+    return definition.temporary() && !isType(definition);
   }
 
   private static String quoted(String schema) {
@@ -180,11 +187,15 @@ public final class CatalogDatabase implements AutoCloseable {
     }
   }
 
-  private void dropOutdated(PlanningConnection open, String question, List<Definition> wanted)
+  private void dropOutdated(
+      PlanningConnection open, String question, List<Definition> wanted, String schema)
       throws SQLException {
     open.execute("USE " + Definition.DATABASE);
     Set<Definition> kept = new HashSet<>(wanted);
     kept.removeAll(stale.among(wanted, question));
+    if (!schema.equals(usedSchema)) {
+      kept.removeIf(CatalogDatabase::followsUse);
+    }
     // A type is made of others as they were.
     if (applied.stream().anyMatch(each -> isType(each) && !kept.contains(each))) {
       kept.removeIf(CatalogDatabase::isType);
@@ -195,6 +206,7 @@ public final class CatalogDatabase implements AutoCloseable {
         applied.remove(gone);
       }
     }
+    usedSchema = schema;
   }
 
   private void addMissing(
@@ -255,7 +267,7 @@ public final class CatalogDatabase implements AutoCloseable {
                 "mangonel."
                     + (definition.kind() == DefinitionKind.SCHEMA
                         ? Definition.MAIN
-                        : quoted(definition.schema()))));
+                        : quoted(followsUse(definition) ? usedSchema : definition.schema()))));
     try {
       // A question can call a scalar macro, but reads no view or table macro.
       String sql =
