@@ -14,8 +14,8 @@ public final class ClientType {
   /**
    * Arrow has no such type, or DuckDB's export changes the value: UHUGEINT does not fit Arrow's
    * 128-bit decimal, TIME WITH TIME ZONE loses its offset, BIT, BIGNUM and VARIANT become DuckDB's
-   * internal bytes. The name AGGREGATE_STATE does not tell the fields of a state. A HUGEINT is an
-   * exact DECIMAL(38,0) there and stays.
+   * internal bytes. The name AGGREGATE_STATE does not tell the fields of a state. A HUGEINT keeps
+   * its value as a DECIMAL(38,0), even with 39 digits, and stays.
    */
   private static final Set<String> AS_TEXT =
       Set.of(
