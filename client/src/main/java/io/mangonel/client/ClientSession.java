@@ -200,18 +200,40 @@ public final class ClientSession implements AutoCloseable {
 
   /** What one scheduler cannot take now, another may: each is asked once. */
   private FlightInfo sendAnywhere(String statement, String key, Sends earlier) {
-    int refusals = 0;
+    var refusals = new ArrayList<String>();
     var before = new AtomicReference<>(earlier);
     while (true) {
       try {
         return exchange("", to -> sendCounting(to, statement, key, before));
       } catch (ClientException e) {
-        if (e.kind() != Kind.RETRYABLE || ++refusals >= setup.addresses.size()) {
-          throw e;
+        if (e.kind() != Kind.RETRYABLE || refusals.size() + 1 >= setup.addresses.size()) {
+          throw isRead(statement) ? e : withEarlierTries(e, refusals);
         }
+        refusals.add(e.getMessage());
         disconnect();
       }
     }
+  }
+
+  /** The last scheduler may not know that an earlier try can still make the change. */
+  private ClientException withEarlierTries(ClientException last, List<String> refusals) {
+    var message = new StringBuilder(last.getMessage());
+    if (last.kind() == Kind.RETRYABLE && mayHaveArrived) {
+      message.append(MAY_RUN);
+    }
+    refusals.stream()
+        .distinct()
+        .filter(refusal -> !refusal.equals(last.getMessage()))
+        .forEach(refusal -> message.append(" (an earlier try: ").append(refusal).append(')'));
+    return new ClientException(last.kind(), message.toString(), last.jobId(), last.getCause());
+  }
+
+  private static boolean isRead(String statement) {
+    StatementHead head = StatementHead.of(statement);
+    return (head instanceof StatementHead.Query
+            || head instanceof StatementHead.Explain
+            || (head instanceof StatementHead.Setting set && set.variable()))
+        && !StatementHead.writes(statement);
   }
 
   private FlightInfo sendCounting(
@@ -517,13 +539,7 @@ public final class ClientSession implements AutoCloseable {
    * variable is, because its query may have no end.
    */
   private boolean isUnansweredRead(Sent sent) {
-    StatementHead head = StatementHead.of(sent.statement);
-    return sent.equals(running)
-        && sent.info == null
-        && (head instanceof StatementHead.Query
-            || head instanceof StatementHead.Explain
-            || (head instanceof StatementHead.Setting set && set.variable()))
-        && !StatementHead.writes(sent.statement);
+    return sent.equals(running) && sent.info == null && isRead(sent.statement);
   }
 
   private boolean cancelledAnywhere(Sent sent) {

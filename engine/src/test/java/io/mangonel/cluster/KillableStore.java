@@ -22,6 +22,7 @@ final class KillableStore implements StateBackend {
 
   private final StateBackend store;
   private volatile boolean killed;
+  private volatile boolean losesCommits;
   private volatile CountDownLatch held = new CountDownLatch(0);
   private final AtomicInteger waiting = new AtomicInteger();
 
@@ -31,6 +32,11 @@ final class KillableStore implements StateBackend {
 
   void kill() {
     killed = true;
+  }
+
+  /** From now on reads are answered, and the outcome of each commit is unknown. */
+  void loseCommits() {
+    losesCommits = true;
   }
 
   /** From now on no commit is done. */
@@ -87,7 +93,9 @@ final class KillableStore implements StateBackend {
   @Override
   public CommitOutcome commit(List<Guard> guards, List<Operation> operations) {
     awaitRelease();
-    return killed ? new CommitOutcome.Unknown("killed") : store.commit(guards, operations);
+    return killed || losesCommits
+        ? new CommitOutcome.Unknown("killed")
+        : store.commit(guards, operations);
   }
 
   @Override
