@@ -608,11 +608,10 @@ public final class PgDialect {
    * side's type.
    */
   private @Nullable Replacement membership(int i) {
-    boolean any =
-        tokens.at(i, "=", "any", "(") && !Set.of("<", ">", "!").contains(tokens.word(i - 1));
-    if (!any && !tokens.at(i, "<", ">", "all", "(") && !tokens.at(i, "!", "=", "all", "(")) {
+    if (!tokens.isMembership(i)) {
       return null;
     }
+    boolean any = tokens.at(i, "=");
     int open = i + (any ? 2 : 3);
     return tokens
         .constant(tokens.inside(open))

@@ -2,8 +2,10 @@ package io.mangonel.planner.postgres;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.base.CharMatcher;
 import com.google.common.primitives.Longs;
 import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -21,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /** Turns values in PostgreSQL's text format into DuckDB's literals. */
 public final class PgLiterals {
   private static final int DECIMAL_DIGITS_MAX = 38;
+  private static final int HUGE_BITS = 128;
 
   /**
    * From this precision on DuckDB computes with 128 bits, so that products do not overflow early.
@@ -33,6 +36,9 @@ public final class PgLiterals {
       Pattern.compile("CAST\\('(-?\\d+)' AS DECIMAL\\(\\d+,0\\)\\)");
   private static final Set<String> TRUE = PgTokens.words("t true y yes on 1");
   private static final Set<String> FALSE = PgTokens.words("f false n no off 0");
+
+  /** Drivers leave an array's element unquoted if it has only other spaces than these. */
+  private static final CharMatcher SPACE = CharMatcher.anyOf(" \t\n\r\f\u000B");
 
   private PgLiterals() {}
 
@@ -51,7 +57,7 @@ public final class PgLiterals {
     String value = text.strip();
     return switch (type.scalar()) {
       case BOOL -> String.valueOf(bool(value));
-      case INTERVAL -> cast(value.replace(" +", " "), type.sql());
+      case INTERVAL -> PgIntervals.literal(value);
       case NUMERIC -> numeric(value, WIDE_DIGITS);
       case BYTEA -> "from_hex('" + hex(text) + "')";
       case DATE, TIMESTAMP, TIMESTAMPTZ -> cast(temporal(value, type), type.sql());
@@ -117,6 +123,12 @@ public final class PgLiterals {
     }
     long scale = Math.max(0, number.scale());
     long digits = Math.max(0, (long) number.precision() - number.scale()) + scale;
+    if (digits == DECIMAL_DIGITS_MAX + 1 && scale == 0) {
+      BigInteger whole = number.toBigInteger();
+      if (whole.bitLength() < HUGE_BITS || (whole.signum() > 0 && whole.bitLength() == HUGE_BITS)) {
+        return cast(whole.toString(), whole.bitLength() < HUGE_BITS ? "HUGEINT" : "UHUGEINT");
+      }
+    }
     if (digits > DECIMAL_DIGITS_MAX) {
       throw new PgException(
           SqlState.OUT_OF_RANGE, "a numeric has at most 38 digits: round it, or send a double");
@@ -181,7 +193,7 @@ public final class PgLiterals {
     var element = new StringBuilder();
     boolean inQuotes = false;
     int protectedLength = -1;
-    int i = text.substring(1, text.length() - 1).isBlank() ? text.length() : 1;
+    int i = SPACE.matchesAllOf(text.substring(1, text.length() - 1)) ? text.length() : 1;
     while (i < text.length()) {
       char c = text.charAt(i++);
       if (c == '\\' && i < text.length() - 1) {
@@ -196,11 +208,11 @@ public final class PgLiterals {
       } else if (c == ',' || i == text.length()) {
         String value =
             element.substring(
-                0, Math.max(protectedLength, element.toString().stripTrailing().length()));
+                0, Math.max(protectedLength, SPACE.trimTrailingFrom(element).length()));
         elements.add(protectedLength < 0 && value.equalsIgnoreCase("NULL") ? null : value);
         element.setLength(0);
         protectedLength = -1;
-      } else if (!element.isEmpty() || !Character.isWhitespace(c)) {
+      } else if (!element.isEmpty() || !SPACE.matches(c)) {
         element.append(c);
       }
     }

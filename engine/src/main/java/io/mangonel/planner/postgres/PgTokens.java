@@ -304,4 +304,11 @@ public final class PgTokens {
     return at(before, clause)
         || (clause.equals("from") && (at(before, "join") || at(before, "lateral")));
   }
+
+  /** Returns whether {@code = ANY (} or {@code <> ALL (} begins at this token. */
+  public boolean isMembership(int i) {
+    return (at(i, "=", "any", "(") && !Set.of("<", ">", "!").contains(word(i - 1)))
+        || at(i, "<", ">", "all", "(")
+        || at(i, "!", "=", "all", "(");
+  }
 }

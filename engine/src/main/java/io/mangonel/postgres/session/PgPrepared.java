@@ -35,6 +35,10 @@ final class PgPrepared {
   private final int[] declared;
   private final Supplier<Boolean> castsToAnyScale;
   private final Set<Integer> arrays = new HashSet<>();
+
+  /** The arrays that some other comparison than {@code = ANY} or {@code <> ALL} reads. */
+  private final Set<Integer> lists = new HashSet<>();
+
   private @Nullable List<PgType> inferred;
 
   /** Whether a parameter says to how many places a number is rounded. */
@@ -98,6 +102,9 @@ final class PgPrepared {
         int index = Integer.parseInt(tokens.get(i + 3).value()) - 1;
         if (index < count() && isOpen(index)) {
           arrays.add(index);
+          if (!tokens.isMembership(i - 1) && !tokens.isMembership(i - 2)) {
+            lists.add(index);
+          }
           probe.replace(tokens.get(i).start(), tokens.get(i).end(), "   ");
         }
       }
@@ -231,15 +238,19 @@ final class PgPrepared {
       }
       boolean strings =
           arrays.contains(i)
+              && !lists.contains(i)
               && !binary.test(i)
               && values.get(i) != null
               && type(i).scalar() == PgType.Scalar.TEXT;
+      boolean untypedNull = inferred == null && isOpen(i) && values.get(i) == null;
       literals.add(
-          PgParameters.literal(
-              values.get(i),
-              strings ? PgType.TEXT : type(i),
-              binary.test(i),
-              isOpen(i) || foreign));
+          untypedNull
+              ? "NULL"
+              : PgParameters.literal(
+                  values.get(i),
+                  strings ? PgType.TEXT : type(i),
+                  binary.test(i),
+                  isOpen(i) || foreign));
     }
     anyNumbers.forEach(i -> literals.set(i, PgLiterals.wholeAsInteger(literals.get(i))));
     PgLimits.check(
