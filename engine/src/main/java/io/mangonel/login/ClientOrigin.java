@@ -1,5 +1,6 @@
 package io.mangonel.login;
 
+import io.mangonel.core.Texts;
 import io.mangonel.identity.Identity;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -35,6 +36,6 @@ public record ClientOrigin(String protocol, String address, String program) {
 
   /** Bounds a text that a client has sent before its login. */
   static String shortened(String text) {
-    return text.substring(0, Math.min(text.length(), TEXT_CHARACTERS_MAX));
+    return Texts.start(text, TEXT_CHARACTERS_MAX);
   }
 }

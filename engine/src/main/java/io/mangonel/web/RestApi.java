@@ -3,6 +3,7 @@ package io.mangonel.web;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.mangonel.core.Texts;
 import io.mangonel.core.task.JobId;
 import io.mangonel.identity.Identity;
 import io.mangonel.planner.text.Token;
@@ -257,14 +258,13 @@ final class RestApi {
   private static String sqlLine(String sql) {
     var line = new StringBuilder();
     int end = 0;
-    String start = sql.substring(0, Math.min(sql.length(), WebLimits.SQL_SCANNED_MAX));
+    String start = Texts.start(sql, WebLimits.SQL_SCANNED_MAX);
     for (Token token : Tokens.of(start)) {
       line.append(token.start() > end ? " " : "").append(start, token.start(), token.end());
       end = token.end();
     }
     String text = (line.isEmpty() ? start : line.toString()).strip();
-    return text.substring(0, Math.min(text.length(), WebLimits.SQL_LISTED_MAX))
-        .replaceAll("\\s+", " ");
+    return Texts.start(text, WebLimits.SQL_LISTED_MAX).replaceAll("\\s+", " ");
   }
 
   private static Answer<JsonNode> page(List<JobSummary> jobs, int offset, int limit) {
@@ -277,7 +277,7 @@ final class RestApi {
             job -> {
               ObjectNode line = JobJson.summary(job);
               boolean cut = job.sql().length() > WebLimits.SQL_LISTED_MAX;
-              line.put("sql", cut ? job.sql().substring(0, WebLimits.SQL_LISTED_MAX) : job.sql());
+              line.put("sql", Texts.start(job.sql(), WebLimits.SQL_LISTED_MAX));
               shown.add(line.put("sql_cut", cut).put("sql_line", sqlLine(job.sql())));
             });
     return new Answer.Ok<>(node.put("offset", offset).put("total", jobs.size()));

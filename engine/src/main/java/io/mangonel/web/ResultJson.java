@@ -3,6 +3,7 @@ package io.mangonel.web;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.mangonel.core.Texts;
 import io.mangonel.planner.stage.QueryPlan.ResultColumn;
 import io.mangonel.rows.ArrowValues;
 import io.mangonel.rows.Value;
@@ -71,12 +72,8 @@ final class ResultJson {
     }
 
     String take(String text) {
-      String taken = text;
-      if (text.length() > WebLimits.VALUE_CHARS_MAX) {
-        int end = WebLimits.VALUE_CHARS_MAX;
-        taken = text.substring(0, Character.isLowSurrogate(text.charAt(end)) ? end - 1 : end);
-        values = true;
-      }
+      String taken = Texts.start(text, WebLimits.VALUE_CHARS_MAX);
+      values |= taken.length() < text.length();
       characters += taken.length();
       return taken;
     }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.mangonel.cli.terminal.Printable;
+import io.mangonel.core.Texts;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -204,6 +205,6 @@ public final class AdminReports {
 
   private static String shortened(String sql) {
     String line = sql.strip().replaceAll("\\s+", " ");
-    return line.length() <= SQL_SHOWN_MAX ? line : line.substring(0, SQL_SHOWN_MAX - 3) + "...";
+    return line.length() <= SQL_SHOWN_MAX ? line : Texts.start(line, SQL_SHOWN_MAX - 3) + "...";
   }
 }

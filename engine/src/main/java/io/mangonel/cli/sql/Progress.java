@@ -2,6 +2,7 @@ package io.mangonel.cli.sql;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.mangonel.cli.client.StatementSession;
+import io.mangonel.core.Texts;
 import io.mangonel.flightsql.AdminActions;
 import java.io.PrintStream;
 import java.util.Locale;
@@ -98,7 +99,7 @@ final class Progress implements AutoCloseable {
     double seconds = (System.nanoTime() - startNs) / 1e9;
     String text = String.format(Locale.ROOT, "%.1f s  %s", seconds, state(detail));
     int width = Math.max(1, columns.getAsInt() - 1);
-    err.print(ERASE + (text.length() > width ? text.substring(0, width) : text));
+    err.print(ERASE + Texts.start(text, width));
     err.flush();
     drawn = true;
   }

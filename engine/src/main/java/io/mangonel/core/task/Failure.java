@@ -2,6 +2,7 @@ package io.mangonel.core.task;
 
 import io.mangonel.core.RecordReader;
 import io.mangonel.core.RecordWriter;
+import io.mangonel.core.Texts;
 import io.mangonel.core.UnreadableRecordException;
 
 /** Why a task attempt did not succeed. The kind alone decides what happens next. */
@@ -17,7 +18,7 @@ public sealed interface Failure {
   static String shortened(String message, int charactersMax) {
     return message.length() <= charactersMax
         ? message
-        : message.substring(0, charactersMax) + "... (" + message.length() + " characters in all)";
+        : Texts.start(message, charactersMax) + "... (" + message.length() + " characters in all)";
   }
 
   /** Returns it with a message that fits into a commit, whatever an executor has sent (rule D9). */

@@ -3,6 +3,7 @@ package io.mangonel.planner.iceberg;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.google.common.base.Throwables;
+import io.mangonel.core.Texts;
 import io.mangonel.planner.ir.Sql;
 import io.mangonel.planner.table.TableException;
 import java.io.IOException;
@@ -131,9 +132,7 @@ final class RestCalls {
             .toList()) {
       reason = hidden.isEmpty() ? reason : reason.replace(hidden, "***");
     }
-    return reason
-            .substring(0, Math.min(reason.length(), REASON_CHARACTERS_MAX))
-            .replaceAll("\\p{Cntrl}", " ")
+    return Texts.start(reason, REASON_CHARACTERS_MAX).replaceAll("\\p{Cntrl}", " ")
         + " (HTTP "
         + response.status
         + ")";

@@ -1,5 +1,6 @@
 package io.mangonel.planner.source;
 
+import io.mangonel.core.Texts;
 import io.mangonel.files.look.Remark;
 import io.mangonel.input.Copies;
 import io.mangonel.input.CopyCache;
@@ -620,7 +621,7 @@ public final class ShadowTables {
   private static String shortName(FileCall call) {
     String name = call.displayName();
     return name.length() > NAME_CHARACTERS_MAX
-        ? name.substring(0, NAME_CHARACTERS_MAX) + "..."
+        ? Texts.start(name, NAME_CHARACTERS_MAX) + "..."
         : name;
   }
 

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.mangonel.audit.AuditLog;
+import io.mangonel.core.Texts;
 import io.mangonel.core.record.JobRequest;
 import io.mangonel.core.record.TerminalRecord;
 import io.mangonel.core.task.JobId;
@@ -231,7 +232,7 @@ public final class StatementAudit implements AutoCloseable {
 
   private static void putSql(ObjectNode line, String sql, boolean accepted) {
     String text = AuditedSql.of(sql, accepted);
-    line.put("sql", text.substring(0, Math.min(text.length(), SQL_CHARACTERS_MAX)));
+    line.put("sql", Texts.start(text, SQL_CHARACTERS_MAX));
     if (text.length() > SQL_CHARACTERS_MAX) {
       line.put("sql_cut", true);
     }
