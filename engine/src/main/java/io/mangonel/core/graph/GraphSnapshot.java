@@ -41,9 +41,13 @@ record GraphSnapshot(
     return out.toBytes();
   }
 
+  static int version(RecordReader in) {
+    return in.version("execution graph", VERSION);
+  }
+
   static GraphSnapshot decode(Bytes bytes) {
     var in = new RecordReader(bytes);
-    int version = in.version("execution graph", VERSION);
+    int version = version(in);
     var job = new JobId(in.text());
     int count = in.integer();
     var stages = new ArrayList<Stage>();

@@ -1,9 +1,11 @@
 package io.mangonel.scheduler.job;
 
+import io.mangonel.core.UnreadableRecordException;
 import io.mangonel.core.record.JobRequest;
 import io.mangonel.core.record.TerminalRecord;
 import io.mangonel.core.task.JobId;
 import io.mangonel.planner.database.LruCache;
+import io.mangonel.planner.text.StatementHead;
 import io.mangonel.scheduler.limits.ShellLimits;
 import io.mangonel.scheduler.store.StoredState;
 import java.util.Comparator;
@@ -167,16 +169,22 @@ public final class JobDirectory {
     }
   }
 
-  /** A light read that was answered ahead of the store may never have got there (rule D12). */
+  /**
+   * A light read that was answered ahead of the store may never have got there (rule D12). A write
+   * may have ended well, in a record of a later version.
+   */
   private static TerminalRecord over(TrackedJob job, Optional<StoredState.Ended> end) {
+    boolean writes = end.isEmpty() && StatementHead.writes(job.request().sql());
     return end.map(StoredState.Ended::record)
         .orElseGet(
             () ->
                 new TerminalRecord.Failed(
                     "the state store has no record of job "
                         + job.id()
-                        + ": run the statement again",
-                    true,
+                        + (writes
+                            ? " that this version can read: check the target before you write again"
+                            : ": run the statement again"),
+                    !writes,
                     job.request().submittedAtMs()));
   }
 
@@ -200,10 +208,8 @@ public final class JobDirectory {
   }
 
   /**
-   * A job's plan; empty while it is not planned and when its details are gone. Reads the store when
-   * it must.
-   *
-   * @throws IllegalArgumentException when the stored plan is of a newer format
+   * A job's plan; empty while it is not planned, when its details are gone, and when it has a
+   * {@link TrackedJob#planFault}. Reads the store when it must.
    */
   public Optional<PlannedQuery> plan(TrackedJob job) {
     return planFrom(job, 0);
@@ -219,7 +225,7 @@ public final class JobDirectory {
       job.reading().lock(); // One thread reads the plan while the others wait.
       try {
         if (!job.hasPlanFrom(number) && job.planFault().isEmpty()) {
-          store.planBody(job.id()).ifPresent(body -> decode(job, body));
+          readPlan(job);
         }
       } finally {
         job.reading().unlock();
@@ -229,11 +235,14 @@ public final class JobDirectory {
   }
 
   /** The plan of a later version must not end this scheduler, and each that inherits the job. */
-  private static void decode(TrackedJob job, StoredState.PlanBody body) {
+  private void readPlan(TrackedJob job) {
     try {
-      job.plan(PlannedQuery.decode(body.bytes()).withNumber(body.number()));
-    } catch (IllegalArgumentException unreadable) {
-      LOG.warn("the plan of job {} cannot be read: it is damaged, or of a later version", job.id());
+      store
+          .planBody(job.id())
+          .map(body -> PlannedQuery.decode(body.bytes()).withNumber(body.number()))
+          .ifPresent(job::plan);
+    } catch (IllegalArgumentException | UnreadableRecordException unreadable) {
+      LOG.warn("the plan of job {} is damaged, or needs a scheduler of a later version", job.id());
       job.planFault(String.valueOf(unreadable.getMessage()));
     }
   }

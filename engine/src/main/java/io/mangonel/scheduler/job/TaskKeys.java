@@ -2,6 +2,7 @@ package io.mangonel.scheduler.job;
 
 import com.google.common.base.Suppliers;
 import io.mangonel.core.Bytes;
+import io.mangonel.core.UnreadableRecordException;
 import io.mangonel.core.record.JobRequest;
 import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.objectstore.ObjectUrl;
@@ -45,6 +46,9 @@ public final class TaskKeys {
               .encode());
     } catch (DeniedException refused) {
       return Optional.of(new KeyedStage(encoded, List.of(), refused.text()).encode());
+    } catch (UnreadableRecordException later) {
+      String refusal = "this version cannot read the job's credentials: " + later.getMessage();
+      return Optional.of(new KeyedStage(encoded, List.of(), refusal).encode());
     } catch (StateException | IOException unanswered) {
       return Optional.empty(); // The core repeats a launch that has no answer.
     }

@@ -72,7 +72,7 @@ public final class TrackedJob {
   }
 
   void planFault(String reason) {
-    planFault = reason;
+    planFault = "this version cannot read the plan of job " + id + " (" + reason + ")";
   }
 
   /** Returns why this version cannot read the stored plan, if it has found that. */
@@ -180,6 +180,7 @@ public final class TrackedJob {
     reading.lock();
     try {
       plan = null;
+      planFault = null;
     } finally {
       reading.unlock();
     }

@@ -101,11 +101,14 @@ public final class LaunchBatches {
     return batches;
   }
 
-  /** The launch would otherwise be repeated for ever, and keep its slot. */
+  /**
+   * The launch would otherwise be repeated, and keep its slot. A job that publishes ignores it, and
+   * waits for a later version (rule T16).
+   */
   private void cancelIfUnreadable(JobId job) {
     jobs.inMemory(job)
         .flatMap(TrackedJob::planFault)
-        .map(fault -> "this version cannot read its plan (" + fault + "); run the statement again")
+        .map(fault -> fault + "; run the statement again")
         .ifPresent(reason -> events.put(new Event.CancelRequested(job, reason)));
   }
 

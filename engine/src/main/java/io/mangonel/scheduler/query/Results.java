@@ -154,7 +154,8 @@ public final class Results {
           read(job, List.of(QueryPlan.COUNT), 1, new ByteArrayInputStream(count)));
     }
     if (plan.isEmpty()) {
-      return new Answer.NotFound<>("the result of job " + job.id() + " is no longer kept");
+      return new Answer.NotFound<>(
+          job.planFault().orElse("the result of job " + job.id() + " is no longer kept"));
     }
     if (plan.get().plan().analyze()) {
       return analyzed(job, plan.get());

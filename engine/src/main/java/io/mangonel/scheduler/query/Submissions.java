@@ -445,6 +445,10 @@ public final class Submissions {
       var count = header(job.request(), List.of(QueryPlan.COUNT));
       return new Answer.Ok<>(new Submission.Job(existing, count, false));
     }
+    Optional<String> fault = job.planFault().filter(_ -> plan.isEmpty() && !job.end().isDone());
+    if (fault.isPresent()) {
+      return new Answer.Retryable<Submission>(fault.get()).withoutOutcomeOf(existing);
+    }
     if (plan.isEmpty() && !job.awaitPlan(ShellLimits.PLANNING_DEADLINE_MS)) {
       return new Answer.Retryable<>("job " + existing + " is still being planned");
     }

@@ -54,7 +54,7 @@ final class JobLoading {
               () -> {
                 try {
                   jobs.inMemory(job).ifPresent(jobs::plan);
-                } catch (StateException | IllegalStateException | IllegalArgumentException e) {
+                } catch (StateException | IllegalStateException e) {
                   LOG.debug("the plan of {} is read at its launch: {}", job, e.getMessage());
                 } finally {
                   plansAhead.release();

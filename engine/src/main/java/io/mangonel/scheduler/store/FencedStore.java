@@ -167,7 +167,8 @@ public final class FencedStore {
   private static Optional<Incarnation> suspectedBy(StateBackend backend, Incarnation scheduler) {
     return backend
         .get(Keyspace.SUSPICIONS, scheduler.value())
-        .map(note -> SuspicionRecord.decode(note.value()).by());
+        .flatMap(note -> StoredState.readable(note, SuspicionRecord::decode))
+        .map(SuspicionRecord::by);
   }
 
   private static void require(CommitOutcome outcome, String what) {

@@ -3,6 +3,7 @@ package io.mangonel.scheduler.store;
 import io.mangonel.core.Bytes;
 import io.mangonel.core.UnreadableRecordException;
 import io.mangonel.core.graph.GraphTransition;
+import io.mangonel.core.graph.SnapshotVersion;
 import io.mangonel.core.record.JobRequest;
 import io.mangonel.core.record.LogEntry;
 import io.mangonel.core.record.RecordCodec;
@@ -82,6 +83,9 @@ final class JobReader {
     List<LogEntry> log = logAfter(job, Keys.log(job, covered));
     int chunks = snapshot.map(SnapshotRecord::chunks).orElse(0);
     Bytes graph = snapshot.map(found -> graph(job, found)).orElse(null);
+    if (graph != null) {
+      SnapshotVersion.check(graph); // The event loop decodes it, where a failure ends the process.
+    }
     List<List<GraphTransition>> transitions = log.stream().map(LogEntry::transitions).toList();
     return new Whole(
         new StoredJob(

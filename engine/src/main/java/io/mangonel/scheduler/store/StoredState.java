@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** Reads what {@link ChangeEncoder} wrote. Thread-safe. */
 public final class StoredState {
@@ -87,13 +88,14 @@ public final class StoredState {
     return new JobArchive(backend);
   }
 
+  /** Returns the executors that this version can read. The others have to register again. */
   public List<ExecutorInfo> executors() {
     List<ExecutorInfo> executors = new ArrayList<>();
     forEach(
         Keyspace.EXECUTORS,
         "",
         "",
-        entry -> executors.add(RecordCodec.decodeExecutor(entry.value())));
+        entry -> readable(entry, RecordCodec::decodeExecutor).ifPresent(executors::add));
     return executors;
   }
 
@@ -123,8 +125,12 @@ public final class StoredState {
 
   /** Decodes a header. One of a newer version is left to the schedulers that can read it. */
   static Optional<Header> readable(Keyspace keyspace, Entry entry) {
+    return readable(entry, _ -> header(keyspace, entry));
+  }
+
+  static <T> Optional<T> readable(Entry entry, Function<Bytes, T> decode) {
     try {
-      return Optional.of(header(keyspace, entry));
+      return Optional.of(decode.apply(entry.value()));
     } catch (UnreadableRecordException e) {
       return Optional.empty();
     }
@@ -244,7 +250,9 @@ public final class StoredState {
         Keyspace.TAKEOVERS,
         "",
         "",
-        entry -> found.put(new Incarnation(entry.key()), TakeoverRecord.decode(entry.value())));
+        entry ->
+            readable(entry, TakeoverRecord::decode)
+                .ifPresent(last -> found.put(new Incarnation(entry.key()), last)));
     return found;
   }
 

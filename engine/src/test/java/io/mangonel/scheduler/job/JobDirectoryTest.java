@@ -2,6 +2,8 @@ package io.mangonel.scheduler.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mangonel.core.Bytes;
+import io.mangonel.core.RecordWriter;
 import io.mangonel.core.record.JobRequest;
 import io.mangonel.core.record.TerminalRecord;
 import io.mangonel.core.task.JobId;
@@ -10,6 +12,7 @@ import io.mangonel.input.FilePin;
 import io.mangonel.planner.stage.QueryPlan;
 import io.mangonel.planner.stage.StageInput;
 import io.mangonel.scheduler.store.StoredState;
+import io.mangonel.state.Keyspace;
 import io.mangonel.state.MemoryStateBackend;
 import io.mangonel.state.StateBackend;
 import java.util.List;
@@ -53,6 +56,32 @@ class JobDirectoryTest {
       new JobDirectory(new StoredState(store)).inherit(fenced);
 
       assertThat(job.acceptance().getNow(null)).isInstanceOf(TrackedJob.Acceptance.Left.class);
+    }
+  }
+
+  @Test
+  void aWriteOfALaterVersionIsAwaitedAndNobodyIsToldToRepeatIt() {
+    var id = new JobId("j");
+    var copy = new JobRequest("COPY t TO 'x'", new TreeMap<>(), "/", "", "tester", "v", 1, "", 0);
+    Bytes later = new RecordWriter().number(99).toBytes();
+    try (StateBackend store = MemoryStateBackend.open()) {
+      store.put(Keyspace.ACTIVE_JOBS, "header/j", later);
+      store.put(Keyspace.ACTIVE_JOBS, "stages/j", later);
+      var jobs = new JobDirectory(new StoredState(store));
+      TrackedJob job = jobs.track(id, copy, null);
+      assertThat(jobs.lookAt(job)).isFalse();
+      assertThat(job.planFault().orElseThrow()).contains("format version 99");
+
+      store.delete(Keyspace.ACTIVE_JOBS, "header/j");
+      store.put(Keyspace.COMPLETED_JOBS, "j", later);
+      assertThat(jobs.lookAt(job)).isTrue();
+      assertThat(job.end().join())
+          .isInstanceOfSatisfying(
+              TerminalRecord.Failed.class,
+              failed -> {
+                assertThat(failed.retryable()).isFalse();
+                assertThat(failed.message()).contains("check the target");
+              });
     }
   }
 }

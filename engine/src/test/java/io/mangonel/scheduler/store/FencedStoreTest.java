@@ -114,11 +114,11 @@ class FencedStoreTest {
         new Change.PlanChunkWritten(JOB, 1, Bytes.of(new byte[] {3})),
         new Change.PlanWritten(JOB, new StoredJob.Plan(1, STAGES, 2, 50)));
     done(store, 1, new Change.Transitions(JOB, 1, 1, List.of(first), List.of(7L)));
-    Bytes graph = Bytes.of(new byte[] {9, 8});
+    Bytes graph = Bytes.of(new byte[] {10, 8});
     done(
         store,
         2,
-        new Change.SnapshotChunkWritten(JOB, 1, 0, Bytes.of(new byte[] {9})),
+        new Change.SnapshotChunkWritten(JOB, 1, 0, Bytes.of(new byte[] {10})),
         new Change.SnapshotChunkWritten(JOB, 1, 1, Bytes.of(new byte[] {8})),
         new Change.SnapshotWritten(JOB, 1, 1, 2),
         new Change.LogTrimmed(JOB, 1, 1));
@@ -149,24 +149,24 @@ class FencedStoreTest {
         new Change.JobCreated(JOB, 1, REQUEST),
         new Change.PlanWritten(JOB, new StoredJob.Plan(1, STAGES, 0, 50)),
         new Change.Transitions(JOB, 1, 1, List.of(launched(0)), List.of(7L)));
-    done(store, 1, new Change.SnapshotChunkWritten(JOB, 1, 0, Bytes.of(new byte[] {9})));
+    done(store, 1, new Change.SnapshotChunkWritten(JOB, 1, 0, Bytes.of(new byte[] {10})));
     StoredJob half = state.jobs().claimable().getFirst().job();
     assertThat(half.snapshot()).isNull();
     assertThat(half.log()).hasSize(1);
 
     done(store, 2, new Change.SnapshotWritten(JOB, 1, 1, 1));
     StoredJob whole = state.jobs().claimable().getFirst().job();
-    assertThat(whole.snapshot()).isEqualTo(Bytes.of(new byte[] {9}));
+    assertThat(whole.snapshot()).isEqualTo(Bytes.of(new byte[] {10}));
     assertThat(whole.log()).as("covered, and not trimmed yet").isEmpty();
 
-    done(store, 3, new Change.SnapshotChunkWritten(JOB, 2, 0, Bytes.of(new byte[] {7})));
+    done(store, 3, new Change.SnapshotChunkWritten(JOB, 2, 0, Bytes.of(new byte[] {12})));
     done(
         store,
         4,
         new Change.SnapshotWritten(JOB, 1, 2, 1),
         new Change.SnapshotDropped(JOB, 1, 0, 0));
     assertThat(state.jobs().claimable().getFirst().job().snapshot())
-        .isEqualTo(Bytes.of(new byte[] {7}));
+        .isEqualTo(Bytes.of(new byte[] {12}));
     assertThat(backend.scanKeys(Keyspace.ACTIVE_JOBS, Keys.snapshotPrefix(JOB), "", 10)).hasSize(1);
   }
 
@@ -181,7 +181,7 @@ class FencedStoreTest {
         new Change.PlanWritten(JOB, new StoredJob.Plan(1, STAGES, 1, 50)),
         new Change.Transitions(JOB, 1, 1, List.of(launched(0)), List.of(7L)),
         new Change.Transitions(JOB, 1, 2, List.of(launched(1)), List.of(7L)),
-        new Change.SnapshotChunkWritten(JOB, 1, 0, Bytes.of(new byte[] {9})),
+        new Change.SnapshotChunkWritten(JOB, 1, 0, Bytes.of(new byte[] {10})),
         new Change.SnapshotWritten(JOB, 1, 1, 1));
     Locale egypt = Locale.of("ar", "EG");
     Map.of(
@@ -194,7 +194,7 @@ class FencedStoreTest {
     done(store, 1, new Change.Transitions(JOB, 1, 3, List.of(launched(0)), List.of(7L)));
 
     StoredJob job = state.jobs().claimable().getFirst().job();
-    assertThat(job.snapshot()).isEqualTo(Bytes.of(new byte[] {9}));
+    assertThat(job.snapshot()).isEqualTo(Bytes.of(new byte[] {10}));
     assertThat(job.log()).containsExactly(List.of(launched(1)), List.of(launched(0)));
     assertThat(state.planBody(JOB).map(StoredState.PlanBody::bytes))
         .contains(Bytes.of(new byte[] {1}));
@@ -248,7 +248,7 @@ class FencedStoreTest {
     assertThat(RecordCodec.decodePlan(plan.toBytes()))
         .isEqualTo(new StoredJob.Plan(3, STAGES, StoredJob.Plan.CHUNKS_UNKNOWN, 0));
 
-    Bytes graph = Bytes.of(new byte[] {9});
+    Bytes graph = Bytes.of(new byte[] {10});
     var snapshot = new RecordWriter().number(1).number(4).bytes(graph);
     assertThat(SnapshotRecord.decode(snapshot.toBytes()))
         .isEqualTo(new SnapshotRecord(4, 0, graph));
@@ -377,6 +377,32 @@ class FencedStoreTest {
         .singleElement()
         .asString()
         .contains(JOB.value(), "format version 99");
+  }
+
+  @Test
+  void aJobWithASnapshotOfALaterVersionIsLeftAlone() {
+    Bytes later = new io.mangonel.core.RecordWriter().number(99).toBytes();
+    FencedStore store = register("a");
+    done(
+        store,
+        0,
+        new Change.JobCreated(JOB, 1, REQUEST),
+        new Change.PlanWritten(JOB, new StoredJob.Plan(1, STAGES, 1, 50)),
+        new Change.SnapshotChunkWritten(JOB, 1, 0, later),
+        new Change.SnapshotWritten(JOB, 1, 1, 1));
+
+    assertThat(state.jobs().claimable()).isEmpty();
+    assertThat(state.jobs().unreadable()).singleElement().asString().contains("execution graph");
+  }
+
+  @Test
+  void listsPassOverRecordsOfALaterVersion() {
+    Bytes later = new io.mangonel.core.RecordWriter().number(99).toBytes();
+    backend.put(Keyspace.EXECUTORS, "e", later);
+    backend.put(Keyspace.TAKEOVERS, "s", later);
+
+    assertThat(state.executors()).isEmpty();
+    assertThat(state.takeovers()).isEmpty();
   }
 
   @Test
