@@ -258,7 +258,8 @@ export function open(main) {
 
   runButton.addEventListener('click', () => start(false));
   explainButton.addEventListener('click', () => start(true));
-  cancelButton.addEventListener('click', async () => {
+  cancelButton.addEventListener('click', async (event) => {
+    if (event.detail > 1) return; // A double click is one wish.
     cancelButton.disabled = true;
     try {
       await current?.cancel();

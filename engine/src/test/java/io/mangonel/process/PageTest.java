@@ -470,10 +470,12 @@ class PageTest {
   void aCancelThatComesAheadOfTheJobEndsIt() {
     open("#/sql");
     write(SlowStatement.of("cancelled early", 600));
-    // No answer arrives between two clicks of one script.
+    // No answer arrives between the clicks of one script. Cancel gets a double click.
     page()
         .evaluate(
-            "['.primary', '.danger'].forEach(b => document.querySelector('.editor-bar ' + b).click())");
+            "['.primary', '.danger'].forEach(b => document.querySelector('.editor-bar ' + b).click());"
+                + " document.querySelector('.editor-bar .danger')"
+                + ".dispatchEvent(new MouseEvent('click', {detail: 2}))");
     page().awaitText(".error", "was cancelled");
   }
 
