@@ -129,10 +129,6 @@ public final class CatalogDatabase implements AutoCloseable {
     return definition.kind() == DefinitionKind.TYPE;
   }
 
-  private static boolean followsUse(Definition definition) {
-    return definition.temporary() && !isType(definition);
-  }
-
   private static String quoted(String schema) {
     return Sql.identifier(schema);
   }
@@ -194,7 +190,7 @@ public final class CatalogDatabase implements AutoCloseable {
     Set<Definition> kept = new HashSet<>(wanted);
     kept.removeAll(stale.among(wanted, question));
     if (!schema.equals(usedSchema)) {
-      kept.removeIf(CatalogDatabase::followsUse);
+      kept.removeIf(Definition::followsUse);
     }
     // A type is made of others as they were.
     if (applied.stream().anyMatch(each -> isType(each) && !kept.contains(each))) {
@@ -267,7 +263,7 @@ public final class CatalogDatabase implements AutoCloseable {
                 "mangonel."
                     + (definition.kind() == DefinitionKind.SCHEMA
                         ? Definition.MAIN
-                        : quoted(followsUse(definition) ? usedSchema : definition.schema()))));
+                        : quoted(definition.followsUse() ? usedSchema : definition.schema()))));
     try {
       // A question can call a scalar macro, but reads no view or table macro.
       String sql =

@@ -41,6 +41,11 @@ public record Definition(
     return kind == DefinitionKind.SCHEMA && createSql.startsWith("ATTACH ");
   }
 
+  /** Returns whether it finds names in the session's present schema. */
+  public boolean followsUse() {
+    return temporary && kind != DefinitionKind.TYPE;
+  }
+
   public boolean looksAtFiles() {
     return createSql.startsWith(LOOKS);
   }

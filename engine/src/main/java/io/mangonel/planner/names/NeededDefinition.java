@@ -41,7 +41,7 @@ public record NeededDefinition(Definition definition, List<Body> bodies, String 
    * Returns whether its names are looked up in the current schema. A type is fixed as it is made.
    */
   public boolean followsUse() {
-    return definition.temporary() && definition.kind() != DefinitionKind.TYPE;
+    return definition.followsUse();
   }
 
   public String schema() {
