@@ -173,7 +173,7 @@ export function open(main) {
     summary.update(cluster);
     users.update(cluster.users ?? []); // An older scheduler behind the same address sends none.
     const counts = [Object.values(cluster.jobs).reduce((a, b) => a + b, 0),
-        ...Object.keys(STATES).map((state) => cluster.jobs[/** @type {keyof STATES} */ (state)])];
+        ...Object.keys(STATES).map((state) => cluster.jobs[/** @type {keyof typeof STATES} */ (state)])];
     [...chips.children].forEach((one, i) => text(one.children[0], count(counts[i])));
     const now = serverNow();
     keyed(body, list.jobs, (job) => job.id, row,

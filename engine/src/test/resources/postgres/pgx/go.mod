@@ -1,8 +1,8 @@
 module pgxcheck
 
-go 1.26.8
+go 1.27.0
 
-require github.com/jackc/pgx/v5 v5.13.0
+require github.com/jackc/pgx/v5 v5.14.1
 
 require (
 	github.com/jackc/pgpassfile v1.0.0 // indirect

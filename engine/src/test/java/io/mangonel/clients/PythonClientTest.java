@@ -25,14 +25,13 @@ class PythonClientTest {
   void bothSqlAlchemyDialectsWork() throws Exception {
     check(
         "with_sqlalchemy.py",
-        PythonEnvironment.python("sqlalchemy", 11, SCRIPTS.resolve("sqlalchemy-requirements.txt")));
+        PythonEnvironment.python("sqlalchemy", SCRIPTS.resolve("sqlalchemy-requirements.txt")));
   }
 
   @Test
   void ibisWorks() throws Exception {
     check(
-        "with_ibis.py",
-        PythonEnvironment.python("ibis", 12, SCRIPTS.resolve("ibis-requirements.txt")));
+        "with_ibis.py", PythonEnvironment.python("ibis", SCRIPTS.resolve("ibis-requirements.txt")));
   }
 
   private void check(String script, Path python) throws Exception {

@@ -15,17 +15,16 @@ public final class PythonEnvironment {
 
   /** A program, such as {@code python}, among the packages of the notebook example. */
   public static Path program(String name) throws IOException, InterruptedException {
-    return python("python", 11, NOTEBOOK).resolveSibling(name);
+    return python("python", NOTEBOOK).resolveSibling(name);
   }
 
-  /** An interpreter of at least version 3.{@code minorMin} that has the required packages. */
-  static synchronized Path python(String name, int minorMin, Path requirements)
+  /** An interpreter that has the required packages. */
+  static synchronized Path python(String name, Path requirements)
       throws IOException, InterruptedException {
     Path home = HOMES.resolve(name);
     Path installed = home.resolve("requirements.txt");
     if (!Files.exists(installed) || Files.mismatch(installed, requirements) >= 0) {
-      Programs.run(
-          Programs.CHECKOUT, interpreter(minorMin), "-m", "venv", "--clear", home.toString());
+      Programs.run(Programs.CHECKOUT, interpreter(), "-m", "venv", "--clear", home.toString());
       Programs.run(
           home,
           "bin/python",
@@ -42,14 +41,8 @@ public final class PythonEnvironment {
     return home.resolve("bin/python");
   }
 
-  /** Returns the system's Python if it is new enough, or else one from conda-forge. */
-  private static String interpreter(int minorMin) throws IOException, InterruptedException {
-    Programs.require("Python with venv", "python3 -c 'import ensurepip, venv'");
-    String check = "import sys; sys.exit(sys.version_info < (3, %d))".formatted(minorMin);
-    if (Programs.attempt(Programs.CHECKOUT, "python3", "-c", check).code() == 0) {
-      return "python3";
-    }
-    return Programs.run(Programs.CHECKOUT, "scripts/conda-package", "python=3.12").strip()
-        + "/bin/python3";
+  private static String interpreter() throws IOException, InterruptedException {
+    Programs.require("the Python of .python-version", "scripts/python");
+    return Programs.run(Programs.CHECKOUT, "scripts/python").strip();
   }
 }

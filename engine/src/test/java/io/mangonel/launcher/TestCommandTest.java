@@ -46,6 +46,7 @@ class TestCommandTest {
     }
     program("scripts/postgres-clients", "true");
     program("scripts/go-adbc", "true");
+    program("bin/node", "echo v26.0.0");
     program("bin/id", "echo 0");
     program("bin/mvn", "echo \"$@\"; " + REPORT);
     program("mangonel", "echo 2 of 2 mutants caught");
@@ -131,11 +132,22 @@ class TestCommandTest {
 
   @Test
   void onlyWhatTheStepLacksIsInstalled() throws Exception {
-    shell(0, "rm bin/etcd bin/npm");
+    shell(0, "rm bin/etcd bin/shellcheck");
     program("scripts/install-packages", "echo E: no such package; exit 100");
     assertThat(test(2, "lint")).contains("E: no such package");
     program("scripts/install-packages", "ln -s curl bin/$1");
-    assertThat(test(0, "lint")).contains("installing npm (").doesNotContain("verify");
+    assertThat(test(0, "lint")).contains("installing shellcheck (").doesNotContain("verify");
+  }
+
+  @Test
+  void anOldNodeIsReplacedAndAMissingMavenIsNamed() throws Exception {
+    shell(0, "mkdir -p new/bin; rm bin/mvn");
+    program("new/bin/npm", "echo the new npm");
+    program("scripts/conda-package", "[ $1 = nodejs=26 ] && echo $PWD/new");
+    assertThat(test(0, "lint")).doesNotContain("the new npm");
+    program("bin/node", "echo v18.20.4");
+    assertThat(test(0, "lint")).contains("the new npm");
+    assertThat(test(2, "verify")).contains("needs Maven 3.10");
   }
 
   @Test

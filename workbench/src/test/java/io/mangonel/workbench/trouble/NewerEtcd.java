@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
 /**
- * An etcd 3.6, for what Debian's 3.4 does not do. Go builds it from {@code src/etcd}, which pins
+ * An etcd 3.7, for what Debian's 3.4 does not do. Go builds it from {@code src/etcd}, which pins
  * the version; that takes a minute on a new machine, and a second later on.
  */
 final class NewerEtcd {
@@ -28,7 +28,7 @@ final class NewerEtcd {
             .start();
     if (!build.waitFor(BUILD_MAX_S, TimeUnit.SECONDS) || build.exitValue() != 0) {
       build.destroyForcibly();
-      throw new AssertionError("etcd 3.6 is not built:\n" + Files.readString(log));
+      throw new AssertionError("etcd 3.7 is not built:\n" + Files.readString(log));
     }
     Files.delete(log);
     return built;
