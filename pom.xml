@@ -23,21 +23,23 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>25</maven.compiler.release>
     <duckdb.version>2.0.0.1</duckdb.version>
-    <arrow.version>18.3.0</arrow.version>
-    <grpc.version>1.76.0</grpc.version>
-    <!-- What Flight's generated messages were built with. -->
-    <protobuf.version>4.30.2</protobuf.version>
-    <netty.version>4.1.127.Final</netty.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
-    <jline.version>4.5.0</jline.version>
-    <!-- Later ones need Netty 4.2. -->
-    <jetcd.version>0.8.5</jetcd.version>
-    <jackson.version>2.23.0</jackson.version>
-    <aws.version>2.59.7</aws.version>
+    <arrow.version>20.0.0</arrow.version>
+    <!-- The stock JDBC driver, which tests and chaos use as a client. -->
+    <flight-jdbc.version>19.0.0</flight-jdbc.version>
+    <grpc.version>1.86.0</grpc.version>
+    <!-- No older than what Flight's generated messages were built with. -->
+    <protobuf.version>4.37.1</protobuf.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
+    <jline.version>4.7.1</jline.version>
+    <jetcd.version>0.8.7</jetcd.version>
+    <!-- Arrow, Iceberg and Delta Kernel need Jackson 2. -->
+    <jackson.version>2.23.1</jackson.version>
+    <aws.version>2.61.10</aws.version>
     <iceberg.version>1.12.0</iceberg.version>
     <prometheus.version>1.10.0</prometheus.version>
-    <errorprone.version>2.52.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <googlejavaformat.version>1.36.1</googlejavaformat.version>
     <!-- With "all", a test that lacks what it needs (etcd, say) fails; without, it is skipped and says why. -->
     <mangonel.require></mangonel.require>
@@ -59,18 +61,18 @@
 
   <dependencyManagement>
     <dependencies>
-      <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>42.7.11</version><exclusions><exclusion><groupId>org.checkerframework</groupId><artifactId>checker-qual</artifactId></exclusion></exclusions></dependency>
+      <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>42.7.15</version><exclusions><exclusion><groupId>org.checkerframework</groupId><artifactId>checker-qual</artifactId></exclusion></exclusions></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.grpc</groupId><artifactId>grpc-bom</artifactId><version>${grpc.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>com.fasterxml.jackson</groupId><artifactId>jackson-bom</artifactId><version>${jackson.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>6.1.3</version><type>pom</type><scope>import</scope></dependency>
-      <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${protobuf.version}</version></dependency>
-      <dependency><groupId>org.apache.arrow</groupId><artifactId>flight-sql-jdbc-core</artifactId><version>${arrow.version}</version></dependency>
+      <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-bom</artifactId><version>${protobuf.version}</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>33.8.0-jre</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>2.0.20</version></dependency>
-      <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>1.6.6</version></dependency>
+      <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>1.6.10</version></dependency>
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>1.0.1</version></dependency>
       <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>3.27.7</version></dependency>
-      <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>4.3.0</version></dependency>
+      <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>4.4.1</version></dependency>
     </dependencies>
   </dependencyManagement>
 
@@ -79,28 +81,17 @@
       <plugins>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
-          <artifactId>maven-toolchains-plugin</artifactId>
-          <version>3.2.0</version>
-          <executions>
-            <execution>
-              <goals><goal>select-jdk-toolchain</goal></goals>
-              <configuration>
-                <version>[25,)</version>
-              </configuration>
-            </execution>
-          </executions>
-        </plugin>
-        <plugin>
-          <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.14.1</version>
+          <version>3.16.0</version>
           <configuration>
             <fork>true</fork>
+            <executable>${java.home}/bin/javac</executable>
             <showWarnings>true</showWarnings>
             <compilerArgs>
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xlint:all,-processing,-serial,-requires-automatic,-classfile,-options</arg>
+              <!-- Protobuf's generated code falls through. Error Prone checks ours. -->
+              <arg>-Xlint:all,-fallthrough,-processing,-serial,-requires-automatic,-classfile,-options</arg>
               <arg>-Werror</arg>
               <arg>${compiler.checks}</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
@@ -126,7 +117,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.5.5</version>
+          <version>3.7.0</version>
           <configuration>
             <!-- The tests' files stay out of Surefire's own directory: it fails if one vanishes while it cleans up. -->
             <argLine>-Xmx3g ${test.compiler.options} ${test.archive.options} ${mangonel.jvm.options} ${format.jvm.options} "-Djava.io.tmpdir=${project.build.directory}/tmp"</argLine>
@@ -168,12 +159,12 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-enforcer-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.8.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-antrun-plugin</artifactId>
-          <version>3.1.0</version>
+          <version>3.2.0</version>
           <executions>
             <execution>
               <id>temp-directory-of-the-tests</id>
@@ -183,18 +174,14 @@
             </execution>
           </executions>
         </plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-clean-plugin</artifactId><version>3.4.0</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>3.3.1</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId><version>3.4.2</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.1.3</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.8.1</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.2.0</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version></plugin>
       </plugins>
     </pluginManagement>
     <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-toolchains-plugin</artifactId>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
@@ -203,6 +190,22 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
         <executions>
+          <execution>
+            <id>tools</id>
+            <goals><goal>enforce</goal></goals>
+            <configuration>
+              <rules>
+                <requireMavenVersion>
+                  <version>[3.10,)</version>
+                  <message>Mangonel is built with Maven 3.10 or newer. Put such an mvn first on the PATH.</message>
+                </requireMavenVersion>
+                <requireJavaVersion>
+                  <version>[25,)</version>
+                  <message>Maven must run on a JDK 25 or newer: export JAVA_HOME=$(./mangonel --java-home)</message>
+                </requireJavaVersion>
+              </rules>
+            </configuration>
+          </execution>
           <execution>
             <id>one-version-of-each</id>
             <goals><goal>enforce</goal></goals>
@@ -222,9 +225,24 @@
                     <include>io.netty:netty-tcnative*</include>
                   </includes>
                 </bannedDependencies>
-                <requireMavenVersion><version>[3.8,)</version></requireMavenVersion>
               </rules>
             </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>com.diffplug.spotless</groupId>
+        <artifactId>spotless-maven-plugin</artifactId>
+        <version>3.12.0</version>
+        <configuration>
+          <java>
+            <googleJavaFormat><version>${googlejavaformat.version}</version></googleJavaFormat>
+          </java>
+        </configuration>
+        <executions>
+          <execution>
+            <phase>process-sources</phase>
+            <goals><goal>check</goal></goals>
           </execution>
         </executions>
       </plugin>
@@ -239,32 +257,6 @@
       <properties>
         <compiler.checks>-XDmangonel.fast</compiler.checks>
       </properties>
-    </profile>
-    <profile>
-      <!-- google-java-format parses with the JVM it runs on: Spotless needs Maven itself on a newer Java.
-           On an older one the format test of the engine, which runs on the toolchain's JDK, checks the same. -->
-      <id>spotless</id>
-      <activation><jdk>[21,)</jdk></activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>com.diffplug.spotless</groupId>
-            <artifactId>spotless-maven-plugin</artifactId>
-            <version>3.11.0</version>
-            <configuration>
-              <java>
-                <googleJavaFormat><version>${googlejavaformat.version}</version></googleJavaFormat>
-              </java>
-            </configuration>
-            <executions>
-              <execution>
-                <phase>process-sources</phase>
-                <goals><goal>check</goal></goals>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
   </profiles>
 </project>

@@ -34,9 +34,11 @@
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>sts</artifactId><version>${aws.version}</version><exclusions><exclusion><groupId>software.amazon.awssdk</groupId><artifactId>netty-nio-client</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>sso</artifactId><version>${aws.version}</version><exclusions><exclusion><groupId>software.amazon.awssdk</groupId><artifactId>netty-nio-client</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>ssooidc</artifactId><version>${aws.version}</version><exclusions><exclusion><groupId>software.amazon.awssdk</groupId><artifactId>netty-nio-client</artifactId></exclusion></exclusions></dependency>
-    <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>33.4.8-jre</version></dependency>
-    <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>10.10</version></dependency>
-    <dependency><groupId>com.ongres.scram</groupId><artifactId>scram-common</artifactId><version>3.2</version></dependency>
+    <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId></dependency>
+    <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>10.11.1</version></dependency>
+    <dependency><groupId>com.ongres.scram</groupId><artifactId>scram-common</artifactId><version>3.4</version></dependency>
+    <!-- The compiler needs the annotations in SCRAM's signatures. -->
+    <dependency><groupId>org.jetbrains</groupId><artifactId>annotations</artifactId><version>26.1.0</version><scope>provided</scope></dependency>
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>1.87</version></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-util</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>4.7.7</version></dependency>
@@ -44,11 +46,11 @@
     <dependency><groupId>org.jline</groupId><artifactId>jline-terminal</artifactId><version>${jline.version}</version></dependency>
     <dependency><groupId>org.jline</groupId><artifactId>jline-terminal-ffm</artifactId><version>${jline.version}</version></dependency>
     <dependency><groupId>org.apache.iceberg</groupId><artifactId>iceberg-core</artifactId><version>${iceberg.version}</version></dependency>
-    <dependency><groupId>org.roaringbitmap</groupId><artifactId>RoaringBitmap</artifactId><version>1.6.23</version></dependency>
+    <dependency><groupId>org.roaringbitmap</groupId><artifactId>RoaringBitmap</artifactId><version>2.0.0</version></dependency>
     <!-- Avro loads these for manifests that are not compressed with deflate. -->
-    <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>1.5.7-6</version><scope>runtime</scope></dependency>
-    <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><version>1.1.10.8</version><scope>runtime</scope></dependency>
-    <dependency><groupId>io.delta</groupId><artifactId>delta-kernel-api</artifactId><version>4.4.1</version></dependency>
+    <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>1.6.0-3</version><scope>runtime</scope></dependency>
+    <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><version>1.1.10.13</version><scope>runtime</scope></dependency>
+    <dependency><groupId>io.delta</groupId><artifactId>delta-kernel-api</artifactId><version>4.5.0</version></dependency>
     <dependency><groupId>org.apache.parquet</groupId><artifactId>parquet-format-structures</artifactId><version>1.18.2</version><exclusions><exclusion><groupId>javax.annotation</groupId><artifactId>javax.annotation-api</artifactId></exclusion></exclusions></dependency>
     <!-- Only their Bloom filters are used. -->
     <dependency><groupId>org.apache.parquet</groupId><artifactId>parquet-column</artifactId><version>1.18.2</version><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
@@ -63,7 +65,7 @@
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>org.dhatim</groupId><artifactId>fastexcel</artifactId><version>0.20.2</version><scope>test</scope></dependency>
+    <dependency><groupId>org.dhatim</groupId><artifactId>fastexcel</artifactId><version>0.20.4</version><scope>test</scope></dependency>
     <!-- This has the server's side of the REST protocol. -->
     <dependency><groupId>org.apache.iceberg</groupId><artifactId>iceberg-core</artifactId><version>${iceberg.version}</version><classifier>tests</classifier><scope>test</scope></dependency>
     <!-- Its own Arrow is older, and its Flight goes with what is here. -->
@@ -83,7 +85,7 @@
       <plugin>
         <groupId>io.github.git-commit-id</groupId>
         <artifactId>git-commit-id-maven-plugin</artifactId>
-        <version>9.0.2</version>
+        <version>10.1.1</version>
         <executions>
           <execution>
             <id>commit-of-the-sources</id>
@@ -126,7 +128,7 @@
             <goals><goal>copy</goal></goals>
             <configuration>
               <artifactItems>
-                <artifactItem><groupId>org.apache.arrow</groupId><artifactId>flight-sql-jdbc-driver</artifactId><version>${arrow.version}</version></artifactItem>
+                <artifactItem><groupId>org.apache.arrow</groupId><artifactId>flight-sql-jdbc-driver</artifactId><version>${flight-jdbc.version}</version></artifactItem>
               </artifactItems>
               <outputDirectory>${project.build.directory}/clients</outputDirectory>
             </configuration>
@@ -154,12 +156,8 @@
             <goals><goal>run</goal></goals>
             <configuration>
               <target>
-                <!-- Maven itself may run on an older Java. -->
-                <exec executable="${project.basedir}/../mangonel" outputproperty="jdk" logError="true" failonerror="true">
-                  <arg value="--java-home"/>
-                </exec>
                 <delete dir="${project.build.directory}/runtime"/>
-                <exec executable="${jdk}/bin/jlink" failonerror="true">
+                <exec executable="${java.home}/bin/jlink" failonerror="true">
                   <arg line="--add-modules java.se,jdk.httpserver,jdk.management,jdk.net,jdk.unsupported"/>
                   <!-- Loaded as services, so no class names them. -->
                   <arg line="--add-modules jdk.charsets,jdk.localedata,jdk.naming.dns,jdk.zipfs"/>
@@ -176,7 +174,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-assembly-plugin</artifactId>
-        <version>3.7.1</version>
+        <version>3.8.0</version>
         <configuration>
           <appendAssemblyId>false</appendAssemblyId>
           <attach>false</attach>

@@ -71,7 +71,7 @@
             <goals><goal>copy</goal></goals>
             <configuration>
               <artifactItems>
-                <artifactItem><groupId>org.apache.arrow</groupId><artifactId>flight-sql-jdbc-driver</artifactId><version>${arrow.version}</version></artifactItem>
+                <artifactItem><groupId>org.apache.arrow</groupId><artifactId>flight-sql-jdbc-driver</artifactId><version>${flight-jdbc.version}</version></artifactItem>
               </artifactItems>
               <outputDirectory>${project.build.directory}/drivers</outputDirectory>
             </configuration>

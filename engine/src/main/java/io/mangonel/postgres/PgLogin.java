@@ -15,6 +15,7 @@ import io.mangonel.postgres.frame.PgMessage;
 import io.mangonel.postgres.frame.PgOutput;
 import io.netty.handler.ssl.SslHandler;
 import java.security.GeneralSecurityException;
+import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.util.Base64;
@@ -141,8 +142,10 @@ final class PgLogin {
       return tls.getLocalCertificates() != null
               && tls.getLocalCertificates()[0] instanceof X509Certificate own
               && own.getSigAlgName().contains("with")
-          ? TlsServerEndpoint.getChannelBindingData(own)
+          ? TlsServerEndpoint.getChannelBindingHash(own)
           : new byte[0];
+    } catch (NoSuchAlgorithmException unknownHash) {
+      return new byte[0];
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("the server's certificate cannot be encoded", e);
     }

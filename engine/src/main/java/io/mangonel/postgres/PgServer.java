@@ -12,7 +12,8 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -41,9 +42,10 @@ public final class PgServer implements AutoCloseable {
   private final Semaphore places;
   private final Map<PgConnection, Thread> connections = new ConcurrentHashMap<>();
   private final EventLoopGroup network =
-      new NioEventLoopGroup(
+      new MultiThreadIoEventLoopGroup(
           Math.min(NETWORK_THREADS_MAX, Runtime.getRuntime().availableProcessors()),
-          new DefaultThreadFactory("pg-network", true));
+          new DefaultThreadFactory("pg-network", true),
+          NioIoHandler.newFactory());
   private final ChannelFuture listener;
 
   private PgServer(

@@ -10,6 +10,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 
@@ -56,7 +57,7 @@ final class RocksDbLog {
     } catch (NoSuchFileException e) {
       return List.of();
     }
-    return found;
+    return Collections.unmodifiableList(found);
   }
 
   /**

@@ -13,6 +13,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Properties;
 import org.junit.jupiter.api.Test;
@@ -89,7 +90,7 @@ class ParameterPlacesTest {
           rows.add(String.join("|", row));
         }
       }
-      return rows;
+      return Collections.unmodifiableList(rows);
     } catch (SQLException e) {
       return List.of("an error: " + e.getMessage());
     }

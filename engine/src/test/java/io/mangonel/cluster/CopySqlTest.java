@@ -16,6 +16,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -120,7 +121,7 @@ class CopySqlTest {
           rows.add(String.join("|", row));
         }
       }
-      return rows;
+      return Collections.unmodifiableList(rows);
     } catch (SQLException e) {
       return List.of(ERROR, String.valueOf(e.getMessage()));
     }

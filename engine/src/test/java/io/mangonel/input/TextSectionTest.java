@@ -16,6 +16,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -58,7 +59,8 @@ class TextSectionTest {
           """
           SET threads = 1;
           SELECT %s::VARCHAR FROM read_csv(%s, auto_detect = false, columns = {a: 'TEXT', b: 'TEXT'},
-            header = false, skip = %s, delim = '%s', quote = '%s', escape = '%s', new_line = '%s')"""
+            header = false, skip = %s, delim = '%s', quote = '%s', escape = '%s', new_line = '%s')\
+          """
               .formatted(
                   columns,
                   call,
@@ -77,7 +79,7 @@ class TextSectionTest {
         return REFUSED;
       }
     }
-    return all;
+    return Collections.unmodifiableList(all);
   }
 
   private static String any(Random random, String... choices) {

@@ -274,7 +274,8 @@ class LauncherTest {
     jdk("25");
     Outcome outcome = run(Map.of(), "sql");
     assertThat(outcome.code()).isEqualTo(2);
-    assertThat(outcome.err()).isEqualTo("mangonel: needs Maven (mvn) on the PATH to build.\n");
+    assertThat(outcome.err())
+        .isEqualTo("mangonel: needs Maven 3.10 or newer (mvn) on the PATH to build.\n");
   }
 
   /**

@@ -2,6 +2,7 @@ package io.mangonel.web;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -37,7 +38,7 @@ public final class OpenApi {
     seen.add(path + " " + method);
     List<String> found = new ArrayList<>();
     check(schema, body, "", found);
-    return found;
+    return Collections.unmodifiableList(found);
   }
 
   private void check(JsonNode given, JsonNode value, String at, List<String> found) {

@@ -429,7 +429,7 @@ final class HeadParser {
       }
       parts.add(tokens.get(at++).value());
     } while (parts.size() < NAME_PARTS_MAX && acceptSymbol('.'));
-    return parts;
+    return List.copyOf(parts);
   }
 
   private boolean accept(String keyword) {

@@ -6,6 +6,7 @@ import io.mangonel.planner.table.TableException;
 import io.mangonel.planner.text.Token;
 import io.mangonel.planner.text.Tokens;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -42,6 +43,6 @@ public final class AttachOptions {
         throw CommandFailure.usage("--attach: " + wrong.getMessage());
       }
     }
-    return catalogs;
+    return Collections.unmodifiableList(catalogs);
   }
 }

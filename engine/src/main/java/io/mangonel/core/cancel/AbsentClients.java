@@ -3,6 +3,7 @@ package io.mangonel.core.cancel;
 import io.mangonel.core.RecordWriter;
 import io.mangonel.core.task.JobId;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -49,7 +50,7 @@ public final class AbsentClients {
           }
         });
     due.forEach(untilMs::remove);
-    return due;
+    return Collections.unmodifiableList(due);
   }
 
   /**

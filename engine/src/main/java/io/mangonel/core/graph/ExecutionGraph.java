@@ -14,6 +14,7 @@ import io.mangonel.core.task.TaskOutput;
 import io.mangonel.core.task.TaskStatus;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -314,7 +315,7 @@ public final class ExecutionGraph {
     }
     made.add(new GraphTransition.TaskLaunched(id, executor, incarnation));
     made.forEach(this::apply);
-    return made;
+    return Collections.unmodifiableList(made);
   }
 
   /** Adopts an ended attempt that a new owner has found, even if this graph does not know it. */

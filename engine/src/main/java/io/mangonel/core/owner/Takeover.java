@@ -14,6 +14,7 @@ import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.core.task.TaskLaunch;
 import io.mangonel.core.task.TaskStatus;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -250,7 +251,7 @@ final class Takeover {
         changed.addAll(finishIfHeard(round, nowMs) ? round.jobs.values() : touched);
       }
     }
-    return changed;
+    return Collections.unmodifiableList(changed);
   }
 
   /** Applies an inventory to the round's jobs, and returns those that have attempts in it. */

@@ -16,6 +16,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -108,15 +109,16 @@ record CsvHeaders(List<FilePin> files, String options) {
         }
       }
     }
-    return unlike;
+    return Collections.unmodifiableList(unlike);
   }
 
   private Optional<Found> sniff(Connection connection, String path, TaskStop stop) {
     String select =
         """
-      SELECT CAST(("SkipRows", "HasHeader", "Delimiter", "NewLineDelimiter", [c.name FOR c IN "Columns"])
-        AS VARCHAR), unnest(["Quote", "Escape", "Comment"] || [c.type FOR c IN "Columns"])
-      FROM system.main.sniff_csv(%s%s)"""
+        SELECT CAST(("SkipRows", "HasHeader", "Delimiter", "NewLineDelimiter", [c.name FOR c IN "Columns"])
+          AS VARCHAR), unnest(["Quote", "Escape", "Comment"] || [c.type FOR c IN "Columns"])
+        FROM system.main.sniff_csv(%s%s)\
+        """
             .formatted(Sql.literal(Wildcards.escaped(path)), options);
     try (Statement statement = stop.statement(connection);
         ResultSet rows = statement.executeQuery(select)) {
@@ -139,7 +141,8 @@ record CsvHeaders(List<FilePin> files, String options) {
     String select =
         """
         SELECT count(COLUMNS(*)) > 0
-        FROM (FROM system.main.read_csv(%s%s, hive_partitioning = false) LIMIT 2048)"""
+        FROM (FROM system.main.read_csv(%s%s, hive_partitioning = false) LIMIT 2048)\
+        """
             .formatted(Sql.literal(Wildcards.escaped(path)), options);
     List<Boolean> filled = new ArrayList<>();
     try (Statement statement = stop.statement(connection);
@@ -148,7 +151,7 @@ record CsvHeaders(List<FilePin> files, String options) {
       for (int column = 1; column <= row.getMetaData().getColumnCount(); column++) {
         filled.add(row.getBoolean(column));
       }
-      return filled;
+      return Collections.unmodifiableList(filled);
     } catch (SQLException unclear) {
       return List.of();
     } finally {

@@ -403,7 +403,7 @@ final class ColumnReading {
               "text because of a value further on" + csvOption("nullstr or types")));
     }
     if (open == null) {
-      return told;
+      return List.copyOf(told);
     }
     boolean text =
         detected.map(Detected::isText).orElse(true)

@@ -133,18 +133,23 @@ final class TableLook {
           "the row of units " + Remark.quoted(rows.get(top.start() + 1)) + " is left out",
           "header");
     }
-    if (top.names() == TableTop.Names.YEARS) {
-      remark(Level.NOTICE, "the row " + Remark.quoted(header) + " is read as the header", "header");
-    } else if (top.names() == TableTop.Names.DISPUTED) {
-      remark(
-          Level.DOUBT,
-          "the first row " + Remark.quoted(header) + " is read as the header, but may be data",
-          "header");
-    } else if (top.names() == TableTop.Names.DOUBTFUL) {
-      remark(
-          Level.DOUBT,
-          "the first row " + Remark.quoted(header) + " is read as data, but may be a header",
-          "header");
+    switch (top.names()) {
+      case YEARS ->
+          remark(
+              Level.NOTICE,
+              "the row " + Remark.quoted(header) + " is read as the header",
+              "header");
+      case DISPUTED ->
+          remark(
+              Level.DOUBT,
+              "the first row " + Remark.quoted(header) + " is read as the header, but may be data",
+              "header");
+      case DOUBTFUL ->
+          remark(
+              Level.DOUBT,
+              "the first row " + Remark.quoted(header) + " is read as data, but may be a header",
+              "header");
+      case EVIDENT, ASSUMED, NONE -> {}
     }
     if (sheet) {
       habits.addAll(List.of(Habit.SHORT_ROWS, Habit.SPACER_ROWS));

@@ -13,6 +13,7 @@ import io.mangonel.planner.names.ParsedStatement;
 import io.mangonel.planner.source.FileFormats;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -67,7 +68,7 @@ final class ComputedPaths {
         found.add(call.withPatterns(paths));
       }
     }
-    return found;
+    return Collections.unmodifiableList(found);
   }
 
   /** Returns whether a call reads objects, tables or Parquet, which the planner opens itself. */

@@ -6,6 +6,7 @@ import io.mangonel.planner.names.Definition;
 import io.mangonel.planner.names.DefinitionSet;
 import io.mangonel.planner.names.ParsedStatement;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -101,7 +102,7 @@ public final class DefinitionBinder {
             if (type.isPresent()) {
               definitions.madeOf(type.get()).forEach(each -> names.add(each.name()));
             }
-            return names;
+            return Collections.unmodifiableList(names);
           });
     } catch (RejectedException e) {
       return List.of();

@@ -14,6 +14,7 @@ import io.mangonel.planner.print.ExpressionPrinter;
 import io.mangonel.planner.source.ListedPartitions;
 import io.mangonel.planner.table.PartitionRows.Partition;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -69,7 +70,7 @@ record MatchingPartitions(
                 }
               }
             });
-    return filters;
+    return Collections.unmodifiableList(filters);
   }
 
   private static long different(List<Partition> partitions, int place) {
@@ -98,8 +99,9 @@ record MatchingPartitions(
             .map(each -> "(" + printer.print(each) + ")")
             .collect(Collectors.joining(" AND "));
     return """
-      SELECT coalesce(string_agg(n, ' ' ORDER BY n), '0')
-      FROM (SELECT unnest(range(%s)) AS n, %s) WHERE %s"""
+    SELECT coalesce(string_agg(n, ' ' ORDER BY n), '0')
+    FROM (SELECT unnest(range(%s)) AS n, %s) WHERE %s\
+    """
         .formatted(values.size(), lists, all);
   }
 

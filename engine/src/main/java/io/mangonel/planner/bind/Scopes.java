@@ -19,6 +19,7 @@ import io.mangonel.planner.text.UserNames;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -67,7 +68,7 @@ final class Scopes {
       if (!searchPath.equals(path)) {
         statements.add(search(searchPath));
       }
-      return statements;
+      return Collections.unmodifiableList(statements);
     }
 
     private static String search(String path) {

@@ -9,6 +9,7 @@ import io.delta.kernel.Table;
 import io.delta.kernel.data.FilteredColumnarBatch;
 import io.delta.kernel.data.Row;
 import io.delta.kernel.exceptions.TableNotFoundException;
+import io.delta.kernel.internal.ScanImpl;
 import io.delta.kernel.internal.SnapshotImpl;
 import io.delta.kernel.internal.actions.AddFile;
 import io.delta.kernel.internal.actions.DeletionVectorDescriptor;
@@ -68,13 +69,13 @@ public final class DeltaSnapshot implements TableSnapshot {
   private static final double ROW_BYTES = 50;
 
   private final DeltaEngine engine;
-  private final Snapshot snapshot;
+  private final SnapshotImpl snapshot;
   private final String title;
   private final List<TableField> fields = new ArrayList<>();
   private final List<TableField> partitions = new ArrayList<>();
   private final Map<String, FilePin> vectorFiles = new HashMap<>();
 
-  private DeltaSnapshot(DeltaEngine engine, Snapshot snapshot, String name) {
+  private DeltaSnapshot(DeltaEngine engine, SnapshotImpl snapshot, String name) {
     this.engine = engine;
     this.snapshot = snapshot;
     this.title = "version " + snapshot.getVersion() + " of " + name;
@@ -117,7 +118,7 @@ public final class DeltaSnapshot implements TableSnapshot {
       if (time != null && time.toEpochMilli() < chosen.getTimestamp(engine)) {
         chosen = table.getSnapshotAsOfTimestamp(engine, time.toEpochMilli());
       }
-      return new DeltaSnapshot(engine, chosen, "'" + path + "'");
+      return new DeltaSnapshot(engine, (SnapshotImpl) chosen, "'" + path + "'");
     } catch (TableNotFoundException missing) {
       throw new TableException(
           "there is no Delta table at '"
@@ -134,10 +135,9 @@ public final class DeltaSnapshot implements TableSnapshot {
   @Override
   public String identity() {
     long logBytes =
-        ((SnapshotImpl) snapshot)
-            .getLogSegment().allFilesWithCompactionsReversed().stream()
-                .mapToLong(FileStatus::getSize)
-                .sum();
+        snapshot.getLogSegment().allFilesWithCompactionsReversed().stream()
+            .mapToLong(FileStatus::getSize)
+            .sum();
     return title
         + " "
         + snapshot.getMetadata().getId()
@@ -160,7 +160,7 @@ public final class DeltaSnapshot implements TableSnapshot {
   @Override
   public double rows() {
     double rows = 0;
-    try (var batches = snapshot.getScanBuilder().build().getScanFiles(engine, true)) {
+    try (var batches = filesWithStatistics()) {
       for (Iterator<AddFile> files = files(batches); files.hasNext(); ) {
         AddFile file = files.next();
         rows += rows(file, statistics(file));
@@ -169,6 +169,11 @@ public final class DeltaSnapshot implements TableSnapshot {
     } catch (IOException | RuntimeException failed) {
       throw TableException.of(title, failed);
     }
+  }
+
+  /** Kernel's public scan leaves out the statistics. */
+  private CloseableIterator<FilteredColumnarBatch> filesWithStatistics() {
+    return ((ScanImpl) snapshot.getScanBuilder().build()).getScanFiles(engine, true);
   }
 
   private static double rows(AddFile file, JsonNode statistics) {
@@ -197,7 +202,7 @@ public final class DeltaSnapshot implements TableSnapshot {
     var counts = new PartitionRows();
     double rows = 0;
     boolean pruned = false;
-    try (var batches = snapshot.getScanBuilder().build().getScanFiles(engine, true)) {
+    try (var batches = filesWithStatistics()) {
       for (Iterator<AddFile> files = files(batches); pins.size() < filesMax && files.hasNext(); ) {
         AddFile file = files.next();
         var bounds = new DeltaBounds(constants(file), statistics(file));

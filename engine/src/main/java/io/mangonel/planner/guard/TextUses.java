@@ -8,6 +8,7 @@ import io.mangonel.planner.text.ByteOffsets;
 import io.mangonel.planner.text.Token;
 import io.mangonel.planner.text.Tokens;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -261,7 +262,7 @@ final class TextUses {
       }
       all.addAll(texts);
     }
-    return all;
+    return Collections.unmodifiableList(all);
   }
 
   private boolean quotes(String name) {

@@ -7,6 +7,7 @@ import io.mangonel.planner.text.TextEdits.Range;
 import io.mangonel.planner.text.Token;
 import io.mangonel.planner.text.Tokens;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -140,7 +141,7 @@ final class TableArguments {
         parts.add(token.value());
       }
     }
-    return parts;
+    return Collections.unmodifiableList(parts);
   }
 
   /** How a text that names a table has to name it where statements are bound. */

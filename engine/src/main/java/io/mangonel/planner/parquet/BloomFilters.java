@@ -8,6 +8,7 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.apache.parquet.column.values.bloomfilter.BlockSplitBloomFilter;
 import org.apache.parquet.column.values.bloomfilter.BloomFilter;
@@ -63,7 +64,7 @@ public record BloomFilters(Path file) {
       }
       keys.add(key);
     }
-    return keys;
+    return Collections.unmodifiableList(keys);
   }
 
   private boolean lacks(ParquetChunk chunk, List<byte[]> keys) {

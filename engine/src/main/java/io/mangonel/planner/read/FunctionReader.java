@@ -207,6 +207,6 @@ final class FunctionReader {
     }
     List<String> names = new ArrayList<>(Collections.nCopies(count - named.size(), ""));
     names.addAll(named);
-    return names;
+    return Collections.unmodifiableList(names);
   }
 }

@@ -2,6 +2,7 @@ package io.mangonel.planner.read;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -143,7 +144,7 @@ final class JsonObject {
     }
     List<JsonNode> elements = new ArrayList<>();
     value.forEach(elements::add);
-    return elements;
+    return Collections.unmodifiableList(elements);
   }
 
   private int index(JsonNode value) {

@@ -85,7 +85,7 @@ public final class HivePartitions {
         values.merge(segment.substring(0, equals), segment.substring(equals + 1), (_, _) -> "");
       }
     }
-    return values;
+    return Collections.unmodifiableMap(values);
   }
 
   /**

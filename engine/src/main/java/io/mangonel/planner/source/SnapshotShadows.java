@@ -36,6 +36,7 @@ import io.mangonel.rights.DeniedException;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -412,7 +413,7 @@ public final class SnapshotShadows {
               });
       footers.put(pins.get(i), footer);
     }
-    return footers;
+    return Collections.unmodifiableMap(footers);
   }
 
   /** As {@link ShadowTables#sample}. A statement of one scan opens no file that it has pruned. */

@@ -214,7 +214,7 @@ public final class Colocation {
       }
       boundaries.add(boundary);
     }
-    return boundaries;
+    return Collections.unmodifiableList(boundaries);
   }
 
   /**

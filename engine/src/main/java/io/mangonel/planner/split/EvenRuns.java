@@ -8,6 +8,7 @@ import io.mangonel.planner.stage.StageInput.RowRange;
 import io.mangonel.planner.stage.TaskSql;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -174,7 +175,7 @@ public final class EvenRuns {
         first += count;
       }
     }
-    return all;
+    return Collections.unmodifiableList(all);
   }
 
   private List<Unit> units(String path) {

@@ -9,6 +9,7 @@ import io.mangonel.planner.text.Token;
 import io.mangonel.planner.text.Tokens;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -126,7 +127,7 @@ public record LeadingFiles(String function, String options, String column) {
       int slash = path.lastIndexOf('/');
       paths.add(path.substring(0, slash) + DETOUR + path.substring(slash + 1));
     }
-    return paths;
+    return Collections.unmodifiableList(paths);
   }
 
   /** Returns an expression over {@link #from} for the place of a row's file among these, from 0. */

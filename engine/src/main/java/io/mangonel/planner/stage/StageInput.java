@@ -9,6 +9,7 @@ import io.mangonel.planner.ir.Lists;
 import io.mangonel.planner.text.Token;
 import io.mangonel.planner.text.Tokens;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -174,7 +175,7 @@ public sealed interface StageInput {
                   Objects.requireNonNull(pins.get(slice.path)), slice.range, splits.get(task)));
         }
       }
-      return sections;
+      return Collections.unmodifiableList(sections);
     }
 
     /** Returns the options with which sections are read, or files if it has none. */

@@ -3,6 +3,8 @@ package io.mangonel.scheduler.loop;
 import io.mangonel.core.owner.Event;
 import io.mangonel.core.owner.SchedulerCore;
 import io.mangonel.scheduler.limits.ShellLimits;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -120,10 +122,10 @@ public final class EventQueue implements AutoCloseable {
     if (first == null) {
       return List.of();
     }
-    var batch = new java.util.ArrayList<Item>();
+    var batch = new ArrayList<Item>();
     batch.add(first);
     items.drainTo(batch, ShellLimits.BATCH_ITEMS_MAX - 1);
-    return batch;
+    return Collections.unmodifiableList(batch);
   }
 
   /** Records that the loop has ended. */

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -66,7 +67,7 @@ final class MutantTable {
         rows.add(new Row(row.group(1), row.group(2), row.group(3)));
       }
     }
-    return rows;
+    return Collections.unmodifiableList(rows);
   }
 
   /**
