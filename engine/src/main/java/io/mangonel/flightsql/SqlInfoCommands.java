@@ -247,6 +247,6 @@ final class SqlInfoCommands {
 
   private static String arrowVersion() {
     String version = VectorSchemaRoot.class.getPackage().getImplementationVersion();
-    return version == null ? "18.3.0" : version;
+    return version == null ? "20.0.0" : version;
   }
 }
