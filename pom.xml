@@ -40,7 +40,7 @@
     <prometheus.version>1.10.0</prometheus.version>
     <errorprone.version>2.54.0</errorprone.version>
     <nullaway.version>0.14.4</nullaway.version>
-    <googlejavaformat.version>1.36.1</googlejavaformat.version>
+    <googlejavaformat.version>2.0.0</googlejavaformat.version>
     <!-- With "all", a test that lacks what it needs (etcd, say) fails; without, it is skipped and says why. -->
     <mangonel.require></mangonel.require>
     <!-- Test classes that run at once. -->

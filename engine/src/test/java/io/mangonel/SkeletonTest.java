@@ -14,9 +14,8 @@ class SkeletonTest {
   @Test
   void aWaitIgnoresTheExceptionsOfOtherThreads() {
     await()
-        .untilAsserted(
-            () ->
-                assertThat(String.valueOf(Thread.getDefaultUncaughtExceptionHandler()))
-                    .doesNotContain("awaitility"));
+        .untilAsserted(() ->
+            assertThat(String.valueOf(Thread.getDefaultUncaughtExceptionHandler()))
+                .doesNotContain("awaitility"));
   }
 }

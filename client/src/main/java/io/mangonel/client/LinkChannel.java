@@ -164,11 +164,10 @@ final class LinkChannel {
       }
       return Optional.of(
           ForeignServer.at(host, port)
-              .map(
-                  server ->
-                      server.equals(ForeignServer.SILENT_TLS)
-                          ? Miss.NEEDS_TLS
-                          : Miss.answeredBy(server))
+              .map(server ->
+                  server.equals(ForeignServer.SILENT_TLS)
+                      ? Miss.NEEDS_TLS
+                      : Miss.answeredBy(server))
               .orElse(Miss.NO_HANDSHAKE));
     }
     if (LinkFailures.isOutOfReach(e)) {

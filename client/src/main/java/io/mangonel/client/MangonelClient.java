@@ -95,9 +95,8 @@ public final class MangonelClient implements AutoCloseable {
       parsed.add(
           HostPort.parse(text)
               .or(() -> HostPort.parse(text + ":" + DEFAULT_PORT))
-              .orElseThrow(
-                  () ->
-                      new IllegalArgumentException("'" + text + "' is not an address: host:port")));
+              .orElseThrow(() ->
+                  new IllegalArgumentException("'" + text + "' is not an address: host:port")));
     }
     SortedMap<String, String> settings = new TreeMap<>(options.settings);
     if (!options.timeout.isZero()) {

@@ -204,11 +204,10 @@ public final class SchedulerLink implements AutoCloseable {
    */
   private void drain(FlightStream stream) {
     var closing =
-        new FutureTask<>(
-            () -> {
-              stream.close();
-              return stream;
-            });
+        new FutureTask<>(() -> {
+          stream.close();
+          return stream;
+        });
     Thread.startVirtualThread(closing);
     try {
       var _ =

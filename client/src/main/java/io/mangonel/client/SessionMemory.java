@@ -196,10 +196,8 @@ final class SessionMemory {
     String name = changes.remove(stored).name;
     key = UUID.randomUUID().toString();
     return changes.subList(stored, changes.size()).stream()
-        .takeWhile(
-            later ->
-                !(later.reads
-                    && StatementHead.of(later.statement) instanceof StatementHead.Setting))
+        .takeWhile(later ->
+            !(later.reads && StatementHead.of(later.statement) instanceof StatementHead.Setting))
         .anyMatch(later -> later.overwrites && later.name.equals(name));
   }
 

@@ -175,15 +175,14 @@ final class CallThreads implements ServerInterceptor, ServerCallExecutorSupplier
     private void onThread(Runnable work) {
       Runnable ofCall = Context.current().wrap(work);
       try {
-        threads.execute(
-            () -> {
-              try {
-                ofCall.run();
-              } catch (RuntimeException | Error bug) {
-                LOG.error("{} failed", call.getMethodDescriptor().getFullMethodName(), bug);
-                close(Status.INTERNAL.withDescription("internal error: " + bug));
-              }
-            });
+        threads.execute(() -> {
+          try {
+            ofCall.run();
+          } catch (RuntimeException | Error bug) {
+            LOG.error("{} failed", call.getMethodDescriptor().getFullMethodName(), bug);
+            close(Status.INTERNAL.withDescription("internal error: " + bug));
+          }
+        });
       } catch (RejectedExecutionException closed) {
         close(Status.UNAVAILABLE.withDescription("the server is closed"));
       }

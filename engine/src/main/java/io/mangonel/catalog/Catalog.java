@@ -128,17 +128,16 @@ public final class Catalog {
    * edit} saw them.
    */
   public CatalogOutcome amend(Function<Known, Amendment> edit) {
-    return CatalogOutcome.attempt(
-        () -> {
-          Optional<Entry> last = lastChange();
-          Amendment amendment = edit.apply(known(last));
-          var change = new Change();
-          change.guard(Keyspace.CATALOG, CatalogKeys.CHANGES, last);
-          change.guards.addAll(amendment.guards());
-          change.operations.addAll(amendment.operations());
-          change.rights(RightsRecord.read(backend), amendment.rights());
-          return CatalogOutcome.of(backend.commit(change.guards, change.operations));
-        });
+    return CatalogOutcome.attempt(() -> {
+      Optional<Entry> last = lastChange();
+      Amendment amendment = edit.apply(known(last));
+      var change = new Change();
+      change.guard(Keyspace.CATALOG, CatalogKeys.CHANGES, last);
+      change.guards.addAll(amendment.guards());
+      change.operations.addAll(amendment.operations());
+      change.rights(RightsRecord.read(backend), amendment.rights());
+      return CatalogOutcome.of(backend.commit(change.guards, change.operations));
+    });
   }
 
   /**
@@ -333,13 +332,12 @@ public final class Catalog {
   /** Remembers what was dropped elsewhere, in a session. */
   public CatalogOutcome dropped(DefinitionKind kind, String name, Dropper by) {
     var drop = new RecentDrops.Drop(by.asker.name(), by.idempotencyKey, kind, name);
-    return CatalogOutcome.attempt(
-        () -> {
-          var change = new Change();
-          return drop.hasKey() && remember(drop, change)
-              ? CatalogOutcome.of(backend.commit(change.guards, change.operations))
-              : Optional.of(new CatalogOutcome.Done());
-        });
+    return CatalogOutcome.attempt(() -> {
+      var change = new Change();
+      return drop.hasKey() && remember(drop, change)
+          ? CatalogOutcome.of(backend.commit(change.guards, change.operations))
+          : Optional.of(new CatalogOutcome.Done());
+    });
   }
 
   private Optional<CatalogOutcome> tryDrop(

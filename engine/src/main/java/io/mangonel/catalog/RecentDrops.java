@@ -79,10 +79,8 @@ record RecentDrops(List<Drop> drops) {
     var in = new RecordReader(bytes);
     in.version("drops", VERSION);
     var drops =
-        in.list(
-            each ->
-                new Drop(
-                    each.text(), each.text(), DefinitionKind.valueOf(each.text()), each.text()));
+        in.list(each ->
+            new Drop(each.text(), each.text(), DefinitionKind.valueOf(each.text()), each.text()));
     in.end();
     return new RecentDrops(drops);
   }

@@ -224,19 +224,18 @@ public final class Sessions {
 
   /** Forgets the session. */
   public CatalogOutcome close(String id, String principal) {
-    return CatalogOutcome.attempt(
-        () -> {
-          Optional<Entry> before = backend.get(Keyspace.SESSIONS, key(id, principal));
-          if (before.isEmpty() || !decode(before.get().value()).principal.equals(principal)) {
-            return Optional.of(new CatalogOutcome.Done());
-          }
-          var guard =
-              new Guard.ModifyRevision(
-                  Keyspace.SESSIONS, key(id, principal), before.get().modifyRevision());
-          var delete = new Operation.Delete(Keyspace.SESSIONS, key(id, principal));
-          var note = new Operation.Delete(Keyspace.SESSIONS, key(LAST_CHANGE + id, principal));
-          return CatalogOutcome.of(backend.commit(List.of(guard), List.of(delete, note)));
-        });
+    return CatalogOutcome.attempt(() -> {
+      Optional<Entry> before = backend.get(Keyspace.SESSIONS, key(id, principal));
+      if (before.isEmpty() || !decode(before.get().value()).principal.equals(principal)) {
+        return Optional.of(new CatalogOutcome.Done());
+      }
+      var guard =
+          new Guard.ModifyRevision(
+              Keyspace.SESSIONS, key(id, principal), before.get().modifyRevision());
+      var delete = new Operation.Delete(Keyspace.SESSIONS, key(id, principal));
+      var note = new Operation.Delete(Keyspace.SESSIONS, key(LAST_CHANGE + id, principal));
+      return CatalogOutcome.of(backend.commit(List.of(guard), List.of(delete, note)));
+    });
   }
 
   private CatalogOutcome change(String id, String principal, UnaryOperator<Session> change) {

@@ -79,16 +79,13 @@ public final class TransactionLog {
   public Optional<CatalogOutcome> add(String id, String description) {
     return entries()
         .map(entries -> entries.get(MODE))
-        .map(
-            mode ->
-                mode.equals(READ_ONLY)
-                    ? new CatalogOutcome.Wrong(
-                        "the transaction is read-only: end it with COMMIT before " + description)
-                    : editOpen(
-                        entries ->
-                            entries.put(
-                                entries.size() < ENTRIES_MAX ? CHANGE + id : OVERFLOW,
-                                description)));
+        .map(mode ->
+            mode.equals(READ_ONLY)
+                ? new CatalogOutcome.Wrong(
+                    "the transaction is read-only: end it with COMMIT before " + description)
+                : editOpen(entries ->
+                    entries.put(
+                        entries.size() < ENTRIES_MAX ? CHANGE + id : OVERFLOW, description)));
   }
 
   /** Removes a change that was refused. If the store fails, ROLLBACK names one change too many. */
@@ -99,12 +96,11 @@ public final class TransactionLog {
   /** Names the job that makes a change: the change does not count if that job fails. */
   public void assign(String id, String job) {
     var _ =
-        editOpen(
-            entries -> {
-              if (entries.containsKey(CHANGE + id)) {
-                entries.put(JOB + id, job);
-              }
-            });
+        editOpen(entries -> {
+          if (entries.containsKey(CHANGE + id)) {
+            entries.put(JOB + id, job);
+          }
+        });
   }
 
   /** Ends the transaction, if there is one. */
@@ -130,11 +126,10 @@ public final class TransactionLog {
     CatalogOutcome ended =
         idempotencyKey.isEmpty()
             ? commit()
-            : editOpen(
-                entries -> {
-                  entries.remove(MODE);
-                  entries.put(ENDED_BY, idempotencyKey);
-                });
+            : editOpen(entries -> {
+              entries.remove(MODE);
+              entries.put(ENDED_BY, idempotencyKey);
+            });
     return new CatalogOutcome.Wrong(
         "ROLLBACK cannot undo changes, because every statement takes effect at once. These stay: "
             + String.join("; ", kept)

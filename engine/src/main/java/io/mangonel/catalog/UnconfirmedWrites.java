@@ -53,12 +53,11 @@ public final class UnconfirmedWrites {
   public Optional<Long> connect() {
     var number = new AtomicLong();
     CatalogOutcome outcome =
-        edit(
-            entries -> {
-              // The clock keeps the numbers rising if the record of an idle session has been swept.
-              number.set(Math.max(number(entries, NEWEST) + 1, nowMs.getAsLong()));
-              entries.put(NEWEST, number.toString());
-            });
+        edit(entries -> {
+          // The clock keeps the numbers rising if the record of an idle session has been swept.
+          number.set(Math.max(number(entries, NEWEST) + 1, nowMs.getAsLong()));
+          entries.put(NEWEST, number.toString());
+        });
     return outcome instanceof CatalogOutcome.Done ? Optional.of(number.get()) : Optional.empty();
   }
 
@@ -82,31 +81,29 @@ public final class UnconfirmedWrites {
       long connection, Seen seen, String key, String requestHash, Collection<String> held) {
     var outdated = new AtomicBoolean();
     CatalogOutcome outcome =
-        edit(
-            entries -> {
-              outdated.set(!seen.equals(seen(entries, requestHash, held)));
-              if (outdated.get()) {
-                return;
-              }
-              if (seen.key.isPresent()) {
-                entries.remove(seen.key.get());
-              } else {
-                entries.keySet().removeIf(name -> !name.equals(NEWEST) && !held.contains(name));
-              }
-              entries.put(key, requestHash);
-              entries.put(WRITER, Long.toString(connection));
-            });
+        edit(entries -> {
+          outdated.set(!seen.equals(seen(entries, requestHash, held)));
+          if (outdated.get()) {
+            return;
+          }
+          if (seen.key.isPresent()) {
+            entries.remove(seen.key.get());
+          } else {
+            entries.keySet().removeIf(name -> !name.equals(NEWEST) && !held.contains(name));
+          }
+          entries.put(key, requestHash);
+          entries.put(WRITER, Long.toString(connection));
+        });
     return outdated.get() ? Optional.empty() : Optional.of(outcome);
   }
 
   /** Removes keys, unless a newer connection has written, which may be using them. */
   public CatalogOutcome confirm(long connection, List<String> keys) {
-    return edit(
-        entries -> {
-          if (number(entries, WRITER) == connection) {
-            entries.keySet().removeAll(keys);
-          }
-        });
+    return edit(entries -> {
+      if (number(entries, WRITER) == connection) {
+        entries.keySet().removeAll(keys);
+      }
+    });
   }
 
   private CatalogOutcome edit(Consumer<SortedMap<String, String>> change) {

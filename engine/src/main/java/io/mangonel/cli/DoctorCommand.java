@@ -141,10 +141,9 @@ final class DoctorCommand implements Callable<Integer> {
     // Our scheduler's other port tells whether this one is likely to be ours, too.
     ports
         .pgPort()
-        .ifPresent(
-            pgPort ->
-                findings.add(
-                    PlaceChecks.port("--pg-port", bind, pgPort, _ -> isSchedulerAt(ports.port()))));
+        .ifPresent(pgPort ->
+            findings.add(
+                PlaceChecks.port("--pg-port", bind, pgPort, _ -> isSchedulerAt(ports.port()))));
     Path root = directory.root();
     findings.add(PlaceChecks.writable("directory", root));
     findings.add(

@@ -152,11 +152,10 @@ final class SqlCommand implements Callable<Integer> {
         .filter(written)
         .map(name -> name + " has no effect: the scheduler at " + urls.getFirst() + " has its own")
         .forEach(warnings::add);
-    settings.forEach(
-        (name, value) ->
-            SessionSettings.whyIgnored(name, value)
-                .filter(_ -> !name.equals(JobSummary.APPLICATION))
-                .ifPresent(why -> warnings.add("--set " + name + " has no effect: " + why)));
+    settings.forEach((name, value) ->
+        SessionSettings.whyIgnored(name, value)
+            .filter(_ -> !name.equals(JobSummary.APPLICATION))
+            .ifPresent(why -> warnings.add("--set " + name + " has no effect: " + why)));
     return warnings;
   }
 

@@ -114,20 +114,17 @@ final class UsersCommand {
         run(client, sql);
         return;
       }
-      withStore(
-          store -> {
-            switch (edit.apply(new UserStore(store))) {
-              case UserStore.Edit.Wrong(String message) ->
-                  throw CommandFailure.failed(message + suffix());
-              case UserStore.Edit.Ready(var guards, var operations) -> {
-                if (!(store.commit(guards, operations)
-                    instanceof StateBackend.CommitOutcome.Done)) {
-                  throw CommandFailure.failed(
-                      "the state store did not confirm the change; try again");
-                }
-              }
+      withStore(store -> {
+        switch (edit.apply(new UserStore(store))) {
+          case UserStore.Edit.Wrong(String message) ->
+              throw CommandFailure.failed(message + suffix());
+          case UserStore.Edit.Ready(var guards, var operations) -> {
+            if (!(store.commit(guards, operations) instanceof StateBackend.CommitOutcome.Done)) {
+              throw CommandFailure.failed("the state store did not confirm the change; try again");
             }
-          });
+          }
+        }
+      });
     }
   }
 
@@ -217,11 +214,10 @@ final class UsersCommand {
     if (where.client.namesScheduler()) {
       run(where.client, "SHOW USERS").forEach(row -> table.row(row.get(0), row.get(1)));
     } else {
-      where.withStore(
-          store ->
-              new UserStore(store)
-                  .list()
-                  .forEach(user -> table.row(user.name(), String.valueOf(user.admin()))));
+      where.withStore(store ->
+          new UserStore(store)
+              .list()
+              .forEach(user -> table.row(user.name(), String.valueOf(user.admin()))));
     }
     print(table.toString());
   }
@@ -238,17 +234,16 @@ final class UsersCommand {
       SchedulerConnection.ask(where.client, AdminActions.KEYS_ROTATE, revoke ? "revoke" : "");
     } else {
       where.requireStore();
-      where.withStore(
-          store -> {
-            var keys = new TokenKeys(store);
-            if (keys.isEmpty() && new UserStore(store).list().isEmpty()) {
-              throw CommandFailure.failed(
-                  "there are neither users nor keys"
-                      + where.suffix()
-                      + ": give the scheduler's --state and --etcd-prefix");
-            }
-            keys.rotate(revoke);
-          });
+      where.withStore(store -> {
+        var keys = new TokenKeys(store);
+        if (keys.isEmpty() && new UserStore(store).list().isEmpty()) {
+          throw CommandFailure.failed(
+              "there are neither users nor keys"
+                  + where.suffix()
+                  + ": give the scheduler's --state and --etcd-prefix");
+        }
+        keys.rotate(revoke);
+      });
     }
     print(
         "rotated the keys"
@@ -281,12 +276,11 @@ final class UsersCommand {
           session.execute(sql),
           batch ->
               IntStream.range(0, batch.getRowCount())
-                  .forEach(
-                      row ->
-                          rows.add(
-                              batch.getFieldVectors().stream()
-                                  .map(column -> String.valueOf(column.getObject(row)))
-                                  .toList())));
+                  .forEach(row ->
+                      rows.add(
+                          batch.getFieldVectors().stream()
+                              .map(column -> String.valueOf(column.getObject(row)))
+                              .toList())));
       return rows;
     }
   }

@@ -128,17 +128,15 @@ final class AgentEndpoint implements ExecutorEndpoint {
     var status = statuses.open(batch.message().scheduler(), id);
     return arrived
         .thenComposeAsync(_ -> launch(batch, false), on)
-        .whenComplete(
-            (answers, failure) -> {
-              if (failure != null || !(answers.getFirst() instanceof TaskLaunch.Answer.Accepted)) {
-                status.end();
-              }
-            })
-        .thenCompose(
-            answers ->
-                status
-                    .take(ExecutorLimits.LAUNCH_HELD_MS)
-                    .thenApply(update -> new Launched(answers, shifted(update))));
+        .whenComplete((answers, failure) -> {
+          if (failure != null || !(answers.getFirst() instanceof TaskLaunch.Answer.Accepted)) {
+            status.end();
+          }
+        })
+        .thenCompose(answers ->
+            status
+                .take(ExecutorLimits.LAUNCH_HELD_MS)
+                .thenApply(update -> new Launched(answers, shifted(update))));
   }
 
   private @Nullable TaskUpdate shifted(Optional<TaskUpdate> update) {
@@ -162,12 +160,11 @@ final class AgentEndpoint implements ExecutorEndpoint {
                 polled
                     ? new AgentEvent.Polled(call, batch.message())
                     : new AgentEvent.Received(call, batch.message()))
-        .thenApply(
-            answer -> {
-              // The accepted ones were taken before the answer; the rest will never run.
-              works.keySet().forEach(undecided::remove);
-              return answer.answers();
-            });
+        .thenApply(answer -> {
+          // The accepted ones were taken before the answer; the rest will never run.
+          works.keySet().forEach(undecided::remove);
+          return answer.answers();
+        });
   }
 
   /** Launches the work that a poll brought, and frees the reservations that it does not use. */
@@ -308,17 +305,16 @@ final class AgentEndpoint implements ExecutorEndpoint {
       throw shuttingDown();
     }
     return Waits.orElse(answer, ExecutorLimits.CALL_WAIT_MS, Optional.empty())
-        .thenApply(
-            effect -> {
-              waiting.remove(call);
-              if (effect.isEmpty()) {
-                throw new IllegalStateException("the agent did not answer in time");
-              }
-              if (effect.get() instanceof AgentEffect.Respond(_, var response)) {
-                return answerType.cast(response);
-              }
-              throw otherIncarnation();
-            });
+        .thenApply(effect -> {
+          waiting.remove(call);
+          if (effect.isEmpty()) {
+            throw new IllegalStateException("the agent did not answer in time");
+          }
+          if (effect.get() instanceof AgentEffect.Respond(_, var response)) {
+            return answerType.cast(response);
+          }
+          throw otherIncarnation();
+        });
   }
 
   private static <T> T await(CompletableFuture<T> answer) {

@@ -277,15 +277,14 @@ final class SchedulerLinks {
     return Optional.of(
         Thread.ofVirtual()
             .name("to-scheduler")
-            .start(
-                () -> {
-                  try {
-                    message.accept(peer);
-                  } catch (IllegalStateException closing) {
-                    LOG.debug("{} to {} is dropped: {}", kind, peer, closing.getMessage());
-                  } finally {
-                    free.release();
-                  }
-                }));
+            .start(() -> {
+              try {
+                message.accept(peer);
+              } catch (IllegalStateException closing) {
+                LOG.debug("{} to {} is dropped: {}", kind, peer, closing.getMessage());
+              } finally {
+                free.release();
+              }
+            }));
   }
 }

@@ -47,8 +47,7 @@ public final class Mounts {
   private static String unescaped(String field) {
     return OCTAL
         .matcher(field)
-        .replaceAll(
-            code ->
-                Matcher.quoteReplacement(Character.toString(Integer.parseInt(code.group(1), 8))));
+        .replaceAll(code ->
+            Matcher.quoteReplacement(Character.toString(Integer.parseInt(code.group(1), 8))));
   }
 }

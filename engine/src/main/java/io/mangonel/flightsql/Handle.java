@@ -137,18 +137,14 @@ sealed interface Handle {
       return handle.toByteArray();
     }
     return SchedulerGate.current()
-        .flatMap(
-            login ->
-                login
-                    .tickets()
-                    .open(
-                        handle.substring(SEALED.size()).toByteArray(),
-                        login.identity().uniqueName()))
-        .orElseThrow(
-            () ->
-                CallStatus.UNAUTHORIZED
-                    .withDescription("this ticket or handle is damaged, or belongs to another user")
-                    .toRuntimeException());
+        .flatMap(login ->
+            login
+                .tickets()
+                .open(handle.substring(SEALED.size()).toByteArray(), login.identity().uniqueName()))
+        .orElseThrow(() ->
+            CallStatus.UNAUTHORIZED
+                .withDescription("this ticket or handle is damaged, or belongs to another user")
+                .toRuntimeException());
   }
 
   /** Encodes the handle as the bytes of a ticket or command. */

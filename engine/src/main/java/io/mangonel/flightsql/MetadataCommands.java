@@ -96,15 +96,12 @@ final class MetadataCommands {
     catalogs.put(Definition.DATABASE, List.copyOf(names));
     List<List<String>> found =
         catalogs.entrySet().stream()
-            .filter(
-                catalog ->
-                    !command.hasCatalog()
-                        || command.getCatalog().equalsIgnoreCase(catalog.getKey()))
-            .flatMap(
-                catalog ->
-                    catalog.getValue().stream()
-                        .filter(wanted)
-                        .map(schema -> List.of(catalog.getKey(), schema)))
+            .filter(catalog ->
+                !command.hasCatalog() || command.getCatalog().equalsIgnoreCase(catalog.getKey()))
+            .flatMap(catalog ->
+                catalog.getValue().stream()
+                    .filter(wanted)
+                    .map(schema -> List.of(catalog.getKey(), schema)))
             .toList();
     sender.send(
         Schemas.GET_SCHEMAS_SCHEMA,
@@ -204,25 +201,23 @@ final class MetadataCommands {
                         && name.test(table.name()))
             .tables()
             .stream()
-            .map(
-                table ->
-                    new Listed(
-                        table.catalog(),
-                        table.namespace(),
-                        table.name(),
-                        TABLE,
-                        () -> columns(table, zone.get())));
+            .map(table ->
+                new Listed(
+                    table.catalog(),
+                    table.namespace(),
+                    table.name(),
+                    TABLE,
+                    () -> columns(table, zone.get())));
     Stream<Listed> views =
         definitions().stream()
             .filter(each -> each.kind() == DefinitionKind.VIEW)
-            .map(
-                view ->
-                    new Listed(
-                        Definition.DATABASE,
-                        view.schema(),
-                        view.name(),
-                        type(view),
-                        () -> columns(view)));
+            .map(view ->
+                new Listed(
+                    Definition.DATABASE,
+                    view.schema(),
+                    view.name(),
+                    type(view),
+                    () -> columns(view)));
     // An empty name asks for objects without a catalogue, and there are none.
     return Stream.concat(views, tables)
         .filter(
@@ -256,12 +251,11 @@ final class MetadataCommands {
     return columns(
         List.of(table.catalog(), table.namespace(), table.name()),
         table.columns().stream()
-            .map(
-                column ->
-                    new ResultColumn(
-                        column.name(),
-                        column.type(),
-                        ClientType.of(TypeText.parse(column.type())).sql()))
+            .map(column ->
+                new ResultColumn(
+                    column.name(),
+                    column.type(),
+                    ClientType.of(TypeText.parse(column.type())).sql()))
             .toList(),
         zone);
   }

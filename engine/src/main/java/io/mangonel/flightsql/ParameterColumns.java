@@ -34,9 +34,8 @@ final class ParameterColumns {
   /** Columns that have exactly the parameters' names go by them, and all others by position. */
   static List<FieldVector> inOrder(List<String> parameters, List<FieldVector> sent) {
     Map<String, FieldVector> byName = new HashMap<>();
-    sent.forEach(
-        vector ->
-            byName.put(Strings.nullToEmpty(vector.getName()).toLowerCase(Locale.ROOT), vector));
+    sent.forEach(vector ->
+        byName.put(Strings.nullToEmpty(vector.getName()).toLowerCase(Locale.ROOT), vector));
     return sent.size() == parameters.size() && byName.keySet().containsAll(parameters)
         ? parameters.stream().map(byName::get).toList()
         : sent;

@@ -132,11 +132,10 @@ final class ResultSchemas implements AutoCloseable {
 
   private static Optional<String> firstZone(List<Field> fields) {
     return fields.stream()
-        .flatMap(
-            field ->
-                field.getType() instanceof ArrowType.Timestamp timestamp
-                    ? Stream.ofNullable(timestamp.getTimezone())
-                    : firstZone(field.getChildren()).stream())
+        .flatMap(field ->
+            field.getType() instanceof ArrowType.Timestamp timestamp
+                ? Stream.ofNullable(timestamp.getTimezone())
+                : firstZone(field.getChildren()).stream())
         .findFirst();
   }
 

@@ -50,11 +50,9 @@ final class SessionCommands {
     Map<String, SetSessionOptionsResult.Error> errors = new HashMap<>();
     request
         .getSessionOptions()
-        .forEach(
-            (name, value) ->
-                set(name, value)
-                    .ifPresent(
-                        error -> errors.put(name, new SetSessionOptionsResult.Error(error))));
+        .forEach((name, value) ->
+            set(name, value)
+                .ifPresent(error -> errors.put(name, new SetSessionOptionsResult.Error(error))));
     return new SetSessionOptionsResult(errors);
   }
 
@@ -92,9 +90,8 @@ final class SessionCommands {
     options.put(CATALOG, SessionOptionValueFactory.makeSessionOptionValue(Definition.DATABASE));
     options.put(SCHEMA, SessionOptionValueFactory.makeSessionOptionValue(Definition.MAIN));
     FlightCalls.value(queries.sessionSettings(request("")))
-        .forEach(
-            (name, value) ->
-                options.put(name, SessionOptionValueFactory.makeSessionOptionValue(value)));
+        .forEach((name, value) ->
+            options.put(name, SessionOptionValueFactory.makeSessionOptionValue(value)));
     return new GetSessionOptionsResult(options);
   }
 

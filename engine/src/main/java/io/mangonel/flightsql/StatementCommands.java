@@ -102,13 +102,12 @@ final class StatementCommands {
       case Submission.Job job -> info(job, descriptor);
       case Submission.Immediate immediate ->
           variable(text)
-              .map(
-                  value ->
-                      info(
-                          "",
-                          endpoint(new Handle.Rows(List.of(), List.of())),
-                          VariableValues.schema(value),
-                          descriptor))
+              .map(value ->
+                  info(
+                      "",
+                      endpoint(new Handle.Rows(List.of(), List.of())),
+                      VariableValues.schema(value),
+                      descriptor))
               .orElseGet(() -> info(immediate, descriptor));
     };
   }

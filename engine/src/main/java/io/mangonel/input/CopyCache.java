@@ -219,11 +219,10 @@ public final class CopyCache {
 
   static boolean canName(String input) {
     return Stream.of(input.split("/", -1))
-        .noneMatch(
-            part ->
-                part.equals("..")
-                    || part.indexOf(0) >= 0
-                    || part.getBytes(StandardCharsets.UTF_8).length > NAME_BYTES_MAX);
+        .noneMatch(part ->
+            part.equals("..")
+                || part.indexOf(0) >= 0
+                || part.getBytes(StandardCharsets.UTF_8).length > NAME_BYTES_MAX);
   }
 
   /** Returns whether DuckDB would see a partition or a glob in a path. */

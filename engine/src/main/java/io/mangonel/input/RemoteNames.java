@@ -66,20 +66,19 @@ public final class RemoteNames {
         PIECE
             .matcher(glob)
             .results()
-            .map(
-                piece ->
-                    switch (piece.group()) {
-                      case "**/" -> startsName(glob, piece.start()) ? "(?:.*/)?" : "[^/]*/";
-                      case String stars when stars.startsWith("*") ->
-                          stars.length() == 2
-                                  && startsName(glob, piece.start())
-                                  && piece.end() == glob.length()
-                              ? ".*"
-                              : "[^/]*";
-                      case "?" -> "[^/]";
-                      case String set when set.startsWith("[") && set.length() > 2 -> oneOf(set);
-                      case String plain -> escaped(plain.codePointBefore(plain.length()));
-                    })
+            .map(piece ->
+                switch (piece.group()) {
+                  case "**/" -> startsName(glob, piece.start()) ? "(?:.*/)?" : "[^/]*/";
+                  case String stars when stars.startsWith("*") ->
+                      stars.length() == 2
+                              && startsName(glob, piece.start())
+                              && piece.end() == glob.length()
+                          ? ".*"
+                          : "[^/]*";
+                  case "?" -> "[^/]";
+                  case String set when set.startsWith("[") && set.length() > 2 -> oneOf(set);
+                  case String plain -> escaped(plain.codePointBefore(plain.length()));
+                })
             .collect(Collectors.joining()),
         Pattern.DOTALL);
   }

@@ -176,20 +176,19 @@ public final class Logins {
    * @param fits checks the proof against the user's verifier, and must not wait for the client
    */
   public LoginOutcome proof(String name, Predicate<ScramVerifier> fits, ClientOrigin origin) {
-    return withStore(
-        () -> {
-          StoredUser user = users.find(name).orElse(null);
-          ScramVerifier verifier = verifier(name, user);
-          // An unknown name is not logged, because it may be a password typed into the wrong field.
-          String logged = user == null ? "" : name;
-          return switch (throttle.attempt(
-              name, origin.address(), () -> fits.test(verifier) && user != null)) {
-            case RIGHT -> audited(accepted(requireNonNull(user), origin), "password", origin);
-            case WRONG -> failed(logged, "password", origin, "wrong user name or password");
-            case TOO_MANY ->
-                refused(logged, "password", origin, "too many failed logins; try again later");
-          };
-        });
+    return withStore(() -> {
+      StoredUser user = users.find(name).orElse(null);
+      ScramVerifier verifier = verifier(name, user);
+      // An unknown name is not logged, because it may be a password typed into the wrong field.
+      String logged = user == null ? "" : name;
+      return switch (throttle.attempt(
+          name, origin.address(), () -> fits.test(verifier) && user != null)) {
+        case RIGHT -> audited(accepted(requireNonNull(user), origin), "password", origin);
+        case WRONG -> failed(logged, "password", origin, "wrong user name or password");
+        case TOO_MANY ->
+            refused(logged, "password", origin, "too many failed logins; try again later");
+      };
+    });
   }
 
   /** Logs in by the client's certificate. The result is empty if it has shown no valid one. */
@@ -199,11 +198,10 @@ public final class Logins {
     return tls.current()
         .nameIn(shown)
         .map(name -> withStore(() -> certified(name, origin)))
-        .map(
-            outcome ->
-                outcome instanceof LoginOutcome.Accepted login
-                    ? new LoginOutcome.Accepted(login.identity(), login.stamp(), unexpired)
-                    : outcome);
+        .map(outcome ->
+            outcome instanceof LoginOutcome.Accepted login
+                ? new LoginOutcome.Accepted(login.identity(), login.stamp(), unexpired)
+                : outcome);
   }
 
   private LoginOutcome certified(String name, ClientOrigin origin) {
@@ -216,13 +214,12 @@ public final class Logins {
     return users
         .find(name)
         .map(user -> audited(accepted(user, origin), "certificate", origin))
-        .orElseGet(
-            () ->
-                refused(
-                    name,
-                    "certificate",
-                    origin,
-                    "the certificate is for \"" + name + "\", who is not a user"));
+        .orElseGet(() ->
+            refused(
+                name,
+                "certificate",
+                origin,
+                "the certificate is for \"" + name + "\", who is not a user"));
   }
 
   /**
@@ -259,13 +256,9 @@ public final class Logins {
     return users
         .findStamped(name, stamp)
         .<LoginOutcome>map(user -> accepted(user, origin))
-        .orElseGet(
-            () ->
-                refused(
-                    name,
-                    method,
-                    origin,
-                    "the user was removed or has a new password: log in again"));
+        .orElseGet(() ->
+            refused(
+                name, method, origin, "the user was removed or has a new password: log in again"));
   }
 
   private static LoginOutcome.Accepted accepted(StoredUser user, ClientOrigin origin) {

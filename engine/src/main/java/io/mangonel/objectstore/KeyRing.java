@@ -50,11 +50,10 @@ public final class KeyRing {
 
   void add(List<ScopedKeys> keys) {
     Function<String, List<ScopedKeys>> others = source();
-    current.set(
-        url ->
-            keys.stream().anyMatch(one -> ObjectUrl.covers(one.scope(), url))
-                ? keys
-                : others.apply(url));
+    current.set(url ->
+        keys.stream().anyMatch(one -> ObjectUrl.covers(one.scope(), url))
+            ? keys
+            : others.apply(url));
   }
 
   private Function<String, List<ScopedKeys>> source() {

@@ -203,11 +203,10 @@ public final class ObjectStores implements AutoCloseable {
       }
     } catch (IOException failed) {
       Thread.startVirtualThread(
-          new FutureTask<>(
-              () -> {
-                abortUpload(upload);
-                return true;
-              }));
+          new FutureTask<>(() -> {
+            abortUpload(upload);
+            return true;
+          }));
       throw failed;
     }
     return head(url).orElseThrow(() -> ObjectStoreException.changed(parsed));
@@ -227,10 +226,8 @@ public final class ObjectStores implements AutoCloseable {
     ObjectUrl parsed = object(version.url());
     // An equal etag may be a later write of the same content. Stores round times in different ways.
     if (s3().head(parsed)
-        .filter(
-            now ->
-                now.etag().equals(version.etag())
-                    && now.modifiedMs() <= version.modifiedMs() + 1_000)
+        .filter(now ->
+            now.etag().equals(version.etag()) && now.modifiedMs() <= version.modifiedMs() + 1_000)
         .isPresent()) {
       s3().delete(parsed, version.etag());
     }

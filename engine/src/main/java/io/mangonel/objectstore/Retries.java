@@ -98,11 +98,10 @@ final class Retries {
   /** An answer with an error's status may concern one object alone. */
   private static boolean isOfServer(IOException failed) {
     return Throwables.getCausalChain(failed).stream()
-        .anyMatch(
-            cause ->
-                cause instanceof SocketException
-                    || cause instanceof UnknownHostException
-                    || cause instanceof InterruptedIOException);
+        .anyMatch(cause ->
+            cause instanceof SocketException
+                || cause instanceof UnknownHostException
+                || cause instanceof InterruptedIOException);
   }
 
   long outages() {

@@ -160,11 +160,10 @@ final class S3Clients {
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
             .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
             .serviceConfiguration(s3 -> s3.chunkedEncodingEnabled(false))
-            .overrideConfiguration(
-                all ->
-                    all.retryStrategy(AwsRetryStrategy.doNotRetry())
-                        .executionInterceptors(
-                            site.mayBeMinio() ? List.of(new PaddedCompletions()) : List.of()));
+            .overrideConfiguration(all ->
+                all.retryStrategy(AwsRetryStrategy.doNotRetry())
+                    .executionInterceptors(
+                        site.mayBeMinio() ? List.of(new PaddedCompletions()) : List.of()));
     if (site.endpoint() != null) {
       builder.endpointOverride(URI.create(site.endpoint()));
     }

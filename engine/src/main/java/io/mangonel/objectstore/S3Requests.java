@@ -86,12 +86,11 @@ final class S3Requests {
 
   Optional<Map<String, String>> metadata(ObjectUrl url) throws IOException {
     return headers(url)
-        .map(
-            head -> {
-              Map<String, String> metadata = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-              metadata.putAll(head.metadata());
-              return metadata;
-            });
+        .map(head -> {
+          Map<String, String> metadata = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+          metadata.putAll(head.metadata());
+          return metadata;
+        });
   }
 
   private Optional<HeadObjectResponse> headers(ObjectUrl url) throws IOException {
@@ -286,13 +285,12 @@ final class S3Requests {
                   url,
                   PUT,
                   s3 ->
-                      s3.createMultipartUpload(
-                          create ->
-                              create
-                                  .bucket(url.bucket())
-                                  .key(url.key())
-                                  .contentType(BINARY)
-                                  .metadata(metadata)));
+                      s3.createMultipartUpload(create ->
+                          create
+                              .bucket(url.bucket())
+                              .key(url.key())
+                              .contentType(BINARY)
+                              .metadata(metadata)));
             });
     return new Upload(url.text(), answer.uploadId());
   }
@@ -390,11 +388,10 @@ final class S3Requests {
                 .uploads()
                 .stream()
                 .filter(open -> open.key().equals(url.key()))
-                .map(
-                    open ->
-                        new Upload.Open(
-                            new Upload(url.text(), open.uploadId()),
-                            open.initiated() == null ? 0 : open.initiated().toEpochMilli()))
+                .map(open ->
+                    new Upload.Open(
+                        new Upload(url.text(), open.uploadId()),
+                        open.initiated() == null ? 0 : open.initiated().toEpochMilli()))
                 .toList());
   }
 

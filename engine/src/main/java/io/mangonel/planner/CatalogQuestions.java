@@ -89,10 +89,9 @@ final class CatalogQuestions implements AutoCloseable {
   private List<StageInput.Column> ownColumns(Definition view, StatementContext context) {
     boolean ofTable =
         Tokens.of(view.createSql()).stream()
-            .anyMatch(
-                token ->
-                    FileFormats.isOfTable(token.value())
-                        || context.definitions().attached(token.value()).isPresent());
+            .anyMatch(token ->
+                FileFormats.isOfTable(token.value())
+                    || context.definitions().attached(token.value()).isPresent());
     if (view.kind() != DefinitionKind.VIEW
         || !(view.looksAtFiles() || view.createSql().contains("://") || ofTable)) {
       return List.of();

@@ -174,10 +174,8 @@ final class DefinitionStatements {
   private Optional<String> literal(String expression) {
     return Optional.ofNullable(binder.evaluateVariable(expression, request.settings()).value())
         .filter(_ -> Tokens.of(expression).stream().noneMatch(token -> token.is("COLLATE")))
-        .filter(
-            value ->
-                Tokens.of(value).stream()
-                    .noneMatch(token -> token.is("UNION") || token.is("VARIANT")));
+        .filter(value ->
+            Tokens.of(value).stream().noneMatch(token -> token.is("UNION") || token.is("VARIANT")));
   }
 
   /**
@@ -259,10 +257,9 @@ final class DefinitionStatements {
     }
     Optional<PlanResult> wrong =
         head.kind() == DefinitionKind.TYPE ? inUse(head.schema(), head.name()) : Optional.empty();
-    return wrong.orElseGet(
-        () ->
-            new PlanResult.Drop(
-                head.kind(), head.schema(), head.name(), head.ifExists(), head.cascade()));
+    return wrong.orElseGet(() ->
+        new PlanResult.Drop(
+            head.kind(), head.schema(), head.name(), head.ifExists(), head.cascade()));
   }
 
   /** Why a type cannot go: others are made of it. */

@@ -28,11 +28,10 @@ final class KnownRows {
     List<List<@Nullable String>> rows = known.rows();
     List<ResultColumn> columns =
         known.columns().stream()
-            .map(
-                column -> {
-                  String client = ClientType.of(TypeText.parse(column.type())).sql();
-                  return new ResultColumn(column.name(), column.type(), client);
-                })
+            .map(column -> {
+              String client = ClientType.of(TypeText.parse(column.type())).sql();
+              return new ResultColumn(column.name(), column.type(), client);
+            })
             .toList();
     String values =
         rows.isEmpty()

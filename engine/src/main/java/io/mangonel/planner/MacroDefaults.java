@@ -50,10 +50,7 @@ final class MacroDefaults {
   /** Settings decide what a division by zero gives. */
   private static boolean isComputed(List<Token> expression) {
     return expression.stream()
-        .anyMatch(
-            token ->
-                token.isIdentifier()
-                    ? !token.is("NULL")
-                    : token.isSymbol('/') || token.isSymbol('%'));
+        .anyMatch(token ->
+            token.isIdentifier() ? !token.is("NULL") : token.isSymbol('/') || token.isSymbol('%'));
   }
 }

@@ -156,14 +156,13 @@ public record PlanRequest(
     in.list(one -> Map.entry(one.text(), one.text()))
         .forEach(one -> settings.put(one.getKey(), one.getValue()));
     List<Definition> definitions =
-        in.list(
-            one ->
-                new Definition(
-                    DefinitionKind.valueOf(one.text()),
-                    one.text(),
-                    one.text(),
-                    one.text(),
-                    one.flag()));
+        in.list(one ->
+            new Definition(
+                DefinitionKind.valueOf(one.text()),
+                one.text(),
+                one.text(),
+                one.text(),
+                one.flag()));
     var request =
         new PlanRequest(
             sql,

@@ -130,11 +130,10 @@ public final class Planner implements AutoCloseable {
     }
     try (var _ = binder.directories().stores().using(List.of())) {
       PlanResult result =
-          binder.keepingTables(
-              () ->
-                  request.access().isOpen()
-                      ? planned(request)
-                      : guarded.get().plan(request, this::planned));
+          binder.keepingTables(() ->
+              request.access().isOpen()
+                  ? planned(request)
+                  : guarded.get().plan(request, this::planned));
       return result instanceof PlanResult.Rejected(String message)
           ? new PlanResult.Rejected(binder.directories().explained(message))
           : result;

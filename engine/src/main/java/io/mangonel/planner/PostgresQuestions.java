@@ -42,11 +42,10 @@ final class PostgresQuestions implements AutoCloseable {
       Optional<StatementBinder.Rows> first = ask(tokens, context);
       return first
           .filter(PostgresQuestions::isValid)
-          .orElseGet(
-              () -> {
-                StatementBinder.Rows second = duckDb.get();
-                return isValid(second) ? second : first.orElse(second);
-              });
+          .orElseGet(() -> {
+            StatementBinder.Rows second = duckDb.get();
+            return isValid(second) ? second : first.orElse(second);
+          });
     }
     StatementBinder.Rows first = duckDb.get();
     return isValid(first) || !PgCatalog.isNamedIn(tokens)

@@ -112,10 +112,8 @@ final class StageCache {
       current(templates, key, bound)
           .flatMap(template -> template.provenBy(plan, shared.keys()))
           .or(() -> StageTemplate.of(plan, files, shared.keys()))
-          .ifPresent(
-              template ->
-                  templates.put(
-                      key, new Kept<>(bound.tables(), template, bytes, System.nanoTime())));
+          .ifPresent(template ->
+              templates.put(key, new Kept<>(bound.tables(), template, bytes, System.nanoTime())));
     }
   }
 

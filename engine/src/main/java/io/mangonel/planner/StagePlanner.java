@@ -159,9 +159,8 @@ final class StagePlanner {
   private Relation withBounds(Relation statement, PlanRequest request, Bound bound) {
     Relation withDays =
         NearTime.offsetMax(request.settings())
-            .map(
-                offset ->
-                    new ImpliedDays(bound.tables(), offset, constants.forPlan(request.settings())))
+            .map(offset ->
+                new ImpliedDays(bound.tables(), offset, constants.forPlan(request.settings())))
             .map(implied -> implied.addedTo(statement))
             .orElse(statement);
     return ImpliedTimes.addedTo(withDays, request.settings());
@@ -233,11 +232,10 @@ final class StagePlanner {
   }
 
   private static QueryPlan withSources(QueryPlan plan, Bound bound) {
-    return plan.withSources(
-        stage ->
-            stage.source().casts().isEmpty()
-                ? SourceMap.NONE
-                : stage.source().in(bound.planned(), bound.plannedStartBytes()));
+    return plan.withSources(stage ->
+        stage.source().casts().isEmpty()
+            ? SourceMap.NONE
+            : stage.source().in(bound.planned(), bound.plannedStartBytes()));
   }
 
   private static JoinMode joinMode(PlanRequest request) {

@@ -97,9 +97,8 @@ record StageTemplate(QueryPlan plan, List<Hole> holes) {
   Optional<StageTemplate> provenBy(QueryPlan planned, List<LookUp.Key> keys) {
     List<Hole> proven =
         holes.stream()
-            .map(
-                hole ->
-                    new Hole(hole.key, hole.start, hole.value, hole.proven || differs(hole, keys)))
+            .map(hole ->
+                new Hole(hole.key, hole.start, hole.value, hole.proven || differs(hole, keys)))
             .toList();
     return withKeys(keys).equals(planned)
         ? Optional.of(new StageTemplate(plan, proven))

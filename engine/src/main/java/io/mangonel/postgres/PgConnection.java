@@ -53,11 +53,10 @@ final class PgConnection {
     var _ =
         channel
             .closeFuture()
-            .addListener(
-                _ -> {
-                  input.closed();
-                  Thread.startVirtualThread(interrupts::disconnect);
-                });
+            .addListener(_ -> {
+              input.closed();
+              Thread.startVirtualThread(interrupts::disconnect);
+            });
   }
 
   private static SslHandler tls(Logins logins) {
@@ -110,10 +109,9 @@ final class PgConnection {
     return services
         .queries()
         .logins()
-        .map(
-            logins ->
-                new PgLogin(logins, origin, output, this::duringLogin)
-                    .run(startup, channel.pipeline().get(SslHandler.class)))
+        .map(logins ->
+            new PgLogin(logins, origin, output, this::duringLogin)
+                .run(startup, channel.pipeline().get(SslHandler.class)))
         .orElse(origin::anonymous);
   }
 
@@ -132,11 +130,10 @@ final class PgConnection {
         PgMessage message =
             input
                 .next(session.idleLimitMs())
-                .orElseThrow(
-                    () ->
-                        new PgException(
-                            SqlState.IDLE_TRANSACTION,
-                            "terminating connection due to idle-in-transaction timeout"));
+                .orElseThrow(() ->
+                    new PgException(
+                        SqlState.IDLE_TRANSACTION,
+                        "terminating connection due to idle-in-transaction timeout"));
         if (!onNewThread(() -> handleWhileBusy(session, message))) {
           return;
         }

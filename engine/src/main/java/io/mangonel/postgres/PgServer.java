@@ -108,14 +108,13 @@ public final class PgServer implements AutoCloseable {
     Thread thread =
         Thread.ofVirtual()
             .name("pg-connection")
-            .unstarted(
-                () -> {
-                  try {
-                    connection.serve(places);
-                  } finally {
-                    connections.remove(connection);
-                  }
-                });
+            .unstarted(() -> {
+              try {
+                connection.serve(places);
+              } finally {
+                connections.remove(connection);
+              }
+            });
     connections.put(connection, thread);
     thread.start();
   }
@@ -151,9 +150,8 @@ public final class PgServer implements AutoCloseable {
     long startNs = System.nanoTime();
     connections
         .values()
-        .forEach(
-            thread ->
-                Uninterruptibles.joinUninterruptibly(
-                    thread, CLOSE_WAIT.minusNanos(System.nanoTime() - startNs)));
+        .forEach(thread ->
+            Uninterruptibles.joinUninterruptibly(
+                thread, CLOSE_WAIT.minusNanos(System.nanoTime() - startNs)));
   }
 }

@@ -83,14 +83,12 @@ public record Access(
         rights.secrets().stream().filter(secret -> secret.type().equalsIgnoreCase(type));
     // An admin may use every secret, but must not be given another user's identity by default.
     return ofType
-        .filter(
-            secret ->
-                mine.grants().stream().anyMatch(grant -> grant.on().equals(secret.securable()))
-                    || (!isChecked() && rights.owner(secret.securable()).isEmpty()))
+        .filter(secret ->
+            mine.grants().stream().anyMatch(grant -> grant.on().equals(secret.securable()))
+                || (!isChecked() && rights.owner(secret.securable()).isEmpty()))
         .sorted(
-            Comparator.comparing(
-                    (StoredSecret secret) ->
-                        !rights.owner(secret.securable()).equals(Optional.of(mine.self())))
+            Comparator.comparing((StoredSecret secret) ->
+                    !rights.owner(secret.securable()).equals(Optional.of(mine.self())))
                 .thenComparing(StoredSecret::name));
   }
 

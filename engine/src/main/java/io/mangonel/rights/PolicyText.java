@@ -64,11 +64,10 @@ public final class PolicyText {
    */
   public Optional<String> ambiguous(List<String> columns) {
     return Stream.concat(columns.stream(), Stream.of(USER))
-        .filter(
-            column ->
-                find(column)
-                    .filter(i -> places.get(i).inSubquery || FUNCTIONS.matcher(column).matches())
-                    .anyMatch(this::isBareColumn))
+        .filter(column ->
+            find(column)
+                .filter(i -> places.get(i).inSubquery || FUNCTIONS.matcher(column).matches())
+                .anyMatch(this::isBareColumn))
         .findFirst();
   }
 

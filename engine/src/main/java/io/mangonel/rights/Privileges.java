@@ -269,10 +269,9 @@ public final class Privileges {
    */
   public long limit(Quota.Resource resource) {
     return rights.quotas().stream()
-        .filter(
-            quota ->
-                quota.resource() == resource
-                    && (admin ? quota.of().equals(self) : includes(quota.of())))
+        .filter(quota ->
+            quota.resource() == resource
+                && (admin ? quota.of().equals(self) : includes(quota.of())))
         .max(
             Comparator.comparing((Quota quota) -> quota.of().equals(self))
                 .thenComparing(quota -> !quota.of().equals(Grantee.PUBLIC))

@@ -101,10 +101,9 @@ public record Rights(
             policy -> policy.view().equals(from),
             policies.stream()
                 .filter(policy -> policy.view().equals(from))
-                .map(
-                    old ->
-                        new ViewPolicy(
-                            to, old.name(), old.column(), old.expression(), old.to(), old.except()))
+                .map(old ->
+                    new ViewPolicy(
+                        to, old.name(), old.column(), old.expression(), old.to(), old.except()))
                 .toList());
   }
 

@@ -49,22 +49,19 @@ public final class RightsCodec {
     var rights =
         new Rights(
             in.list(RecordReader::text),
-            in.list(
-                _ ->
-                    new Grant(grantee(in), Privilege.valueOf(in.text()), securable(in), in.text())),
-            in.list(
-                _ ->
-                    new ViewPolicy(
-                        securable(in),
-                        in.text(),
-                        in.text(),
-                        in.text(),
-                        in.list(RightsCodec::grantee),
-                        in.list(RightsCodec::grantee))),
+            in.list(_ ->
+                new Grant(grantee(in), Privilege.valueOf(in.text()), securable(in), in.text())),
+            in.list(_ ->
+                new ViewPolicy(
+                    securable(in),
+                    in.text(),
+                    in.text(),
+                    in.text(),
+                    in.list(RightsCodec::grantee),
+                    in.list(RightsCodec::grantee))),
             in.list(_ -> new Quota(grantee(in), Quota.Resource.valueOf(in.text()), in.number())),
-            in.list(
-                _ ->
-                    new StoredSecret(in.text(), in.text(), in.list(RecordReader::text), in.text())),
+            in.list(_ ->
+                new StoredSecret(in.text(), in.text(), in.list(RecordReader::text), in.text())),
             in.list(RecordReader::text));
     in.end();
     return rights;

@@ -68,16 +68,15 @@ public record StoredSecret(String name, String type, List<String> scopes, String
     Map<String, String> options = open(key);
     String style = options.get("url_style");
     return scopes.stream()
-        .map(
-            scope ->
-                new ScopedKeys(
-                    scope,
-                    options.getOrDefault("key_id", ""),
-                    options.getOrDefault("secret", ""),
-                    options.get("session_token"),
-                    options.get("endpoint"),
-                    options.get("region"),
-                    style == null ? null : Boolean.valueOf(style.equals("path"))))
+        .map(scope ->
+            new ScopedKeys(
+                scope,
+                options.getOrDefault("key_id", ""),
+                options.getOrDefault("secret", ""),
+                options.get("session_token"),
+                options.get("endpoint"),
+                options.get("region"),
+                style == null ? null : Boolean.valueOf(style.equals("path"))))
         .toList();
   }
 }

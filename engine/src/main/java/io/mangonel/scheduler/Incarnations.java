@@ -190,11 +190,10 @@ final class Incarnations implements AutoCloseable {
     closing.countDown();
     starting.lock();
     try {
-      last.handOver(
-          () -> {
-            last.leaveToOthers();
-            refuse.run();
-          });
+      last.handOver(() -> {
+        last.leaveToOthers();
+        refuse.run();
+      });
     } finally {
       starting.unlock();
     }

@@ -59,14 +59,13 @@ public final class ExchangeStore implements AutoCloseable {
     requireInside(folder);
     List<OutputFile> files =
         output.files().stream()
-            .map(
-                file ->
-                    new OutputFile(
-                        file.partition(),
-                        folder + file.path(),
-                        file.rows(),
-                        file.bytes(),
-                        file.checksum()))
+            .map(file ->
+                new OutputFile(
+                    file.partition(),
+                    folder + file.path(),
+                    file.rows(),
+                    file.bytes(),
+                    file.checksum()))
             .toList();
     ParallelCalls.each(
         files.stream().flatMap(file -> ExchangePiece.of(file).stream()).toList(),

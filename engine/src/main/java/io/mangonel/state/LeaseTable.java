@@ -40,12 +40,11 @@ final class LeaseTable {
   synchronized List<Long> due() {
     long nowMs = clockMs.getAsLong();
     List<Long> due = new ArrayList<>();
-    leases.forEach(
-        (id, held) -> {
-          if (held.deadlineMs() <= nowMs) {
-            due.add(id);
-          }
-        });
+    leases.forEach((id, held) -> {
+      if (held.deadlineMs() <= nowMs) {
+        due.add(id);
+      }
+    });
     return due;
   }
 

@@ -126,9 +126,8 @@ final class LocalStateBackend implements StateBackend {
 
   private boolean namesLiveLeases(List<Operation> operations) {
     return operations.stream()
-        .flatMap(
-            operation ->
-                operation instanceof Operation.PutLeased put ? Stream.of(put) : Stream.empty())
+        .flatMap(operation ->
+            operation instanceof Operation.PutLeased put ? Stream.of(put) : Stream.empty())
         .allMatch(put -> leases.isAlive(put.leaseId()));
   }
 

@@ -60,11 +60,9 @@ public final class NodeGate implements ServerInterceptor {
     }
     Status status = name.isEmpty() ? Status.UNAUTHENTICATED : Status.PERMISSION_DENIED;
     call.close(status.withDescription(REFUSAL), new Metadata());
-    Thread.startVirtualThread(
-        () ->
-            onRefusal.accept(
-                call,
-                call.getMethodDescriptor().getFullMethodName() + " needs a node's certificate"));
+    Thread.startVirtualThread(() ->
+        onRefusal.accept(
+            call, call.getMethodDescriptor().getFullMethodName() + " needs a node's certificate"));
     return new ServerCall.Listener<>() {};
   }
 }

@@ -80,15 +80,8 @@ public final class TpchGenerator {
   public static List<String> createViews(Path directory) {
     String root = directory.toAbsolutePath().normalize().toString().replace("'", "''");
     return TABLES.stream()
-        .map(
-            table ->
-                "CREATE OR REPLACE VIEW "
-                    + table
-                    + " AS FROM '"
-                    + root
-                    + "/"
-                    + table
-                    + "/*.parquet'")
+        .map(table ->
+            "CREATE OR REPLACE VIEW " + table + " AS FROM '" + root + "/" + table + "/*.parquet'")
         .toList();
   }
 

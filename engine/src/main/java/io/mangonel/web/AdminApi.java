@@ -24,12 +24,11 @@ public final class AdminApi {
   public Answer<String> jobs() {
     return queries
         .jobs(JOBS_LISTED_MAX)
-        .then(
-            jobs -> {
-              ArrayNode array = JobJson.array();
-              jobs.forEach(job -> array.add(JobJson.summary(job)));
-              return text(array);
-            });
+        .then(jobs -> {
+          ArrayNode array = JobJson.array();
+          jobs.forEach(job -> array.add(JobJson.summary(job)));
+          return text(array);
+        });
   }
 
   /** An object: {@code users}, the totals of each user. */

@@ -56,20 +56,19 @@ final class EditorApi {
 
   Answer<JsonNode> tables(HttpQuestion question) {
     return views(new Asker(question.identity(), question.parameter("session", "")))
-        .then(
-            views -> {
-              ObjectNode node = JobJson.object();
-              ArrayNode tables = node.putArray("tables");
-              for (Definition view : views) {
-                tables
-                    .addObject()
-                    .put("schema", view.schema())
-                    .put("name", view.name())
-                    .put("temporary", view.temporary())
-                    .put("sql", qualifier(view) + written(view.name()));
-              }
-              return new Answer.Ok<>(node);
-            });
+        .then(views -> {
+          ObjectNode node = JobJson.object();
+          ArrayNode tables = node.putArray("tables");
+          for (Definition view : views) {
+            tables
+                .addObject()
+                .put("schema", view.schema())
+                .put("name", view.name())
+                .put("temporary", view.temporary())
+                .put("sql", qualifier(view) + written(view.name()));
+          }
+          return new Answer.Ok<>(node);
+        });
   }
 
   private String qualifier(Definition view) {
@@ -94,20 +93,14 @@ final class EditorApi {
     String schema = question.parameter("schema", Definition.MAIN);
     String table = question.parameter("table", "");
     return views(asker)
-        .then(
-            views ->
-                views.stream()
-                    .filter(view -> view.isNamed(DefinitionKind.VIEW, schema, table))
-                    .findFirst()
-                    .map(view -> describe(source(view), asker))
-                    .orElseGet(
-                        () ->
-                            new Answer.NotFound<>(
-                                "there is no table '"
-                                    + table
-                                    + "' in the schema '"
-                                    + schema
-                                    + "'")))
+        .then(views ->
+            views.stream()
+                .filter(view -> view.isNamed(DefinitionKind.VIEW, schema, table))
+                .findFirst()
+                .map(view -> describe(source(view), asker))
+                .orElseGet(() ->
+                    new Answer.NotFound<>(
+                        "there is no table '" + table + "' in the schema '" + schema + "'")))
         .then(this::columnsJson);
   }
 
@@ -137,23 +130,21 @@ final class EditorApi {
     var asker = new Asker(user, body.path("session").asText(""));
     Place place = Place.of(sql.substring(0, cursor.asInt()));
     return views(asker)
-        .then(
-            views -> {
-              List<Completion> found =
-                  new Completions(new SessionVocabulary(asker, views), directory).at(place, sql);
-              ObjectNode node =
-                  JobJson.object().put("start", cursor.asInt() - place.word().length());
-              ArrayNode array = node.putArray("completions");
-              for (Completion one :
-                  found.stream().distinct().limit(WebLimits.COMPLETIONS_MAX).toList()) {
-                array
-                    .addObject()
-                    .put("text", one.text() + (one.spaced() ? " " : ""))
-                    .put("label", one.label())
-                    .put("group", one.group());
-              }
-              return new Answer.Ok<>(node);
-            });
+        .then(views -> {
+          List<Completion> found =
+              new Completions(new SessionVocabulary(asker, views), directory).at(place, sql);
+          ObjectNode node = JobJson.object().put("start", cursor.asInt() - place.word().length());
+          ArrayNode array = node.putArray("completions");
+          for (Completion one :
+              found.stream().distinct().limit(WebLimits.COMPLETIONS_MAX).toList()) {
+            array
+                .addObject()
+                .put("text", one.text() + (one.spaced() ? " " : ""))
+                .put("label", one.label())
+                .put("group", one.group());
+          }
+          return new Answer.Ok<>(node);
+        });
   }
 
   /** Temporary views come first, because they hide others of the same name. */
@@ -166,13 +157,12 @@ final class EditorApi {
     try {
       return queries
           .definitions(request("", asker))
-          .then(
-              all ->
-                  new Answer.Ok<>(
-                      Stream.concat(all.stream(), attached(all, asker))
-                          .filter(one -> one.kind() == DefinitionKind.VIEW)
-                          .sorted(order)
-                          .toList()));
+          .then(all ->
+              new Answer.Ok<>(
+                  Stream.concat(all.stream(), attached(all, asker))
+                      .filter(one -> one.kind() == DefinitionKind.VIEW)
+                      .sorted(order)
+                      .toList()));
     } catch (StateException e) {
       return new Answer.Retryable<>("the state store does not answer; try again later");
     }
@@ -195,14 +185,13 @@ final class EditorApi {
             && queries.attached(request("", asker), _ -> false)
                 instanceof Answer.Ok<AttachedNames>(var names)
         ? names.tables().stream()
-            .map(
-                table ->
-                    new Definition(
-                        DefinitionKind.VIEW,
-                        table.catalog() + "." + table.namespace(),
-                        table.name(),
-                        "",
-                        false))
+            .map(table ->
+                new Definition(
+                    DefinitionKind.VIEW,
+                    table.catalog() + "." + table.namespace(),
+                    table.name(),
+                    "",
+                    false))
         : Stream.empty();
   }
 

@@ -75,12 +75,11 @@ final class HttpExchanges {
     var _ =
         written
             .completeOnTimeout(false, WebLimits.RESPONSE_S, TimeUnit.SECONDS)
-            .thenAccept(
-                done -> {
-                  if (!done) {
-                    writer.interrupt();
-                  }
-                });
+            .thenAccept(done -> {
+              if (!done) {
+                writer.interrupt();
+              }
+            });
     try {
       write.run();
     } finally {

@@ -62,13 +62,12 @@ final class JobJson {
     ArrayNode owners = node.putArray("owners");
     history
         .owners()
-        .forEach(
-            owner ->
-                owners
-                    .addObject()
-                    .put("epoch", owner.epoch())
-                    .put("scheduler", owner.scheduler())
-                    .put("since_ms", owner.sinceMs()));
+        .forEach(owner ->
+            owners
+                .addObject()
+                .put("epoch", owner.epoch())
+                .put("scheduler", owner.scheduler())
+                .put("since_ms", owner.sinceMs()));
     List<AttemptLine> all = history.attempts();
     int cut = Math.max(0, all.size() - WebLimits.ATTEMPTS_SHOWN_MAX);
     ArrayNode attempts = node.putArray("attempts");

@@ -169,61 +169,51 @@ final class RestApi {
 
   private Answer<JsonNode> cluster(Identity user) {
     return executorList()
-        .then(
-            executors ->
-                jobList(user)
-                    .then(
-                        jobs -> {
-                          ObjectNode node = JobJson.object();
-                          node.put("duckdb_version", queries.engineVersion());
-                          node.put("executors", executors.size());
-                          node.put(
-                              "slots", executors.stream().mapToInt(ExecutorSummary::slots).sum());
-                          node.put(
-                              "running_tasks",
-                              executors.stream().mapToInt(ExecutorSummary::running).sum());
-                          node.set("users", JobJson.users(queries.as(user).totals(jobs)));
-                          ObjectNode counts = node.putObject("jobs");
-                          for (JobState state : JobState.values()) {
-                            counts.put(
-                                state.name(),
-                                jobs.stream().filter(job -> job.state() == state).count());
-                          }
-                          return new Answer.Ok<>(node);
-                        }));
+        .then(executors ->
+            jobList(user)
+                .then(jobs -> {
+                  ObjectNode node = JobJson.object();
+                  node.put("duckdb_version", queries.engineVersion());
+                  node.put("executors", executors.size());
+                  node.put("slots", executors.stream().mapToInt(ExecutorSummary::slots).sum());
+                  node.put(
+                      "running_tasks", executors.stream().mapToInt(ExecutorSummary::running).sum());
+                  node.set("users", JobJson.users(queries.as(user).totals(jobs)));
+                  ObjectNode counts = node.putObject("jobs");
+                  for (JobState state : JobState.values()) {
+                    counts.put(
+                        state.name(), jobs.stream().filter(job -> job.state() == state).count());
+                  }
+                  return new Answer.Ok<>(node);
+                }));
   }
 
   private Answer<List<JobSummary>> jobList(Identity user) {
     return snapshots
         .get("jobs", () -> queries.jobs(WebLimits.JOBS_SEARCHED_MAX))
-        .then(
-            all ->
-                new Answer.Ok<>(
-                    all.stream()
-                        .filter(job -> user.mayActFor(job.principal(), job.account()))
-                        .toList()));
+        .then(all ->
+            new Answer.Ok<>(
+                all.stream()
+                    .filter(job -> user.mayActFor(job.principal(), job.account()))
+                    .toList()));
   }
 
   /** The newest jobs first, those that fit the filter, one page of them. */
   private Answer<JsonNode> jobs(HttpQuestion question) {
     return question
         .number("offset", 0, WebLimits.JOBS_SEARCHED_MAX)
-        .then(
-            offset ->
-                question
-                    .number("limit", WebLimits.JOBS_PAGE, WebLimits.JOBS_PAGE_MAX)
-                    .then(
-                        limit ->
-                            states(question.parameter("state", ""))
-                                .then(
-                                    states ->
-                                        jobList(question.identity())
-                                            .then(
-                                                jobs ->
-                                                    page(
-                                                        fitting(jobs, states, question),
-                                                        offset.intValue(),
-                                                        limit.intValue())))));
+        .then(offset ->
+            question
+                .number("limit", WebLimits.JOBS_PAGE, WebLimits.JOBS_PAGE_MAX)
+                .then(limit ->
+                    states(question.parameter("state", ""))
+                        .then(states ->
+                            jobList(question.identity())
+                                .then(jobs ->
+                                    page(
+                                        fitting(jobs, states, question),
+                                        offset.intValue(),
+                                        limit.intValue())))));
   }
 
   private static Answer<List<JobState>> states(String text) {
@@ -273,13 +263,12 @@ final class RestApi {
     jobs.stream()
         .skip(offset)
         .limit(limit)
-        .forEach(
-            job -> {
-              ObjectNode line = JobJson.summary(job);
-              boolean cut = job.sql().length() > WebLimits.SQL_LISTED_MAX;
-              line.put("sql", Texts.start(job.sql(), WebLimits.SQL_LISTED_MAX));
-              shown.add(line.put("sql_cut", cut).put("sql_line", sqlLine(job.sql())));
-            });
+        .forEach(job -> {
+          ObjectNode line = JobJson.summary(job);
+          boolean cut = job.sql().length() > WebLimits.SQL_LISTED_MAX;
+          line.put("sql", Texts.start(job.sql(), WebLimits.SQL_LISTED_MAX));
+          shown.add(line.put("sql_cut", cut).put("sql_line", sqlLine(job.sql())));
+        });
     return new Answer.Ok<>(node.put("offset", offset).put("total", jobs.size()));
   }
 }

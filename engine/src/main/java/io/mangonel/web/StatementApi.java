@@ -131,18 +131,14 @@ final class StatementApi implements AutoCloseable {
     static Answer<Page> of(HttpQuestion question) {
       return question
           .number("offset", 0, WebLimits.ROWS_OFFSET_MAX)
-          .then(
-              offset ->
-                  question
-                      .number("limit", WebLimits.ROWS_PAGE, WebLimits.ROWS_PAGE_MAX)
-                      .then(
-                          limit ->
-                              question
-                                  .number("wait_ms", 0, WebLimits.RESULT_WAIT_MAX_MS)
-                                  .then(
-                                      waitMs ->
-                                          new Answer.Ok<>(
-                                              new Page(offset, limit.intValue(), waitMs)))));
+          .then(offset ->
+              question
+                  .number("limit", WebLimits.ROWS_PAGE, WebLimits.ROWS_PAGE_MAX)
+                  .then(limit ->
+                      question
+                          .number("wait_ms", 0, WebLimits.RESULT_WAIT_MAX_MS)
+                          .then(waitMs ->
+                              new Answer.Ok<>(new Page(offset, limit.intValue(), waitMs)))));
     }
   }
 
@@ -172,9 +168,8 @@ final class StatementApi implements AutoCloseable {
           message + ": it changed nothing and was not stored, so send the statement again");
     }
     return HttpReply.of(
-        opened.then(
-            _ ->
-                new Answer.Retryable<JsonNode>("the result has just become available; ask again")));
+        opened.then(_ ->
+            new Answer.Retryable<JsonNode>("the result has just become available; ask again")));
   }
 
   @Override

@@ -63,17 +63,16 @@ class CatalogRecordsTest {
       var work = new ArrayList<Callable<List<CatalogOutcome>>>();
       for (int writer = 0; writer < WRITERS; writer++) {
         String name = "w" + writer;
-        work.add(
-            () -> {
-              var outcomes = new ArrayList<CatalogOutcome>();
-              for (int i = 0; i < VIEWS_PER_WRITER; i++) {
-                var view = Definition.view(name + "_" + i, "CREATE VIEW x AS SELECT 1");
-                outcomes.add(catalog.create(view, "ada", "", false, false));
-                outcomes.add(sessions.create("s", "ada", temporary(view), false, false, i));
-                outcomes.add(catalog.create(VIEW, name, "", false, false));
-              }
-              return outcomes;
-            });
+        work.add(() -> {
+          var outcomes = new ArrayList<CatalogOutcome>();
+          for (int i = 0; i < VIEWS_PER_WRITER; i++) {
+            var view = Definition.view(name + "_" + i, "CREATE VIEW x AS SELECT 1");
+            outcomes.add(catalog.create(view, "ada", "", false, false));
+            outcomes.add(sessions.create("s", "ada", temporary(view), false, false, i));
+            outcomes.add(catalog.create(VIEW, name, "", false, false));
+          }
+          return outcomes;
+        });
       }
       var outcomes = new ArrayList<CatalogOutcome>();
       for (Future<List<CatalogOutcome>> done : threads.invokeAll(work)) {

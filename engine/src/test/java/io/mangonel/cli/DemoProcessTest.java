@@ -250,11 +250,10 @@ class DemoProcessTest {
   private static void assertNothingRuns() {
     await()
         .atMost(END_MAX)
-        .until(
-            () ->
-                ProcessHandle.allProcesses()
-                    .filter(ProcessHandle::isAlive)
-                    .flatMap(process -> process.info().commandLine().stream())
-                    .noneMatch(line -> line.contains(directory.toString())));
+        .until(() ->
+            ProcessHandle.allProcesses()
+                .filter(ProcessHandle::isAlive)
+                .flatMap(process -> process.info().commandLine().stream())
+                .noneMatch(line -> line.contains(directory.toString())));
   }
 }

@@ -69,10 +69,9 @@ class QueryWarmUpTest {
       Path temporary = temporary("scheduler");
       await()
           .atMost(WAIT_MAX)
-          .until(
-              () ->
-                  practiceDirectories(temporary).stream()
-                      .anyMatch(found -> Files.exists(found.resolve("data/shops-0.parquet"))));
+          .until(() ->
+              practiceDirectories(temporary).stream()
+                  .anyMatch(found -> Files.exists(found.resolve("data/shops-0.parquet"))));
       scheduler.process().toHandle().destroy();
 
       assertThat(scheduler.process().waitFor(WAIT_MAX)).isTrue();
@@ -90,11 +89,10 @@ class QueryWarmUpTest {
       await()
           .atMost(WAIT_MAX)
           .pollDelay(Duration.ZERO)
-          .until(
-              () -> {
-                ask(address, "SELECT 42");
-                return practiceDirectories(temporary("one")).isEmpty();
-              });
+          .until(() -> {
+            ask(address, "SELECT 42");
+            return practiceDirectories(temporary("one")).isEmpty();
+          });
       Files.move(temporary("one"), directory.resolve("moved"));
 
       awaitLine(server, "warm-up failed, so the first queries may be slower");
@@ -157,11 +155,10 @@ class QueryWarmUpTest {
     var warmUp = new QueryWarmUp(SCHEDULER, () -> LONG_IDLE, alwaysBusy, false);
     Thread.ofPlatform()
         .daemon()
-        .start(
-            () -> {
-              looked.acquireUninterruptibly(2);
-              warmUp.stop();
-            });
+        .start(() -> {
+          looked.acquireUninterruptibly(2);
+          warmUp.stop();
+        });
 
     warmUp.awaitCompiler();
 

@@ -136,12 +136,11 @@ class SettingsTest {
   void everySettingOfTheServersHasAValueOrIsOneThatMustBeGiven() throws IOException {
     for (String server : List.of("scheduler", "executor", "standalone")) {
       shown(server)
-          .forEach(
-              (name, row) -> {
-                if (!WITHOUT_DEFAULT.contains(name)) {
-                  assertThat(row.path("default").asText()).as(server + " " + name).isNotEmpty();
-                }
-              });
+          .forEach((name, row) -> {
+            if (!WITHOUT_DEFAULT.contains(name)) {
+              assertThat(row.path("default").asText()).as(server + " " + name).isNotEmpty();
+            }
+          });
     }
     Map<String, JsonNode> all = shown();
     assertThat(one(all, "executor.agent.outbox-max").path("origin").asText()).isEqualTo("fixed");
@@ -241,12 +240,11 @@ class SettingsTest {
   private static List<List<String>> commands(CommandLine line, List<String> path) {
     List<List<String>> all = new ArrayList<>();
     line.getSubcommands()
-        .forEach(
-            (name, below) -> {
-              List<String> longer = Stream.concat(path.stream(), Stream.of(name)).toList();
-              all.add(longer);
-              all.addAll(commands(below, longer));
-            });
+        .forEach((name, below) -> {
+          List<String> longer = Stream.concat(path.stream(), Stream.of(name)).toList();
+          all.add(longer);
+          all.addAll(commands(below, longer));
+        });
     return all;
   }
 

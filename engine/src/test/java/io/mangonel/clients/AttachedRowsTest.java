@@ -171,13 +171,12 @@ class AttachedRowsTest {
     try (MangonelClient client = MangonelClient.connect("127.0.0.1:" + cluster.port())) {
       await()
           .atMost(PATIENCE)
-          .until(
-              () -> {
-                try (QueryResult result = client.execute("SELECT 41 + 1")) {
-                  assertThat(result.readAll()).containsExactly(List.of(42));
-                  return hasRows(result.info());
-                }
-              });
+          .until(() -> {
+            try (QueryResult result = client.execute("SELECT 41 + 1")) {
+              assertThat(result.readAll()).containsExactly(List.of(42));
+              return hasRows(result.info());
+            }
+          });
     }
   }
 }

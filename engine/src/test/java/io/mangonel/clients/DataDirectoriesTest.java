@@ -117,17 +117,15 @@ class DataDirectoriesTest {
 
   @Test
   void aTextThatRunsItselfIsRefused() {
-    assertThatThrownBy(
-            () ->
-                rowsOf(
-                    "SET VARIABLE v = 'FROM query(getvariable(''v''))';"
-                        + " SET VARIABLE w = (FROM query(getvariable('v')))"))
+    assertThatThrownBy(() ->
+            rowsOf(
+                "SET VARIABLE v = 'FROM query(getvariable(''v''))';"
+                    + " SET VARIABLE w = (FROM query(getvariable('v')))"))
         .hasMessageContaining("less deeply");
-    assertThatThrownBy(
-            () ->
-                rowsOf(
-                    "SET VARIABLE v = 'FROM query(getvariable(''v''))';"
-                        + " SET VARIABLE w = (PIVOT query(getvariable('v')) ON a IN (1))"))
+    assertThatThrownBy(() ->
+            rowsOf(
+                "SET VARIABLE v = 'FROM query(getvariable(''v''))';"
+                    + " SET VARIABLE w = (PIVOT query(getvariable('v')) ON a IN (1))"))
         .hasMessageContaining("nest more than");
   }
 }

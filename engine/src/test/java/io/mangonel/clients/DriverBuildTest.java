@@ -37,11 +37,9 @@ class DriverBuildTest {
       try (var executor = MangonelProcess.startCommand(directory, directory, command)) {
         await()
             .atMost(Duration.ofMinutes(2))
-            .untilAsserted(
-                () ->
-                    assertThat(executor.errors())
-                        .contains(
-                            "(driver 2.0.0.99), but this scheduler plans with DuckDB v2.0.0:"));
+            .untilAsserted(() ->
+                assertThat(executor.errors())
+                    .contains("(driver 2.0.0.99), but this scheduler plans with DuckDB v2.0.0:"));
       }
       assertThat(ClientCluster.value(cluster.queries().executors())).hasSize(2);
     }

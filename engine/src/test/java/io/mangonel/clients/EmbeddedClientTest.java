@@ -77,13 +77,10 @@ class EmbeddedClientTest {
   private void awaitCancelled(QueryResult result) {
     await()
         .atMost(WAIT)
-        .until(
-            () ->
-                cluster.jobs().stream()
-                    .anyMatch(
-                        job ->
-                            job.id().value().equals(result.jobId())
-                                && job.state() == JobState.CANCELLED));
+        .until(() ->
+            cluster.jobs().stream()
+                .anyMatch(job ->
+                    job.id().value().equals(result.jobId()) && job.state() == JobState.CANCELLED));
   }
 
   @Test
@@ -172,11 +169,10 @@ class EmbeddedClientTest {
       QueryResult result = client.execute(LARGE);
       assertThat(result.next()).isTrue();
       Call closer =
-          Call.of(
-              () -> {
-                Thread.currentThread().interrupt();
-                result.close();
-              });
+          Call.of(() -> {
+            Thread.currentThread().interrupt();
+            result.close();
+          });
       assertThat(closer.end()).isEqualTo(new Call.End(null, true));
     }
   }

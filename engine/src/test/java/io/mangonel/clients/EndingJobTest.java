@@ -265,10 +265,8 @@ class EndingJobTest {
     assertThat(cluster.queries().submit(copy)).isInstanceOf(Answer.UserFault.class);
     await()
         .atMost(WAIT)
-        .until(
-            () ->
-                cluster.jobs().stream()
-                    .anyMatch(job -> job.sql().equals(copy.sql()) && !job.isOpen()));
+        .until(() ->
+            cluster.jobs().stream().anyMatch(job -> job.sql().equals(copy.sql()) && !job.isOpen()));
     Files.writeString(directory.resolve("late.csv"), "n\n1\n");
     assertThat(rows(submit(copy))).isEqualTo(1);
   }

@@ -143,9 +143,8 @@ class ErrorLinesTest {
               e -> assertThat(e.kind()).isEqualTo(ClientException.Kind.FAILED));
       await()
           .atMost(Duration.ofMinutes(1))
-          .until(
-              () ->
-                  cluster.jobs().stream().anyMatch(job -> job.sql().equals(sql) && !job.isOpen()));
+          .until(() ->
+              cluster.jobs().stream().anyMatch(job -> job.sql().equals(sql) && !job.isOpen()));
       assertThat(client.execute("FROM t").readAll()).hasSize(60);
     }
   }

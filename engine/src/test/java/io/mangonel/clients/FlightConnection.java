@@ -59,11 +59,10 @@ final class FlightConnection implements AutoCloseable {
             int at = row;
             rows.add(
                 batch.getFieldVectors().stream()
-                    .map(
-                        vector ->
-                            vector.getObject(at) instanceof byte[] bytes
-                                ? HexFormat.of().formatHex(bytes)
-                                : String.valueOf(vector.getObject(at)))
+                    .map(vector ->
+                        vector.getObject(at) instanceof byte[] bytes
+                            ? HexFormat.of().formatHex(bytes)
+                            : String.valueOf(vector.getObject(at)))
                     .collect(Collectors.joining("|")));
           }
         },

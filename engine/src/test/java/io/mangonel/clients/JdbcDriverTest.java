@@ -451,11 +451,10 @@ class JdbcDriverTest {
   private void awaitEnd(String sql) {
     await()
         .atMost(END_MAX)
-        .until(
-            () ->
-                cluster.jobs().stream()
-                    .filter(job -> job.sql().equals(sql))
-                    .allMatch(job -> job.state() == JobState.CANCELLED));
+        .until(() ->
+            cluster.jobs().stream()
+                .filter(job -> job.sql().equals(sql))
+                .allMatch(job -> job.state() == JobState.CANCELLED));
     assertThat(cluster.jobs()).anyMatch(job -> job.sql().equals(sql));
   }
 
@@ -489,22 +488,20 @@ class JdbcDriverTest {
     try (Statement statement = connection.createStatement();
         var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       Future<SQLException> failure =
-          threads.submit(
-              () -> {
-                try (ResultSet rows = statement.executeQuery(sql)) {
-                  rows.next();
-                  return null;
-                } catch (SQLException e) {
-                  return e;
-                }
-              });
+          threads.submit(() -> {
+            try (ResultSet rows = statement.executeQuery(sql)) {
+              rows.next();
+              return null;
+            } catch (SQLException e) {
+              return e;
+            }
+          });
       await()
           .atMost(END_MAX)
-          .until(
-              () -> {
-                statement.cancel();
-                return failure.isDone();
-              });
+          .until(() -> {
+            statement.cancel();
+            return failure.isDone();
+          });
       assertThat((Throwable) failure.get()).as("the cancelled statement's error").isNotNull();
       awaitEnd(sql);
     }

@@ -100,14 +100,13 @@ class LeavingClientTest {
 
   private FlightStream read(Client client, FlightInfo info) {
     FlightStream stream = client.sql.getStream(ticket(info));
-    readers.execute(
-        () -> {
-          try {
-            stream.next();
-          } catch (RuntimeException ended) {
-            // By its own client, or with its job.
-          }
-        });
+    readers.execute(() -> {
+      try {
+        stream.next();
+      } catch (RuntimeException ended) {
+        // By its own client, or with its job.
+      }
+    });
     // Calls of one connection arrive in order, so the scheduler has the stream after this one.
     var _ = client.sql.getTableTypes();
     return stream;
@@ -192,14 +191,13 @@ class LeavingClientTest {
         "COPY (SELECT count(*) AS n FROM range(1) WHERE sleep_ms(3000) IS NULL) TO '%s'"
             .formatted(target);
     try (Client client = new Client(0)) {
-      readers.execute(
-          () -> {
-            try {
-              client.sql.executeUpdate(sql);
-            } catch (RuntimeException closed) {
-              // Its connection ends below.
-            }
-          });
+      readers.execute(() -> {
+        try {
+          client.sql.executeUpdate(sql);
+        } catch (RuntimeException closed) {
+          // Its connection ends below.
+        }
+      });
       await().atMost(GONE).until(() -> cluster.jobs().stream().anyMatch(j -> j.sql().equals(sql)));
     }
     await().atMost(GONE).until(() -> job(sql).state() == JobState.COMPLETED);

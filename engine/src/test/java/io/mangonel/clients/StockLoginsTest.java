@@ -84,12 +84,11 @@ class StockLoginsTest {
           .during(time)
           .pollInterval(Duration.ofMillis(500))
           .atMost(SecureCluster.WAIT)
-          .until(
-              () -> {
-                try (ResultSet rows = statement.executeQuery("FROM mine")) {
-                  return rows.next() && rows.getInt(1) == 42;
-                }
-              });
+          .until(() -> {
+            try (ResultSet rows = statement.executeQuery("FROM mine")) {
+              return rows.next() && rows.getInt(1) == 42;
+            }
+          });
     }
   }
 

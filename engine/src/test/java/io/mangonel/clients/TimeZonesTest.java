@@ -218,10 +218,9 @@ class TimeZonesTest {
     assertThatThrownBy(
             () -> SchedulerServer.startAmong(config, cluster.store(), _ -> List.of(), _ -> {}))
         .hasMessageContaining("the time zone of this cluster is " + OF_CLUSTER);
-    assertThatThrownBy(
-            () ->
-                SchedulerServer.startAmong(
-                    config.withTimeZone("Mars/Olympus"), cluster.store(), _ -> List.of(), _ -> {}))
+    assertThatThrownBy(() ->
+            SchedulerServer.startAmong(
+                config.withTimeZone("Mars/Olympus"), cluster.store(), _ -> List.of(), _ -> {}))
         .hasMessageContaining("no time zone named 'Mars/Olympus'");
   }
 }

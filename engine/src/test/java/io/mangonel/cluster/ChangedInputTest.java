@@ -50,10 +50,9 @@ class ChangedInputTest {
         cluster.submit("COPY (" + SlowStatement.of("block", 600) + ") TO 'never.csv'", Map.of());
     await()
         .atMost(WAIT)
-        .until(
-            () ->
-                cluster.queries().job(job) instanceof Answer.Ok<JobDetail>(var detail)
-                    && detail.stages().getFirst().running() > 0);
+        .until(() ->
+            cluster.queries().job(job) instanceof Answer.Ok<JobDetail>(var detail)
+                && detail.stages().getFirst().running() > 0);
     return job;
   }
 
@@ -168,10 +167,9 @@ class ChangedInputTest {
     await()
         .atMost(WAIT)
         .pollInterval(Duration.ofMillis(30))
-        .until(
-            () ->
-                Files.readAllLines(Files.writeString(file, "1\n", StandardOpenOption.APPEND)).size()
-                    > 50);
+        .until(() ->
+            Files.readAllLines(Files.writeString(file, "1\n", StandardOpenOption.APPEND)).size()
+                > 50);
 
     assertThat(cluster.rows(read).values()).containsExactly(List.of(50L));
   }

@@ -128,18 +128,17 @@ class ClusterTest {
       for (int client = 0; client < CLIENTS; client++) {
         int grp = client;
         clients.add(
-            threads.submit(
-                () -> {
-                  List<Rows> answers = new ArrayList<>();
-                  for (int i = 0; i < QUERIES_PER_CLIENT; i++) {
-                    answers.add(
-                        cluster.rows(
-                            "SELECT grp, count(*) AS n FROM numbers WHERE grp = %d GROUP BY grp"
-                                .formatted(grp),
-                            Map.of()));
-                  }
-                  return answers;
-                }));
+            threads.submit(() -> {
+              List<Rows> answers = new ArrayList<>();
+              for (int i = 0; i < QUERIES_PER_CLIENT; i++) {
+                answers.add(
+                    cluster.rows(
+                        "SELECT grp, count(*) AS n FROM numbers WHERE grp = %d GROUP BY grp"
+                            .formatted(grp),
+                        Map.of()));
+              }
+              return answers;
+            }));
       }
       for (int client = 0; client < CLIENTS; client++) {
         for (Rows rows : result(clients.get(client))) {

@@ -290,31 +290,30 @@ class CopyTest {
   void aRepeatedWriteWhoseJobHasNoOwnerYetIsNotTakenForANewOne() throws IOException {
     try (var cluster = cluster()) {
       JobId copy = cluster.submit("COPY (" + ENDLESS + ") TO 'n.parquet'", Map.of());
-      cluster.restartSchedulerAfter(
-          () -> {
-            try (var store = RocksDbStateBackend.open(directory.resolve("state"), _ -> {});
-                var channels = new Channels()) {
-              var stored = new StoredState(store);
-              var clock = new Clock();
-              // This scheduler has never seen the owner, and claims nothing.
-              var reattachment =
-                  new Reattachment(
-                      new Incarnation("new"),
-                      new Members(store, stored, new EventQueue(), _ -> {}, _ -> {}),
-                      stored,
-                      new LostClients(new JobDirectory(stored), clock),
-                      new PeerClient(channels),
-                      clock);
+      cluster.restartSchedulerAfter(() -> {
+        try (var store = RocksDbStateBackend.open(directory.resolve("state"), _ -> {});
+            var channels = new Channels()) {
+          var stored = new StoredState(store);
+          var clock = new Clock();
+          // This scheduler has never seen the owner, and claims nothing.
+          var reattachment =
+              new Reattachment(
+                  new Incarnation("new"),
+                  new Members(store, stored, new EventQueue(), _ -> {}, _ -> {}),
+                  stored,
+                  new LostClients(new JobDirectory(stored), clock),
+                  new PeerClient(channels),
+                  clock);
 
-              assertThat(reattachment.find(stored.request(copy).orElseThrow(), () -> false))
-                  .isEqualTo(new Reattachment.Earlier.Unsettled(copy));
-              var searches = new AtomicInteger();
-              assertThat(
-                      reattachment.find(
-                          stored.request(copy).orElseThrow(), () -> searches.incrementAndGet() > 2))
-                  .isEqualTo(new Reattachment.Earlier.Unwanted());
-            }
-          });
+          assertThat(reattachment.find(stored.request(copy).orElseThrow(), () -> false))
+              .isEqualTo(new Reattachment.Earlier.Unsettled(copy));
+          var searches = new AtomicInteger();
+          assertThat(
+                  reattachment.find(
+                      stored.request(copy).orElseThrow(), () -> searches.incrementAndGet() > 2))
+              .isEqualTo(new Reattachment.Earlier.Unwanted());
+        }
+      });
       assertThat(cluster.submit("COPY (" + ENDLESS + ") TO 'n.parquet'", Map.of())).isEqualTo(copy);
       cluster.queries().cancel(copy);
     }

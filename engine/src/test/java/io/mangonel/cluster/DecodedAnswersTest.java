@@ -47,7 +47,8 @@ class DecodedAnswersTest {
             COPY t TO '{d}/t.parquet' (ROW_GROUP_SIZE 4096);
             COPY t TO '{d}/hive' (FORMAT parquet, PARTITION_BY k);
             COPY (SELECT id, n FROM t LIMIT 50) TO '{d}/differ1.parquet';
-            COPY (SELECT id, text FROM t LIMIT 70) TO '{d}/differ2.parquet'"""));
+            COPY (SELECT id, text FROM t LIMIT 70) TO '{d}/differ2.parquet'\
+            """));
     lake.bucket.put("d", lake.data);
   }
 
@@ -192,10 +193,8 @@ class DecodedAnswersTest {
 
       guarded
           .decoding()
-          .repeatUntilDecoded(
-              () ->
-                  assertThat(guarded.run("ann", "FROM staff WHERE code::INT > 0"))
-                      .isEqualTo("ann,10"));
+          .repeatUntilDecoded(() ->
+              assertThat(guarded.run("ann", "FROM staff WHERE code::INT > 0")).isEqualTo("ann,10"));
     }
   }
 }

@@ -49,7 +49,8 @@ CREATE TABLE large AS SELECT i AS id, i % 7 AS k, repeat(md5(i::VARCHAR), 4) || 
   FROM range(300000) r(i);
 COPY (SELECT {a: id, b: id} AS s FROM large) TO '{d}/fields.json';
 COPY large TO '{d}/large.csv';
-COPY large TO '{d}/large.json'"""));
+COPY large TO '{d}/large.json'\
+"""));
     Files.writeString(lake.data.resolve("differ1.csv"), "a,b\n1,x\n2,y\n");
     Files.writeString(lake.data.resolve("differ2.csv"), "b,a\nz,3\n");
     Files.writeString(lake.data.resolve("differ3.csv"), "b,a\nw,4\n");
@@ -145,10 +146,9 @@ COPY large TO '{d}/large.json'"""));
 
   @Test
   void aConvertedFileKeepsItsReading() {
-    decoding.repeatUntilDecoded(
-        () ->
-            assertThat(lake.rows(here("FROM '{d}/german.csv'")))
-                .containsExactly("[Köln, 1234.5]", "[Zürich, 2.5]"));
+    decoding.repeatUntilDecoded(() ->
+        assertThat(lake.rows(here("FROM '{d}/german.csv'")))
+            .containsExactly("[Köln, 1234.5]", "[Zürich, 2.5]"));
   }
 
   @ParameterizedTest
@@ -170,9 +170,8 @@ COPY large TO '{d}/large.json'"""));
       String url =
           lake.bucket.put("replaced.csv", Files.writeString(files.resolve("a"), "n\n" + n + "\n"));
       String expected = "[" + n + "]";
-      decoding.repeatUntilDecoded(
-          () ->
-              assertThat(lake.rows("SELECT sum(n) FROM '" + url + "'")).containsExactly(expected));
+      decoding.repeatUntilDecoded(() ->
+          assertThat(lake.rows("SELECT sum(n) FROM '" + url + "'")).containsExactly(expected));
     }
   }
 
@@ -185,7 +184,8 @@ COPY large TO '{d}/large.json'"""));
       guarded.admin(
 """
 CREATE SECRET lake (TYPE s3, KEY_ID '%s', SECRET '%s', ENDPOINT '%s', USE_SSL false,
-  URL_STYLE 'path', SCOPE '%s')"""
+  URL_STYLE 'path', SCOPE '%s')\
+"""
               .formatted(
                   TestBucket.KEYS.id(),
                   TestBucket.KEYS.secret(),

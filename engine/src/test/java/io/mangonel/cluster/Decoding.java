@@ -15,11 +15,10 @@ record Decoding(List<ExecutorServer> executors) {
   void repeatUntilDecoded(ThrowingRunnable check) {
     await()
         .atMost(WAIT)
-        .until(
-            () -> {
-              await().atMost(WAIT).until(() -> sum("mangonel_decoded_pending") == 0);
-              return readsDecoded(check);
-            });
+        .until(() -> {
+          await().atMost(WAIT).until(() -> sum("mangonel_decoded_pending") == 0);
+          return readsDecoded(check);
+        });
   }
 
   /** Runs a check, and returns whether a task of it read a decoded table. */

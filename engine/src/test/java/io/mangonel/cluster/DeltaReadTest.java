@@ -235,13 +235,12 @@ class DeltaReadTest {
       log.commit(
           0,
           Files.readAllLines(log.file(0, "json")).stream()
-              .map(
-                  line ->
-                      line.contains("stats")
-                          ? line.replace("\\", "")
-                              .replace("stats\":\"", "stats_parsed\":")
-                              .replace("}\"}}", "}}}")
-                          : line)
+              .map(line ->
+                  line.contains("stats")
+                      ? line.replace("\\", "")
+                          .replace("stats\":\"", "stats_parsed\":")
+                          .replace("}\"}}", "}}}")
+                      : line)
               .toArray(String[]::new));
     }
     lake.duckDb.execute(

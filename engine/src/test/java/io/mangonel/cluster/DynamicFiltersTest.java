@@ -60,7 +60,8 @@ class DynamicFiltersTest {
           SELECT (row_number() OVER (ORDER BY id))::INT AS n, id, batch, day, ts, zoned, label FROM log
           WHERE id IN (0, 4095, 4096, 30719, 30720, 81919, 81920, 86015, 120000, 163829)
           UNION ALL BY NAME SELECT 11 AS n
-        ) TO '%s'"""
+        ) TO '%s'\
+        """
             .formatted(lake.data.resolve("picks.parquet")));
   }
 

@@ -54,13 +54,12 @@ final class FinishedTasksTest {
       await()
           .atMost(WAIT)
           .pollInterval(Duration.ofMillis(5))
-          .until(
-              () -> {
-                List<JobDetail.Stage> stages = detail(cluster, job).stages();
-                return stages.get(0).done() == stages.get(0).tasks()
-                    && stages.get(1).done() == stages.get(1).tasks()
-                    && stages.get(2).running() > 0;
-              });
+          .until(() -> {
+            List<JobDetail.Stage> stages = detail(cluster, job).stages();
+            return stages.get(0).done() == stages.get(0).tasks()
+                && stages.get(1).done() == stages.get(1).tasks()
+                && stages.get(2).running() > 0;
+          });
       Map<String, Long> finished = finishedScans(work);
       assertThat(finished).isNotEmpty();
 

@@ -224,11 +224,10 @@ final class GrantsTest {
     try {
       var admin = new AdminApi(cluster.as("uma").as(Identity.ANONYMOUS));
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(AdminReports.users(value(admin.users())))
-                      .containsPattern("uma +1 +1 +[1-3] +[1-9]\\d* ms +(?!0\\.0)[0-9.]+ MB")
-                      .containsPattern("bob +0 +0 +0"));
+          .untilAsserted(() ->
+              assertThat(AdminReports.users(value(admin.users())))
+                  .containsPattern("uma +1 +1 +[1-3] +[1-9]\\d* ms +(?!0\\.0)[0-9.]+ MB")
+                  .containsPattern("bob +0 +0 +0"));
       assertThat(AdminReports.users(value(new AdminApi(cluster.as("uma")).users())))
           .containsPattern("uma +1 +1 +[1-3] +- +-")
           .doesNotContain("bob");
@@ -485,13 +484,13 @@ final class GrantsTest {
     Rows found =
         Rows.ofPlainDuckDb(
             """
-        SELECT function_name FROM duckdb_functions()
-        WHERE function_type NOT IN ('table', 'table_macro', 'pragma')
-          AND NOT regexp_matches(function_name, '^(__internal|(icu_)?collate_|[^A-Za-z_]|IS )')
-        UNION
-        SELECT unnest(parameters) || '=' FROM duckdb_functions()
-        WHERE function_type = 'table' AND regexp_matches(function_name, '^read_|^parquet_|glob|sniff')
-        """);
+            SELECT function_name FROM duckdb_functions()
+            WHERE function_type NOT IN ('table', 'table_macro', 'pragma')
+              AND NOT regexp_matches(function_name, '^(__internal|(icu_)?collate_|[^A-Za-z_]|IS )')
+            UNION
+            SELECT unnest(parameters) || '=' FROM duckdb_functions()
+            WHERE function_type = 'table' AND regexp_matches(function_name, '^read_|^parquet_|glob|sniff')
+            """);
     assertThat(found.values().stream().map(row -> String.valueOf(row.getFirst())))
         .containsExactlyInAnyOrder(String.join(" ", lines("functions")).split(" ", -1));
   }

@@ -334,15 +334,14 @@ class IcebergCatalogTest {
             _ -> {},
             "contract ended",
             answer -> answer.putObject("error").put("code", 403).put("message", "contract ended"));
-    renewals.forEach(
-        (reason, renewal) -> {
-          catalog.onLoad =
-              answer -> {
-                vend(answer);
-                catalog.onLoad = renewal;
-              };
-          refuses("ann", sql, reason);
-        });
+    renewals.forEach((reason, renewal) -> {
+      catalog.onLoad =
+          answer -> {
+            vend(answer);
+            catalog.onLoad = renewal;
+          };
+      refuses("ann", sql, reason);
+    });
     catalog.onLoad = answer -> answer.putObject("config").put("s3.remote-signing-enabled", "true");
     refuses(ADMIN, sql, "remote signing");
     catalog.onLoad = answer -> answer.putObject("config").put("scan-planning-mode", "server");
@@ -435,10 +434,9 @@ class IcebergCatalogTest {
       JobId fails = own.start("ann", "SELECT sum(id) FROM lake.remote.expired" + sliced);
       await()
           .atMost(Duration.ofMinutes(1))
-          .until(
-              () ->
-                  own.stored().contains("of lake.remote.kept")
-                      && own.stored().contains("of lake.remote.expired"));
+          .until(() ->
+              own.stored().contains("of lake.remote.kept")
+                  && own.stored().contains("of lake.remote.expired"));
       assertThat(own.stored().contains(".avro#0")).isEqualTo(sliced);
       kept.append("SELECT 100::BIGINT AS id");
       bucket.put("kept" + sliced, directory.resolve("kept" + sliced));

@@ -108,7 +108,8 @@ class IcebergReadTest {
     String join =
         """
         SELECT a.%2$s, count(*), max(b.%4$s) FROM $t a JOIN $t b USING (%1$s)
-        WHERE a.%3$s > '1969-12-10' AND b.%2$s > 0 GROUP BY 1"""
+        WHERE a.%3$s > '1969-12-10' AND b.%2$s > 0 GROUP BY 1\
+        """
             .formatted(names);
     for (String mode : List.of("auto", "hash", "broadcast")) {
       assertThat(lake.rows(join.replace("$t", scan), mode))
@@ -161,27 +162,26 @@ class IcebergReadTest {
     var softly = new SoftAssertions();
     for (Sample sample : samples) {
       softly
-          .assertThatCode(
-              () -> {
-                var writer = lake.iceberg("of " + sample.type, 3, "id int");
-                Type type = Types.fromPrimitiveString(sample.type);
-                writer.append("SELECT 1 AS id");
-                writer.table().updateSchema().addColumn("v", type, sample.value).commit();
-                writer.append("SELECT 2 AS id, " + sample.sql + " AS v");
-                writer.table().updateSpec().addField("v").commit();
-                var id = writer.current().schema().columns().subList(0, 1);
-                writer
-                    .table()
-                    .newAppend()
-                    .appendFile(
-                        writer.data("SELECT 3 AS id", id, sample.value.<Object>to(type).value()))
-                    .appendFile(writer.data("SELECT 4 AS id", id))
-                    .commit();
-                String expected =
-                    "SELECT id, if(id < 4, " + sample.sql + ", NULL) AS v FROM range(1, 5) t(id)";
-                lake.assertSame("SELECT *, typeof(v) FROM $t", writer.scan(""), expected);
-                lake.assertSame("FROM $t WHERE v = " + sample.sql, writer.scan(""), expected);
-              })
+          .assertThatCode(() -> {
+            var writer = lake.iceberg("of " + sample.type, 3, "id int");
+            Type type = Types.fromPrimitiveString(sample.type);
+            writer.append("SELECT 1 AS id");
+            writer.table().updateSchema().addColumn("v", type, sample.value).commit();
+            writer.append("SELECT 2 AS id, " + sample.sql + " AS v");
+            writer.table().updateSpec().addField("v").commit();
+            var id = writer.current().schema().columns().subList(0, 1);
+            writer
+                .table()
+                .newAppend()
+                .appendFile(
+                    writer.data("SELECT 3 AS id", id, sample.value.<Object>to(type).value()))
+                .appendFile(writer.data("SELECT 4 AS id", id))
+                .commit();
+            String expected =
+                "SELECT id, if(id < 4, " + sample.sql + ", NULL) AS v FROM range(1, 5) t(id)";
+            lake.assertSame("SELECT *, typeof(v) FROM $t", writer.scan(""), expected);
+            lake.assertSame("FROM $t WHERE v = " + sample.sql, writer.scan(""), expected);
+          })
           .as(sample.type)
           .doesNotThrowAnyException();
     }

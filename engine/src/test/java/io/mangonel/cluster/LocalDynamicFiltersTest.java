@@ -31,7 +31,8 @@ class LocalDynamicFiltersTest {
         FROM range(10000000);
         COPY (FROM log WHERE id < 5000000) TO '{d}/log1.parquet';
         COPY (FROM log WHERE id >= 5000000) TO '{d}/log2.parquet';
-        COPY (SELECT DATE '2026-01-03' + 40 * range::INT AS day FROM range(2)) TO '{d}/days.parquet'"""
+        COPY (SELECT DATE '2026-01-03' + 40 * range::INT AS day FROM range(2)) TO '{d}/days.parquet'\
+        """
             .replace("{d}", data.toString()),
         "SELECT 1");
     cluster = new TestCluster(directory.resolve("cluster"), data, "memory", 1);

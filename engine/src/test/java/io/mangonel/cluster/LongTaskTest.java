@@ -107,11 +107,10 @@ class LongTaskTest {
     JobId job = submitAsOneTask();
     await()
         .atMost(Duration.ofSeconds(60))
-        .until(
-            () ->
-                cluster.queries().job(job) instanceof Answer.Ok<JobDetail>(var detail)
-                    && detail.stages().size() > 1
-                    && detail.stages().getFirst().running() > 0);
+        .until(() ->
+            cluster.queries().job(job) instanceof Answer.Ok<JobDetail>(var detail)
+                && detail.stages().size() > 1
+                && detail.stages().getFirst().running() > 0);
     cluster.restartScheduler();
 
     assertThat(cluster.rows(job).values()).containsExactly(SUM);

@@ -154,7 +154,8 @@ class ManyObjectsTest {
     assertAnswer(
         """
         FROM read_parquet(%s, schema = MAP {2: {name: 'id', type: 'BIGINT', default_value: NULL}})
-        WHERE id >= 20 ORDER BY id LIMIT 3"""
+        WHERE id >= 20 ORDER BY id LIMIT 3\
+        """
             .formatted(FLAT));
   }
 

@@ -40,10 +40,9 @@ class MetricsPageTest {
       cluster.submit("SELECT error('for the metric of failures') FROM range(1)", Map.of());
       await()
           .atMost(Duration.ofMinutes(1))
-          .untilAsserted(
-              () ->
-                  assertThat(cluster.queries().metrics())
-                      .contains("mangonel_task_failures_total{", "mangonel_store_bytes{"));
+          .untilAsserted(() ->
+              assertThat(cluster.queries().metrics())
+                  .contains("mangonel_task_failures_total{", "mangonel_store_bytes{"));
       GeneratedTable.check(
           "monitoring.md",
           List.of("metric", "meaning"),
@@ -57,14 +56,12 @@ class MetricsPageTest {
     return METRIC
         .matcher(exported)
         .results()
-        .map(
-            metric -> {
-              boolean histogram = metric.group(3).equals("histogram");
-              String label =
-                  histogram || metric.group(4) == null ? "" : "{" + metric.group(4) + "}";
-              return List.of(
-                  "`" + metric.group(1) + label + "`",
-                  server + metric.group(2) + (histogram ? " (histogram)" : ""));
-            });
+        .map(metric -> {
+          boolean histogram = metric.group(3).equals("histogram");
+          String label = histogram || metric.group(4) == null ? "" : "{" + metric.group(4) + "}";
+          return List.of(
+              "`" + metric.group(1) + label + "`",
+              server + metric.group(2) + (histogram ? " (histogram)" : ""));
+        });
   }
 }

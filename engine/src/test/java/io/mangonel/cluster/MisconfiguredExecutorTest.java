@@ -61,26 +61,22 @@ class MisconfiguredExecutorTest {
       })
   void anotherExecutorDoesItsWork(String statement) {
     await()
-        .until(
-            () -> {
-              // One after the other, the jobs would all go to the same executor.
-              List<JobId> jobs =
-                  IntStream.range(0, 8)
-                      .mapToObj(
-                          n ->
-                              statement
-                                  .replace("{s3}", bucket.url(""))
-                                  .replace("out.", "out" + n + "."))
-                      .map(sql -> cluster.submit(sql, Map.of()))
-                      .toList();
-              int failed = 0;
-              for (JobId job : jobs) {
-                assertThat(cluster.rows(job).values()).containsExactly(List.of(1L));
-                var detail = TestCluster.awaitState(cluster.queries(), job, JobState.COMPLETED);
-                failed += detail.stages().getFirst().failedAttempts();
-              }
-              return failed > 0;
-            });
+        .until(() -> {
+          // One after the other, the jobs would all go to the same executor.
+          List<JobId> jobs =
+              IntStream.range(0, 8)
+                  .mapToObj(n ->
+                      statement.replace("{s3}", bucket.url("")).replace("out.", "out" + n + "."))
+                  .map(sql -> cluster.submit(sql, Map.of()))
+                  .toList();
+          int failed = 0;
+          for (JobId job : jobs) {
+            assertThat(cluster.rows(job).values()).containsExactly(List.of(1L));
+            var detail = TestCluster.awaitState(cluster.queries(), job, JobState.COMPLETED);
+            failed += detail.stages().getFirst().failedAttempts();
+          }
+          return failed > 0;
+        });
   }
 
   @Test

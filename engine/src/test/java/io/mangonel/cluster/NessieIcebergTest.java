@@ -96,11 +96,10 @@ class NessieIcebergTest {
       try {
         await()
             .atMost(Duration.ofMinutes(3))
-            .failFast(
-                () ->
-                    assertThat(Files.readString(log))
-                        .doesNotContainIgnoringCase("failed to start")
-                        .doesNotContain("validation failed"))
+            .failFast(() ->
+                assertThat(Files.readString(log))
+                    .doesNotContainIgnoringCase("failed to start")
+                    .doesNotContain("validation failed"))
             .untilAsserted(() -> assertThat(Files.readString(log)).containsPattern(LISTENING));
         read(
             bucket,

@@ -53,30 +53,30 @@ class ObjectReadTest {
     data = Files.createDirectories(directory.resolve("data"));
     Rows.ofPlainDuckDb(
         """
-      CREATE TABLE t AS SELECT i AS id, i % 3 AS k, hash(i) AS h, md5(i::VARCHAR) AS "Text", i / 2 AS f,
-        printf('%07d', i) AS s, DATE '2020-01-01' + (i // 1000)::INT AS d, {x: i % 5, y: [i % 7]} AS n
-        FROM range(1000000) r(i);
-      COPY t TO '{d}/big.parquet';
-      COPY (SELECT id, s, f, {x: n.x, y: id} AS n FROM t WHERE k = 0 LIMIT 9000) TO '{d}/fields.parquet';
-      COPY (SELECT r::INT AS i, (r + 3e9)::UINTEGER AS u, -r AS b, (r / 8)::DECIMAL(12, 3) AS m,
-          DATE '1969-01-01' + r::INT AS d, make_timestamp(r * 1001) AS ts, 'ü' || r AS s,
-          if(id % 9 = 0, NULL, r) AS n
-        FROM (SELECT id, (hash(id % 20000, id // 122880) % 1000000)::BIGINT AS r FROM t))
-        TO '{d}/blooms.parquet';
-      COPY (FROM t LIMIT 30000) TO '{d}/hive' (FORMAT parquet, PARTITION_BY k);
-      COPY (SELECT id, k, d FROM t LIMIT 90) TO '{d}/csv' (FORMAT csv, PARTITION_BY k);
-      COPY (SELECT id, k, d, n FROM t LIMIT 90) TO '{d}/json'
-        (FORMAT json, PARTITION_BY k, COMPRESSION gzip, FILE_EXTENSION 'json.gz');
-      COPY (SELECT id, s, "Text" FROM t LIMIT 400000) TO '{d}/long.csv';
-      COPY (SELECT id, s, "Text" FROM t LIMIT 300000) TO '{d}/long.jsonl';
-      COPY (SELECT id, d FROM t LIMIT 50000) TO '{d}/t.csv.gz';
-      COPY (SELECT id, n FROM t LIMIT 9) TO '{d}/t.json.zst';
-      COPY (SELECT id, if(id = 49, NULL, id + 100) AS p, 'a b/' || id % 2 AS q FROM t LIMIT 50)
-          TO '{d}/parquet50' (FORMAT parquet, PARTITION_BY (p, q));
-        COPY (FROM '{d}/parquet50/**/*.parquet') TO '{d}/csv50' (FORMAT csv, PARTITION_BY (p, q));
-        COPY (FROM t LIMIT 0) TO '{d}/empty.parquet';
-      COPY (FROM t LIMIT 9000) TO '{d}/odd [1] it''s ü+%20.parquet'
-      """
+        CREATE TABLE t AS SELECT i AS id, i % 3 AS k, hash(i) AS h, md5(i::VARCHAR) AS "Text", i / 2 AS f,
+          printf('%07d', i) AS s, DATE '2020-01-01' + (i // 1000)::INT AS d, {x: i % 5, y: [i % 7]} AS n
+          FROM range(1000000) r(i);
+        COPY t TO '{d}/big.parquet';
+        COPY (SELECT id, s, f, {x: n.x, y: id} AS n FROM t WHERE k = 0 LIMIT 9000) TO '{d}/fields.parquet';
+        COPY (SELECT r::INT AS i, (r + 3e9)::UINTEGER AS u, -r AS b, (r / 8)::DECIMAL(12, 3) AS m,
+            DATE '1969-01-01' + r::INT AS d, make_timestamp(r * 1001) AS ts, 'ü' || r AS s,
+            if(id % 9 = 0, NULL, r) AS n
+          FROM (SELECT id, (hash(id % 20000, id // 122880) % 1000000)::BIGINT AS r FROM t))
+          TO '{d}/blooms.parquet';
+        COPY (FROM t LIMIT 30000) TO '{d}/hive' (FORMAT parquet, PARTITION_BY k);
+        COPY (SELECT id, k, d FROM t LIMIT 90) TO '{d}/csv' (FORMAT csv, PARTITION_BY k);
+        COPY (SELECT id, k, d, n FROM t LIMIT 90) TO '{d}/json'
+          (FORMAT json, PARTITION_BY k, COMPRESSION gzip, FILE_EXTENSION 'json.gz');
+        COPY (SELECT id, s, "Text" FROM t LIMIT 400000) TO '{d}/long.csv';
+        COPY (SELECT id, s, "Text" FROM t LIMIT 300000) TO '{d}/long.jsonl';
+        COPY (SELECT id, d FROM t LIMIT 50000) TO '{d}/t.csv.gz';
+        COPY (SELECT id, n FROM t LIMIT 9) TO '{d}/t.json.zst';
+        COPY (SELECT id, if(id = 49, NULL, id + 100) AS p, 'a b/' || id % 2 AS q FROM t LIMIT 50)
+            TO '{d}/parquet50' (FORMAT parquet, PARTITION_BY (p, q));
+          COPY (FROM '{d}/parquet50/**/*.parquet') TO '{d}/csv50' (FORMAT csv, PARTITION_BY (p, q));
+          COPY (FROM t LIMIT 0) TO '{d}/empty.parquet';
+        COPY (FROM t LIMIT 9000) TO '{d}/odd [1] it''s ü+%20.parquet'
+        """
             .replace("{d}", data.toString()),
         "SELECT 1");
     // Several members, as appending writes them, and too large to be cached.
@@ -362,17 +362,17 @@ class ObjectReadTest {
       quoteCharacter = '`',
       textBlock =
           """
-      SELECT count(*) FROM '{d}'                                    | 1
-      SELECT count(*) FROM parquet_metadata('{d}')                  | 1
-      SELECT max(h) FROM '{d}'                                      | 18
-      SELECT max(text) FROM '{d}' WHERE id BETWEEN 500000 AND 500009 | 11
-      SELECT max(text) FROM '{d}' WHERE id IN (3, 70, 999999)       | 12
-      SELECT max(text) FROM '{d}' WHERE s = '0500000'               | 11
-      SELECT max(text) FROM '{d}' WHERE f < 10                      | 11
-      SELECT max(text) FROM '{d}' WHERE d > '2022-09-20'            | 3
-      SELECT text FROM '{d}' LIMIT 3                                | 36
-      SELECT max(h) FROM '{d}' POSITIONAL JOIN range(1) WITH ORDINALITY | 18
-      """)
+          SELECT count(*) FROM '{d}'                                    | 1
+          SELECT count(*) FROM parquet_metadata('{d}')                  | 1
+          SELECT max(h) FROM '{d}'                                      | 18
+          SELECT max(text) FROM '{d}' WHERE id BETWEEN 500000 AND 500009 | 11
+          SELECT max(text) FROM '{d}' WHERE id IN (3, 70, 999999)       | 12
+          SELECT max(text) FROM '{d}' WHERE s = '0500000'               | 11
+          SELECT max(text) FROM '{d}' WHERE f < 10                      | 11
+          SELECT max(text) FROM '{d}' WHERE d > '2022-09-20'            | 3
+          SELECT text FROM '{d}' LIMIT 3                                | 36
+          SELECT max(h) FROM '{d}' POSITIONAL JOIN range(1) WITH ORDINALITY | 18
+          """)
   void fetchesWhatIsNeeded(String sql, int percentMax) throws Exception {
     String url = fresh();
     long before = bucket.relay().responseBytes();
@@ -630,14 +630,13 @@ class ObjectReadTest {
     try {
       await()
           .atMost(Duration.ofSeconds(60))
-          .until(
-              () ->
-                  bucket.relay().requests().stream()
-                          .skip(before)
-                          .map(Relay.Request::target)
-                          .distinct()
-                          .count()
-                      >= 2);
+          .until(() ->
+              bucket.relay().requests().stream()
+                      .skip(before)
+                      .map(Relay.Request::target)
+                      .distinct()
+                      .count()
+                  >= 2);
     } finally {
       gate.countDown();
     }

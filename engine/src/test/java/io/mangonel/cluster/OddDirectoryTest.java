@@ -69,12 +69,11 @@ class OddDirectoryTest {
               "FROM glob('~/*')", "home directory",
               "FROM read_csv('releases/*/')", "means directories",
               "FROM 'pipe.csv'", "is a pipe")
-          .forEach(
-              (sql, words) ->
-                  assertThat(cluster.queries().submit(cluster.request(sql, Map.of())))
-                      .as(sql)
-                      .asString()
-                      .contains(words));
+          .forEach((sql, words) ->
+              assertThat(cluster.queries().submit(cluster.request(sql, Map.of())))
+                  .as(sql)
+                  .asString()
+                  .contains(words));
     }
   }
 }

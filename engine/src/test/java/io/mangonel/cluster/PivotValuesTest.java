@@ -49,10 +49,11 @@ class PivotValuesTest {
     for (int file = 0; file < 3; file++) {
       write(
           """
-      SELECT i AS v, nullif(i % 4, 3) * 5 AS k, i % 2 AS g, DATE '2024-01-01' + (i % 30)::INT AS day,
-        ['', 'a', 'A', 'it''s', E'x\\ny', '\\', 'NULL', NULL, 'é' || chr(160), '?'][1 + i % 10] AS s,
-        {'on': i % 2, 'union': i % 3} AS r
-      FROM range(90) r(i) WHERE i // 30 =\s"""
+          SELECT i AS v, nullif(i % 4, 3) * 5 AS k, i % 2 AS g, DATE '2024-01-01' + (i % 30)::INT AS day,
+            ['', 'a', 'A', 'it''s', E'x\\ny', '\\', 'NULL', NULL, 'é' || chr(160), '?'][1 + i % 10] AS s,
+            {'on': i % 2, 'union': i % 3} AS r
+          FROM range(90) r(i) WHERE i // 30 =
+          """
               + file,
           "t" + file + ".parquet");
     }

@@ -37,7 +37,8 @@ class PrunedPoliciesTest {
         CREATE TABLE written AS SELECT i AS id, '2026-1-' || 1 + i // 4000 AS day,
           md5(i::VARCHAR) || md5('x' || i) AS note FROM range(%s * 4000) r(i);
         CREATE TABLE log AS FROM written WHERE %s;
-        CREATE TABLE days AS FROM written WHERE day::DATE < '2026-01-16'"""
+        CREATE TABLE days AS FROM written WHERE day::DATE < '2026-01-16'\
+        """
             .formatted(DAYS, POLICY));
     Path path = cluster.data.resolve("log");
     var schema = IcebergWriter.schema("id long", "day string", "note string");

@@ -61,12 +61,11 @@ class QuickStatusTest {
   void aSchedulerThatStopsLeavesNoStatusForWhichItsExecutorWouldWait() throws IOException {
     askSeveral();
 
-    cluster.restartSchedulerAfter(
-        () -> {
-          long startNs = System.nanoTime();
-          executor.drain();
-          assertThat(Duration.ofNanos(System.nanoTime() - startNs))
-              .isLessThan(Duration.ofMillis(AgentLimits.DEFAULTS.drainMs()));
-        });
+    cluster.restartSchedulerAfter(() -> {
+      long startNs = System.nanoTime();
+      executor.drain();
+      assertThat(Duration.ofNanos(System.nanoTime() - startNs))
+          .isLessThan(Duration.ofMillis(AgentLimits.DEFAULTS.drainMs()));
+    });
   }
 }

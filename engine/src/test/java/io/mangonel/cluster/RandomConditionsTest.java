@@ -132,7 +132,8 @@ class RandomConditionsTest {
         """
         (WITH RECURSIVE r(k, n) AS (SELECT k, 0 FROM $t UNION ALL
           SELECT k, 1 FROM (SELECT DISTINCT k FROM r WHERE n = 0) WHERE random() < 0.01)
-        FROM r WHERE n = 1)""");
+        FROM r WHERE n = 1)\
+        """);
   }
 
   static List<String> functions() throws Exception {

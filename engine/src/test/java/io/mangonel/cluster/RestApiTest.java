@@ -296,11 +296,11 @@ class RestApiTest {
   void aParquetDownloadKeepsNamesTypesValuesAndOrder(int count) throws Exception {
     String sql =
         """
-    SELECT i, i AS i, md5(i::VARCHAR)::UUID AS "it's ""a"" %s", 0.1::DECIMAL(38,20) AS d,
-      [i, NULL] AS l, {a: 'é', b: true} AS s, to_timestamp(i) AS t, '[1]'::JSON AS j, [j] AS js,
-      {u: md5('a')::UUID, j: j, "n, o": 1.5, t: t} AS su,
-      MAP {md5('a')::UUID: {j: js}} AS m
-    """
+        SELECT i, i AS i, md5(i::VARCHAR)::UUID AS "it's ""a"" %s", 0.1::DECIMAL(38,20) AS d,
+          [i, NULL] AS l, {a: 'é', b: true} AS s, to_timestamp(i) AS t, '[1]'::JSON AS j, [j] AS js,
+          {u: md5('a')::UUID, j: j, "n, o": 1.5, t: t} AS su,
+          MAP {md5('a')::UUID: {j: js}} AS m
+        """
             + "FROM range("
             + count
             + ") t(i) ORDER BY 1 DESC";
@@ -573,12 +573,11 @@ class RestApiTest {
     rows(job("SELECT count(*) + 1 FROM 'a.csv'"), "");
     await()
         .atMost(Duration.ofMinutes(1))
-        .untilAsserted(
-            () ->
-                assertThat(send(request("/metrics").build()).body())
-                    .containsPattern(
-                        "(?s)mangonel_jobs\\{state=\"COMPLETED\"} ([1-9]\\S*)\\R"
-                            + ".*mangonel_jobs\\{state=\"FINISHED\"} \\1\\R"));
+        .untilAsserted(() ->
+            assertThat(send(request("/metrics").build()).body())
+                .containsPattern(
+                    "(?s)mangonel_jobs\\{state=\"COMPLETED\"} ([1-9]\\S*)\\R"
+                        + ".*mangonel_jobs\\{state=\"FINISHED\"} \\1\\R"));
   }
 
   @Test

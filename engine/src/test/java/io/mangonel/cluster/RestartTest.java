@@ -86,10 +86,9 @@ class RestartTest {
 
       await()
           .atMost(WAIT)
-          .untilAsserted(
-              () ->
-                  assertThatThrownBy(() -> older.awaitRegistered(0))
-                      .hasMessageContaining(":" + younger.port() + " has the id " + older.id()));
+          .untilAsserted(() ->
+              assertThatThrownBy(() -> older.awaitRegistered(0))
+                  .hasMessageContaining(":" + younger.port() + " has the id " + older.id()));
       cluster.rows(LONG, Map.of()).assertSameAs(expected(LONG_ANSWER));
     }
   }
@@ -123,11 +122,10 @@ class RestartTest {
       assertThat(list(cluster))
           .filteredOn(line -> line.id().equals(good))
           .singleElement()
-          .satisfies(
-              line -> {
-                assertThat(line.tasks()).isPositive();
-                assertThat(line.doneTasks()).isEqualTo(line.tasks());
-              });
+          .satisfies(line -> {
+            assertThat(line.tasks()).isPositive();
+            assertThat(line.doneTasks()).isEqualTo(line.tasks());
+          });
       assertThat(cluster.queries().openResult(bad, 1)).isInstanceOf(Answer.UserFault.class);
       assertThat(cluster.rows("SELECT count(*) FROM t", Map.of()).values())
           .containsExactly(List.of(1000L));
@@ -255,10 +253,9 @@ class RestartTest {
       JobId job = cluster.submit(TWO_STAGES, HASH);
       await()
           .atMost(WAIT)
-          .until(
-              () ->
-                  detail(cluster, job).stages().stream().anyMatch(stage -> stage.done() > 0)
-                      && running(cluster, job));
+          .until(() ->
+              detail(cluster, job).stages().stream().anyMatch(stage -> stage.done() > 0)
+                  && running(cluster, job));
 
       cluster.restartScheduler();
       cluster.restartScheduler();

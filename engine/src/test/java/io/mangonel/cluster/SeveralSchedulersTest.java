@@ -81,12 +81,11 @@ class SeveralSchedulersTest {
     }
     await()
         .atMost(BOUND)
-        .untilAsserted(
-            () -> {
-              for (SchedulerServer scheduler : schedulers) {
-                assertThat(value(scheduler.queries().executors())).hasSize(2);
-              }
-            });
+        .untilAsserted(() -> {
+          for (SchedulerServer scheduler : schedulers) {
+            assertThat(value(scheduler.queries().executors())).hasSize(2);
+          }
+        });
   }
 
   @AfterEach
@@ -160,16 +159,14 @@ class SeveralSchedulersTest {
     SchedulerServer other = schedulers.get(1);
     JobId job = submit(owner, LONG, "key-1");
     await()
-        .untilAsserted(
-            () ->
-                assertThat(value(other.queries().job(job)).summary().state())
-                    .isEqualTo(JobState.RUNNING));
+        .untilAsserted(() ->
+            assertThat(value(other.queries().job(job)).summary().state())
+                .isEqualTo(JobState.RUNNING));
     await()
-        .untilAsserted(
-            () ->
-                assertThat(value(other.queries().jobs(10)))
-                    .extracting(JobSummary::id)
-                    .containsExactly(job));
+        .untilAsserted(() ->
+            assertThat(value(other.queries().jobs(10)))
+                .extracting(JobSummary::id)
+                .containsExactly(job));
     // The same statement under its key is the same job, wherever it is sent.
     assertThat(submit(other, LONG, "key-1")).isEqualTo(job);
     JobId short1 = submit(schedulers.get(2), "SELECT 42 AS x", null);
@@ -179,13 +176,12 @@ class SeveralSchedulersTest {
     var _ = value(other.queries().cancel(job));
     await()
         .atMost(BOUND)
-        .untilAsserted(
-            () -> {
-              for (SchedulerServer each : schedulers) {
-                assertThat(value(each.queries().job(job)).summary().state())
-                    .isEqualTo(JobState.CANCELLED);
-              }
-            });
+        .untilAsserted(() -> {
+          for (SchedulerServer each : schedulers) {
+            assertThat(value(each.queries().job(job)).summary().state())
+                .isEqualTo(JobState.CANCELLED);
+          }
+        });
   }
 
   /** Only a small read that was told of a moment ago may come yet. The best of a few tries. */
@@ -357,13 +353,12 @@ class SeveralSchedulersTest {
     SchedulerServer newOwner = schedulers.getFirst();
     await()
         .atMost(BOUND)
-        .untilAsserted(
-            () ->
-                assertThat(
-                        value(newOwner.queries().schedulers()).stream()
-                            .mapToInt(SchedulerSummary::jobs)
-                            .sum())
-                    .isEqualTo(1));
+        .untilAsserted(() ->
+            assertThat(
+                    value(newOwner.queries().schedulers()).stream()
+                        .mapToInt(SchedulerSummary::jobs)
+                        .sum())
+                .isEqualTo(1));
     assertThat(rows(newOwner, job).toString()).isNotEmpty();
     JobDetail end = TestCluster.awaitState(schedulers.getLast().queries(), job, JobState.COMPLETED);
     assertThat(end.history().owners()).hasSize(2);
@@ -387,12 +382,9 @@ class SeveralSchedulersTest {
       Thread waiting =
           Thread.ofPlatform()
               .daemon()
-              .start(
-                  () ->
-                      answer.complete(
-                          owner
-                              .queries()
-                              .awaitResult(job, owner.queries().clientCall(), ANSWER_MS)));
+              .start(() ->
+                  answer.complete(
+                      owner.queries().awaitResult(job, owner.queries().clientCall(), ANSWER_MS)));
       await().atMost(BOUND).until(() -> WAITING.contains(waiting.getState()));
       answers.add(answer);
     }

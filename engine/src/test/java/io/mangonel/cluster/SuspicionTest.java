@@ -172,11 +172,10 @@ class SuspicionTest {
         .isInstanceOf(StateBackend.CommitOutcome.Done.class);
     await()
         .atMost(BOUND)
-        .untilAsserted(
-            () ->
-                assertThat(value(newOwner.queries().schedulers()))
-                    .hasSize(2)
-                    .noneMatch(one -> one.incarnation().equals(before.incarnation())));
+        .untilAsserted(() ->
+            assertThat(value(newOwner.queries().schedulers()))
+                .hasSize(2)
+                .noneMatch(one -> one.incarnation().equals(before.incarnation())));
     assertThat(waiting.get(ANSWER_MS, TimeUnit.MILLISECONDS).toString()).isNotEmpty();
     JobDetail end = TestCluster.awaitState(victim.queries(), job, JobState.COMPLETED);
     assertThat(end.history().attempts()).hasSize(end.summary().tasks());

@@ -49,7 +49,8 @@ class TablePartitionsTest {
         CREATE TABLE written AS
         SELECT i AS id, '2026-1-' || 8 + i // 30 AS day, ['EU', 'it''s', NULL][1 + i % 3] AS region
         FROM range(120) r(i) WHERE i % 7 > 0;
-        CREATE TABLE expected AS FROM written WHERE id NOT IN (92, 95)""");
+        CREATE TABLE expected AS FROM written WHERE id NOT IN (92, 95)\
+        """);
     for (Form form : Form.values()) {
       TABLES.put(form, write(form));
     }

@@ -112,12 +112,11 @@ class ExamplesTest {
           await(query)
               .atMost(BOUND)
               .ignoreExceptionsInstanceOf(IOException.class)
-              .until(
-                  () -> {
-                    // A percentile has a value only if something happens between two scrapes.
-                    client.execute("COPY (SELECT 1) TO 'one.csv'").readAll();
-                    return hasValue(prometheus, query.replace("$__rate_interval", "1m"));
-                  });
+              .until(() -> {
+                // A percentile has a value only if something happens between two scrapes.
+                client.execute("COPY (SELECT 1) TO 'one.csv'").readAll();
+                return hasValue(prometheus, query.replace("$__rate_interval", "1m"));
+              });
         }
       }
       String alert = "ALERTS{alertname='MangonelProcessDown'}";

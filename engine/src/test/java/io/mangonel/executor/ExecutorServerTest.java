@@ -284,9 +284,8 @@ final class ExecutorServerTest {
             failure -> assertThat(failure.message()).contains("does not match its checksum"));
     producer.close();
     assertThat(consume(consumer, 3, filesOf(producer, output, 3)))
-        .satisfies(
-            failure ->
-                assertThat(readInPlace || failure instanceof Failure.HolderUnreachable).isTrue());
+        .satisfies(failure ->
+            assertThat(readInPlace || failure instanceof Failure.HolderUnreachable).isTrue());
   }
 
   @Test

@@ -141,17 +141,16 @@ final class TestScheduler implements SchedulerEndpoint, AutoCloseable {
     List<ExecutorReservation> granted = new CopyOnWriteArrayList<>();
     await()
         .atMost(PATIENCE)
-        .until(
-            () -> {
-              ReserveSlots request =
-                  new ReserveSlots(
-                      to.incarnation(), incarnation, requests.incrementAndGet(), 1, TTL_MS);
-              if (executors.reserveSlots(to.address(), executor, request)
-                  instanceof Reply.Answered<SlotsReserved> answered) {
-                granted.addAll(answered.value().granted());
-              }
-              return !granted.isEmpty();
-            });
+        .until(() -> {
+          ReserveSlots request =
+              new ReserveSlots(
+                  to.incarnation(), incarnation, requests.incrementAndGet(), 1, TTL_MS);
+          if (executors.reserveSlots(to.address(), executor, request)
+              instanceof Reply.Answered<SlotsReserved> answered) {
+            granted.addAll(answered.value().granted());
+          }
+          return !granted.isEmpty();
+        });
     return granted.getFirst();
   }
 

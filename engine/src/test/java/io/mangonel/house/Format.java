@@ -7,7 +7,7 @@ import com.google.googlejavaformat.java.JavaFormatterOptions;
 import com.google.googlejavaformat.java.RemoveUnusedImports;
 import java.util.List;
 
-/** The formatter's form, as Spotless makes it; here also when Maven runs on an older Java. */
+/** The formatter's form, as Spotless makes it. */
 final class Format {
   private Format() {}
 

@@ -45,13 +45,12 @@ final class Interfaces {
       }.scan(file.tree(), null);
     }
     List<String> violations = new ArrayList<>();
-    declared.forEach(
-        (name, at) -> {
-          int count = implementations.getOrDefault(name, 0);
-          if (count < 2) {
-            violations.add(at + "interface " + name + " has " + count + " implementations");
-          }
-        });
+    declared.forEach((name, at) -> {
+      int count = implementations.getOrDefault(name, 0);
+      if (count < 2) {
+        violations.add(at + "interface " + name + " has " + count + " implementations");
+      }
+    });
     return violations;
   }
 

@@ -35,12 +35,11 @@ class ManualTest {
         assertThat(
                 Files.readAllLines(target).stream()
                     .filter(line -> line.startsWith("#"))
-                    .map(
-                        line ->
-                            line.toLowerCase(Locale.ROOT)
-                                .replaceAll("[^a-z0-9 -]", "")
-                                .strip()
-                                .replace(' ', '-')))
+                    .map(line ->
+                        line.toLowerCase(Locale.ROOT)
+                            .replaceAll("[^a-z0-9 -]", "")
+                            .strip()
+                            .replace(' ', '-')))
             .as("the headings of %s", target)
             .contains(link.group(2));
       }

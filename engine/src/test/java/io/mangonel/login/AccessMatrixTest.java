@@ -335,11 +335,10 @@ class AccessMatrixTest {
               .toList();
       await()
           .atMost(SecureCluster.WAIT)
-          .until(
-              () ->
-                  answers.stream()
-                      .anyMatch(
-                          answer -> answer.isDone() && answer.join().body().contains("too many")));
+          .until(() ->
+              answers.stream()
+                  .anyMatch(
+                      answer -> answer.isDone() && answer.join().body().contains("too many")));
       https.shutdown();
     }
     String own = "/api/jobs/" + cluster.run("bob", "SELECT 5") + "/download";
@@ -491,10 +490,8 @@ class AccessMatrixTest {
     assertThat(cluster.audited("refusal", old).path("user").asText()).isEqualTo("ada");
     await()
         .atMost(SecureCluster.WAIT)
-        .untilAsserted(
-            () ->
-                assertThat(lists("root"))
-                    .allMatch(list -> list.contains(job) && list.contains(old)));
+        .untilAsserted(() ->
+            assertThat(lists("root")).allMatch(list -> list.contains(job) && list.contains(old)));
     assertThat(lists("ada")).allMatch(list -> list.contains(job) && !list.contains(old));
     assertThat(lists("bob")).noneMatch(list -> list.contains(job) || list.contains(old));
   }

@@ -223,10 +223,9 @@ class LoginsTest {
         var statement = connection.createStatement()) {
       await()
           .atMost(SecureCluster.WAIT)
-          .untilAsserted(
-              () ->
-                  assertThatThrownBy(() -> statement.execute("SELECT 1"))
-                      .hasMessageContaining("no longer valid"));
+          .untilAsserted(() ->
+              assertThatThrownBy(() -> statement.execute("SELECT 1"))
+                  .hasMessageContaining("no longer valid"));
     }
   }
 
@@ -461,12 +460,11 @@ class LoginsTest {
             "cannot set up TLS",
             cluster.tls(),
             "log in with");
-    expected.forEach(
-        (login, message) -> {
-          try (var client = cluster.client(0, login)) {
-            assertThatThrownBy(() -> client.execute("SELECT 1")).hasMessageContaining(message);
-          }
-        });
+    expected.forEach((login, message) -> {
+      try (var client = cluster.client(0, login)) {
+        assertThatThrownBy(() -> client.execute("SELECT 1")).hasMessageContaining(message);
+      }
+    });
   }
 
   @Test

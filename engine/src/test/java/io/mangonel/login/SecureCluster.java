@@ -359,9 +359,8 @@ public final class SecureCluster implements AutoCloseable {
             .until(
                 () ->
                     Files.readAllLines(file("audit.jsonl")).stream()
-                        .filter(
-                            line ->
-                                line.contains("\"event\":\"" + event + "\"") && line.contains(text))
+                        .filter(line ->
+                            line.contains("\"event\":\"" + event + "\"") && line.contains(text))
                         .findFirst(),
                 Optional::isPresent)
             .orElseThrow());

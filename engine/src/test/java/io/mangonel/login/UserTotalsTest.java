@@ -33,15 +33,14 @@ final class UserTotalsTest {
     }
     await()
         .atMost(SecureCluster.WAIT)
-        .untilAsserted(
-            () ->
-                assertThat(
-                        SecureCluster.JSON
-                            .readTree(
-                                cluster.send(SecureCluster.basic("ada"), "/api/cluster", "").body())
-                            .at("/users/0/running_tasks")
-                            .asInt())
-                    .isPositive());
+        .untilAsserted(() ->
+            assertThat(
+                    SecureCluster.JSON
+                        .readTree(
+                            cluster.send(SecureCluster.basic("ada"), "/api/cluster", "").body())
+                        .at("/users/0/running_tasks")
+                        .asInt())
+                .isPositive());
   }
 
   @AfterAll

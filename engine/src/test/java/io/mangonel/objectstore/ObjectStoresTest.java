@@ -263,13 +263,10 @@ class ObjectStoresTest {
     senders.forEach(Thread::start);
     await()
         .atMost(Duration.ofSeconds(60))
-        .until(
-            () ->
-                held.get() == S3Requests.PARTS_AT_ONCE
-                    && senders.stream()
-                            .filter(each -> each.getState() == Thread.State.WAITING)
-                            .count()
-                        == 3);
+        .until(() ->
+            held.get() == S3Requests.PARTS_AT_ONCE
+                && senders.stream().filter(each -> each.getState() == Thread.State.WAITING).count()
+                    == 3);
     release.countDown();
     await().atMost(Duration.ofSeconds(60)).until(() -> held.get() >= senders.size());
   }

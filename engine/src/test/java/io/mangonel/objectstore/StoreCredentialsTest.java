@@ -119,13 +119,12 @@ class StoreCredentialsTest {
   /** The first key is revoked, the second is about to expire, and the third lasts. */
   @Test
   void aContainerRoleIsRenewedWhenItIsRefusedAndBeforeItExpires() throws Exception {
-    serve(
-        () ->
-            "{\"AccessKeyId\": \"%s\", \"SecretAccessKey\": \"%s\", \"Expiration\": \"%s\"}"
-                .formatted(
-                    asked.size() == 1 ? "revoked" : TestBucket.KEYS.id(),
-                    TestBucket.KEYS.secret(),
-                    Instant.now().plusSeconds(asked.size() == 2 ? 50 : 36_000)));
+    serve(() ->
+        "{\"AccessKeyId\": \"%s\", \"SecretAccessKey\": \"%s\", \"Expiration\": \"%s\"}"
+            .formatted(
+                asked.size() == 1 ? "revoked" : TestBucket.KEYS.id(),
+                TestBucket.KEYS.secret(),
+                Instant.now().plusSeconds(asked.size() == 2 ? 50 : 36_000)));
     assertReads("AWS_CONTAINER_CREDENTIALS_FULL_URI=" + rolesUrl + "/role");
     assertThat(asked).hasSize(3);
   }
@@ -133,17 +132,15 @@ class StoreCredentialsTest {
   @Test
   void aWebIdentityIsExchangedForKeys() throws Exception {
     Path token = Files.writeString(directory.resolve("token"), "identity-of-the-pod");
-    serve(
-        () ->
-            """
+    serve(() ->
+        """
         <AssumeRoleWithWebIdentityResponse><AssumeRoleWithWebIdentityResult><Credentials>
         <AccessKeyId>%s</AccessKeyId><SecretAccessKey>%s</SecretAccessKey>
         <SessionToken></SessionToken><Expiration>%s</Expiration>
-        </Credentials></AssumeRoleWithWebIdentityResult></AssumeRoleWithWebIdentityResponse>"""
-                .formatted(
-                    TestBucket.KEYS.id(),
-                    TestBucket.KEYS.secret(),
-                    Instant.now().plusSeconds(3_600)));
+        </Credentials></AssumeRoleWithWebIdentityResult></AssumeRoleWithWebIdentityResponse>\
+        """
+            .formatted(
+                TestBucket.KEYS.id(), TestBucket.KEYS.secret(), Instant.now().plusSeconds(3_600)));
     assertReads(
         "AWS_ENDPOINT_URL_STS=" + rolesUrl,
         "AWS_WEB_IDENTITY_TOKEN_FILE=" + token,

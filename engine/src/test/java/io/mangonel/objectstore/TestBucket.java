@@ -149,9 +149,8 @@ public final class TestBucket implements AutoCloseable {
         .filter(Relay.Request::beginsUpload)
         .map(request -> URI.create(request.target()).getPath().substring(name.length() + 2))
         .distinct()
-        .flatMap(
-            key ->
-                s3.listMultipartUploads(list -> list.bucket(name).prefix(key)).uploads().stream())
+        .flatMap(key ->
+            s3.listMultipartUploads(list -> list.bucket(name).prefix(key)).uploads().stream())
         .map(open -> new Upload(url(open.key()), open.uploadId()))
         .toList();
   }

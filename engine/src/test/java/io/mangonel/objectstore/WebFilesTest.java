@@ -161,16 +161,15 @@ class WebFilesTest {
             base + "%2e%2e/closed/x",
             "loop",
             "loop")
-        .forEach(
-            (name, location) ->
-                server.createContext(
-                    "/open/" + name,
-                    exchange -> {
-                      try (exchange) {
-                        exchange.getResponseHeaders().add("Location", location);
-                        exchange.sendResponseHeaders(302, -1);
-                      }
-                    }));
+        .forEach((name, location) ->
+            server.createContext(
+                "/open/" + name,
+                exchange -> {
+                  try (exchange) {
+                    exchange.getResponseHeaders().add("Location", location);
+                    exchange.sendResponseHeaders(302, -1);
+                  }
+                }));
     assertReads(stores, stores.head(base + "in").orElseThrow());
     assertFails(
         () -> stores.head(base + "out"), Kind.DENIED, "redirects", "/closed/x", "--data-dirs");

@@ -51,15 +51,14 @@ class PlannerLifeTest {
       var work = new ArrayList<Callable<String>>();
       for (int i = 0; i < THREADS * PLANS_PER_THREAD; i++) {
         String zone = zones.get(i % zones.size());
-        work.add(
-            () -> {
-              String sql = "SELECT current_setting('TimeZone') AS zone, a FROM x";
-              QueryPlan plan = plan(planner, sql, zone);
-              boolean right =
-                  plan.stages().getLast().sql().contains(zone)
-                      && plan.stages().getFirst().prelude().toString().contains(zone);
-              return right ? "right" : plan.toString();
-            });
+        work.add(() -> {
+          String sql = "SELECT current_setting('TimeZone') AS zone, a FROM x";
+          QueryPlan plan = plan(planner, sql, zone);
+          boolean right =
+              plan.stages().getLast().sql().contains(zone)
+                  && plan.stages().getFirst().prelude().toString().contains(zone);
+          return right ? "right" : plan.toString();
+        });
       }
       for (Future<String> done : threads.invokeAll(work)) {
         assertThat(done.get()).isEqualTo("right");
@@ -102,11 +101,10 @@ class PlannerLifeTest {
         String sql = "SELECT a, " + folded + " AS n FROM x";
         String first = plan(planner, sql, "UTC").stages().toString();
         await()
-            .untilAsserted(
-                () ->
-                    assertThat(plan(planner, sql, "UTC").stages().toString())
-                        .as(folded)
-                        .isNotEqualTo(first));
+            .untilAsserted(() ->
+                assertThat(plan(planner, sql, "UTC").stages().toString())
+                    .as(folded)
+                    .isNotEqualTo(first));
       }
       String stable = "SELECT count(*) AS n FROM x WHERE a < TIMESTAMPTZ '2020-01-01 00:00:00'";
       assertThat(plan(planner, stable, "UTC")).isEqualTo(plan(planner, stable, "UTC"));

@@ -133,14 +133,11 @@ class StatementsTest {
 
   private static String columns(QueryPlan plan) {
     return plan.columns().stream()
-        .map(
-            column ->
-                column.name()
-                    + ": "
-                    + column.type()
-                    + (column.type().equals(column.clientType())
-                        ? ""
-                        : " as " + column.clientType()))
+        .map(column ->
+            column.name()
+                + ": "
+                + column.type()
+                + (column.type().equals(column.clientType()) ? "" : " as " + column.clientType()))
         .collect(Collectors.joining("\n"));
   }
 }

@@ -75,10 +75,8 @@ class PgColumnsTest {
     atAnotherPort("CREATE VIEW big.of_view AS FROM big.many0");
     await()
         .atMost(BOUND)
-        .until(
-            () ->
-                stored().keySet().stream().filter(name -> name.contains("big")).count()
-                    == VIEWS + 2);
+        .until(() ->
+            stored().keySet().stream().filter(name -> name.contains("big")).count() == VIEWS + 2);
     cluster.ports.forEach(PgServer::close);
     cluster.ports.clear();
     Files.writeString(file, "afterwards\n1\n");
@@ -100,11 +98,10 @@ class PgColumnsTest {
     assertThat(planned() - plannedBefore).isBetween(3.0, VIEWS / 2.0);
     await()
         .atMost(BOUND)
-        .untilAsserted(
-            () ->
-                assertThat(stored())
-                    .containsKey("\"big\".\"many2\"")
-                    .doesNotContainKey("\"big\".\"many1\""));
+        .untilAsserted(() ->
+            assertThat(stored())
+                .containsKey("\"big\".\"many2\"")
+                .doesNotContainKey("\"big\".\"many1\""));
     assertThat(new StoredColumns(cluster.store, "another engine").load().values())
         .isNotEmpty()
         .allMatch(known -> known.fingerprint().isEmpty());

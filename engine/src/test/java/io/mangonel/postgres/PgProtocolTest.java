@@ -59,10 +59,9 @@ class PgProtocolTest {
   void nothingIsLeft() {
     await()
         .atMost(BOUND)
-        .until(
-            () ->
-                cluster.ports.stream().allMatch(PgServer::isEmpty)
-                    && cluster.jobs("").stream().noneMatch(JobSummary::isOpen));
+        .until(() ->
+            cluster.ports.stream().allMatch(PgServer::isEmpty)
+                && cluster.jobs("").stream().noneMatch(JobSummary::isOpen));
   }
 
   /** A client that writes the bytes itself, one for each character. */
@@ -263,10 +262,9 @@ class PgProtocolTest {
       try {
         await()
             .atMost(BOUND)
-            .until(
-                () ->
-                    psql.getInputStream().available() > 0
-                        || cluster.jobs(sql).stream().anyMatch(JobSummary::isOpen));
+            .until(() ->
+                psql.getInputStream().available() > 0
+                    || cluster.jobs(sql).stream().anyMatch(JobSummary::isOpen));
         Programs.run(directory, "sh", "-c", "kill -INT " + psql.pid());
         assertThat(psql.getInputStream().transferTo(OutputStream.nullOutputStream()))
             .isLessThan(100_000_000);

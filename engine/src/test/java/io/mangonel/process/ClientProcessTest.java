@@ -74,12 +74,11 @@ class ClientProcessTest {
   private List<JsonNode> jobs(String sql) {
     List<JsonNode> found = new ArrayList<>();
     AdminReports.read(SchedulerConnection.listJobs(List.of(cluster().address())))
-        .forEach(
-            job -> {
-              if (job.path("sql").asText().equals(sql)) {
-                found.add(job);
-              }
-            });
+        .forEach(job -> {
+          if (job.path("sql").asText().equals(sql)) {
+            found.add(job);
+          }
+        });
     return found;
   }
 
@@ -87,14 +86,12 @@ class ClientProcessTest {
   private String awaitRunning(String sql) {
     await()
         .atMost(WAIT)
-        .until(
-            () ->
-                jobs(sql).stream()
-                    .map(job -> job.path("id").asText())
-                    .anyMatch(
-                        id ->
-                            TaskRuns.read(cluster().executorLogs()).of(id).runs().stream()
-                                .anyMatch(run -> hasRunFor(run, STORED))));
+        .until(() ->
+            jobs(sql).stream()
+                .map(job -> job.path("id").asText())
+                .anyMatch(id ->
+                    TaskRuns.read(cluster().executorLogs()).of(id).runs().stream()
+                        .anyMatch(run -> hasRunFor(run, STORED))));
     return jobs(sql).getFirst().path("id").asText();
   }
 
@@ -197,10 +194,8 @@ class ClientProcessTest {
       try {
         await()
             .atMost(WAIT)
-            .until(
-                () ->
-                    sql.errors().contains("trying again")
-                        && jobs.errors().contains("trying again"));
+            .until(() ->
+                sql.errors().contains("trying again") && jobs.errors().contains("trying again"));
       } finally {
         cluster().startSchedulerAgain();
       }

@@ -42,10 +42,9 @@ final class CommitLoop {
             List.of(
                 store
                     .get(Keyspace.ACTIVE_JOBS, COUNT)
-                    .<Guard>map(
-                        count ->
-                            new Guard.ModifyRevision(
-                                Keyspace.ACTIVE_JOBS, COUNT, count.modifyRevision()))
+                    .<Guard>map(count ->
+                        new Guard.ModifyRevision(
+                            Keyspace.ACTIVE_JOBS, COUNT, count.modifyRevision()))
                     .orElse(new Guard.Absent(Keyspace.ACTIVE_JOBS, COUNT)));
         CommitOutcome outcome =
             store.commit(

@@ -47,14 +47,14 @@ class CopyCrashTest {
       for (Victim victim : Victim.values()) {
         Path target = data.resolve(victim.name());
         var answer =
-            threads.submit(
-                () ->
-                    client.answer(
-                        """
-                        COPY (SELECT i, i %% %d AS g FROM range(%d) t(i)) \
-                        TO '%s' (FORMAT csv, PARTITION_BY (g))"""
-                            .formatted(FILES, ROWS, target),
-                        Map.of()));
+            threads.submit(() ->
+                client.answer(
+                    """
+                    COPY (SELECT i, i %% %d AS g FROM range(%d) t(i)) \
+                    TO '%s' (FORMAT csv, PARTITION_BY (g))\
+                    """
+                        .formatted(FILES, ROWS, target),
+                    Map.of()));
         await().atMost(WAIT).pollInterval(Duration.ofMillis(2)).until(() -> Files.exists(target));
 
         if (victim != Victim.PUBLISHER) {

@@ -132,22 +132,20 @@ class CrashTest {
       for (int number = 0; number < CLIENTS; number++) {
         int first = number;
         all.add(
-            threads.submit(
-                () -> {
-                  try {
-                    ask(client, first, endNs, answered, kills);
-                  } finally {
-                    asked.countDown();
-                  }
-                  return null;
-                }));
+            threads.submit(() -> {
+              try {
+                ask(client, first, endNs, answered, kills);
+              } finally {
+                asked.countDown();
+              }
+              return null;
+            }));
       }
       all.add(
-          threads.submit(
-              () -> {
-                kill(cluster, new Random(SEED), asked, kills, endNs);
-                return null;
-              }));
+          threads.submit(() -> {
+            kill(cluster, new Random(SEED), asked, kills, endNs);
+            return null;
+          }));
       for (Future<?> one : all) {
         one.get();
       }

@@ -45,7 +45,8 @@ class EtcdClusterTest {
       FROM 'lineitem/*.parquet' a
       JOIN 'lineitem/*.parquet' b ON a.l_suppkey = b.l_suppkey AND a.l_orderkey < b.l_orderkey
       JOIN 'supplier/*.parquet' ON s_suppkey = a.l_suppkey
-      GROUP BY s_name ORDER BY pairs DESC, s_name LIMIT 5""";
+      GROUP BY s_name ORDER BY pairs DESC, s_name LIMIT 5\
+      """;
 
   /** The same answer, from the sizes of groups. */
   private static final String WITHOUT_PAIRS =
@@ -53,7 +54,8 @@ class EtcdClusterTest {
       SELECT s_name, ((sum(n) * sum(n) - sum(n * n)) // 2)::BIGINT AS pairs
       FROM (SELECT l_suppkey, count(*) AS n FROM 'lineitem/*.parquet' GROUP BY l_suppkey, l_orderkey)
       JOIN 'supplier/*.parquet' ON s_suppkey = l_suppkey
-      GROUP BY s_name ORDER BY pairs DESC, s_name LIMIT 5""";
+      GROUP BY s_name ORDER BY pairs DESC, s_name LIMIT 5\
+      """;
 
   @TempDir private Path directory;
   private @Nullable LocalEtcd etcd;
@@ -95,12 +97,11 @@ class EtcdClusterTest {
     // They know one scheduler, and learn of the others from it.
     await()
         .atMost(BOUND)
-        .untilAsserted(
-            () -> {
-              for (HostAndPort address : addresses) {
-                assertThat(ask(List.of(address), AdminActions.EXECUTORS_LIST)).hasSize(EXECUTORS);
-              }
-            });
+        .untilAsserted(() -> {
+          for (HostAndPort address : addresses) {
+            assertThat(ask(List.of(address), AdminActions.EXECUTORS_LIST)).hasSize(EXECUTORS);
+          }
+        });
   }
 
   private List<String> schedulerArguments(String endpoint) {

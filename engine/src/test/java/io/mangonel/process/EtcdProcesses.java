@@ -206,10 +206,9 @@ final class EtcdProcesses implements AutoCloseable {
   String awaitRunning(int scheduler, String sql) {
     await()
         .atMost(BOUND)
-        .until(
-            () ->
-                jobs(addresses.get(scheduler), sql).stream()
-                    .anyMatch(job -> !runs(job.path("id").asText()).runs().isEmpty()));
+        .until(() ->
+            jobs(addresses.get(scheduler), sql).stream()
+                .anyMatch(job -> !runs(job.path("id").asText()).runs().isEmpty()));
     List<JsonNode> found = jobs(addresses.get(scheduler), sql);
     assertThat(found).hasSize(1);
     return found.getFirst().path("id").asText();

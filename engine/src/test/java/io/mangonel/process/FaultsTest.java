@@ -63,7 +63,8 @@ class FaultsTest {
       """
       SELECT a.l_linenumber, count(*) AS pairs, sum(a.l_quantity * b.l_discount) AS weight
       FROM lineitem a JOIN lineitem b ON a.l_suppkey = b.l_suppkey AND a.l_orderkey < b.l_orderkey
-      GROUP BY 1""";
+      GROUP BY 1\
+      """;
 
   /**
    * Two stages read the one with random(); a join of both sees whether they read the same. Without
@@ -75,7 +76,8 @@ class FaultsTest {
         SELECT l_orderkey AS k, l_linenumber AS n, random() AS x FROM lineitem)
       SELECT count(*) AS pairs, count(*) FILTER (a.k = b.k) AS same,
         count(*) FILTER (a.k = b.k AND a.x <> b.x) AS differing
-      FROM r a JOIN r b ON a.k % 20 = b.k % 20 AND a.n = b.n WHERE b.x < 2""";
+      FROM r a JOIN r b ON a.k % 20 = b.k % 20 AND a.n = b.n WHERE b.x < 2\
+      """;
 
   @TempDir static Path directory;
   private ProcessCluster cluster;
@@ -118,14 +120,13 @@ class FaultsTest {
     CompletableFuture<Rows> answer = new CompletableFuture<>();
     Thread.ofPlatform()
         .daemon()
-        .start(
-            () -> {
-              try {
-                answer.complete(client.answer(query, Map.of("mangonel_join_mode", "hash")));
-              } catch (TimeoutException | RuntimeException e) {
-                answer.completeExceptionally(e);
-              }
-            });
+        .start(() -> {
+          try {
+            answer.complete(client.answer(query, Map.of("mangonel_join_mode", "hash")));
+          } catch (TimeoutException | RuntimeException e) {
+            answer.completeExceptionally(e);
+          }
+        });
     await()
         .atMost(MAX)
         .pollInterval(Duration.ofMillis(20))

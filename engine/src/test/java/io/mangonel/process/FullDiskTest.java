@@ -46,14 +46,13 @@ class FullDiskTest {
         var cluster = new ProcessCluster(home, data, new Setup(2, 1, "push"))) {
       var client = new RetryingClient(cluster.address(), data, MAX);
       CompletableFuture<Rows> answer =
-          CompletableFuture.supplyAsync(
-              () -> {
-                try {
-                  return client.answer(SLOW, Map.of());
-                } catch (TimeoutException late) {
-                  throw new IllegalStateException(late);
-                }
-              });
+          CompletableFuture.supplyAsync(() -> {
+            try {
+              return client.answer(SLOW, Map.of());
+            } catch (TimeoutException late) {
+              throw new IllegalStateException(late);
+            }
+          });
       await().atMost(MAX).until(() -> !TaskRuns.read(cluster.executorLogs()).runs().isEmpty());
 
       Path filler = disk.path().resolve("filler");

@@ -278,10 +278,9 @@ class OpenClientsTest {
   private void awaitConnection() {
     await()
         .atMost(WAIT)
-        .ignoreExceptionsMatching(
-            e ->
-                e instanceof FlightRuntimeException flight
-                    && flight.status().code() == FlightStatusCode.UNAVAILABLE)
+        .ignoreExceptionsMatching(e ->
+            e instanceof FlightRuntimeException flight
+                && flight.status().code() == FlightStatusCode.UNAVAILABLE)
         .until(() -> first(client.execute("SELECT 1", options)) == 1);
   }
 

@@ -270,10 +270,9 @@ class PageTest {
     page().awaitVisible(".node[data-state=running]");
     await("a task of the join runs")
         .atMost(WAIT)
-        .until(
-            () ->
-                ask("api/jobs/" + job, null).path("stages").findValuesAsText("running").stream()
-                    .anyMatch(running -> !running.equals("0")));
+        .until(() ->
+            ask("api/jobs/" + job, null).path("stages").findValuesAsText("running").stream()
+                .anyMatch(running -> !running.equals("0")));
     cluster().scheduler().kill();
     page().awaitVisible("#offline");
     assertThat(page().count(".node")).as("what was known stays").isPositive();
@@ -496,14 +495,13 @@ class PageTest {
             "table.list tbody tr",
             "#/schedulers",
             "table.list tbody tr");
-    pages.forEach(
-        (hash, content) -> {
-          open(hash);
-          page().awaitVisible(content);
-          assertThat(page().evaluate("document.documentElement.scrollWidth - innerWidth").asInt())
-              .as(hash)
-              .isNotPositive();
-        });
+    pages.forEach((hash, content) -> {
+      open(hash);
+      page().awaitVisible(content);
+      assertThat(page().evaluate("document.documentElement.scrollWidth - innerWidth").asInt())
+          .as(hash)
+          .isNotPositive();
+    });
   }
 
   @Test

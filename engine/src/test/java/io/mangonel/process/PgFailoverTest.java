@@ -45,12 +45,11 @@ class PgFailoverTest {
                 + (sql.equals(NAMED) ? "&options=-c%20mangonel_session=nightly" : "")
                 + (sql.equals(READ) ? "" : "&ApplicationName=loader");
         answers.add(
-            clients.submit(
-                () -> {
-                  assertThatThrownBy(() -> count(own, sql))
-                      .hasFieldOrPropertyWithValue("SQLState", "08006");
-                  return count(own, sql);
-                }));
+            clients.submit(() -> {
+              assertThatThrownBy(() -> count(own, sql))
+                  .hasFieldOrPropertyWithValue("SQLState", "08006");
+              return count(own, sql);
+            }));
       }
       List.of(READ, NAMED, PLAIN, OUTDATED).forEach(sql -> cluster.awaitRunning(1, sql));
       count(url + "&ApplicationName=pool", "CREATE VIEW later AS SELECT 1");
@@ -93,10 +92,9 @@ class PgFailoverTest {
 
   private static String url(EtcdProcesses cluster) {
     return IntStream.range(0, 2)
-        .mapToObj(
-            i ->
-                URI.create(Server.part(cluster.scheduler(i).awaitReady().strip(), "postgres="))
-                    .getAuthority())
+        .mapToObj(i ->
+            URI.create(Server.part(cluster.scheduler(i).awaitReady().strip(), "postgres="))
+                .getAuthority())
         .collect(
             joining(
                 ",",

@@ -131,13 +131,12 @@ final class ProcessCluster implements AutoCloseable {
     List<Path> logs = new ArrayList<>(executorLogs());
     logs.addAll(scheduler.logs());
     return logs.stream()
-        .flatMap(
-            log -> {
-              List<String> lines = TaskRuns.lines(log);
-              return IntStream.range(0, lines.size())
-                  .filter(i -> lines.get(i).contains(" ERROR "))
-                  .mapToObj(i -> log + ": " + lines.get(i));
-            })
+        .flatMap(log -> {
+          List<String> lines = TaskRuns.lines(log);
+          return IntStream.range(0, lines.size())
+              .filter(i -> lines.get(i).contains(" ERROR "))
+              .mapToObj(i -> log + ": " + lines.get(i));
+        })
         .toList();
   }
 

@@ -77,10 +77,9 @@ class RocksDbKillTest {
       await()
           .atMost(MAX)
           .pollInterval(Duration.ofMillis(5))
-          .until(
-              () ->
-                  process.output().split("done ", -1).length > DONE_MIN
-                      || !process.process().isAlive());
+          .until(() ->
+              process.output().split("done ", -1).length > DONE_MIN
+                  || !process.process().isAlive());
       boolean ended = process.process().waitFor(random.nextInt(LIFE_MAX_MS), TimeUnit.MILLISECONDS);
       assertThat(ended).as(process.errors()).isFalse();
       process.process().destroyForcibly();

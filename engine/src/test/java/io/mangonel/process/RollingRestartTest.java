@@ -41,7 +41,8 @@ class RollingRestartTest {
       FROM '%1$slineitem/*.parquet' a JOIN '%1$slineitem/*.parquet' b
         ON a.l_suppkey = b.l_suppkey AND a.l_orderkey < b.l_orderkey
       WHERE a.l_linenumber < 3
-      GROUP BY n ORDER BY n""";
+      GROUP BY n ORDER BY n\
+      """;
 
   /** One stage, ahead of the store (rule D12). */
   private static final String SMALL = "SELECT 40 + 2 AS answer";
@@ -94,15 +95,14 @@ class RollingRestartTest {
     List<Integer> before = done.stream().map(AtomicInteger::get).toList();
     await()
         .atMost(BOUND)
-        .until(
-            () -> {
-              for (int i = 0; i < done.size() && failures.isEmpty(); i++) {
-                if (done.get(i).get() < before.get(i) + 2) {
-                  return false;
-                }
-              }
-              return true;
-            });
+        .until(() -> {
+          for (int i = 0; i < done.size() && failures.isEmpty(); i++) {
+            if (done.get(i).get() < before.get(i) + 2) {
+              return false;
+            }
+          }
+          return true;
+        });
     assertThat(failures).isEmpty();
   }
 

@@ -100,15 +100,14 @@ class SecureEtcdTest {
         String job = result.jobId();
         await()
             .atMost(WAIT)
-            .until(
-                () ->
-                    SchedulerConnection.ask(
-                            List.of(new HostAndPort("127.0.0.1", uri(second, "flight").getPort())),
-                            ann,
-                            0,
-                            AdminActions.JOBS_LIST,
-                            "")
-                        .contains(job));
+            .until(() ->
+                SchedulerConnection.ask(
+                        List.of(new HostAndPort("127.0.0.1", uri(second, "flight").getPort())),
+                        ann,
+                        0,
+                        AdminActions.JOBS_LIST,
+                        "")
+                    .contains(job));
         first.kill();
         executor.resume();
         assertThat(result.readAll().stream().map(row -> String.valueOf(row.getFirst())).toList())
@@ -116,17 +115,15 @@ class SecureEtcdTest {
         assertThat(result.jobId()).isEqualTo(job);
         await()
             .atMost(WAIT)
-            .untilAsserted(
-                () ->
-                    assertThat(Files.readAllLines(directory.resolve("second.jsonl")))
-                        .anySatisfy(
-                            line ->
-                                assertThat(line)
-                                    .contains(
-                                        job,
-                                        "\"event\":\"job\"",
-                                        "\"user\":\"ann\"",
-                                        "\"result\":\"done\"")));
+            .untilAsserted(() ->
+                assertThat(Files.readAllLines(directory.resolve("second.jsonl")))
+                    .anySatisfy(line ->
+                        assertThat(line)
+                            .contains(
+                                job,
+                                "\"event\":\"job\"",
+                                "\"user\":\"ann\"",
+                                "\"result\":\"done\"")));
       }
       run(second, admin, "DROP USER ann");
       assertThatThrownBy(() -> run(second, ann, count))

@@ -47,10 +47,9 @@ class UploadCrashTest {
                   + " (FORMAT csv, HEADER false, PARTITION_BY (g), OVERWRITE)")
               .formatted(FILES, ROWS, bucket.url("t"));
       var answer =
-          new FutureTask<>(
-              () ->
-                  new RetryingClient(cluster.address(), data, WAIT.multipliedBy(3))
-                      .answer(sql, Map.of()));
+          new FutureTask<>(() ->
+              new RetryingClient(cluster.address(), data, WAIT.multipliedBy(3))
+                  .answer(sql, Map.of()));
       List<Predicate<Request>> moments =
           List.of(
               Request::beginsUpload,

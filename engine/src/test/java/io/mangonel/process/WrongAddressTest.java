@@ -84,18 +84,17 @@ class WrongAddressTest {
   private static void greet(ServerSocket server, String greeting) {
     Thread.ofPlatform()
         .daemon()
-        .start(
-            () -> {
-              while (!server.isClosed()) {
-                try (Socket client = server.accept()) {
-                  client.getOutputStream().write(greeting.getBytes(StandardCharsets.US_ASCII));
-                  client.shutdownOutput();
-                  client.getInputStream().transferTo(OutputStream.nullOutputStream());
-                } catch (IOException _) {
-                  // The client has left, or the test has closed the server.
-                }
-              }
-            });
+        .start(() -> {
+          while (!server.isClosed()) {
+            try (Socket client = server.accept()) {
+              client.getOutputStream().write(greeting.getBytes(StandardCharsets.US_ASCII));
+              client.shutdownOutput();
+              client.getInputStream().transferTo(OutputStream.nullOutputStream());
+            } catch (IOException _) {
+              // The client has left, or the test has closed the server.
+            }
+          }
+        });
   }
 
   @Test

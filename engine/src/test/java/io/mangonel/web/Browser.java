@@ -101,10 +101,9 @@ public final class Browser implements AutoCloseable {
       Path portFile = profile.resolve("DevToolsActivePort");
       await("Chromium listens")
           .atMost(WAIT)
-          .until(
-              () ->
-                  !process.isAlive()
-                      || (Files.exists(portFile) && Files.readAllLines(portFile).size() == 2));
+          .until(() ->
+              !process.isAlive()
+                  || (Files.exists(portFile) && Files.readAllLines(portFile).size() == 2));
       assertThat(process.isAlive()).as("Chromium runs").isTrue();
       List<String> lines = Files.readAllLines(portFile);
       URI uri = URI.create("ws://127.0.0.1:" + lines.get(0) + lines.get(1));

@@ -76,12 +76,10 @@ class SchedulerWitnessTest {
       assertThat(following).isNotNull();
       await()
           .atMost(Duration.ofSeconds(30))
-          .untilAsserted(
-              () ->
-                  assertThat(heard)
-                      .containsExactly(
-                          new Following.News(SCHEDULER, 7, List.of(), false),
-                          "it was ended there"));
+          .untilAsserted(() ->
+              assertThat(heard)
+                  .containsExactly(
+                      new Following.News(SCHEDULER, 7, List.of(), false), "it was ended there"));
     }
   }
 

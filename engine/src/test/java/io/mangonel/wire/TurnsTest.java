@@ -57,14 +57,13 @@ final class TurnsTest {
 
   @Test
   void aCallThatFailsLeavesRoomForTheNext() {
-    assertThatThrownBy(
-            () ->
-                turns.send(
-                    "a",
-                    List.of(1),
-                    _ -> {
-                      throw new IllegalStateException("closed");
-                    }))
+    assertThatThrownBy(() ->
+            turns.send(
+                "a",
+                List.of(1),
+                _ -> {
+                  throw new IllegalStateException("closed");
+                }))
         .hasMessage("closed");
     turns.send("a", List.of(2), calls::add);
     assertThat(calls).containsExactly(List.of(2));

@@ -120,11 +120,9 @@ public final class Parameters {
     if ((sql.contains("/*") || sql.contains("\\'"))
         && literals.stream()
             .flatMapToInt(String::chars)
-            .anyMatch(
-                c ->
-                    c > 0x7F
-                        && (Character.isSpaceChar(c)
-                            || Character.getType(c) == Character.FORMAT))) {
+            .anyMatch(c ->
+                c > 0x7F
+                    && (Character.isSpaceChar(c) || Character.getType(c) == Character.FORMAT))) {
       int gapStart = 0;
       for (Token token : Tokens.of(sql)) {
         int gapEnd = token.start();

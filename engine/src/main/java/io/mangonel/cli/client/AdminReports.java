@@ -177,11 +177,10 @@ public final class AdminReports {
 
   private static String inputs(JsonNode inputs) {
     return StreamSupport.stream(inputs.spliterator(), false)
-        .map(
-            input ->
-                input.path("stage").asText()
-                    + " "
-                    + input.path("kind").asText().toLowerCase(Locale.ROOT))
+        .map(input ->
+            input.path("stage").asText()
+                + " "
+                + input.path("kind").asText().toLowerCase(Locale.ROOT))
         .collect(Collectors.joining(", "));
   }
 

@@ -101,12 +101,11 @@ final class DemoDirectory {
 
   /** Leaves only the data: each demo begins with an empty cluster. */
   void clearCluster() {
-    delete(
-        path ->
-            !path.equals(root)
-                && !path.equals(root.resolve(LOCK))
-                && !path.startsWith(root.resolve("logs"))
-                && !root.relativize(path).getName(0).toString().contains("tpch-sf"));
+    delete(path ->
+        !path.equals(root)
+            && !path.equals(root.resolve(LOCK))
+            && !path.startsWith(root.resolve("logs"))
+            && !root.relativize(path).getName(0).toString().contains("tpch-sf"));
   }
 
   /** Removes everything but the lock, which is held. */

@@ -27,10 +27,9 @@ public final class JobOwners {
   /** Asks the first of these schedulers that answers; the last owner is the present one. */
   public List<Owner> of(List<HostAndPort> schedulers, String job) {
     AdminReports.read(SchedulerConnection.ask(schedulers, AdminActions.SCHEDULERS_LIST, ""))
-        .forEach(
-            one ->
-                addresses.put(
-                    one.path("id").asText(), HostAndPort.parse(one.path("address").asText())));
+        .forEach(one ->
+            addresses.put(
+                one.path("id").asText(), HostAndPort.parse(one.path("address").asText())));
     JsonNode detail =
         AdminReports.read(SchedulerConnection.ask(schedulers, AdminActions.JOBS_SHOW, job));
     List<Owner> owners = new ArrayList<>();

@@ -25,7 +25,8 @@ final class LongQuery {
       JOIN lineitem b ON a.l_suppkey = b.l_suppkey AND a.l_orderkey < b.l_orderkey
       JOIN supplier ON s_suppkey = a.l_suppkey
       JOIN nation ON n_nationkey = s_nationkey
-      GROUP BY n_name ORDER BY pairs DESC, n_name""";
+      GROUP BY n_name ORDER BY pairs DESC, n_name\
+      """;
 
   /** In the middle: a task has run for this long, and others are done. */
   private static final Duration RUNNING_MIN = Duration.ofMillis(500);
@@ -111,10 +112,8 @@ final class LongQuery {
         .map(run -> Duration.between(run.startedAt(), run.endedAt()).multipliedBy(LONGER))
         .max(Comparator.naturalOrder())
         .map(longest -> longest.compareTo(RUNNING_MIN) > 0 ? longest : RUNNING_MIN)
-        .filter(
-            time ->
-                runs.runningAt(now).stream()
-                    .anyMatch(run -> run.startedAt().plus(time).isBefore(now)))
+        .filter(time ->
+            runs.runningAt(now).stream().anyMatch(run -> run.startedAt().plus(time).isBefore(now)))
         .isPresent();
   }
 

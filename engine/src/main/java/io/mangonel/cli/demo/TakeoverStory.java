@@ -75,11 +75,9 @@ final class TakeoverStory {
     line.addStages(runs);
     line.addAdoptions(cluster.executors());
     runs.firstOfOthers(then.launchers())
-        .ifPresent(
-            run ->
-                line.add(
-                    run.startedAt(),
-                    "its first launch: task " + run.stage() + "/" + run.partition()));
+        .ifPresent(run ->
+            line.add(
+                run.startedAt(), "its first launch: task " + run.stage() + "/" + run.partition()));
     out.println();
     out.println(line.text());
     out.println();

@@ -196,11 +196,8 @@ public final class TaskRuns {
   TaskRuns unfinishedBetween(Instant from, Instant to) {
     return new TaskRuns(
         runs.stream()
-            .map(
-                run ->
-                    run.succeededBefore(to) && !run.succeededBefore(from)
-                        ? run.ended(to, false)
-                        : run)
+            .map(run ->
+                run.succeededBefore(to) && !run.succeededBefore(from) ? run.ended(to, false) : run)
             .toList());
   }
 
@@ -223,25 +220,21 @@ public final class TaskRuns {
    */
   public List<Run> finishedRerunWithoutReason(List<GivenUp> reasons) {
     return runs.stream()
-        .filter(
-            run ->
-                earlier(run)
-                    .filter(other -> other.launcher().equals(run.launcher()))
-                    .anyMatch(other -> other.succeededBefore(run.startedAt())))
-        .filter(
-            run ->
-                runs.stream()
-                    .anyMatch(other -> other.isSamePlan(run) && other.stage() > run.stage()))
+        .filter(run ->
+            earlier(run)
+                .filter(other -> other.launcher().equals(run.launcher()))
+                .anyMatch(other -> other.succeededBefore(run.startedAt())))
+        .filter(run ->
+            runs.stream().anyMatch(other -> other.isSamePlan(run) && other.stage() > run.stage()))
         .filter(run -> reasons.stream().noneMatch(reason -> reason.isFor(run)))
         .toList();
   }
 
   /** Attempts of tasks that had been started before, and had not succeeded. */
   public long unfinishedRerun() {
-    return count(
-        run ->
-            earlier(run).findAny().isPresent()
-                && earlier(run).noneMatch(other -> other.succeededBefore(run.startedAt())));
+    return count(run ->
+        earlier(run).findAny().isPresent()
+            && earlier(run).noneMatch(other -> other.succeededBefore(run.startedAt())));
   }
 
   private Stream<Run> earlier(Run run) {

@@ -31,22 +31,20 @@ final class TimeLine {
     Map<Integer, List<Run>> stages = new TreeMap<>();
     runs.runs()
         .forEach(run -> stages.computeIfAbsent(run.stage(), _ -> new ArrayList<>()).add(run));
-    stages.forEach(
-        (stage, tasks) -> {
-          add(tasks.getFirst().startedAt(), "stage " + stage + " starts");
-          tasks.stream()
-              .flatMap(run -> Stream.ofNullable(run.endedAt()))
-              .max(Comparator.naturalOrder())
-              .ifPresent(
-                  end ->
-                      add(
-                          end,
-                          "stage "
-                              + stage
-                              + " is done: "
-                              + tasks.stream().map(Run::partition).distinct().count()
-                              + " tasks"));
-        });
+    stages.forEach((stage, tasks) -> {
+      add(tasks.getFirst().startedAt(), "stage " + stage + " starts");
+      tasks.stream()
+          .flatMap(run -> Stream.ofNullable(run.endedAt()))
+          .max(Comparator.naturalOrder())
+          .ifPresent(end ->
+              add(
+                  end,
+                  "stage "
+                      + stage
+                      + " is done: "
+                      + tasks.stream().map(Run::partition).distinct().count()
+                      + " tasks"));
+    });
   }
 
   /** When executors were asked what they have by a scheduler that takes jobs over. */

@@ -32,11 +32,10 @@ public final class MachineChecks {
     findings.add(
         Platform.unsupportedHere()
             .map(why -> Finding.fail("platform", why, "use another machine, or a container"))
-            .orElseGet(
-                () ->
-                    Finding.ok(
-                        "platform",
-                        System.getProperty("os.name") + " on " + System.getProperty("os.arch"))));
+            .orElseGet(() ->
+                Finding.ok(
+                    "platform",
+                    System.getProperty("os.name") + " on " + System.getProperty("os.arch"))));
     findings.add(library("DuckDB", MachineChecks::duckDb));
     findings.add(library("RocksDB", MachineChecks::rocksDb));
     findings.add(library("Arrow", MachineChecks::arrow));

@@ -20,13 +20,12 @@ public final class ServerStart {
     Thread.ofPlatform()
         .daemon()
         .name("start")
-        .start(
-            () -> {
-              OptimizingCompiler.stepBack();
-              loadDriver();
-              loadArrow();
-              ScratchDirectory.sweep();
-            });
+        .start(() -> {
+          OptimizingCompiler.stepBack();
+          loadDriver();
+          loadArrow();
+          ScratchDirectory.sweep();
+        });
   }
 
   /**

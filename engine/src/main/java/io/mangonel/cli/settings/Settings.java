@@ -192,13 +192,12 @@ public final class Settings implements IDefaultValueProvider {
         continue;
       }
       find(option)
-          .ifPresent(
-              setting ->
-                  text.append(" (")
-                      .append(option.longestName())
-                      .append(" is set by ")
-                      .append(setting.origin())
-                      .append(')'));
+          .ifPresent(setting ->
+              text.append(" (")
+                  .append(option.longestName())
+                  .append(" is set by ")
+                  .append(setting.origin())
+                  .append(')'));
     }
     return text.toString();
   }

@@ -156,16 +156,15 @@ public final class SettingsReport {
   public String table() {
     List<List<String>> lines = new ArrayList<>();
     lines.add(List.of("SETTING", "VALUE", "DEFAULT", "UNIT", "ORIGIN", "COMMANDS"));
-    commandsOfRow.forEach(
-        (row, commands) ->
-            lines.add(
-                List.of(
-                    row.name(),
-                    row.value().isEmpty() ? "-" : row.value(),
-                    row.standard().isEmpty() ? "-" : row.standard(),
-                    row.unit(),
-                    row.origin(),
-                    commands.stream().distinct().collect(Collectors.joining(", ")))));
+    commandsOfRow.forEach((row, commands) ->
+        lines.add(
+            List.of(
+                row.name(),
+                row.value().isEmpty() ? "-" : row.value(),
+                row.standard().isEmpty() ? "-" : row.standard(),
+                row.unit(),
+                row.origin(),
+                commands.stream().distinct().collect(Collectors.joining(", ")))));
     int[] widths = new int[lines.getFirst().size()];
     for (List<String> line : lines) {
       for (int i = 0; i < line.size(); i++) {
@@ -186,17 +185,16 @@ public final class SettingsReport {
   /** For programs: an array of objects. */
   public String json() {
     ArrayNode array = JSON.createArrayNode();
-    commandsOfRow.forEach(
-        (row, commands) -> {
-          ObjectNode object = array.addObject();
-          object.put("setting", row.name());
-          object.put("value", row.value());
-          object.put("default", row.standard());
-          object.put("unit", row.unit());
-          object.put("origin", row.origin());
-          ArrayNode names = object.putArray("commands");
-          commands.stream().distinct().forEach(names::add);
-        });
+    commandsOfRow.forEach((row, commands) -> {
+      ObjectNode object = array.addObject();
+      object.put("setting", row.name());
+      object.put("value", row.value());
+      object.put("default", row.standard());
+      object.put("unit", row.unit());
+      object.put("origin", row.origin());
+      ArrayNode names = object.putArray("commands");
+      commands.stream().distinct().forEach(names::add);
+    });
     return array.toPrettyString();
   }
 }

@@ -120,10 +120,9 @@ public final class Interpreter {
     String argument = parts.length < 2 ? "" : parts[1].strip();
     ShellCommand command =
         ShellCommand.of(parts[0])
-            .orElseThrow(
-                () ->
-                    CommandFailure.usage(
-                        "no command " + parts[0] + "; there are " + ShellCommand.words()));
+            .orElseThrow(() ->
+                CommandFailure.usage(
+                    "no command " + parts[0] + "; there are " + ShellCommand.words()));
     try {
       run(command, argument);
     } catch (IOException e) {

@@ -51,14 +51,13 @@ public enum ShellCommand {
   /** All of them, a line each. */
   static String help() {
     return Arrays.stream(values())
-        .map(
-            command -> {
-              String synopsis = command.word + " " + command.argument;
-              return "  "
-                  + synopsis
-                  + " ".repeat(Math.max(1, SYNOPSIS_WIDTH - synopsis.length()))
-                  + command.description;
-            })
+        .map(command -> {
+          String synopsis = command.word + " " + command.argument;
+          return "  "
+              + synopsis
+              + " ".repeat(Math.max(1, SYNOPSIS_WIDTH - synopsis.length()))
+              + command.description;
+        })
         .collect(Collectors.joining("\n"));
   }
 }

@@ -425,12 +425,11 @@ public final class AgentCore {
     switch (drain.due(jobs.busy(), jobs.outbox() > 0, nowMs)) {
       case NOTHING -> {}
       case INTERRUPT ->
-          jobs.forEachOpen(
-              (_, attempt) -> {
-                if (attempt instanceof Attempt.Running(var launch)) {
-                  effects.add(new AgentEffect.InterruptTask(launch.id()));
-                }
-              });
+          jobs.forEachOpen((_, attempt) -> {
+            if (attempt instanceof Attempt.Running(var launch)) {
+              effects.add(new AgentEffect.InterruptTask(launch.id()));
+            }
+          });
       case LEAVE -> {
         schedulers.forEach(to -> send(to, new Leaving(executor, incarnation, true)));
         effects.add(new AgentEffect.Drained());
@@ -441,15 +440,14 @@ public final class AgentCore {
   private void repeatStatuses(long nowMs) {
     record Waiting(AgentJob job, TaskStatus status, long sendAtMs, Incarnation to) {}
     var waiting = new ArrayList<Waiting>();
-    jobs.forEachOpen(
-        (job, attempt) -> {
-          Incarnation to = recipient(job, nowMs);
-          if (attempt instanceof Attempt.Ended(var status, _, long sendAtMs)
-              && to != null
-              && sendAtMs <= nowMs) {
-            waiting.add(new Waiting(job, status, sendAtMs, to));
-          }
-        });
+    jobs.forEachOpen((job, attempt) -> {
+      Incarnation to = recipient(job, nowMs);
+      if (attempt instanceof Attempt.Ended(var status, _, long sendAtMs)
+          && to != null
+          && sendAtMs <= nowMs) {
+        waiting.add(new Waiting(job, status, sendAtMs, to));
+      }
+    });
     // Statuses that nobody acknowledges must not keep the others out of every window.
     waiting.sort(Comparator.comparingLong(Waiting::sendAtMs));
     var due = new TreeMap<Incarnation, List<TaskUpdate>>();
@@ -468,16 +466,15 @@ public final class AgentCore {
 
   private void heartbeat(Incarnation scheduler, long nowMs) {
     var attempts = new ArrayList<TaskAttemptId>();
-    jobs.forEachOpen(
-        (job, attempt) -> {
-          if (scheduler.equals(recipient(job, nowMs))) {
-            switch (attempt) {
-              case Attempt.Running(var launch) -> attempts.add(launch.id());
-              case Attempt.Ended(var status, _, _) -> attempts.add(status.id());
-              case Attempt.Refused _ -> {}
-            }
-          }
-        });
+    jobs.forEachOpen((job, attempt) -> {
+      if (scheduler.equals(recipient(job, nowMs))) {
+        switch (attempt) {
+          case Attempt.Running(var launch) -> attempts.add(launch.id());
+          case Attempt.Ended(var status, _, _) -> attempts.add(status.id());
+          case Attempt.Refused _ -> {}
+        }
+      }
+    });
     send(scheduler, new Heartbeat(executor, incarnation, attempts));
     if (drain.begun()) {
       send(scheduler, new Leaving(executor, incarnation, false));

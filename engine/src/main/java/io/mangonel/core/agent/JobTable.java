@@ -94,12 +94,11 @@ final class JobTable {
 
   /** Makes all unacknowledged statuses of an owner due, because it has come into reach. */
   void reportAtOnce(Incarnation owner) {
-    forEachOpen(
-        (job, attempt) -> {
-          if (job.owner.equals(owner) && attempt instanceof Attempt.Ended(var status, _, _)) {
-            put(job, status.id(), new Attempt.Ended(status, false, 0));
-          }
-        });
+    forEachOpen((job, attempt) -> {
+      if (job.owner.equals(owner) && attempt instanceof Attempt.Ended(var status, _, _)) {
+        put(job, status.id(), new Attempt.Ended(status, false, 0));
+      }
+    });
   }
 
   void acknowledge(TaskAttemptId id) {
@@ -134,13 +133,12 @@ final class JobTable {
     var outputs = new ArrayList<TaskAttemptId>();
     for (AgentJob job : jobs.values()) {
       job.attempts()
-          .forEach(
-              (id, attempt) -> {
-                if (attempt instanceof Attempt.Ended(var status, _, _)
-                    && status.outcome() instanceof TaskOutcome.Succeeded) {
-                  outputs.add(id);
-                }
-              });
+          .forEach((id, attempt) -> {
+            if (attempt instanceof Attempt.Ended(var status, _, _)
+                && status.outcome() instanceof TaskOutcome.Succeeded) {
+              outputs.add(id);
+            }
+          });
     }
     return outputs;
   }

@@ -43,12 +43,11 @@ public final class AbsentClients {
       return List.of();
     }
     var due = new ArrayList<JobId>();
-    untilMs.forEach(
-        (job, atMs) -> {
-          if (atMs <= nowMs) {
-            due.add(job);
-          }
-        });
+    untilMs.forEach((job, atMs) -> {
+      if (atMs <= nowMs) {
+        due.add(job);
+      }
+    });
     due.forEach(untilMs::remove);
     return Collections.unmodifiableList(due);
   }

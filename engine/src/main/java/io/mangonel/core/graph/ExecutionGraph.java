@@ -641,15 +641,14 @@ public final class ExecutionGraph {
     stages.topology.descendants(first.spec.id()).stream()
         .mapToObj(stages::get)
         .filter(Stage::started)
-        .forEach(
-            stage -> {
-              stage.running().forEach(task -> obsolete.add(RunningTask.of(task)));
-              stage.takeBackAll();
-              if (stage == stages.root() && sent.any()) {
-                failSent(reason);
-              }
-              nextStageAttempt(stage, reason);
-            });
+        .forEach(stage -> {
+          stage.running().forEach(task -> obsolete.add(RunningTask.of(task)));
+          stage.takeBackAll();
+          if (stage == stages.root() && sent.any()) {
+            failSent(reason);
+          }
+          nextStageAttempt(stage, reason);
+        });
   }
 
   private void nextStageAttempt(Stage stage, String reason) {

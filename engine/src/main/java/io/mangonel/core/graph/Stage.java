@@ -156,12 +156,11 @@ final class Stage {
 
   /** Adds to {@code counts} how many of the tasks that wait avoid each executor. */
   void countAvoided(Set<ExecutorId> able, Map<ExecutorId, Integer> counts) {
-    failedOn.forEach(
-        (partition, failed) -> {
-          if (pending.get(partition) && !failed.containsAll(able)) {
-            failed.forEach(executor -> counts.merge(executor, 1, Integer::sum));
-          }
-        });
+    failedOn.forEach((partition, failed) -> {
+      if (pending.get(partition) && !failed.containsAll(able)) {
+        failed.forEach(executor -> counts.merge(executor, 1, Integer::sum));
+      }
+    });
   }
 
   /** Another number whenever an output came or went. */

@@ -132,11 +132,10 @@ final class Stages {
     }
     BitSet complete = complete();
     BitSet needed = topology.needed(complete);
-    pending.removeIf(
-        stage ->
-            !needed.get(stage.spec.id())
-                || !topology.resolved(stage.spec.id(), complete)
-                || (!awaited.isEmpty() && readsOfAwaited(stage)));
+    pending.removeIf(stage ->
+        !needed.get(stage.spec.id())
+            || !topology.resolved(stage.spec.id(), complete)
+            || (!awaited.isEmpty() && readsOfAwaited(stage)));
     return pending;
   }
 
@@ -201,11 +200,10 @@ final class Stages {
         .filter(edge -> edge.kind() == EdgeKind.SAME)
         .findFirst()
         .map(edge -> stages.get(edge.producer()))
-        .map(
-            producer ->
-                partition ->
-                    producer.task(partition) instanceof Task.Successful winner
-                        && winner.executor().equals(executor));
+        .map(producer ->
+            partition ->
+                producer.task(partition) instanceof Task.Successful winner
+                    && winner.executor().equals(executor));
   }
 
   /** Returns, for each avoided executor, how many tasks of {@link #launchable} avoid it. */

@@ -80,9 +80,8 @@ final class Admission {
       if (places.first().runningMax < runningMax) {
         List<Place> raised =
             places.stream()
-                .map(
-                    old ->
-                        new Place(old.order, old.job, user, Math.max(old.runningMax, runningMax)))
+                .map(old ->
+                    new Place(old.order, old.job, user, Math.max(old.runningMax, runningMax)))
                 .toList();
         places.clear();
         places.addAll(raised);
@@ -180,9 +179,8 @@ final class Admission {
             entry -> runningOfUser.getOrDefault(entry.getValue().first().user, 0));
     var first =
         waitingOf.entrySet().stream()
-            .filter(
-                entry ->
-                    hasRoom(entry.getValue().first().user, entry.getValue().first().runningMax))
+            .filter(entry ->
+                hasRoom(entry.getValue().first().user, entry.getValue().first().runningMax))
             .min(
                 fewestRunning
                     .thenComparingInt(entry -> runningOf.getOrDefault(entry.getKey(), 0))

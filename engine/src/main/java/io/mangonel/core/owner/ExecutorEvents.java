@@ -115,11 +115,10 @@ final class ExecutorEvents {
       tasks
           .find(attempt.job())
           .filter(job -> !job.adopting() && !job.wants(attempt))
-          .ifPresent(
-              job -> {
-                var running = new ExecutionGraph.RunningTask(attempt, id, heartbeat.incarnation());
-                jobs.cancel(job, List.of(running));
-              });
+          .ifPresent(job -> {
+            var running = new ExecutionGraph.RunningTask(attempt, id, heartbeat.incarnation());
+            jobs.cancel(job, List.of(running));
+          });
     }
   }
 
@@ -295,11 +294,10 @@ final class ExecutorEvents {
         tasks
             .find(attempt.job())
             .filter(job -> !job.ended() && job.epoch <= highest)
-            .ifPresent(
-                job -> {
-                  job.epoch = highest + 1;
-                  jobs.claimAgain(job, nowMs);
-                });
+            .ifPresent(job -> {
+              job.epoch = highest + 1;
+              jobs.claimAgain(job, nowMs);
+            });
       }
     }
   }
@@ -373,11 +371,10 @@ final class ExecutorEvents {
             .add(new TaskUpdate(status, null));
       }
     }
-    early.forEach(
-        (id, updates) -> {
-          Incarnation run = updates.getFirst().status().incarnation();
-          update(new TaskUpdates(id, run, updates), shared, nowMs);
-        });
+    early.forEach((id, updates) -> {
+      Incarnation run = updates.getFirst().status().incarnation();
+      update(new TaskUpdates(id, run, updates), shared, nowMs);
+    });
   }
 
   /** Gives up silent executors and missing attempts, and repeats unanswered messages. */

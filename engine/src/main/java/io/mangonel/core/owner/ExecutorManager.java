@@ -75,14 +75,12 @@ final class ExecutorManager {
 
   /** Drains the messages to executors. */
   List<Effect> takeEffects() {
-    questions.take(
-        (id, asked) ->
-            info(id)
-                .map(
-                    i ->
-                        new Effect.Send(
-                            id, new AdoptJobs(i.incarnation(), self, asked.jobs(), asked.gone())))
-                .ifPresent(effects::add));
+    questions.take((id, asked) ->
+        info(id)
+            .map(i ->
+                new Effect.Send(
+                    id, new AdoptJobs(i.incarnation(), self, asked.jobs(), asked.gone())))
+            .ifPresent(effects::add));
     var taken = List.copyOf(effects);
     effects.clear();
     return taken;
@@ -181,14 +179,13 @@ final class ExecutorManager {
       if (executor.failingSinceMs > 0) {
         executor.failingSinceMs = shifted(executor.failingSinceMs, byMs, nowMs);
       }
-      executor.attempts.replaceAll(
-          (_, a) ->
-              new Launched(
-                  a.launch,
-                  a.accepted,
-                  a.sends,
-                  shifted(a.sentAtMs, byMs, nowMs),
-                  shifted(a.seenAtMs, byMs, nowMs)));
+      executor.attempts.replaceAll((_, a) ->
+          new Launched(
+              a.launch,
+              a.accepted,
+              a.sends,
+              shifted(a.sentAtMs, byMs, nowMs),
+              shifted(a.seenAtMs, byMs, nowMs)));
     }
   }
 
@@ -329,14 +326,11 @@ final class ExecutorManager {
       byExecutor.computeIfAbsent(attempt.executor(), _ -> new ArrayList<>()).add(attempt.id());
     }
     var cancels = new ArrayList<Effect>();
-    byExecutor.forEach(
-        (id, ids) ->
-            info(id)
-                .map(
-                    info ->
-                        new Effect.Send(
-                            id, new CancelTasks(info.incarnation(), job.id, job.epoch, ids)))
-                .ifPresent(cancels::add));
+    byExecutor.forEach((id, ids) ->
+        info(id)
+            .map(info ->
+                new Effect.Send(id, new CancelTasks(info.incarnation(), job.id, job.epoch, ids)))
+            .ifPresent(cancels::add));
     return cancels;
   }
 
@@ -436,13 +430,12 @@ final class ExecutorManager {
 
   List<ExecutorInfo.View> views(long nowMs) {
     return executors.values().stream()
-        .map(
-            executor ->
-                new ExecutorInfo.View(
-                    executor.info,
-                    alive(executor.info.id(), nowMs),
-                    executor.attempts.size(),
-                    nowMs - executor.heardAtMs))
+        .map(executor ->
+            new ExecutorInfo.View(
+                executor.info,
+                alive(executor.info.id(), nowMs),
+                executor.attempts.size(),
+                nowMs - executor.heardAtMs))
         .toList();
   }
 

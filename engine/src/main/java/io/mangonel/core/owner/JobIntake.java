@@ -120,15 +120,14 @@ final class JobIntake {
   void taken(SubmitHolder holder, long nowMs) {
     tasks
         .find(holder.job())
-        .ifPresent(
-            job -> {
-              jobs.discard(job);
-              if (job.answersAhead) {
-                takenAccepted(job, holder, nowMs);
-              } else {
-                effects.add(Committer.taken(job.id, holder));
-              }
-            });
+        .ifPresent(job -> {
+          jobs.discard(job);
+          if (job.answersAhead) {
+            takenAccepted(job, holder, nowMs);
+          } else {
+            effects.add(Committer.taken(job.id, holder));
+          }
+        });
   }
 
   /**

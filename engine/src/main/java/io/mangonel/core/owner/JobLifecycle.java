@@ -312,12 +312,11 @@ final class JobLifecycle {
     for (int partition : List.copyOf(job.wantedRows)) {
       graph
           .winner(graph.rootId(), partition)
-          .ifPresent(
-              won -> {
-                job.wantedRows.remove(partition);
-                tasks.changed(job, changed -> changed.markRowsSent(partition), nowMs);
-                committer.answerAfterCommit(new Effect.RowsReady(job.id, part(won)), nowMs);
-              });
+          .ifPresent(won -> {
+            job.wantedRows.remove(partition);
+            tasks.changed(job, changed -> changed.markRowsSent(partition), nowMs);
+            committer.answerAfterCommit(new Effect.RowsReady(job.id, part(won)), nowMs);
+          });
     }
   }
 
@@ -437,11 +436,10 @@ final class JobLifecycle {
       }
       tasks
           .find(id)
-          .ifPresent(
-              job -> {
-                removeData(job);
-                tasks.forget(job);
-              });
+          .ifPresent(job -> {
+            removeData(job);
+            tasks.forget(job);
+          });
     }
   }
 

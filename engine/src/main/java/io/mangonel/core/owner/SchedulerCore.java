@@ -199,26 +199,24 @@ public final class SchedulerCore {
 
   private void clientsLeft(JobId id, boolean ticketUnused) {
     jobs.open(id)
-        .ifPresent(
-            job -> {
-              boolean resumable = !job.request.idempotencyKey().isEmpty();
-              absent.left(id, resumable || ticketUnused, steppedAtMs);
-            });
+        .ifPresent(job -> {
+          boolean resumable = !job.request.idempotencyKey().isEmpty();
+          absent.left(id, resumable || ticketUnused, steppedAtMs);
+        });
   }
 
   /** Cancels the reading jobs whose clients have left. A job that writes goes on. */
   private void endAbandoned() {
     for (JobId id : absent.due(steppedAtMs)) {
       jobs.open(id)
-          .ifPresent(
-              job -> {
-                if (job.graph == null) {
-                  absent.left(id, false, steppedAtMs); // Whether it writes is not known yet.
-                } else if (job.readsOnly()) {
-                  var record = new TerminalRecord.Cancelled(AbsentClients.REASON, steppedAtMs);
-                  jobs.end(job, record, steppedAtMs);
-                }
-              });
+          .ifPresent(job -> {
+            if (job.graph == null) {
+              absent.left(id, false, steppedAtMs); // Whether it writes is not known yet.
+            } else if (job.readsOnly()) {
+              var record = new TerminalRecord.Cancelled(AbsentClients.REASON, steppedAtMs);
+              jobs.end(job, record, steppedAtMs);
+            }
+          });
     }
   }
 

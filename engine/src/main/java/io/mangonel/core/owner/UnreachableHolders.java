@@ -119,10 +119,9 @@ final class UnreachableHolders {
     List<InputLocation> inputs = graph.inputs(id.stage(), id.partition());
     job.unreached
         .entrySet()
-        .removeIf(
-            outage ->
-                outage.getValue().reader().equals(status.executor())
-                    && inputs.stream().anyMatch(input -> input.executor().equals(outage.getKey())));
+        .removeIf(outage ->
+            outage.getValue().reader().equals(status.executor())
+                && inputs.stream().anyMatch(input -> input.executor().equals(outage.getKey())));
   }
 
   /** A sign of life, or the executor was given up. */
@@ -138,12 +137,11 @@ final class UnreachableHolders {
       return;
     }
     var holders = new TreeSet<ExecutorId>();
-    waiting.forEach(
-        (id, jobs) -> {
-          if (jobs.contains(job.id)) {
-            holders.add(id);
-          }
-        });
+    waiting.forEach((id, jobs) -> {
+      if (jobs.contains(job.id)) {
+        holders.add(id);
+      }
+    });
     job.graph.awaitHolders(holders);
     tasks.refresh(job);
   }

@@ -254,16 +254,15 @@ public final class Suspicions {
     offUntilMs.values().removeIf(untilMs -> nowMs >= untilMs);
     for (Incarnation peer : List.copyOf(cases.keySet())) {
       Optional.ofNullable(cases.get(peer))
-          .ifPresent(
-              open -> {
-                if (open.removed()) {
-                  watch(peer, open, executors, nowMs);
-                } else if (nowMs - open.sinceMs >= SuspicionLimits.CASE_MS) {
-                  cases.remove(peer);
-                } else {
-                  pursue(peer, open, executors, nowMs);
-                }
-              });
+          .ifPresent(open -> {
+            if (open.removed()) {
+              watch(peer, open, executors, nowMs);
+            } else if (nowMs - open.sinceMs >= SuspicionLimits.CASE_MS) {
+              cases.remove(peer);
+            } else {
+              pursue(peer, open, executors, nowMs);
+            }
+          });
     }
   }
 

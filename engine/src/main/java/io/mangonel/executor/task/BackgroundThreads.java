@@ -22,10 +22,9 @@ public final class BackgroundThreads implements ThreadFactory {
 
   private static Thread thread(Thread.Builder.OfPlatform builder, int niceness, Runnable work) {
     return EngineSettings.threads(builder)
-        .newThread(
-            () -> {
-              ThreadPriority.addHere(niceness);
-              work.run();
-            });
+        .newThread(() -> {
+          ThreadPriority.addHere(niceness);
+          work.run();
+        });
   }
 }

@@ -160,11 +160,10 @@ public final class DecodedCache implements AutoCloseable {
     long orderedNs = System.nanoTime();
     pending.add(stop);
     try {
-      decoder.execute(
-          () -> {
-            pauses.await(orderedNs, stop);
-            carryOut(order, stop);
-          });
+      decoder.execute(() -> {
+        pauses.await(orderedNs, stop);
+        carryOut(order, stop);
+      });
       return true;
     } catch (RejectedExecutionException | OutOfMemoryError withoutThread) {
       stop.end();

@@ -115,12 +115,11 @@ record DecodedWriter(Connection connection, TaskStop stop) {
           isInexact("map_values(" + value + ")", new DataType.ListOf(values));
       case DataType.Struct(var fields) ->
           fields.stream()
-              .flatMap(
-                  field ->
-                      isInexact(
-                          "struct_extract(%s, %s)".formatted(value, Sql.literal(field.name())),
-                          field.type())
-                          .stream())
+              .flatMap(field ->
+                  isInexact(
+                      "struct_extract(%s, %s)".formatted(value, Sql.literal(field.name())),
+                      field.type())
+                      .stream())
               .reduce((one, other) -> one + " OR " + other);
       default -> isInexactScalar(value, type.sql());
     };

@@ -136,11 +136,10 @@ final class DecodingDemand {
   private void restart(DecodedKey key, int backoff) {
     readings
         .get(key)
-        .ifPresent(
-            reading -> {
-              reading.ordered = false;
-              reading.tasksNs = 0;
-              reading.patience = Math.min(PATIENCE_MAX, reading.patience * backoff);
-            });
+        .ifPresent(reading -> {
+          reading.ordered = false;
+          reading.tasksNs = 0;
+          reading.patience = Math.min(PATIENCE_MAX, reading.patience * backoff);
+        });
   }
 }

@@ -190,13 +190,12 @@ public final class DuckDbEngine implements AutoCloseable {
    */
   private static void startThreads(DuckDBConnection instance, int threads) throws SQLException {
     var started =
-        new FutureTask<>(
-            () -> {
-              try (var _ = MemoryCeiling.liftedForThreads();
-                  Statement statement = instance.createStatement()) {
-                return statement.execute("SET threads = " + threads);
-              }
-            });
+        new FutureTask<>(() -> {
+          try (var _ = MemoryCeiling.liftedForThreads();
+              Statement statement = instance.createStatement()) {
+            return statement.execute("SET threads = " + threads);
+          }
+        });
     new BackgroundThreads().newThread(started).start();
     try {
       started.get();

@@ -28,14 +28,13 @@ final class FileThreads {
           "the file system hangs in " + TaskLimits.FILE_THREADS_MAX + " other tasks");
     }
     var done =
-        new FutureTask<>(
-            () -> {
-              try {
-                return work.call();
-              } finally {
-                free.release();
-              }
-            });
+        new FutureTask<>(() -> {
+          try {
+            return work.call();
+          } finally {
+            free.release();
+          }
+        });
     try {
       Thread.ofPlatform().daemon().name("files").start(done);
     } catch (OutOfMemoryError refused) {

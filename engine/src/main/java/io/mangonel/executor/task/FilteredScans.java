@@ -232,9 +232,8 @@ record FilteredScans(FilterQueries queries, CopyCache copies, int task, TaskStop
     private StagePlan with(Scan other) {
       return plan.withInputs(
           plan.inputs().stream()
-              .map(
-                  input ->
-                      input instanceof Scan old && old.name().equals(scan.name()) ? other : input)
+              .map(input ->
+                  input instanceof Scan old && old.name().equals(scan.name()) ? other : input)
               .toList());
     }
   }

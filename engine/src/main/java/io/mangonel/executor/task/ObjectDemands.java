@@ -58,11 +58,10 @@ final class ObjectDemands {
     this.words = Suppliers.memoize(() -> wordsOf(plan));
     boolean limited =
         plan.inputs().stream()
-            .anyMatch(
-                input ->
-                    input instanceof StageInput.Scan scan
-                        && scan.demand() != null
-                        && scan.demand().firstRows());
+            .anyMatch(input ->
+                input instanceof StageInput.Scan scan
+                    && scan.demand() != null
+                    && scan.demand().firstRows());
     this.reach = limited ? Reach.FIRST_ROWS : Reach.EXPECTED;
   }
 
@@ -83,10 +82,9 @@ final class ObjectDemands {
 
   private boolean hasRanges() {
     return plan.inputs().stream()
-        .anyMatch(
-            input ->
-                input instanceof StageInput.Scan scan
-                    && scan.splits().get(task).stream().anyMatch(slice -> slice.range() != null));
+        .anyMatch(input ->
+            input instanceof StageInput.Scan scan
+                && scan.splits().get(task).stream().anyMatch(slice -> slice.range() != null));
   }
 
   /** Returns the demands of this round. An object that has none is fetched whole. */

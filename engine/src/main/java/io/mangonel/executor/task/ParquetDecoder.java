@@ -70,11 +70,10 @@ record ParquetDecoder(DecodedWriter writer, DecodingDemand.Order order) {
     Set<Column> varied = writer.variedTexts(candidates, call());
     List<Column> columns =
         candidates.stream()
-            .filter(
-                column ->
-                    !varied.contains(column)
-                        || order.read().contains(column.name())
-                        || order.key().bytes() <= ALL_TEXTS_BYTES_MAX)
+            .filter(column ->
+                !varied.contains(column)
+                    || order.read().contains(column.name())
+                    || order.key().bytes() <= ALL_TEXTS_BYTES_MAX)
             .toList();
     List<Column> stored = new ArrayList<>(columns);
     stored.addAll(writer.describe(String.join(", ", ParquetCall.POSITIONS), call()));

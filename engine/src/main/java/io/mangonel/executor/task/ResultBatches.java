@@ -85,19 +85,16 @@ final class ResultBatches implements AutoCloseable {
   /** Arrow's appender copies raw memory, and is trusted with these plain layouts only. */
   private static boolean areFlat(VectorSchemaRoot rows) {
     return rows.getFieldVectors().stream()
-        .allMatch(
-            column ->
-                column instanceof BaseFixedWidthVector
-                    || column instanceof BaseVariableWidthVector);
+        .allMatch(column ->
+            column instanceof BaseFixedWidthVector || column instanceof BaseVariableWidthVector);
   }
 
   private static long bytes(VectorSchemaRoot rows) {
     return rows.getFieldVectors().stream()
-        .mapToLong(
-            column ->
-                column instanceof BaseVariableWidthVector texts
-                    ? texts.sizeOfValueBuffer() + (long) Integer.BYTES * rows.getRowCount()
-                    : column.getBufferSize())
+        .mapToLong(column ->
+            column instanceof BaseVariableWidthVector texts
+                ? texts.sizeOfValueBuffer() + (long) Integer.BYTES * rows.getRowCount()
+                : column.getBufferSize())
         .sum();
   }
 

@@ -142,10 +142,9 @@ final class ScanPieces {
 
   /** Returns the pieces that may have a wanted value in any of some columns. */
   ScanPieces meeting(Map<String, RangeSet<FilterValue>> wanted) {
-    return only(
-        piece ->
-            wanted.entrySet().stream()
-                .anyMatch(column -> column.getValue().intersects(piece.values(column.getKey()))));
+    return only(piece ->
+        wanted.entrySet().stream()
+            .anyMatch(column -> column.getValue().intersects(piece.values(column.getKey()))));
   }
 
   /** Returns so many of the pieces whose bounds reach furthest to one end. */
@@ -190,13 +189,12 @@ final class ScanPieces {
     for (MatchedRows rows : matches) {
       byFile.computeIfAbsent(rows.path(), _ -> TreeRangeSet.create()).add(rows.numbers());
     }
-    return only(
-        piece -> {
-          RangeSet<Long> numbers = byFile.get(piece.whole.slice.path());
-          return numbers != null
-              && (piece.rows == null
-                  || numbers.intersects(Range.closed(piece.rows.first(), piece.rows.last())));
-        });
+    return only(piece -> {
+      RangeSet<Long> numbers = byFile.get(piece.whole.slice.path());
+      return numbers != null
+          && (piece.rows == null
+              || numbers.intersects(Range.closed(piece.rows.first(), piece.rows.last())));
+    });
   }
 
   private ScanPieces only(Predicate<Piece> kept) {

@@ -97,14 +97,13 @@ final class TableInputs {
             table,
             table.fields().stream().filter(field -> columns.contains(field.name())).toList(),
             scan.splits().get(task).stream()
-                .map(
-                    slice ->
-                        new TableSql.Piece(
-                            Objects.requireNonNull(pins.get(slice.path())),
-                            slice.range(),
-                            slice.cut() && cut != null
-                                ? cut.ranges().condition(Sql.identifier(cut.column()), task)
-                                : ""))
+                .map(slice ->
+                    new TableSql.Piece(
+                        Objects.requireNonNull(pins.get(slice.path())),
+                        slice.range(),
+                        slice.cut() && cut != null
+                            ? cut.ranges().condition(Sql.identifier(cut.column()), task)
+                            : ""))
                 .toList(),
             scan));
   }
@@ -213,14 +212,11 @@ final class TableInputs {
   /** Returns the failure for a local file that was removed while DuckDB ran. */
   Optional<Failure> expired() {
     return inputs.stream()
-        .flatMap(
-            input ->
-                input.files().stream()
-                    .filter(file -> !file.needsCopy() && Files.notExists(Path.of(file.path())))
-                    .map(
-                        file ->
-                            TableRead.expired(
-                                input.table.title(), file.path() + " does not exist")))
+        .flatMap(input ->
+            input.files().stream()
+                .filter(file -> !file.needsCopy() && Files.notExists(Path.of(file.path())))
+                .map(file ->
+                    TableRead.expired(input.table.title(), file.path() + " does not exist")))
         .findFirst()
         .map(Failure.Inaccessible::new);
   }

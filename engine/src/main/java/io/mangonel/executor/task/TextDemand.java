@@ -214,13 +214,12 @@ final class TextDemand {
     for (TextPart part : parts) {
       counts
           .get(new Counted(reading, part))
-          .ifPresent(
-              count -> {
-                change.accept(part, count);
-                count.ordered = false;
-                count.widens = false;
-                count.tasksNs = 0;
-              });
+          .ifPresent(count -> {
+            change.accept(part, count);
+            count.ordered = false;
+            count.widens = false;
+            count.tasksNs = 0;
+          });
     }
   }
 }

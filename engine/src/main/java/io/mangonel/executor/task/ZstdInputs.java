@@ -127,14 +127,13 @@ final class ZstdInputs {
   private static boolean mentions(StagePlan plan, Pattern word) {
     Stream<String> options =
         plan.inputs().stream()
-            .flatMap(
-                input ->
-                    switch (input) {
-                      case StageInput.Scan scan -> Stream.of(scan.options());
-                      case StageInput.Files whole ->
-                          whole.views().stream().map(StageInput.FileView::options);
-                      case StageInput.Exchange _ -> Stream.empty();
-                    });
+            .flatMap(input ->
+                switch (input) {
+                  case StageInput.Scan scan -> Stream.of(scan.options());
+                  case StageInput.Files whole ->
+                      whole.views().stream().map(StageInput.FileView::options);
+                  case StageInput.Exchange _ -> Stream.empty();
+                });
     return Streams.concat(Stream.of(plan.sql()), plan.catalog().stream(), options)
         .anyMatch(sql -> word.matcher(sql).find());
   }

@@ -188,7 +188,8 @@ public final class Publisher {
         throw new RefusedException(
             """
             executor %s does not see %s, which executor %s wrote: what a statement writes to \
-            (--data-dirs) has to be one directory for all executors%s"""
+            (--data-dirs) has to be one directory for all executors%s\
+            """
                 .formatted(
                     self,
                     file.staged(),
@@ -212,7 +213,8 @@ public final class Publisher {
     throw new RefusedException(
         """
         '%s' does not hold this statement's rows: another writer has replaced them, or executor \
-        %s does not see what executor %s wrote (--data-dirs has to be one directory for all)"""
+        %s does not see what executor %s wrote (--data-dirs has to be one directory for all)\
+        """
             .formatted(file.last(), self, file.writer()));
   }
 

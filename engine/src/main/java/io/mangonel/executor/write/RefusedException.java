@@ -57,7 +57,8 @@ public final class RefusedException extends Exception {
     return new RefusedException(
         """
         one task would write %s %s to '%s', which is more than it can report: partition by fewer \
-        values, or APPEND them in several statements"""
+        values, or APPEND them in several statements\
+        """
             .formatted(files, target.inStore() ? "objects" : "files", target.path()));
   }
 }

@@ -148,11 +148,9 @@ final class UploadNotes {
   private List<StoredObject> list(String prefix) throws IOException {
     List<StoredObject> notes = new ArrayList<>();
     stores.list(prefix, true, notes::add);
-    notes.removeIf(
-        note ->
-            !note.url().contains(HIDDEN)
-                || Stream.of(INTENT, UPLOADS, MARK, WINNERS, ENDED)
-                    .noneMatch(name -> is(note, name)));
+    notes.removeIf(note ->
+        !note.url().contains(HIDDEN)
+            || Stream.of(INTENT, UPLOADS, MARK, WINNERS, ENDED).noneMatch(name -> is(note, name)));
     return notes;
   }
 
@@ -246,10 +244,9 @@ final class UploadNotes {
     List<Upload> found =
         ParallelCalls.map(intended, upload -> stores.uploads(upload.url())).stream()
             .flatMap(List::stream)
-            .filter(
-                open ->
-                    open.begunMs() >= intent.modifiedMs()
-                        && open.begunMs() < intent.modifiedMs() + INTENT_MS)
+            .filter(open ->
+                open.begunMs() >= intent.modifiedMs()
+                    && open.begunMs() < intent.modifiedMs() + INTENT_MS)
             .map(Upload.Open::upload)
             .toList();
     // Notes are written before their uploads begin, so they must be read after the uploads are

@@ -193,9 +193,8 @@ public final class UploadPublisher {
     Fate byObject =
         stores
             .metadata(url)
-            .map(
-                metadata ->
-                    job.value().equals(metadata.get(Uploader.JOB)) ? Fate.PUBLISHED : Fate.FOREIGN)
+            .map(metadata ->
+                job.value().equals(metadata.get(Uploader.JOB)) ? Fate.PUBLISHED : Fate.FOREIGN)
             .orElse(Fate.GONE);
     return known.isPresent() && byObject != Fate.PUBLISHED ? Fate.HALFWAY : byObject;
   }

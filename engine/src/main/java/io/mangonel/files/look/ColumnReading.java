@@ -367,12 +367,9 @@ final class ColumnReading {
     return form instanceof CellForm.Dates dates
         && ((separately && !dates.dayFirst())
             || detected
-                .filter(
-                    column ->
-                        column.type().equals(dates.type())
-                            && column
-                                .format()
-                                .matches(dates.dayFirst() ? "%d.%m.%Y.*" : "%m.%d.%Y.*"))
+                .filter(column ->
+                    column.type().equals(dates.type())
+                        && column.format().matches(dates.dayFirst() ? "%d.%m.%Y.*" : "%m.%d.%Y.*"))
                 .isEmpty());
   }
 

@@ -106,9 +106,8 @@ public final class CsvReadings {
     Optional<FileReading> enough =
         first
             .withoutRewrite(true)
-            .filter(
-                reading ->
-                    allFiles || (reading.options().isEmpty() && reading.conversions().isEmpty()));
+            .filter(reading ->
+                allFiles || (reading.options().isEmpty() && reading.conversions().isEmpty()));
     if (enough.isPresent()) {
       return enough.get();
     }
@@ -149,25 +148,23 @@ public final class CsvReadings {
             tallies.computeIfAbsent(table.dialect().separator(), _ -> new LinkedHashMap<>());
         table
             .columns()
-            .forEach(
-                column ->
-                    ofWriter
-                        .computeIfAbsent(column.name(), _ -> new ColumnTally())
-                        .addAll(column.tally()));
+            .forEach(column ->
+                ofWriter
+                    .computeIfAbsent(column.name(), _ -> new ColumnTally())
+                    .addAll(column.tally()));
       }
     }
     if (isAllSeen()) {
       Set<String> used = tables.stream().flatMap(TableLook::usedNames).collect(Collectors.toSet());
       tables.forEach(table -> table.keepOnly(used));
     }
-    tallies.forEach(
-        (separator, ofWriter) -> {
-          var customs = Customs.of(separator, given.sheet() != null, ofWriter.values());
-          var readings = new LinkedHashMap<String, ColumnReading>();
-          ofWriter.forEach(
-              (name, tally) -> readings.put(name, new ColumnReading(name, tally, customs, given)));
-          columns.put(separator, readings);
-        });
+    tallies.forEach((separator, ofWriter) -> {
+      var customs = Customs.of(separator, given.sheet() != null, ofWriter.values());
+      var readings = new LinkedHashMap<String, ColumnReading>();
+      ofWriter.forEach(
+          (name, tally) -> readings.put(name, new ColumnReading(name, tally, customs, given)));
+      columns.put(separator, readings);
+    });
     if (allColumns().anyMatch(ColumnReading::setsDateFormat)) {
       allColumns()
           .filter(column -> column.form() instanceof CellForm.Dates)
@@ -178,10 +175,9 @@ public final class CsvReadings {
       if (commonType(namesakes).isEmpty()) {
         namesakes.stream()
             .filter(column -> column.type() != null)
-            .forEach(
-                column ->
-                    column.withdraw(
-                        "the files write this column in different ways; read them one by one"));
+            .forEach(column ->
+                column.withdraw(
+                    "the files write this column in different ways; read them one by one"));
       }
     }
   }
@@ -293,10 +289,9 @@ public final class CsvReadings {
         && !given.union()
         && !tables.getFirst().top().hasHeader()
         && tables.stream()
-            .anyMatch(
-                table ->
-                    table.top().names() == TableTop.Names.ASSUMED
-                        && table.width() == own.columns().size());
+            .anyMatch(table ->
+                table.top().names() == TableTop.Names.ASSUMED
+                    && table.width() == own.columns().size());
   }
 
   private boolean disputesHeader(TableLook table, Sniffed own) {
@@ -420,13 +415,12 @@ public final class CsvReadings {
     return allColumns()
         .filter(column -> "DOUBLE".equals(column.type()))
         .map(ColumnReading::name)
-        .filter(
-            name ->
-                (looksFurther && leading.isEmptyIn(name))
-                    || ofLeading
-                        .column(name)
-                        .filter(found -> found.type().equals("BIGINT"))
-                        .isPresent())
+        .filter(name ->
+            (looksFurther && leading.isEmptyIn(name))
+                || ofLeading
+                    .column(name)
+                    .filter(found -> found.type().equals("BIGINT"))
+                    .isPresent())
         .collect(Collectors.toSet());
   }
 
@@ -458,12 +452,11 @@ public final class CsvReadings {
   /** One file without a recognizable table leaves all files of the call to DuckDB. */
   private Stream<Remark> blocked(String path) {
     return findings(Optional.empty()).findAny().stream()
-        .map(
-            _ ->
-                doubt(
-                    path,
-                    "no table is recognized in it, so the files beside it are read without"
-                        + " corrections, too"));
+        .map(_ ->
+            doubt(
+                path,
+                "no table is recognized in it, so the files beside it are read without"
+                    + " corrections, too"));
   }
 
   private static boolean isLike(TableLook first, TableLook other) {
@@ -538,9 +531,8 @@ public final class CsvReadings {
   private FileReading rewritten() throws IOException {
     TableLook first = leading();
     var conversions = new HashMap<String, Conversion>();
-    tables.forEach(
-        table ->
-            conversions.put(table.file(), lookOf(table).conversion().with(rewrite(table, first))));
+    tables.forEach(table ->
+        conversions.put(table.file(), lookOf(table).conversion().with(rewrite(table, first))));
     Set<String> names =
         first.columns().stream().map(TableLook.Seen::name).collect(Collectors.toSet());
     var remarks =
@@ -556,15 +548,14 @@ public final class CsvReadings {
                 .toList());
     tables.stream()
         .filter(table -> table.has(TableRewrite.Habit.COMMENTS))
-        .forEach(
-            table ->
-                remarks.add(
-                    new Remark(
-                        Level.NOTICE,
-                        table.file(),
-                        null,
-                        "short rows that start with # are left out as comments; read_csv with the"
-                            + " option comment decides")));
+        .forEach(table ->
+            remarks.add(
+                new Remark(
+                    Level.NOTICE,
+                    table.file(),
+                    null,
+                    "short rows that start with # are left out as comments; read_csv with the"
+                        + " option comment decides")));
     return reading(
         TableRewrite.OPTIONS
             + types(
@@ -588,11 +579,10 @@ public final class CsvReadings {
   private String types(Predicate<ColumnReading> wanted) {
     var types = new ArrayList<String>();
     namesakes()
-        .forEach(
-            (name, all) ->
-                commonType(all)
-                    .filter(_ -> all.stream().anyMatch(wanted))
-                    .ifPresent(type -> types.add(literal(name) + ": " + literal(type))));
+        .forEach((name, all) ->
+            commonType(all)
+                .filter(_ -> all.stream().anyMatch(wanted))
+                .ifPresent(type -> types.add(literal(name) + ": " + literal(type))));
     return types.isEmpty() ? "" : ", types = {" + String.join(", ", types) + "}";
   }
 
@@ -607,11 +597,10 @@ public final class CsvReadings {
     return Stream.concat(
         tables.stream().flatMap(table -> table.remarks().stream()),
         allColumns()
-            .flatMap(
-                column ->
-                    column
-                        .remarks(sniffed.flatMap(all -> all.column(column.name())), leading)
-                        .stream()));
+            .flatMap(column ->
+                column
+                    .remarks(sniffed.flatMap(all -> all.column(column.name())), leading)
+                    .stream()));
   }
 
   private FileReading reading(

@@ -63,11 +63,10 @@ record SplitRows(
         .max(
             Comparator.comparingDouble(SplitRows::evenness)
                 .thenComparingDouble(SplitRows::shareOfValues))
-        .flatMap(
-            best ->
-                best.dialect.quote() == '"'
-                    ? byBetterEscape(head, best.dialect.separator(), ended, likelyEscape)
-                    : of(head, best.dialect, ended, Integer.MAX_VALUE));
+        .flatMap(best ->
+            best.dialect.quote() == '"'
+                ? byBetterEscape(head, best.dialect.separator(), ended, likelyEscape)
+                : of(head, best.dialect, ended, Integer.MAX_VALUE));
   }
 
   /**

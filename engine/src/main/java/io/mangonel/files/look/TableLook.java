@@ -179,19 +179,15 @@ final class TableLook {
       Optional<SplitRows> place =
           SplitRows.of(piece, dialect, true, Integer.MAX_VALUE)
               .filter(split -> !split.rows().isEmpty())
-              .filter(
-                  split ->
-                      !multiline
-                          || plainEnd
-                          || (piece.indexOf(dialect.quote()) >= 0
-                              && split.rows().stream()
-                                  .allMatch(
-                                      row ->
-                                          row.size() == width
-                                              && row.stream()
-                                                  .noneMatch(
-                                                      cell ->
-                                                          cell.indexOf(dialect.quote()) >= 0))));
+              .filter(split ->
+                  !multiline
+                      || plainEnd
+                      || (piece.indexOf(dialect.quote()) >= 0
+                          && split.rows().stream()
+                              .allMatch(row ->
+                                  row.size() == width
+                                      && row.stream()
+                                          .noneMatch(cell -> cell.indexOf(dialect.quote()) >= 0))));
       ended = place.isPresent();
       if (place.isPresent()) {
         rows.addAll(place.get().rows());
@@ -246,10 +242,9 @@ final class TableLook {
     if (!sheet
         && filled.size() < body.rows.size()
         && body.rows.stream()
-            .anyMatch(
-                row ->
-                    RowSplitter.isBlank(row)
-                        && (row.size() < width ? !row.equals(List.of("")) : spacers))) {
+            .anyMatch(row ->
+                RowSplitter.isBlank(row)
+                    && (row.size() < width ? !row.equals(List.of("")) : spacers))) {
       detail("blank rows are left out");
     }
     if (!spacers
@@ -277,9 +272,8 @@ final class TableLook {
             .orElse(null);
     hashRow =
         data.stream()
-            .filter(
-                row ->
-                    row.getFirst().startsWith("#") && CellKind.of(row.getFirst()) != CellKind.GAP)
+            .filter(row ->
+                row.getFirst().startsWith("#") && CellKind.of(row.getFirst()) != CellKind.GAP)
             .findFirst()
             .orElse(null);
     List<List<String>> shortRows = data.stream().filter(row -> row.size() < width).toList();
@@ -312,12 +306,11 @@ final class TableLook {
     int shares = Math.clamp((long) data.size() * width / CELLS_PER_THREAD, 1, width);
     IntStream.range(0, shares)
         .parallel()
-        .forEach(
-            share -> {
-              int from = share * width / shares;
-              int to = (share + 1) * width / shares;
-              data.forEach(row -> tally(row, tallies, from, Math.min(to, row.size())));
-            });
+        .forEach(share -> {
+          int from = share * width / shares;
+          int to = (share + 1) * width / shares;
+          data.forEach(row -> tally(row, tallies, from, Math.min(to, row.size())));
+        });
     for (int i = 0; i < width; i++) {
       ColumnTally tally = tallies.get(i);
       String written = top.hasHeader() ? SplitRows.cell(header, i).replace("\0", "") : "";
@@ -424,9 +417,8 @@ final class TableLook {
         width,
         columns.stream()
             .sorted(Comparator.comparingInt(column -> order.getOrDefault(column.name, first.width)))
-            .map(
-                column ->
-                    new TableRewrite.Kept(column.position, column.name, forms.apply(column.name)))
+            .map(column ->
+                new TableRewrite.Kept(column.position, column.name, forms.apply(column.name)))
             .toList(),
         List.copyOf(habits),
         bottom.footer());

@@ -137,10 +137,9 @@ record TableTop(int start, Names names, boolean units) {
   /** The first column may have no name, as in a cross table. */
   private static boolean namesAllColumns(List<String> row, List<List<String>> below) {
     return below.stream()
-        .allMatch(
-            data ->
-                IntStream.range(1, data.size())
-                    .allMatch(i -> cell(data, i).isEmpty() || !cell(row, i).isEmpty()));
+        .allMatch(data ->
+            IntStream.range(1, data.size())
+                .allMatch(i -> cell(data, i).isEmpty() || !cell(row, i).isEmpty()));
   }
 
   private static List<Integer> valueColumns(List<String> row, List<List<String>> below) {
@@ -160,12 +159,11 @@ record TableTop(int start, Names names, boolean units) {
     List<Integer> unnamed = columns.stream().filter(i -> !isName(row, below, i)).toList();
     boolean someNamed =
         columns.stream()
-            .anyMatch(
-                i ->
-                    !unnamed.contains(i)
-                        && !isValueInWords(row, below, i)
-                        && below.stream()
-                            .noneMatch(data -> CellKind.of(cell(data, i)) == CellKind.TEXT));
+            .anyMatch(i ->
+                !unnamed.contains(i)
+                    && !isValueInWords(row, below, i)
+                    && below.stream()
+                        .noneMatch(data -> CellKind.of(cell(data, i)) == CellKind.TEXT));
     if (unnamed.isEmpty()) {
       return someNamed
               || IntStream.range(0, row.size()).noneMatch(i -> isValueInWords(row, below, i))

@@ -95,10 +95,9 @@ public record AggregateSplit(
           isSummable(summed(call)) ? Optional.of(sum(call, "sum")) : Optional.empty();
       case "avg", "mean" ->
           average(call)
-              .or(
-                  () ->
-                      AggregateStates.ofAverage(call.argumentTypes().getFirst())
-                          .map(state -> state(call, state)));
+              .or(() ->
+                  AggregateStates.ofAverage(call.argumentTypes().getFirst())
+                      .map(state -> state(call, state)));
       case "first", "arbitrary", "last" -> Optional.of(atEnd(call));
       case "arg_max", "argmax", "max_by" -> atExtreme(call, "max", true);
       case "arg_min", "argmin", "min_by" -> atExtreme(call, "min", true);

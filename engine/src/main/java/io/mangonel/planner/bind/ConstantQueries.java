@@ -60,12 +60,11 @@ public final class ConstantQueries {
   private Optional<String> run(String sql, SortedMap<String, String> settings) {
     try {
       return Optional.of(
-          binder.with(
-              (_, connection) -> {
-                connection.apply(SessionSettings.ofPrintedSql(settings));
-                connection.limitTime(settings);
-                return String.valueOf(connection.rows(sql).getFirst().getFirst());
-              }));
+          binder.with((_, connection) -> {
+            connection.apply(SessionSettings.ofPrintedSql(settings));
+            connection.limitTime(settings);
+            return String.valueOf(connection.rows(sql).getFirst().getFirst());
+          }));
     } catch (RejectedException failed) {
       return Optional.empty();
     }

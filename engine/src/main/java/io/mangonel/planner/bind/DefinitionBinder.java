@@ -32,16 +32,15 @@ public final class DefinitionBinder {
   /** Whether a statement is about the catalogue; one that does not parse is not. */
   public Question question(String sql, StatementContext context) {
     try {
-      return binder.with(
-          (here, connection) -> {
-            ParsedStatement parsed = here.parser.parse(connection, sql);
-            var definitions =
-                new DefinitionSet(
-                    here.parser, connection, context.definitions(), context.currentSchema());
-            return definitions.asksCatalog(parsed)
-                ? new Question(true, sql, definitions.rowsOf(parsed))
-                : new Question(false, sql, null);
-          });
+      return binder.with((here, connection) -> {
+        ParsedStatement parsed = here.parser.parse(connection, sql);
+        var definitions =
+            new DefinitionSet(
+                here.parser, connection, context.definitions(), context.currentSchema());
+        return definitions.asksCatalog(parsed)
+            ? new Question(true, sql, definitions.rowsOf(parsed))
+            : new Question(false, sql, null);
+      });
     } catch (RejectedException e) {
       return new Question(false, sql, null);
     }
@@ -58,28 +57,26 @@ public final class DefinitionBinder {
   /** The text of a macro's query with absolute paths; its parameters have no values here. */
   public Absolute absolute(String sql, StatementContext context) {
     try {
-      return binder.with(
-          (here, connection) -> {
-            ParsedStatement parsed = here.parser.parse(connection, sql);
-            if (parsed.error() != null) {
-              throw new RejectedException(parsed.error(), parsed.errorRange());
-            }
-            var definitions =
-                new DefinitionSet(
-                    here.parser, connection, context.definitions(), context.currentSchema());
-            var rewriting =
-                new Rewriting(
-                    binder.directories(),
-                    here,
-                    connection,
-                    definitions,
-                    context,
-                    new ArrayList<>(),
-                    new SeenVersions());
-            return new Absolute(
-                rewriting.withAbsolutePaths(sql, parsed, context.workingDirectory()).edited(),
-                null);
-          });
+      return binder.with((here, connection) -> {
+        ParsedStatement parsed = here.parser.parse(connection, sql);
+        if (parsed.error() != null) {
+          throw new RejectedException(parsed.error(), parsed.errorRange());
+        }
+        var definitions =
+            new DefinitionSet(
+                here.parser, connection, context.definitions(), context.currentSchema());
+        var rewriting =
+            new Rewriting(
+                binder.directories(),
+                here,
+                connection,
+                definitions,
+                context,
+                new ArrayList<>(),
+                new SeenVersions());
+        return new Absolute(
+            rewriting.withAbsolutePaths(sql, parsed, context.workingDirectory()).edited(), null);
+      });
     } catch (RejectedException e) {
       return new Absolute("", new Invalid(e.text(), e.range()));
     }
@@ -92,18 +89,17 @@ public final class DefinitionBinder {
    */
   public List<String> typesMadeOf(String schema, String name, StatementContext context) {
     try {
-      return binder.with(
-          (here, connection) -> {
-            var definitions =
-                new DefinitionSet(
-                    here.parser, connection, context.definitions(), context.currentSchema());
-            var names = new ArrayList<String>();
-            var type = definitions.type(schema, name);
-            if (type.isPresent()) {
-              definitions.madeOf(type.get()).forEach(each -> names.add(each.name()));
-            }
-            return Collections.unmodifiableList(names);
-          });
+      return binder.with((here, connection) -> {
+        var definitions =
+            new DefinitionSet(
+                here.parser, connection, context.definitions(), context.currentSchema());
+        var names = new ArrayList<String>();
+        var type = definitions.type(schema, name);
+        if (type.isPresent()) {
+          definitions.madeOf(type.get()).forEach(each -> names.add(each.name()));
+        }
+        return Collections.unmodifiableList(names);
+      });
     } catch (RejectedException e) {
       return List.of();
     }
@@ -112,15 +108,14 @@ public final class DefinitionBinder {
   /** What is wrong with a definition; empty when it can be made. */
   public Optional<Invalid> check(Definition definition, StatementContext context) {
     try {
-      return binder.with(
-          (here, connection) -> {
-            ParsedStatement nothing = here.parser.parse(connection, NOTHING);
-            Prepared prepared =
-                binder.prepare(here, connection, nothing.naming(definition), NOTHING, context);
-            connection.apply(context.settings());
-            StatementBinder.enter(here, prepared.planningScope(), context);
-            return Optional.<Invalid>empty();
-          });
+      return binder.with((here, connection) -> {
+        ParsedStatement nothing = here.parser.parse(connection, NOTHING);
+        Prepared prepared =
+            binder.prepare(here, connection, nothing.naming(definition), NOTHING, context);
+        connection.apply(context.settings());
+        StatementBinder.enter(here, prepared.planningScope(), context);
+        return Optional.<Invalid>empty();
+      });
     } catch (RejectedException e) {
       return Optional.of(new Invalid(e.text(), e.range()));
     }

@@ -25,10 +25,9 @@ public final class FilesQuestion {
       String pattern =
           binder.directories().absolute(tokens.getLast().value(), context.workingDirectory());
       String report =
-          binder.with(
-              (here, connection) ->
-                  here.tables.check(
-                      connection, pattern, SessionSettings.looksAtFiles(context.settings())));
+          binder.with((here, connection) ->
+              here.tables.check(
+                  connection, pattern, SessionSettings.looksAtFiles(context.settings())));
       return Optional.of(
           new Rows(List.of(new Column("report", "VARCHAR")), List.of(List.of(report)), null));
     } catch (RejectedException e) {

@@ -59,17 +59,15 @@ record MatchingPartitions(
     List<Expression> filters = new ArrayList<>();
     ask.apply(query(scan, columns, values, conditions))
         .map(kept -> Stream.of(kept.split(" ", -1)).map(Integer::valueOf).map(values::get).toList())
-        .ifPresent(
-            kept -> {
-              for (int i = 0; i < columns.size(); i++) {
-                int column = columns.get(i);
-                // A list costs a second listing.
-                if (different(kept, i) < different(values, i)) {
-                  filters.add(
-                      among(new Expression.Column(column, scan.types().get(column)), kept, i));
-                }
-              }
-            });
+        .ifPresent(kept -> {
+          for (int i = 0; i < columns.size(); i++) {
+            int column = columns.get(i);
+            // A list costs a second listing.
+            if (different(kept, i) < different(values, i)) {
+              filters.add(among(new Expression.Column(column, scan.types().get(column)), kept, i));
+            }
+          }
+        });
     return Collections.unmodifiableList(filters);
   }
 
@@ -85,13 +83,10 @@ record MatchingPartitions(
       List<Expression> conditions) {
     String lists =
         IntStream.range(0, columns.size())
-            .mapToObj(
-                i ->
-                    "CAST(unnest([%s]) AS %s) AS c%s"
-                        .formatted(
-                            texts(values, i),
-                            scan.types().get(columns.get(i)).sql(),
-                            columns.get(i)))
+            .mapToObj(i ->
+                "CAST(unnest([%s]) AS %s) AS c%s"
+                    .formatted(
+                        texts(values, i), scan.types().get(columns.get(i)).sql(), columns.get(i)))
             .collect(Collectors.joining(", "));
     var printer = new ExpressionPrinter(column -> "c" + column);
     String all =

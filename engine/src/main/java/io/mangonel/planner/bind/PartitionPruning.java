@@ -50,11 +50,10 @@ public record PartitionPruning(
         List<FilePin> kept = kept(table, false);
         tables.put(
             table.name(),
-            binder.with(
-                (here, connection) -> {
-                  connection.apply(new TreeMap<>());
-                  return here.tables.narrowed(connection, table, kept);
-                }));
+            binder.with((here, connection) -> {
+              connection.apply(new TreeMap<>());
+              return here.tables.narrowed(connection, table, kept);
+            }));
       }
     }
     return tables;
@@ -150,12 +149,11 @@ public record PartitionPruning(
 
   private List<FilePin> kept(TableSource table, boolean withFirst) {
     try {
-      return binder.with(
-          (_, connection) -> {
-            connection.apply(SessionSettings.ofPrintedSql(settings));
-            connection.limitTime(settings);
-            return HivePartitions.matching(connection, table, conditions.apply(table), withFirst);
-          });
+      return binder.with((_, connection) -> {
+        connection.apply(SessionSettings.ofPrintedSql(settings));
+        connection.limitTime(settings);
+        return HivePartitions.matching(connection, table, conditions.apply(table), withFirst);
+      });
     } catch (RejectedException failedForSomeValue) {
       return table.pins();
     }

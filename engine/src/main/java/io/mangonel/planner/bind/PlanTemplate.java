@@ -41,7 +41,8 @@ record PlanTemplate(List<Hole> holes, String end) {
           \\{"id":"(?<type>\\w+)","type_info":null},"index":0},\
           \\{"expression_class":"BOUND_PARAMETER",[^{]*"identifier":"(?<number>\\d{1,9})",[^}]*},\
           "parameter_data":\\{"value":\\{"type":\\{"id":"\\k<type>","type_info":null},[^]]*],\
-          "arguments":[^]]*],"qname":\\{"path":\\["="]},[^}]*},"column_indexes":\\[]}""");
+          "arguments":[^]]*],"qname":\\{"path":\\["="]},[^}]*},"column_indexes":\\[]}\
+          """);
 
   /**
    * @param before the JSON between the previous hole and this one's value
@@ -76,8 +77,9 @@ record PlanTemplate(List<Hole> holes, String end) {
   /** Returns the filter that compares a column with a constant, up to its value. */
   private static String ofConstant(String type) {
     return """
-      {"filter_type":"LEGACY_CONSTANT_COMPARISON","comparison_type":"COMPARE_EQUAL",\
-      "constant":{"type":{"id":"%s","type_info":null},"is_null":false,"value":"""
+    {"filter_type":"LEGACY_CONSTANT_COMPARISON","comparison_type":"COMPARE_EQUAL",\
+    "constant":{"type":{"id":"%s","type_info":null},"is_null":false,"value":\
+    """
         .formatted(type);
   }
 

@@ -189,9 +189,8 @@ record Prepared(
   private static List<Scope.Step> beginning(ParsedStatement parsed, Names names) {
     var steps = new ArrayList<Scope.Step>();
     schemas(parsed, names)
-        .forEach(
-            schema ->
-                steps.add(new Scope.Step("", "CREATE SCHEMA " + Sql.identifier(schema), "schema")));
+        .forEach(schema ->
+            steps.add(new Scope.Step("", "CREATE SCHEMA " + Sql.identifier(schema), "schema")));
     if (names.asks(parsed, SubmitTime::isAsked)) {
       steps.addAll(SubmitTime.steps());
     }

@@ -24,10 +24,9 @@ final class RandomCalls {
   /** Returns what makes the macros, in a schema of the statement's own. */
   static List<Scope.Step> steps() {
     return FUNCTIONS.stream()
-        .map(
-            name ->
-                "CREATE MACRO main.%s() AS system.main.%s(system.main.%s())"
-                    .formatted(name, Barrier.FUNCTION, name))
+        .map(name ->
+            "CREATE MACRO main.%s() AS system.main.%s(system.main.%s())"
+                .formatted(name, Barrier.FUNCTION, name))
         .map(macro -> new Scope.Step("", macro, "macro"))
         .toList();
   }

@@ -115,11 +115,10 @@ final class ReaderSwitches {
       connection.limitTime(settings);
       return connection.rows(readings).stream()
           .findFirst()
-          .flatMap(
-              row ->
-                  name.equals(FILENAME) && "VARCHAR".equals(row.getFirst())
-                      ? Optional.ofNullable(row.get(1)).map(Sql::literal)
-                      : Optional.ofNullable(row.get(2)));
+          .flatMap(row ->
+              name.equals(FILENAME) && "VARCHAR".equals(row.getFirst())
+                  ? Optional.ofNullable(row.get(1)).map(Sql::literal)
+                  : Optional.ofNullable(row.get(2)));
     } catch (SQLException wrong) {
       if (Errors.isFatal(wrong)) {
         throw wrong;

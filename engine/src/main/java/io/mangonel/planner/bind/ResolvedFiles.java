@@ -61,10 +61,8 @@ final class ResolvedFiles {
     List<FileCall> slow =
         calls.stream()
             .filter(call -> !found.containsKey(call))
-            .filter(
-                call ->
-                    ObjectUrl.isUrl(call.patterns().getFirst())
-                        || here.tables.known(call).isEmpty())
+            .filter(call ->
+                ObjectUrl.isUrl(call.patterns().getFirst()) || here.tables.known(call).isEmpty())
             .toList();
     if (slow.size() > 1) {
       TableThreads.map(slow, call -> Map.entry(call, find(call)))

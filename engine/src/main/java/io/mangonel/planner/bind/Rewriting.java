@@ -160,10 +160,9 @@ final class Rewriting {
         && globs.isEmpty()
         && (computed == null || !computed.hasValues())
         && used.values().stream()
-            .allMatch(
-                shadow ->
-                    shadow.reading().asWritten()
-                        && !FileListing.mayMeanStaged(shadow.call().patterns()));
+            .allMatch(shadow ->
+                shadow.reading().asWritten()
+                    && !FileListing.mayMeanStaged(shadow.call().patterns()));
   }
 
   /** Returns whether the texts so far read files that no table stands for. */

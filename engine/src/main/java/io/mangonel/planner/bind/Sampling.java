@@ -61,14 +61,13 @@ public final class Sampling {
     }
     wanted
         .entrySet()
-        .removeIf(
-            table -> {
-              TableSource source = bound.tables().get(table.getKey());
-              return source == null
-                  || (table.getValue().isEmpty()
-                      ? scans.size() == 1
-                      : source.statistics().columns().keySet().containsAll(table.getValue()));
-            });
+        .removeIf(table -> {
+          TableSource source = bound.tables().get(table.getKey());
+          return source == null
+              || (table.getValue().isEmpty()
+                  ? scans.size() == 1
+                  : source.statistics().columns().keySet().containsAll(table.getValue()));
+        });
     if (wanted.isEmpty()) {
       return Optional.empty();
     }
@@ -152,18 +151,16 @@ public final class Sampling {
   private static List<Shadow> sample(
       StatementBinder binder, Bound bound, Map<String, Set<String>> wanted, Relation relation) {
     try {
-      return binder.with(
-          (here, _) -> {
-            List<String> retired = Collections.synchronizedList(new ArrayList<>());
-            try {
-              return TableThreads.map(
-                  bound.shadows(),
-                  table ->
-                      sample(here, table, wanted.get(table.source().name()), relation, retired));
-            } finally {
-              here.retireTables(retired);
-            }
-          });
+      return binder.with((here, _) -> {
+        List<String> retired = Collections.synchronizedList(new ArrayList<>());
+        try {
+          return TableThreads.map(
+              bound.shadows(),
+              table -> sample(here, table, wanted.get(table.source().name()), relation, retired));
+        } finally {
+          here.retireTables(retired);
+        }
+      });
     } catch (RejectedException noEstimates) {
       return bound.shadows();
     }

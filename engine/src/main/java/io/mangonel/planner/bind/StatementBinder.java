@@ -93,19 +93,18 @@ public final class StatementBinder implements AutoCloseable {
   /** Binds one statement that gives rows. */
   public Binding bind(String sql, StatementContext context) {
     try {
-      return with(
-          (here, connection) -> {
-            Binding binding = bind(here, connection, sql, context);
-            if (binding instanceof Bound bound
-                && !context.settings().containsKey(SessionSettings.UNTRUSTED)) {
-              var listings = new ListingGuard(connection, directories);
-              listings.check(bound.executable().edited());
-              for (String definition : bound.catalog()) {
-                listings.check(definition);
-              }
-            }
-            return binding;
-          });
+      return with((here, connection) -> {
+        Binding binding = bind(here, connection, sql, context);
+        if (binding instanceof Bound bound
+            && !context.settings().containsKey(SessionSettings.UNTRUSTED)) {
+          var listings = new ListingGuard(connection, directories);
+          listings.check(bound.executable().edited());
+          for (String definition : bound.catalog()) {
+            listings.check(definition);
+          }
+        }
+        return binding;
+      });
     } catch (RejectedException e) {
       return new Invalid(e.text(), e.range());
     }
@@ -114,14 +113,13 @@ public final class StatementBinder implements AutoCloseable {
   /** DuckDB's complaint about a text of any kind of statement; empty when it parses. */
   public Optional<Invalid> syntaxError(String sql) {
     try {
-      return with(
-          (here, connection) -> {
-            ParsedStatement parsed = here.parser.parse(connection, sql);
-            String error = parsed.error();
-            return error == null
-                ? Optional.<Invalid>empty()
-                : Optional.of(new Invalid(error, parsed.errorRange()));
-          });
+      return with((here, connection) -> {
+        ParsedStatement parsed = here.parser.parse(connection, sql);
+        String error = parsed.error();
+        return error == null
+            ? Optional.<Invalid>empty()
+            : Optional.of(new Invalid(error, parsed.errorRange()));
+      });
     } catch (RejectedException e) {
       return Optional.of(new Invalid(e.text(), e.range()));
     }
@@ -130,19 +128,18 @@ public final class StatementBinder implements AutoCloseable {
   /** The answer of a DESCRIBE, which depends on names and types only. */
   public Rows describe(String sql, StatementContext context) {
     try {
-      return with(
-          (here, connection) -> {
-            Prepared prepared = prepare(here, connection, sql, context);
-            prepared.apply(connection, context.settings());
-            Binding files = bindFiles(here, connection, prepared, context, "it describes");
-            return files instanceof Invalid invalid
-                ? new Rows(List.of(), List.of(), invalid)
-                : new Rows(
-                    ((Bound) files).columns(),
-                    namedByUsers(connection.rows(prepared.executable().edited())),
-                    null,
-                    prepared.notices());
-          });
+      return with((here, connection) -> {
+        Prepared prepared = prepare(here, connection, sql, context);
+        prepared.apply(connection, context.settings());
+        Binding files = bindFiles(here, connection, prepared, context, "it describes");
+        return files instanceof Invalid invalid
+            ? new Rows(List.of(), List.of(), invalid)
+            : new Rows(
+                ((Bound) files).columns(),
+                namedByUsers(connection.rows(prepared.executable().edited())),
+                null,
+                prepared.notices());
+      });
     } catch (RejectedException e) {
       return new Rows(List.of(), List.of(), new Invalid(e.text(), e.range()));
     }
@@ -181,18 +178,17 @@ public final class StatementBinder implements AutoCloseable {
    */
   public double count(Bound bound, String sql) {
     try {
-      return with(
-          (here, connection) -> {
-            var known = here.counts.get(sql);
-            if (known.isPresent()) {
-              return known.get();
-            }
-            connection.searchIn(bound.scope());
-            String answer = connection.rows(sql).getFirst().getFirst();
-            double count = answer == null ? 0 : Double.parseDouble(answer);
-            here.counts.put(sql, count);
-            return count;
-          });
+      return with((here, connection) -> {
+        var known = here.counts.get(sql);
+        if (known.isPresent()) {
+          return known.get();
+        }
+        connection.searchIn(bound.scope());
+        String answer = connection.rows(sql).getFirst().getFirst();
+        double count = answer == null ? 0 : Double.parseDouble(answer);
+        here.counts.put(sql, count);
+        return count;
+      });
     } catch (RejectedException e) {
       return Double.NaN;
     }
@@ -205,9 +201,8 @@ public final class StatementBinder implements AutoCloseable {
    */
   public List<String> ask(String sql) {
     try {
-      return with(
-          (_, connection) ->
-              connection.rows(sql).stream().map(row -> String.valueOf(row.getFirst())).toList());
+      return with((_, connection) ->
+          connection.rows(sql).stream().map(row -> String.valueOf(row.getFirst())).toList());
     } catch (RejectedException e) {
       throw new IllegalStateException("DuckDB does not answer: " + sql, e);
     }
@@ -216,12 +211,11 @@ public final class StatementBinder implements AutoCloseable {
   /** Returns DuckDB's error for a statement that reads no table, or empty if DuckDB accepts it. */
   public Optional<String> complaint(String sql, SortedMap<String, String> settings) {
     try {
-      return with(
-          (here, connection) -> {
-            connection.apply(settings);
-            connection.rows(sql);
-            return Optional.<String>empty();
-          });
+      return with((here, connection) -> {
+        connection.apply(settings);
+        connection.rows(sql);
+        return Optional.<String>empty();
+      });
     } catch (RejectedException e) {
       return Optional.of(e.text());
     }
@@ -231,15 +225,14 @@ public final class StatementBinder implements AutoCloseable {
   public SettingValue evaluateSetting(
       String name, String expression, SortedMap<String, String> settings) {
     try {
-      return with(
-          (here, _) -> {
-            try (PlanningConnection connection = here.database.connect()) {
-              connection.apply(settings);
-              connection.execute("SET SESSION " + name + " = " + expression);
-              String query = "SELECT current_setting('" + name + "')::VARCHAR";
-              return new SettingValue(connection.rows(query).getFirst().getFirst(), null);
-            }
-          });
+      return with((here, _) -> {
+        try (PlanningConnection connection = here.database.connect()) {
+          connection.apply(settings);
+          connection.execute("SET SESSION " + name + " = " + expression);
+          String query = "SELECT current_setting('" + name + "')::VARCHAR";
+          return new SettingValue(connection.rows(query).getFirst().getFirst(), null);
+        }
+      });
     } catch (RejectedException e) {
       return new SettingValue(null, e.text());
     }
@@ -248,34 +241,33 @@ public final class StatementBinder implements AutoCloseable {
   /** The value of a variable as a literal, or DuckDB's complaint about the expression. */
   public SettingValue evaluateVariable(String expression, SortedMap<String, String> settings) {
     try {
-      return with(
-          (here, _) -> {
-            NestedWrites.refuse(Tokens.of(expression));
-            // The expression runs, and may leave temporary tables on its connection.
-            try (PlanningConnection connection = here.database.connect()) {
-              connection.apply(settings);
-              connection.limitTime(settings);
-              String listed = expression;
-              if (!settings.containsKey(SessionSettings.UNTRUSTED)) {
-                listed = withObjectsListed(here, connection, expression);
-                new ListingGuard(connection, directories).check(listed);
-              }
-              String literal =
-                  connection
-                      .rows(
-                          Variables.LITERAL_OF
-                              + SerializedStatements.checked(listed)
-                              + Variables.LITERAL_END)
-                      .getFirst()
-                      .getFirst();
-              // A value that cannot be read back would fail every later statement of its session.
-              if (String.valueOf(literal).contains("\0")) {
-                throw new RejectedException("a variable cannot hold a NUL character: use a BLOB");
-              }
-              connection.rows("SELECT " + literal + " IS NULL");
-              return new SettingValue(literal, null);
-            }
-          });
+      return with((here, _) -> {
+        NestedWrites.refuse(Tokens.of(expression));
+        // The expression runs, and may leave temporary tables on its connection.
+        try (PlanningConnection connection = here.database.connect()) {
+          connection.apply(settings);
+          connection.limitTime(settings);
+          String listed = expression;
+          if (!settings.containsKey(SessionSettings.UNTRUSTED)) {
+            listed = withObjectsListed(here, connection, expression);
+            new ListingGuard(connection, directories).check(listed);
+          }
+          String literal =
+              connection
+                  .rows(
+                      Variables.LITERAL_OF
+                          + SerializedStatements.checked(listed)
+                          + Variables.LITERAL_END)
+                  .getFirst()
+                  .getFirst();
+          // A value that cannot be read back would fail every later statement of its session.
+          if (String.valueOf(literal).contains("\0")) {
+            throw new RejectedException("a variable cannot hold a NUL character: use a BLOB");
+          }
+          connection.rows("SELECT " + literal + " IS NULL");
+          return new SettingValue(literal, null);
+        }
+      });
     } catch (RejectedException e) {
       return new SettingValue(null, e.text());
     }
@@ -306,15 +298,14 @@ public final class StatementBinder implements AutoCloseable {
    */
   public List<@Nullable String> parameterTypes(String sql, StatementContext context) {
     try {
-      return with(
-          (here, connection) -> {
-            ParsedStatement parsed = here.parser.parse(connection, sql);
-            Prepared prepared = prepare(here, connection, parsed, sql, context);
-            prepared.apply(connection, context.settings());
-            connection.searchIn(
-                enter(here, prepared.planningScope(), context) + "," + PlanningDatabase.FILES);
-            return connection.parameterTypes(prepared.planning().edited());
-          });
+      return with((here, connection) -> {
+        ParsedStatement parsed = here.parser.parse(connection, sql);
+        Prepared prepared = prepare(here, connection, parsed, sql, context);
+        prepared.apply(connection, context.settings());
+        connection.searchIn(
+            enter(here, prepared.planningScope(), context) + "," + PlanningDatabase.FILES);
+        return connection.parameterTypes(prepared.planning().edited());
+      });
     } catch (RejectedException e) {
       return List.of();
     }

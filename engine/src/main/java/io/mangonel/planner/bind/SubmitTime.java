@@ -94,10 +94,8 @@ final class SubmitTime {
   /** What makes the macros, in a schema of the statement's own. */
   static List<Scope.Step> steps() {
     return MACROS.entrySet().stream()
-        .map(
-            macro ->
-                new Scope.Step(
-                    "", "CREATE MACRO main." + macro.getKey() + macro.getValue(), "macro"))
+        .map(macro ->
+            new Scope.Step("", "CREATE MACRO main." + macro.getKey() + macro.getValue(), "macro"))
         .toList();
   }
 

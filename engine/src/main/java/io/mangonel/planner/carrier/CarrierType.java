@@ -188,15 +188,14 @@ final class CarrierType {
         yield nullOr(
             value,
             IntStream.range(0, names.size())
-                .mapToObj(
-                    i -> {
-                      DataType.Field field = struct.fields().get(i);
-                      String part =
-                          unnamed(struct)
-                              ? value + "[" + (i + 1) + "]"
-                              : "struct_extract(" + value + ", " + Sql.literal(field.name()) + ")";
-                      return pair(names.get(i), write(part, field.type(), depth));
-                    })
+                .mapToObj(i -> {
+                  DataType.Field field = struct.fields().get(i);
+                  String part =
+                      unnamed(struct)
+                          ? value + "[" + (i + 1) + "]"
+                          : "struct_extract(" + value + ", " + Sql.literal(field.name()) + ")";
+                  return pair(names.get(i), write(part, field.type(), depth));
+                })
                 .collect(Collectors.joining(", ", "struct_pack(", ")")));
       }
       case DataType.Union union -> {
@@ -204,13 +203,11 @@ final class CarrierType {
         yield nullOr(
             value,
             IntStream.range(0, names.size())
-                .mapToObj(
-                    i -> {
-                      DataType.Field member = union.members().get(i);
-                      String part =
-                          "union_extract(" + value + ", " + Sql.literal(member.name()) + ")";
-                      return pair(names.get(i), write(part, member.type(), depth));
-                    })
+                .mapToObj(i -> {
+                  DataType.Field member = union.members().get(i);
+                  String part = "union_extract(" + value + ", " + Sql.literal(member.name()) + ")";
+                  return pair(names.get(i), write(part, member.type(), depth));
+                })
                 .collect(
                     Collectors.joining(
                         ", ",

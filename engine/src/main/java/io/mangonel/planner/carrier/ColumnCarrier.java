@@ -45,11 +45,10 @@ public record ColumnCarrier(List<FileColumn> columns, String read) {
   /** Works like {@link #of}, but a HUGEINT travels as text. */
   public static Optional<ColumnCarrier> inOneColumn(String name, DataType type) {
     return CarrierType.of(type)
-        .map(
-            carrier ->
-                new ColumnCarrier(
-                    List.of(new FileColumn(name, carrier.sql(), carrier.write(name))),
-                    carrier.read(name)));
+        .map(carrier ->
+            new ColumnCarrier(
+                List.of(new FileColumn(name, carrier.sql(), carrier.write(name))),
+                carrier.read(name)));
   }
 
   /**

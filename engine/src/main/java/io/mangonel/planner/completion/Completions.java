@@ -65,11 +65,10 @@ public final class Completions {
   private List<String> below(String qualifier) {
     return vocabulary.tables().stream()
         .map(name -> name.split("\\.", -1))
-        .flatMap(
-            parts ->
-                IntStream.range(1, parts.length)
-                    .filter(i -> parts[i - 1].equalsIgnoreCase(qualifier))
-                    .mapToObj(i -> parts[i]))
+        .flatMap(parts ->
+            IntStream.range(1, parts.length)
+                .filter(i -> parts[i - 1].equalsIgnoreCase(qualifier))
+                .mapToObj(i -> parts[i]))
         .distinct()
         .toList();
   }

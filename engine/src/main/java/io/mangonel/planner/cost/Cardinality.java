@@ -235,9 +235,8 @@ public final class Cardinality {
     return groups
         .append(
             aggregate.aggregates().stream()
-                .map(
-                    call ->
-                        new ColumnStatistics(Math.min(groups.rows(), valuesMax(call, input)), 8))
+                .map(call ->
+                    new ColumnStatistics(Math.min(groups.rows(), valuesMax(call, input)), 8))
                 .toList())
         .append(Collections.nCopies(aggregate.groupingFunctions().size(), number))
         .withRows(groups(aggregate, input, 1));

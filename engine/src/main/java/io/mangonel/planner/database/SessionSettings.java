@@ -150,13 +150,12 @@ public final class SessionSettings {
 
   public static SortedMap<String, String> ofDuckDb(SortedMap<String, String> settings) {
     var result = new TreeMap<String, String>();
-    settings.forEach(
-        (name, value) -> {
-          boolean known = isVariable(name) || canonicalName(name).isPresent();
-          if (known && !OURS.containsKey(name)) {
-            result.put(name, value);
-          }
-        });
+    settings.forEach((name, value) -> {
+      boolean known = isVariable(name) || canonicalName(name).isPresent();
+      if (known && !OURS.containsKey(name)) {
+        result.put(name, value);
+      }
+    });
     if (truncates(settings)) {
       result.put(EngineSettings.INTEGER_DIVISION, "true"); // Executors look for this spelling.
     }
@@ -189,9 +188,8 @@ public final class SessionSettings {
    */
   public static SortedMap<String, String> asSet(SortedMap<String, String> sent) {
     var settings = new TreeMap<String, String>();
-    sent.forEach(
-        (name, value) ->
-            settings.put(isSchema(name) ? SCHEMA : canonicalName(name).orElse(name), value));
+    sent.forEach((name, value) ->
+        settings.put(isSchema(name) ? SCHEMA : canonicalName(name).orElse(name), value));
     return settings;
   }
 

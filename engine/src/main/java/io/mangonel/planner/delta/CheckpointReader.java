@@ -40,21 +40,21 @@ public record CheckpointReader(PlanningDatabase database, CopyCache cache) {
             : Long.parseLong(column(file, from -> "SELECT count(*) " + from).getFirst());
     Iterator<Iterator<String>> windows =
         LongStream.iterate(0, first -> first < rows, first -> first + WINDOW_ROWS)
-            .mapToObj(
-                first ->
-                    column(
-                            file,
-                            from ->
-                                """
-      SELECT to_json(struct_pack(%s))::VARCHAR %s
-      WHERE file_row_number BETWEEN %s AND %s AND (%s IS NOT NULL)"""
-                                    .formatted(
-                                        String.join(", ", present),
-                                        from,
-                                        first,
-                                        first + WINDOW_ROWS - 1,
-                                        String.join(" IS NOT NULL OR ", present)))
-                        .iterator())
+            .mapToObj(first ->
+                column(
+                        file,
+                        from ->
+                            """
+                            SELECT to_json(struct_pack(%s))::VARCHAR %s
+                            WHERE file_row_number BETWEEN %s AND %s AND (%s IS NOT NULL)\
+                            """
+                                .formatted(
+                                    String.join(", ", present),
+                                    from,
+                                    first,
+                                    first + WINDOW_ROWS - 1,
+                                    String.join(" IS NOT NULL OR ", present)))
+                    .iterator())
             .iterator();
     return Iterators.transform(Iterators.concat(windows), CheckpointReader::action);
   }

@@ -102,15 +102,14 @@ record DeltaEngine(TableStorage storage, CheckpointReader checkpoints)
   @Override
   public CloseableIterator<ByteArrayInputStream> readFiles(
       CloseableIterator<FileReadRequest> requests) {
-    return requests.map(
-        request -> {
-          try {
-            return new ByteArrayInputStream(
-                storage.read(request.getPath()), request.getStartOffset(), request.getReadLength());
-          } catch (IOException failed) {
-            throw new KernelEngineException("read " + request.getPath(), failed);
-          }
-        });
+    return requests.map(request -> {
+      try {
+        return new ByteArrayInputStream(
+            storage.read(request.getPath()), request.getStartOffset(), request.getReadLength());
+      } catch (IOException failed) {
+        throw new KernelEngineException("read " + request.getPath(), failed);
+      }
+    });
   }
 
   @Override
@@ -141,14 +140,13 @@ record DeltaEngine(TableStorage storage, CheckpointReader checkpoints)
   private static <T> CloseableIterator<T> batches(
       CloseableIterator<FileStatus> files, ParallelCalls.Call<String, Iterator<T>> reader) {
     Iterator<Iterator<T>> each =
-        files.map(
-            file -> {
-              try {
-                return reader.make(file.getPath());
-              } catch (IOException failed) {
-                throw new KernelEngineException("read " + file.getPath(), failed);
-              }
-            });
+        files.map(file -> {
+          try {
+            return reader.make(file.getPath());
+          } catch (IOException failed) {
+            throw new KernelEngineException("read " + file.getPath(), failed);
+          }
+        });
     return Utils.toCloseableIterator(Iterators.concat(each));
   }
 

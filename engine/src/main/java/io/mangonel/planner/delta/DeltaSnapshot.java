@@ -255,11 +255,10 @@ public final class DeltaSnapshot implements TableSnapshot {
     if (!partitions.isEmpty()) {
       Map<String, String> written = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
       written.putAll(VectorUtils.toJavaMap(file.getPartitionValues()));
-      partitions.forEach(
-          field ->
-              constants.put(
-                  field.id(),
-                  DeltaFields.partitionValue(field, written.get(field.storedNames().getFirst()))));
+      partitions.forEach(field ->
+          constants.put(
+              field.id(),
+              DeltaFields.partitionValue(field, written.get(field.storedNames().getFirst()))));
     }
     return constants;
   }

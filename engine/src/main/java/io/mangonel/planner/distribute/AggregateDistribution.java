@@ -70,12 +70,11 @@ final class AggregateDistribution {
     double partialRows = cardinality.groups(aggregate, input.estimate(), tasks);
     return TwoPhases.of(aggregate)
         .filter(_ -> !isInPlace(aggregate, input) && areStatesSmall(aggregate, input, partialRows))
-        .map(
-            phases -> {
-              Located sent = kept.apply(firstPhase(phases, input));
-              double rows = Math.min(estimate.rows(), sent.estimate().rows());
-              return secondPhase(phases, sent, estimate.withRows(rows), List.of());
-            });
+        .map(phases -> {
+          Located sent = kept.apply(firstPhase(phases, input));
+          double rows = Math.min(estimate.rows(), sent.estimate().rows());
+          return secondPhase(phases, sent, estimate.withRows(rows), List.of());
+        });
   }
 
   /** Returns nothing unless two phases are possible and pay. */
@@ -271,10 +270,9 @@ final class AggregateDistribution {
             keys,
             aggregate.groupingSets(),
             aggregate.aggregates().stream()
-                .map(
-                    call ->
-                        Columns.remap(
-                            call, column -> groups + Collections.binarySearch(arguments, column)))
+                .map(call ->
+                    Columns.remap(
+                        call, column -> groups + Collections.binarySearch(arguments, column)))
                 .toList(),
             aggregate.groupingFunctions(),
             aggregate.types());
@@ -290,14 +288,13 @@ final class AggregateDistribution {
    */
   private Located withoutDuplicates(Aggregate aggregate, Located input) {
     return distinctArguments(aggregate)
-        .map(
-            arguments -> {
-              Relation projected = new Relation.Project(input.relation(), arguments);
-              return new Located(
-                  new Relation.Distinct(projected, List.of(), List.of()),
-                  new Distribution.Random(),
-                  cardinality.project(arguments, input.estimate()));
-            })
+        .map(arguments -> {
+          Relation projected = new Relation.Project(input.relation(), arguments);
+          return new Located(
+              new Relation.Distinct(projected, List.of(), List.of()),
+              new Distribution.Random(),
+              cardinality.project(arguments, input.estimate()));
+        })
         .orElse(input);
   }
 
@@ -309,17 +306,16 @@ final class AggregateDistribution {
     }
     List<AggregateCall> calls =
         aggregate.aggregates().stream()
-            .map(
-                call ->
-                    new AggregateCall(
-                        call.name(),
-                        List.of(new Column(0, call.argumentTypes().getFirst())),
-                        call.argumentTypes(),
-                        true,
-                        null,
-                        List.of(),
-                        false,
-                        call.type()))
+            .map(call ->
+                new AggregateCall(
+                    call.name(),
+                    List.of(new Column(0, call.argumentTypes().getFirst())),
+                    call.argumentTypes(),
+                    true,
+                    null,
+                    List.of(),
+                    false,
+                    call.type()))
             .toList();
     return new Aggregate(
         rows.relation(),

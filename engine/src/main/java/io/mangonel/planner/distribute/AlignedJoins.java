@@ -50,10 +50,9 @@ final class AlignedJoins {
     Optional<Relation> moved =
         relation instanceof Join join && isMovable(join)
             ? withRightEarlier(join)
-                .or(
-                    () ->
-                        withRightEarlier(flipped(join))
-                            .map(rows -> swapped(rows, 0, join.right().types().size())))
+                .or(() ->
+                    withRightEarlier(flipped(join))
+                        .map(rows -> swapped(rows, 0, join.right().types().size())))
             : Optional.empty();
     changed |= moved.isPresent();
     return moved.orElseGet(() -> Inputs.replaced(relation, this::rewritten));
@@ -65,11 +64,10 @@ final class AlignedJoins {
         && join.residual() == null
         && !join.conditions().isEmpty()
         && join.conditions().stream()
-            .allMatch(
-                key ->
-                    JoinDistribution.isKey(key)
-                        && key.left() instanceof Column
-                        && key.right() instanceof Column);
+            .allMatch(key ->
+                JoinDistribution.isKey(key)
+                    && key.left() instanceof Column
+                    && key.right() instanceof Column);
   }
 
   private Optional<Relation> withRightEarlier(Join join) {
@@ -82,10 +80,9 @@ final class AlignedJoins {
   private static boolean keepsMeaning(Join join) {
     return Determinism.isDeterministic(join.left())
         && !join.right()
-            .has(
-                each ->
-                    each instanceof Relation.Project project
-                        && !project.expressions().stream().allMatch(Arithmetic::neverFails));
+            .has(each ->
+                each instanceof Relation.Project project
+                    && !project.expressions().stream().allMatch(Arithmetic::neverFails));
   }
 
   private boolean isAligned(Join join) {
@@ -137,11 +134,10 @@ final class AlignedJoins {
   private static Join with(Join join, Relation left, List<? extends Expression> keys) {
     List<JoinCondition> conditions =
         IntStream.range(0, keys.size())
-            .mapToObj(
-                i -> {
-                  JoinCondition old = join.conditions().get(i);
-                  return new JoinCondition(old.operator(), keys.get(i), old.right());
-                })
+            .mapToObj(i -> {
+              JoinCondition old = join.conditions().get(i);
+              return new JoinCondition(old.operator(), keys.get(i), old.right());
+            })
             .toList();
     return inner(left, join.right(), conditions, null);
   }
@@ -151,10 +147,8 @@ final class AlignedJoins {
         /* left= */ join.right(),
         /* right= */ join.left(),
         join.conditions().stream()
-            .map(
-                key ->
-                    new JoinCondition(
-                        key.operator(), /* left= */ key.right(), /* right= */ key.left()))
+            .map(key ->
+                new JoinCondition(key.operator(), /* left= */ key.right(), /* right= */ key.left()))
             .toList(),
         null);
   }

@@ -72,13 +72,10 @@ record AnswerCut(List<StageDraft> stages, Located answer, List<GrowingParts.Part
     return StreamedScans.of(request.relation(), request.tables())
         .filter(streamed -> isLarge(request, streamed, streamed.rows()))
         // Parts that grow by bytes put no bound on the files of a task.
-        .filter(
-            streamed ->
-                streamed.tables().stream()
-                    .allMatch(
-                        table ->
-                            table.slices() == null
-                                || table.fileCount() <= PlannerLimits.TABLE_FILES_MAX));
+        .filter(streamed ->
+            streamed.tables().stream()
+                .allMatch(table ->
+                    table.slices() == null || table.fileCount() <= PlannerLimits.TABLE_FILES_MAX));
   }
 
   private static boolean isLarge(DistributeRequest request, StreamedScans streamed, double rows) {

@@ -91,13 +91,12 @@ final class CommonRows {
   /** Returns the groups, if their first phase is in the stage of a common relation. */
   Optional<Located> grouped(Aggregate aggregate, List<Integer> advised) {
     return begunFor(aggregate)
-        .map(
-            own ->
-                aggregates.secondPhase(
-                    own.phases,
-                    own.partial,
-                    own.estimate,
-                    own.partial.isPartitioned() ? advised : List.of()));
+        .map(own ->
+            aggregates.secondPhase(
+                own.phases,
+                own.partial,
+                own.estimate,
+                own.partial.isPartitioned() ? advised : List.of()));
   }
 
   private Optional<Begun> begunFor(Aggregate aggregate) {
@@ -174,17 +173,15 @@ final class CommonRows {
         .forEach(reader -> inputs.put(reader, distributor.distribute(reader.input())));
     shared.remove(common.id());
     List<Begun> all = new ArrayList<>();
-    inputs.forEach(
-        (reader, input) ->
-            aggregates
-                .twoPhases(reader, input)
-                .ifPresent(
-                    phases ->
-                        all.add(
-                            new Begun(
-                                phases,
-                                distributor.noted(aggregates.firstPhase(phases, input)),
-                                cardinality.aggregate(reader, input.estimate())))));
+    inputs.forEach((reader, input) ->
+        aggregates
+            .twoPhases(reader, input)
+            .ifPresent(phases ->
+                all.add(
+                    new Begun(
+                        phases,
+                        distributor.noted(aggregates.firstPhase(phases, input)),
+                        cardinality.aggregate(reader, input.estimate())))));
     if (all.size() < inputs.size()) {
       return false;
     }

@@ -88,9 +88,8 @@ public final class CountedPartitions {
           weighted(input).map(below -> new Relation.Filter(below, conditions));
       case Relation.Project(var input, var outputs) ->
           weighted(input)
-              .map(
-                  below ->
-                      new Relation.Project(below, Lists.concat(outputs, List.of(weight(below)))));
+              .map(below ->
+                  new Relation.Project(below, Lists.concat(outputs, List.of(weight(below)))));
       case Relation.Scan scan ->
           values(scan)
               .map(

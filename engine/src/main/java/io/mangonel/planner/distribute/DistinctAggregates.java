@@ -249,28 +249,26 @@ record DistinctAggregates(
       Expression rows =
           new Expression.Case(
               values.stream()
-                  .map(
-                      value ->
-                          new Expression.When(
-                              Expression.Operation.isNotNull(value), columns.get(firstNumber - 1)))
+                  .map(value ->
+                      new Expression.When(
+                          Expression.Operation.isNotNull(value), columns.get(firstNumber - 1)))
                   .toList(),
               ZERO,
               BIGINT);
       List<SortKey> order = values.stream().map(value -> new SortKey(value, false, false)).toList();
       return Stream.of(order, List.<SortKey>of())
-          .map(
-              by ->
-                  new WindowCall(
-                      "sum",
-                      List.of(rows),
-                      false,
-                      false,
-                      null,
-                      List.of(),
-                      partition,
-                      by,
-                      Expression.WindowFrame.DEFAULT,
-                      HUGEINT))
+          .map(by ->
+              new WindowCall(
+                  "sum",
+                  List.of(rows),
+                  false,
+                  false,
+                  null,
+                  List.of(),
+                  partition,
+                  by,
+                  Expression.WindowFrame.DEFAULT,
+                  HUGEINT))
           .toList();
     }
 

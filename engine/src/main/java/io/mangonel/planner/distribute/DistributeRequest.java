@@ -121,14 +121,13 @@ public record DistributeRequest(
   /** Returns whether a sample has shown the values of all columns that the statement reads. */
   boolean isSampled() {
     return relation.scans().stream()
-        .allMatch(
-            scan -> {
-              TableSource source = tables.sources().get(scan.table());
-              return source != null
-                  && scan.columns().stream()
-                      .allMatch(
-                          name -> name == null || source.statistics().columns().containsKey(name));
-            });
+        .allMatch(scan -> {
+          TableSource source = tables.sources().get(scan.table());
+          return source != null
+              && scan.columns().stream()
+                  .allMatch(
+                      name -> name == null || source.statistics().columns().containsKey(name));
+        });
   }
 
   CostModel cost(int tasks) {

@@ -66,12 +66,11 @@ sealed interface Distribution {
     }
     List<Set<Integer>> mapped =
         keys.stream()
-            .map(
-                key -> {
-                  Set<Integer> columns = new TreeSet<>();
-                  key.forEach(column -> columns.addAll(positions.apply(column)));
-                  return columns;
-                })
+            .map(key -> {
+              Set<Integer> columns = new TreeSet<>();
+              key.forEach(column -> columns.addAll(positions.apply(column)));
+              return columns;
+            })
             .toList();
     return mapped.stream().anyMatch(Set::isEmpty) ? new Random() : new Hash(function, mapped);
   }
@@ -82,10 +81,9 @@ sealed interface Distribution {
         && function.equals(wanted)
         && keys.size() == arguments.size()
         && IntStream.range(0, keys.size())
-            .allMatch(
-                i ->
-                    arguments.get(i) instanceof Expression.Column(int index, var _)
-                        && keys.get(i).contains(index));
+            .allMatch(i ->
+                arguments.get(i) instanceof Expression.Column(int index, var _)
+                    && keys.get(i).contains(index));
   }
 
   /** Whether rows that agree in all of {@code columns} are in one task. */

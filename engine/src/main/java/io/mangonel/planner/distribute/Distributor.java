@@ -196,12 +196,11 @@ final class Distributor {
 
   private Optional<Located> extremes(Relation.Aggregate aggregate) {
     return ExtremesFirst.of(aggregate, request)
-        .map(
-            form ->
-                exchanges.alone(
-                    form.rows().apply(exchanges::newCommonId),
-                    Cardinality.unknown(1, aggregate.types().size()),
-                    form.ns()));
+        .map(form ->
+            exchanges.alone(
+                form.rows().apply(exchanges::newCommonId),
+                Cardinality.unknown(1, aggregate.types().size()),
+                form.ns()));
   }
 
   /**
@@ -247,11 +246,8 @@ final class Distributor {
     return rewritten
         .filter(twice -> parts.isEmpty() || !repeatsManyRows(twice, input))
         .flatMap(twice -> groupedTwice(aggregate, twice, input, advised))
-        .or(
-            () ->
-                parts
-                    .or(() -> byPhases(aggregate, input))
-                    .map(each -> groupedSeparately(each, input)))
+        .or(() ->
+            parts.or(() -> byPhases(aggregate, input)).map(each -> groupedSeparately(each, input)))
         .orElseGet(() -> aggregates.aggregate(aggregate, input, advised));
   }
 
@@ -267,9 +263,8 @@ final class Distributor {
 
   private Optional<SeparateAggregates> byPhases(Relation.Aggregate aggregate, Located input) {
     return SeparateAggregates.byPhases(aggregate, input.estimate())
-        .filter(
-            _ ->
-                exchanges.areScannedCheaply(input) && aggregates.areFew(aggregate.groups(), input));
+        .filter(_ ->
+            exchanges.areScannedCheaply(input) && aggregates.areFew(aggregate.groups(), input));
   }
 
   private Located groupedSeparately(SeparateAggregates aggregate, Located input) {
@@ -425,16 +420,15 @@ final class Distributor {
     Distribution distribution =
         input
             .distribution()
-            .mapped(
-                column -> {
-                  Set<Integer> positions = new TreeSet<>();
-                  for (int i = 0; i < expressions.size(); i++) {
-                    if (expressions.get(i) instanceof Column(int index, var _) && index == column) {
-                      positions.add(i);
-                    }
-                  }
-                  return positions;
-                });
+            .mapped(column -> {
+              Set<Integer> positions = new TreeSet<>();
+              for (int i = 0; i < expressions.size(); i++) {
+                if (expressions.get(i) instanceof Column(int index, var _) && index == column) {
+                  positions.add(i);
+                }
+              }
+              return positions;
+            });
     return new Located(
         new Relation.Project(input.relation(), expressions),
         distribution,

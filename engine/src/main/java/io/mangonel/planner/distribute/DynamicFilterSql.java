@@ -48,10 +48,11 @@ final class DynamicFilterSql {
   static String ofPartners(
       String rows, int values, @Nullable String lower, @Nullable String upper) {
     return """
-      SELECT CASE WHEN count(lo) = count(*) THEN min(lo) END,
-        CASE WHEN count(hi) = count(*) THEN max(hi) END
-      FROM (SELECT *, ntile(%s) OVER (ORDER BY lo, hi) AS tile FROM (SELECT DISTINCT %s))
-      GROUP BY tile"""
+    SELECT CASE WHEN count(lo) = count(*) THEN min(lo) END,
+      CASE WHEN count(hi) = count(*) THEN max(hi) END
+    FROM (SELECT *, ntile(%s) OVER (ORDER BY lo, hi) AS tile FROM (SELECT DISTINCT %s))
+    GROUP BY tile\
+    """
         .formatted(INTERVALS_MAX, intervals(rows, values, lower, upper));
   }
 

@@ -135,11 +135,10 @@ final class DynamicFilterWriter {
           && join.bounds().stream().map(Bound::key).allMatch(usable)
           && chances.ofJoin(join)) {
         ofPartners(join)
-            .ifPresent(
-                query -> {
-                  joins.add(new DynamicFilters.Join(join.key().column(), query));
-                  keys.add(join.key());
-                });
+            .ifPresent(query -> {
+              joins.add(new DynamicFilters.Join(join.key().column(), query));
+              keys.add(join.key());
+            });
       }
     }
 
@@ -198,10 +197,8 @@ final class DynamicFilterWriter {
     Relation.Scan scan = join.key().scan();
     return repeatable(new Relation.Project(join.partners(), values), scan)
         .filter(rows -> rows.scans().stream().noneMatch(read -> read.table().equals(scan.table())))
-        .map(
-            rows ->
-                query(
-                    rows, scan, sql -> DynamicFilterSql.ofPartners(sql, values.size(), from, to)));
+        .map(rows ->
+            query(rows, scan, sql -> DynamicFilterSql.ofPartners(sql, values.size(), from, to)));
   }
 
   private Optional<DynamicFilters.End> ofEnd(KeyLimits.End end) {
@@ -239,14 +236,12 @@ final class DynamicFilterWriter {
               && (estimated <= rowsMax || chances.areSearched(rows, estimated));
         };
     return MatchingRows.of(stage, scan, areFew)
-        .flatMap(
-            found ->
-                repeatable(found.rows(), scan)
-                    .filter(
-                        rows ->
-                            chances.ofMatches(scan, scanOf(table, rows), found.first(), sharing))
-                    .map(rows -> query(found.among(rows), scan, DynamicFilterSql::ofMatches))
-                    .map(query -> new DynamicFilters.Matches(query, found.first())));
+        .flatMap(found ->
+            repeatable(found.rows(), scan)
+                .filter(
+                    rows -> chances.ofMatches(scan, scanOf(table, rows), found.first(), sharing))
+                .map(rows -> query(found.among(rows), scan, DynamicFilterSql::ofMatches))
+                .map(query -> new DynamicFilters.Matches(query, found.first())));
   }
 
   private static Relation.Scan scanOf(String table, Relation rows) {

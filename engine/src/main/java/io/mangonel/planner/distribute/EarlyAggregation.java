@@ -143,10 +143,9 @@ final class EarlyAggregation {
             .filter(split -> split.partials().stream().noneMatch(AggregateCall::exportState))
             .isPresent()
         && call.arguments().stream()
-            .allMatch(
-                argument ->
-                    Arithmetic.neverFails(argument)
-                        && (call.name().equals("count") || Arithmetic.isNarrow(argument.type())));
+            .allMatch(argument ->
+                Arithmetic.neverFails(argument)
+                    && (call.name().equals("count") || Arithmetic.isNarrow(argument.type())));
   }
 
   private static boolean isSimple(Join join) {
@@ -154,10 +153,9 @@ final class EarlyAggregation {
         && join.residual() == null
         && !join.conditions().isEmpty()
         && join.conditions().stream()
-            .allMatch(
-                condition ->
-                    condition.operator() == Expression.ComparisonOperator.EQUAL
-                        && Determinism.areStable(List.of(condition.left(), condition.right())));
+            .allMatch(condition ->
+                condition.operator() == Expression.ComparisonOperator.EQUAL
+                    && Determinism.areStable(List.of(condition.left(), condition.right())));
   }
 
   /** A projection is printed where its value is used, which would move ahead of the join, too. */
@@ -215,10 +213,9 @@ final class EarlyAggregation {
           && Columns.read(plainCalls(aggregate)).stream().allMatch(this::has)
           && (!isPadded()
               || plainCalls(aggregate).stream()
-                  .allMatch(
-                      call ->
-                          call.arguments().size() == 1
-                              && call.arguments().getFirst() instanceof Column));
+                  .allMatch(call ->
+                      call.arguments().size() == 1
+                          && call.arguments().getFirst() instanceof Column));
     }
 
     /** It pays if many rows become few before they are shuffled, guarded, or grouped by texts. */

@@ -230,9 +230,8 @@ final class EarlyValues {
     Map<Expression, Integer> both = left.passedOn();
     right
         .passedOn()
-        .forEach(
-            (value, place) ->
-                both.put(Columns.remap(value, column -> column + width), newWidth + place));
+        .forEach((value, place) ->
+            both.put(Columns.remap(value, column -> column + width), newWidth + place));
     List<DataType> types = new ArrayList<>(type.keepsLeft() ? left.relation.types() : List.of());
     types.addAll(
         type.keepsRight()
@@ -244,10 +243,9 @@ final class EarlyValues {
             right.relation,
             type,
             join.conditions().stream()
-                .map(
-                    each ->
-                        new JoinCondition(
-                            each.operator(), left.over(each.left()), right.over(each.right())))
+                .map(each ->
+                    new JoinCondition(
+                        each.operator(), left.over(each.left()), right.over(each.right())))
                 .toList(),
             join.correlated(),
             residual == null ? null : new Widened(join, both).over(residual),
@@ -283,11 +281,10 @@ final class EarlyValues {
   /** A DISTINCT aggregate must keep the arguments by which it is sorted. */
   private static boolean isCastOfSortKey(Expression value, Relation.Aggregate aggregate) {
     return aggregate.aggregates().stream()
-        .anyMatch(
-            call ->
-                call.distinct()
-                    && call.arguments().contains(value)
-                    && !call.argumentsAsSorted().contains(value));
+        .anyMatch(call ->
+            call.distinct()
+                && call.arguments().contains(value)
+                && !call.argumentsAsSorted().contains(value));
   }
 
   /** Other rules need a grouping to stand directly on its join. */
@@ -311,9 +308,8 @@ final class EarlyValues {
   }
 
   private static List<Expression> costly(Stream<Expression> keys) {
-    return keys.filter(
-            key ->
-                CallCost.of(key) > 0 && key.isStable() && !Barrier.isIn(key) && hasWideSource(key))
+    return keys.filter(key ->
+            CallCost.of(key) > 0 && key.isStable() && !Barrier.isIn(key) && hasWideSource(key))
         .distinct()
         .toList();
   }

@@ -64,17 +64,15 @@ record EndFirst(Relation statement, long rows) {
         CostModel.scan(table, scan) / Math.max(1, table.statistics().rows()) + CallCost.ofAll(top);
 
     return TableEnd.of(table, scan, name, top.limit() + top.offset())
-        .filter(
-            end ->
-                CostModel.paysToReadPartAlone(
-                    end.rows() * rowNs, end.allRows() * rowNs, request.slots()))
-        .map(
-            end ->
-                new Comparison(
-                    ComparisonOperator.GREATER_OR_EQUAL,
-                    key,
-                    constant(end.bound(), key.type()),
-                    BOOLEAN))
+        .filter(end ->
+            CostModel.paysToReadPartAlone(
+                end.rows() * rowNs, end.allRows() * rowNs, request.slots()))
+        .map(end ->
+            new Comparison(
+                ComparisonOperator.GREATER_OR_EQUAL,
+                key,
+                constant(end.bound(), key.type()),
+                BOOLEAN))
         .map(atEnd -> Inputs.underProjections(request.relation(), endFirst(top, scan, atEnd)))
         .map(statement -> new EndFirst(statement, top.limit()));
   }

@@ -314,12 +314,11 @@ final class Exchanges {
       }
       default ->
           readWhole(relation)
-              .map(
-                  producer -> {
-                    StageDraft both = producer.alsoRead(reading);
-                    drafts.set(both.id(), both);
-                    return new Relation.Input(both.name(reading), relation.types());
-                  });
+              .map(producer -> {
+                StageDraft both = producer.alsoRead(reading);
+                drafts.set(both.id(), both);
+                return new Relation.Input(both.name(reading), relation.types());
+              });
     };
   }
 

@@ -66,9 +66,8 @@ record ExtremesFirst(Function<IntSupplier, Relation> rows, double ns) {
 
   /** Returns a statement of one task with each such aggregate in that form. */
   static Relation in(Relation statement, DistributeRequest request) {
-    return statement.has(
-            operator ->
-                operator instanceof Aggregate totals && ScannedRows.onlyCountsAndExtremes(totals))
+    return statement.has(operator ->
+        operator instanceof Aggregate totals && ScannedRows.onlyCountsAndExtremes(totals))
         ? replaced(statement, request, new AtomicInteger(statement.lastCommonId())::incrementAndGet)
         : statement;
   }
@@ -114,16 +113,15 @@ record ExtremesFirst(Function<IntSupplier, Relation> rows, double ns) {
     var keys = new Scan(scan.table(), List.of(column), List.of(key.type()), List.of());
     boolean greatest = call.name().equals("max");
     return TableExtreme.of(table, column, greatest)
-        .map(
-            expected ->
-                new ExtremesFirst(
-                    commonIds ->
-                        atEndFirst(
-                            keys,
-                            call.name(),
-                            atEnd(keys, expected.value(), greatest),
-                            commonIds.getAsInt()),
-                    openNs + expected.share() * CostModel.scan(table.statistics().rows(), 1)));
+        .map(expected ->
+            new ExtremesFirst(
+                commonIds ->
+                    atEndFirst(
+                        keys,
+                        call.name(),
+                        atEnd(keys, expected.value(), greatest),
+                        commonIds.getAsInt()),
+                openNs + expected.share() * CostModel.scan(table.statistics().rows(), 1)));
   }
 
   /** The bounds of timestamps are whole seconds. */

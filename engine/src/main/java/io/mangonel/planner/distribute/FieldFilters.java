@@ -103,12 +103,11 @@ final class FieldFilters {
 
   private static boolean haveField(List<Expression> expressions) {
     return expressions.stream()
-        .anyMatch(
-            each ->
-                (each instanceof Expression.Call call
-                        && call.name().contains("_extract")
-                        && call.arguments().getFirst().type() instanceof DataType.Struct)
-                    || haveField(Columns.children(each)));
+        .anyMatch(each ->
+            (each instanceof Expression.Call call
+                    && call.name().contains("_extract")
+                    && call.arguments().getFirst().type() instanceof DataType.Struct)
+                || haveField(Columns.children(each)));
   }
 
   /** The filters and the bound of a top-N still reach the scan through an unnest. */

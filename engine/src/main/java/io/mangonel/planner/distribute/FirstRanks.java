@@ -127,17 +127,16 @@ record FirstRanks(Relation.Window window, long last) {
     WindowCall call = window.calls().getFirst();
     List<Expression.AggregateCall> firsts =
         picked.stream()
-            .map(
-                column ->
-                    new Expression.AggregateCall(
-                        "first",
-                        List.of(column),
-                        List.of(column.type()),
-                        false,
-                        null,
-                        call.orderBy(),
-                        false,
-                        column.type()))
+            .map(column ->
+                new Expression.AggregateCall(
+                    "first",
+                    List.of(column),
+                    List.of(column.type()),
+                    false,
+                    null,
+                    call.orderBy(),
+                    false,
+                    column.type()))
             .toList();
     List<Expression> grouped = Lists.concat(call.partitionBy(), picked);
     List<Expression> results = new ArrayList<>();

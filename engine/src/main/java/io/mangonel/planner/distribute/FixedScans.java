@@ -27,11 +27,10 @@ final class FixedScans {
 
   private static Set<Read> reads(Relation rows, DistributeRequest request) {
     return rows.scans().stream()
-        .filter(
-            scan -> {
-              TableSource source = request.tables().sources().get(scan.table());
-              return source != null && TextOptions.dependOnColumns(source);
-            })
+        .filter(scan -> {
+          TableSource source = request.tables().sources().get(scan.table());
+          return source != null && TextOptions.dependOnColumns(source);
+        })
         .map(scan -> new Read(scan.table(), scan.columns()))
         .collect(Collectors.toSet());
   }

@@ -68,10 +68,9 @@ final class IgnoredPadding {
       case Expression.Call call when isNull(call, padded) ->
           // Each kept row is in the true join, too.
           call.arguments().stream()
-              .allMatch(
-                  each ->
-                      (always && Columns.read(each).stream().noneMatch(padded::test))
-                          || isHarmless(each, padded, always));
+              .allMatch(each ->
+                  (always && Columns.read(each).stream().noneMatch(padded::test))
+                      || isHarmless(each, padded, always));
       case Expression.Cast cast when isNull(cast, padded) ->
           isHarmless(cast.operand(), padded, always);
       default -> Arithmetic.neverFails(value);

@@ -60,15 +60,14 @@ public record ImpliedDays(
         .flatMap(condition -> DayCondition.of(condition, offsetMax).stream())
         .forEach(each -> byTime.computeIfAbsent(each.time(), _ -> new ArrayList<>()).add(each));
     List<Expression> bounds = new ArrayList<>();
-    byTime.forEach(
-        (time, ofTime) -> {
-          NearTime near = Objects.requireNonNull(NearTime.onClock(time, offsetMax));
-          if (ofTime.stream().anyMatch(DayCondition::isComputed) && maySkip(scan, near.column())) {
-            for (KeySpan gap : gaps(tried(scan, near.column(), conditions), time.type(), ofTime)) {
-              outside(gap, time, near).ifPresent(bounds::add);
-            }
-          }
-        });
+    byTime.forEach((time, ofTime) -> {
+      NearTime near = Objects.requireNonNull(NearTime.onClock(time, offsetMax));
+      if (ofTime.stream().anyMatch(DayCondition::isComputed) && maySkip(scan, near.column())) {
+        for (KeySpan gap : gaps(tried(scan, near.column(), conditions), time.type(), ofTime)) {
+          outside(gap, time, near).ifPresent(bounds::add);
+        }
+      }
+    });
     return bounds;
   }
 
@@ -111,15 +110,16 @@ public record ImpliedDays(
     // A zone's day may have no midnight.
     String noon = NearTime.isDate(type) ? "" : " + INTERVAL 12 HOUR";
     return """
-      WITH tried AS (SELECT n, coalesce(%s, false) AS kept
-        FROM (SELECT n, CAST(DATE '1970-01-01' + CAST(n AS INTEGER)%s AS %s) AS c0
-          FROM (FROM generate_series(%s, %s) UNION ALL SELECT NULL) AS days(n)))
-      SELECT coalesce(string_agg(first || ' ' || last, ' ' ORDER BY first ASC), '')
-      FROM (SELECT min(n) AS first, max(n) AS last
-        FROM (SELECT n, n - row_number() OVER (ORDER BY n ASC) AS gap
-          FROM tried WHERE NOT kept AND n IS NOT NULL)
-        GROUP BY gap)
-      WHERE NOT EXISTS (FROM tried WHERE kept AND n IS NULL)"""
+    WITH tried AS (SELECT n, coalesce(%s, false) AS kept
+      FROM (SELECT n, CAST(DATE '1970-01-01' + CAST(n AS INTEGER)%s AS %s) AS c0
+        FROM (FROM generate_series(%s, %s) UNION ALL SELECT NULL) AS days(n)))
+    SELECT coalesce(string_agg(first || ' ' || last, ' ' ORDER BY first ASC), '')
+    FROM (SELECT min(n) AS first, max(n) AS last
+      FROM (SELECT n, n - row_number() OVER (ORDER BY n ASC) AS gap
+        FROM tried WHERE NOT kept AND n IS NOT NULL)
+      GROUP BY gap)
+    WHERE NOT EXISTS (FROM tried WHERE kept AND n IS NULL)\
+    """
         .formatted(condition, noon, type.sql(), tried.smallest(), tried.largest());
   }
 

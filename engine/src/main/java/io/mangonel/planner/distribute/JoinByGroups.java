@@ -43,9 +43,8 @@ record JoinByGroups(Join join, Located left, Located right, List<Expression> key
         .map(key -> new JoinByGroups(join, left, right, key))
         .filter(way -> groups.savedNs(way.distribution()) > 0)
         .findFirst()
-        .filter(
-            way ->
-                hottestShare(way.key.getFirst(), smaller, exchanges) * tasks <= UNEVEN_SHARE_MAX);
+        .filter(way ->
+            hottestShare(way.key.getFirst(), smaller, exchanges) * tasks <= UNEVEN_SHARE_MAX);
   }
 
   private static double hottestShare(Expression key, Located rows, Exchanges exchanges) {

@@ -294,24 +294,22 @@ final class JoinDistribution {
               JoinedRows.distribution(join, left.distribution(), right.distribution()),
               () -> new Sides(left, right)));
     }
-    leftAligned.ifPresent(
-        as ->
-            candidates.add(
-                new Candidate(
-                    true,
-                    build + cost.hash(right.estimate()),
-                    List.of(right),
-                    JoinedRows.distribution(join, left.distribution(), as.of(rightKeys)),
-                    () -> new Sides(left, as.align(exchanges, right, rightKeys)))));
-    rightAligned.ifPresent(
-        as ->
-            candidates.add(
-                new Candidate(
-                    true,
-                    build + cost.hash(left.estimate()),
-                    List.of(left),
-                    JoinedRows.distribution(join, as.of(leftKeys), right.distribution()),
-                    () -> new Sides(as.align(exchanges, left, leftKeys), right))));
+    leftAligned.ifPresent(as ->
+        candidates.add(
+            new Candidate(
+                true,
+                build + cost.hash(right.estimate()),
+                List.of(right),
+                JoinedRows.distribution(join, left.distribution(), as.of(rightKeys)),
+                () -> new Sides(left, as.align(exchanges, right, rightKeys)))));
+    rightAligned.ifPresent(as ->
+        candidates.add(
+            new Candidate(
+                true,
+                build + cost.hash(left.estimate()),
+                List.of(left),
+                JoinedRows.distribution(join, as.of(leftKeys), right.distribution()),
+                () -> new Sides(as.align(exchanges, left, leftKeys), right))));
     var hash = new PartitionFunction.HashOfKeys();
     candidates.add(
         new Candidate(
@@ -364,12 +362,11 @@ final class JoinDistribution {
     return InSubquery.of(join)
         .filter(_ -> mode != JoinMode.HASH && right.isPartitioned() && exchanges.knowsValues())
         .filter(_ -> cost.paysToFindPartners(left.estimate(), right.estimate(), partners))
-        .map(
-            in -> {
-              Located few = exchanges.broadcast(left);
-              Located found = exchanges.gather(in.reducedTo(few, right, partners));
-              return joined(join, new Sides(exchanges.gather(few), found));
-            });
+        .map(in -> {
+          Located few = exchanges.broadcast(left);
+          Located found = exchanges.gather(in.reducedTo(few, right, partners));
+          return joined(join, new Sides(exchanges.gather(few), found));
+        });
   }
 
   /**

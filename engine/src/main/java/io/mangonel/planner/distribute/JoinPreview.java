@@ -84,14 +84,13 @@ final class JoinPreview {
   }
 
   private static boolean pads(Relation rows, Relation.Scan large) {
-    return rows.has(
-        each ->
-            each instanceof Join join
-                && switch (join.joinType()) {
-                  case LEFT -> join.right().scans().contains(large);
-                  case RIGHT -> join.left().scans().contains(large);
-                  case JoinType other -> other == JoinType.FULL && join.scans().contains(large);
-                });
+    return rows.has(each ->
+        each instanceof Join join
+            && switch (join.joinType()) {
+              case LEFT -> join.right().scans().contains(large);
+              case RIGHT -> join.left().scans().contains(large);
+              case JoinType other -> other == JoinType.FULL && join.scans().contains(large);
+            });
   }
 
   private static Relation asInner(Relation original) {

@@ -87,16 +87,15 @@ final class LimitedJoins {
     return Stream.of(JoinType.LEFT, JoinType.RIGHT)
         .filter(type -> surelyHas(type == JoinType.LEFT ? full.left() : full.right(), needed))
         .findFirst()
-        .map(
-            type ->
-                new Join(
-                    full.left(),
-                    full.right(),
-                    type,
-                    full.conditions(),
-                    full.correlated(),
-                    full.residual(),
-                    full.types()));
+        .map(type ->
+            new Join(
+                full.left(),
+                full.right(),
+                type,
+                full.conditions(),
+                full.correlated(),
+                full.residual(),
+                full.types()));
   }
 
   private boolean surelyHas(Relation side, long rows) {
@@ -113,10 +112,9 @@ final class LimitedJoins {
 
   private Relation first(Relation kept, List<SortKey> order, long needed) {
     return belowJoins(kept, order, needed)
-        .orElseGet(
-            () ->
-                order.isEmpty()
-                    ? new Relation.Limit(kept, Long.toString(needed), null)
-                    : new Relation.TopN(kept, NanKeys.safe(order), needed, 0));
+        .orElseGet(() ->
+            order.isEmpty()
+                ? new Relation.Limit(kept, Long.toString(needed), null)
+                : new Relation.TopN(kept, NanKeys.safe(order), needed, 0));
   }
 }

@@ -53,11 +53,10 @@ final class LimitedWindows {
               .map(fewer -> new Relation.Project(fewer, outputs));
       case Relation.Window window ->
           orderOfInput(window, order)
-              .map(
-                  keys ->
-                      new Relation.Window(
-                          new Relation.TopN(window.input(), NanKeys.safe(keys), needed, 0),
-                          window.calls()));
+              .map(keys ->
+                  new Relation.Window(
+                      new Relation.TopN(window.input(), NanKeys.safe(keys), needed, 0),
+                      window.calls()));
       case Relation _ -> Optional.empty();
     };
   }

@@ -37,7 +37,8 @@ final class LongIntervals {
     return """
     CASE WHEN system.main.abs(%2$s) > %3$s \
     THEN %1$s - system.main.to_hours(%2$s // 24 * 24) + system.main.to_days(%2$s // 24) \
-    ELSE %1$s END"""
+    ELSE %1$s END\
+    """
         .formatted(column, "system.main.hour(" + column + ")", HOURS_MAX);
   }
 

@@ -180,12 +180,11 @@ record LongScans(DistributeRequest request, Distributed cut, StageWidths widths)
   private double rebuiltNs(Step step) {
     return step.operator.inputs().stream()
         .filter(side -> !readsPart(side) && !side.scans().isEmpty())
-        .mapToDouble(
-            side ->
-                cut.exchanges()
-                    .located(side)
-                    .map(rows -> CostModel.takeAll(rows.estimate()))
-                    .orElse(Double.POSITIVE_INFINITY))
+        .mapToDouble(side ->
+            cut.exchanges()
+                .located(side)
+                .map(rows -> CostModel.takeAll(rows.estimate()))
+                .orElse(Double.POSITIVE_INFINITY))
         .sum();
   }
 

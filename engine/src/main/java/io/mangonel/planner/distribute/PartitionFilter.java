@@ -40,11 +40,10 @@ public final class PartitionFilter {
         scans.add(
             Stream.concat(above.stream(), scan.filters().stream())
                 .filter(condition -> Determinism.isStable(condition) && !Barrier.isIn(condition))
-                .filter(
-                    condition ->
-                        Columns.read(condition).stream()
-                            .map(names::apply)
-                            .allMatch(table.partitions()::contains))
+                .filter(condition ->
+                    Columns.read(condition).stream()
+                        .map(names::apply)
+                        .allMatch(table.partitions()::contains))
                 .map(condition -> "(" + printer.print(condition) + ")")
                 .collect(Collectors.joining(" AND ")));
       }

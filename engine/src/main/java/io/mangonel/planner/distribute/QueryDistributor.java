@@ -37,14 +37,12 @@ public final class QueryDistributor {
           TablePage.of(request)
               .filter(page -> page.suitsOneOf(tasksMax))
               .map(page -> ofPage(request, page))
-              .or(
-                  () ->
-                      EndFirst.of(request)
-                          .map(end -> ofSmallTask(request, end.statement(), (double) end.rows())))
-              .or(
-                  () ->
-                      ExtremesFirst.of(request.relation().unprojected(), request)
-                          .map(_ -> ofSmallTask(request, request.relation(), 1)));
+              .or(() ->
+                  EndFirst.of(request)
+                      .map(end -> ofSmallTask(request, end.statement(), (double) end.rows())))
+              .or(() ->
+                  ExtremesFirst.of(request.relation().unprojected(), request)
+                      .map(_ -> ofSmallTask(request, request.relation(), 1)));
       if (ofPart.isPresent()) {
         return new DistributeOutcome.Stages(ofPart.get());
       }
@@ -138,10 +136,9 @@ public final class QueryDistributor {
     }
     try {
       return Optional.of(cut(request, tasks))
-          .filter(
-              cut ->
-                  cut.answer().distribution() instanceof Distribution.Ordered
-                      || (works && cut.time().isWorthStages(request.oneStageBelowMs(), longTexts)))
+          .filter(cut ->
+              cut.answer().distribution() instanceof Distribution.Ordered
+                  || (works && cut.time().isWorthStages(request.oneStageBelowMs(), longTexts)))
           .filter(cut -> !joinsQuickerAlone(request, scans, cut))
           .map(cut -> stages(request, TaskRounds.insteadOf(request, cut).orElse(cut)));
     } catch (Undistributable onlyInOneStage) {
@@ -405,10 +402,9 @@ public final class QueryDistributor {
       Distributed best, Optional<DistributeRequest> rewritten) {
     return rewritten
         .map(request -> cutByKeys(request, best.tasks()))
-        .filter(
-            cut ->
-                CostModel.paysForOneMoreJoin(cut.work().ns(), best.work().ns(), 0)
-                    || cut.paysBeside(best, 0))
+        .filter(cut ->
+            CostModel.paysForOneMoreJoin(cut.work().ns(), best.work().ns(), 0)
+                || cut.paysBeside(best, 0))
         .map(cut -> cut.insteadOf(best))
         .orElse(best);
   }

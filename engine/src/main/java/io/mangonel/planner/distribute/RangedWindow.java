@@ -85,10 +85,9 @@ final class RangedWindow {
     List<WindowSplit> splits =
         calls.stream()
             .map(call -> isTotal(call) ? call.over(ordered.orderBy(), WindowFrame.ALL) : call)
-            .filter(
-                call ->
-                    call.partitionBy().equals(ordered.partitionBy())
-                        && call.orderBy().equals(ordered.orderBy()))
+            .filter(call ->
+                call.partitionBy().equals(ordered.partitionBy())
+                    && call.orderBy().equals(ordered.orderBy()))
             .flatMap(call -> WindowSplit.of(call).stream())
             .toList();
     return Optional.of(new RangedWindow(input, ordered, splits))
@@ -113,10 +112,9 @@ final class RangedWindow {
   List<SortKey> keys() {
     return Stream.concat(
             partitionBy().stream().map(RangedWindow::ascending), rowNumber.orderBy().stream())
-        .takeWhile(
-            key ->
-                SortRanges.isPlain(key.expression().type())
-                    && !Columns.read(key.expression()).isEmpty())
+        .takeWhile(key ->
+            SortRanges.isPlain(key.expression().type())
+                && !Columns.read(key.expression()).isEmpty())
         .toList();
   }
 

@@ -99,9 +99,8 @@ final class ScannedWindows {
           case Relation.Filter filter ->
               fromFirst(filter)
                   .flatMap(ranks -> picked(ranks).or(() -> overCandidates(ranks)))
-                  .map(
-                      window ->
-                          Inputs.replaced(filter, rows -> Inputs.underProjections(rows, window)));
+                  .map(window ->
+                      Inputs.replaced(filter, rows -> Inputs.underProjections(rows, window)));
           case Relation.Distinct distinct ->
               ofWideRows(distinct)
                   .flatMap(first -> candidates(first, distinct.input()))
@@ -145,18 +144,15 @@ final class ScannedWindows {
       return Optional.empty();
     }
     return WindowTotals.of(window)
-        .flatMap(
-            all ->
-                readings.of(
-                    window.input(),
-                    keys,
-                    rows -> {
-                      var totals =
-                          Relation.Aggregate.plain(
-                              rows, keys, all.totals().getFirst().aggregates());
-                      return new Relation.Project(
-                          WindowTotals.join(rows, keys, totals), all.results());
-                    }));
+        .flatMap(all ->
+            readings.of(
+                window.input(),
+                keys,
+                rows -> {
+                  var totals =
+                      Relation.Aggregate.plain(rows, keys, all.totals().getFirst().aggregates());
+                  return new Relation.Project(WindowTotals.join(rows, keys, totals), all.results());
+                }));
   }
 
   /** Returns the window over fewer rows, among which are all that get the first ranks. */

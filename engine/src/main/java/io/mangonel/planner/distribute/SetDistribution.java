@@ -106,10 +106,9 @@ final class SetDistribution {
     Located shared = exchanges.share(few);
     List<Relation.JoinCondition> equal =
         Columns.all(operation.types()).stream()
-            .map(
-                column ->
-                    new Relation.JoinCondition(
-                        Expression.ComparisonOperator.NOT_DISTINCT, column, column))
+            .map(column ->
+                new Relation.JoinCondition(
+                    Expression.ComparisonOperator.NOT_DISTINCT, column, column))
             .toList();
     var partners =
         new Relation.Join(

@@ -184,10 +184,9 @@ final class SharedScans {
       if (place.relation instanceof Join join && join.joinType() == JoinType.INNER) {
         int leftWidth = join.left().types().size();
         join.conditions().stream()
-            .filter(
-                condition ->
-                    isColumn(condition.left(), place.column)
-                        || isColumn(condition.right(), place.column - leftWidth))
+            .filter(condition ->
+                isColumn(condition.left(), place.column)
+                    || isColumn(condition.right(), place.column - leftWidth))
             .flatMap(condition -> matches(join, condition))
             .forEach(passed::add);
       }
@@ -207,20 +206,19 @@ final class SharedScans {
       return Stream.empty();
     }
     return filteredSides(join.joinType())
-        .flatMap(
-            isLeft -> {
-              Place side =
-                  isLeft
-                      ? new Place(join.left(), left.index())
-                      : new Place(join.right(), right.index());
-              Place key = side.path().getLast();
-              return key.relation instanceof Scan scan
-                      && scan.columns().stream().allMatch(Objects::nonNull)
-                      && scan.filters().stream().allMatch(Expression::isStable)
-                  ? Stream.of(
-                      new Match(join, isLeft, scan, key.column, (isLeft ? right : left).index()))
-                  : Stream.empty();
-            });
+        .flatMap(isLeft -> {
+          Place side =
+              isLeft
+                  ? new Place(join.left(), left.index())
+                  : new Place(join.right(), right.index());
+          Place key = side.path().getLast();
+          return key.relation instanceof Scan scan
+                  && scan.columns().stream().allMatch(Objects::nonNull)
+                  && scan.filters().stream().allMatch(Expression::isStable)
+              ? Stream.of(
+                  new Match(join, isLeft, scan, key.column, (isLeft ? right : left).index()))
+              : Stream.empty();
+        });
   }
 
   /** Returns true for the left side, and false for the right. */
@@ -293,10 +291,8 @@ final class SharedScans {
     return new Project(
         own.isEmpty() ? rows : new Filter(rows, own),
         IntStream.range(0, scan.columns().size())
-            .<Expression>mapToObj(
-                i ->
-                    new Column(
-                        shared.columns().indexOf(scan.columns().get(i)), scan.types().get(i)))
+            .<Expression>mapToObj(i ->
+                new Column(shared.columns().indexOf(scan.columns().get(i)), scan.types().get(i)))
             .toList());
   }
 

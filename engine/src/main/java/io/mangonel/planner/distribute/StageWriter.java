@@ -150,24 +150,22 @@ final class StageWriter {
     SortedMap<String, SortedSet<String>> scanned = new TreeMap<>();
     collect(rows.relation(), scanned);
     Supplier<DynamicFilterWriter> filters =
-        Suppliers.memoize(
-            () ->
-                new DynamicFilterWriter(
-                    request,
-                    rows.relation(),
-                    stageTasks,
-                    drafts,
-                    names,
-                    part -> SqlPrinter.print(names.renamed(aroundFaults(part)))));
+        Suppliers.memoize(() ->
+            new DynamicFilterWriter(
+                request,
+                rows.relation(),
+                stageTasks,
+                drafts,
+                names,
+                part -> SqlPrinter.print(names.renamed(aroundFaults(part)))));
     List<StageInput> inputs = new ArrayList<>();
-    scanned.forEach(
-        (table, columns) -> {
-          StageInput.Scan scan = scan(table, columns, stageTasks, divided);
-          if (source(table).division().isPresent()) {
-            scan = TextRanges.of(scan, source(table), ScanDemands.of(rows.relation(), table));
-          }
-          inputs.add(demanded(scan, table, rows.relation(), stageTasks, filters));
-        });
+    scanned.forEach((table, columns) -> {
+      StageInput.Scan scan = scan(table, columns, stageTasks, divided);
+      if (source(table).division().isPresent()) {
+        scan = TextRanges.of(scan, source(table), ScanDemands.of(rows.relation(), table));
+      }
+      inputs.add(demanded(scan, table, rows.relation(), stageTasks, filters));
+    });
     for (ReadOutput read : ReadOutput.in(rows.relation(), drafts)) {
       inputs.add(exchange(read.producer(), read.reading(), stageTasks));
     }

@@ -138,9 +138,8 @@ record TotalWork(double ns, double spillNs, Trust trust) {
       return EnumSet.of(Relation.JoinType.INNER, Relation.JoinType.LEFT, Relation.JoinType.RIGHT)
               .contains(join.joinType())
           && both.stream()
-              .anyMatch(
-                  other ->
-                      other.divided() && CostModel.isReduced(side.estimate(), other.estimate()));
+              .anyMatch(other ->
+                  other.divided() && CostModel.isReduced(side.estimate(), other.estimate()));
     }
 
     /** Returns the memory that these rows take in one task. */

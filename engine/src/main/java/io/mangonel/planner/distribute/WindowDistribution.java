@@ -63,10 +63,9 @@ final class WindowDistribution {
     return totals(window.calls(), input)
         .map(totals -> withTotals(totals, input, UnaryOperator.identity()))
         .or(() -> unordered ? byRanges(window.calls(), input) : Optional.empty())
-        .or(
-            () ->
-                steps(window.calls(), input, unordered)
-                    .map(steps -> inSteps(window, steps, input, unordered)))
+        .or(() ->
+            steps(window.calls(), input, unordered)
+                .map(steps -> inSteps(window, steps, input, unordered)))
         .orElseGet(() -> partitioned(window, input));
   }
 
@@ -172,9 +171,8 @@ final class WindowDistribution {
         && (exchanges.areScannedCheaply(input) || !aggregates.dividesEvenly(common, input))
         && window.totals().stream()
             .map(totals -> cardinality.aggregate(totals.groups(), 0, input.estimate()))
-            .allMatch(
-                totals ->
-                    CostModel.isSmall(totals) && CostModel.isReduced(input.estimate(), totals));
+            .allMatch(totals ->
+                CostModel.isSmall(totals) && CostModel.isReduced(input.estimate(), totals));
   }
 
   private Located withTotals(WindowTotals window, Located input, UnaryOperator<Located> picked) {

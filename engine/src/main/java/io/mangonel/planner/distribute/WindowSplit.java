@@ -122,9 +122,8 @@ record WindowSplit(List<Piece> pieces, Expression formula) {
       case "ntile" ->
           Formulas.integer(call.arguments().getFirst()).stream()
               .filter(tiles -> tiles > 0)
-              .mapToObj(
-                  tiles ->
-                      new WindowSplit(List.of(position, size), tile(previous(first), rows, tiles)))
+              .mapToObj(tiles ->
+                  new WindowSplit(List.of(position, size), tile(previous(first), rows, tiles)))
               .findAny();
       case "lag", "lead" -> {
         OptionalLong offset = EarlyStops.offset(call);

@@ -103,12 +103,11 @@ record WindowTotals(Relation.Window window, List<Aggregate> totals) {
       Relation rows, Relation.JoinType type, List<Expression> keys, Relation totals) {
     List<Relation.JoinCondition> conditions =
         IntStream.range(0, keys.size())
-            .mapToObj(
-                key ->
-                    new Relation.JoinCondition(
-                        Expression.ComparisonOperator.NOT_DISTINCT,
-                        keys.get(key),
-                        new Column(key, totals.types().get(key))))
+            .mapToObj(key ->
+                new Relation.JoinCondition(
+                    Expression.ComparisonOperator.NOT_DISTINCT,
+                    keys.get(key),
+                    new Column(key, totals.types().get(key))))
             .toList();
     return new Relation.Join(
         rows, totals, type, conditions, 0, null, Lists.concat(rows.types(), totals.types()));

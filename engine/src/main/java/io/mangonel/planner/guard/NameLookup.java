@@ -48,9 +48,8 @@ record NameLookup(Definitions definitions, String schema, boolean shared) {
 
   private static Optional<Definition> inSchema(List<Definition> named, String schema) {
     return named.stream()
-        .filter(
-            each ->
-                !each.temporary() && TextUses.folded(each.schema()).equals(TextUses.folded(schema)))
+        .filter(each ->
+            !each.temporary() && TextUses.folded(each.schema()).equals(TextUses.folded(schema)))
         .findAny();
   }
 

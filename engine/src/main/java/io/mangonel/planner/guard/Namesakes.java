@@ -37,9 +37,8 @@ final class Namesakes {
           && created.stream()
               .anyMatch(each -> each.temporary() && each.kind() == DefinitionKind.VIEW)
           && created.stream()
-              .anyMatch(
-                  each ->
-                      each.isNamed(meant.kind(), Definition.MAIN, meant.name()) && !isMeant(each));
+              .anyMatch(each ->
+                  each.isNamed(meant.kind(), Definition.MAIN, meant.name()) && !isMeant(each));
     }
 
     boolean isAmbiguousAmong(Definitions definitions) {

@@ -106,11 +106,10 @@ final class ReadCheck {
       permitted =
           permitted.and(
               session.definitions().stream()
-                  .filter(
-                      each ->
-                          each.kind() == DefinitionKind.VIEW
-                              && !each.temporary()
-                              && !reached.views.containsKey(each))
+                  .filter(each ->
+                      each.kind() == DefinitionKind.VIEW
+                          && !each.temporary()
+                          && !reached.views.containsKey(each))
                   .toList());
     }
     return new Permit(
@@ -531,9 +530,8 @@ final class ReadCheck {
             .filter(ReadCheck::isFile)
             .map(List::getFirst),
         uses.calls.stream()
-            .filter(
-                call ->
-                    AllowedFunctions.readsFiles(call.name()) && !FileFormats.isOfTable(call.name()))
+            .filter(call ->
+                AllowedFunctions.readsFiles(call.name()) && !FileFormats.isOfTable(call.name()))
             .flatMap(call -> Objects.requireNonNullElse(call.texts(), List.<String>of()).stream()));
   }
 }

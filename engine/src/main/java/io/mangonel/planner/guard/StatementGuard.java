@@ -75,11 +75,9 @@ public final class StatementGuard {
   public StatementGuard(StatementBinder binder) {
     this.binder = binder;
     this.ownFunctions =
-        Suppliers.memoize(
-            () ->
-                Set.copyOf(
-                    binder.ask(
-                        "SELECT lower(function_name) FROM duckdb_functions() WHERE internal")));
+        Suppliers.memoize(() ->
+            Set.copyOf(
+                binder.ask("SELECT lower(function_name) FROM duckdb_functions() WHERE internal")));
   }
 
   /**

@@ -220,10 +220,9 @@ final class TextUses {
     function.findValues("column_names").forEach(names -> mentions.add(strings(names)));
     function
         .findValuesAsText("text")
-        .forEach(
-            text ->
-                mentions.add(
-                    Tokens.of(text).stream().filter(Token::isName).map(Token::value).toList()));
+        .forEach(text ->
+            mentions.add(
+                Tokens.of(text).stream().filter(Token::isName).map(Token::value).toList()));
     mentions.removeIf(List::isEmpty);
     calls.add(
         new Call(

@@ -60,11 +60,10 @@ final class UserMacros {
               "(role_name, how) AS %s, (user_name, role_name, how) AS user_name = %s AND %1$s"
                   .formatted(member, self)));
     }
-    macros.removeIf(
-        macro ->
-            new NameLookup(others, Definition.MAIN, true)
-                .find(List.of(macro.name()), macro.kind())
-                .isPresent());
+    macros.removeIf(macro ->
+        new NameLookup(others, Definition.MAIN, true)
+            .find(List.of(macro.name()), macro.kind())
+            .isPresent());
     return others.and(macros);
   }
 

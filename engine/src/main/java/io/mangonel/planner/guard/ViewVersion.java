@@ -62,10 +62,9 @@ final class ViewVersion {
     if (!restriction.masks().isEmpty()) {
       sql.append(
           restriction.masks().entrySet().stream()
-              .map(
-                  mask ->
-                      "cast_to_type((%s), %2$s) AS %2$s"
-                          .formatted(mask.getValue(), Sql.identifier(mask.getKey())))
+              .map(mask ->
+                  "cast_to_type((%s), %2$s) AS %2$s"
+                      .formatted(mask.getValue(), Sql.identifier(mask.getKey())))
               .collect(Collectors.joining(", ", " REPLACE (", ")")));
     }
     sql.append(" FROM ").append(table);
@@ -96,21 +95,20 @@ final class ViewVersion {
   /** Returns the definition that the binder gets, once all versions have their names. */
   Definition definition() {
     var edits = new TextEdits(query);
-    reads.forEach(
-        (table, version) -> {
-          if (!version.name.equals(version.view.name())) {
-            List<Token> rest = Tokens.of(query.substring(table.start()));
-            // An alias may stand in front, with a colon.
-            int first = rest.size() > 2 && rest.get(1).isSymbol(':') ? 2 : 0;
-            edits.replace(
-                table.start() + rest.get(first).start(),
-                table.start() + rest.get(first + 2 * (table.path().size() - 1)).end(),
-                Sql.identifier(version.view.schema())
-                    + "."
-                    + Sql.identifier(version.name)
-                    + (table.alias() ? "" : " AS " + Sql.identifier(table.path().getLast())));
-          }
-        });
+    reads.forEach((table, version) -> {
+      if (!version.name.equals(version.view.name())) {
+        List<Token> rest = Tokens.of(query.substring(table.start()));
+        // An alias may stand in front, with a colon.
+        int first = rest.size() > 2 && rest.get(1).isSymbol(':') ? 2 : 0;
+        edits.replace(
+            table.start() + rest.get(first).start(),
+            table.start() + rest.get(first + 2 * (table.path().size() - 1)).end(),
+            Sql.identifier(version.view.schema())
+                + "."
+                + Sql.identifier(version.name)
+                + (table.alias() ? "" : " AS " + Sql.identifier(table.path().getLast())));
+      }
+    });
     String rows = secure ? Barrier.over(edits.edited()) : edits.edited();
     String sql = "CREATE VIEW " + Sql.identifier(name) + columns + " AS " + rows;
     var made = new Definition(DefinitionKind.VIEW, view.schema(), name, sql, view.temporary());

@@ -74,24 +74,21 @@ public final class VisibleCatalog {
     Outlines outlines =
         known
             .get(access.asker())
-            .filter(
-                last ->
-                    last.rights == access.rights()
-                        && last.settings.equals(settings)
-                        && System.nanoTime() - last.sinceNs < KEPT_NS)
-            .orElseGet(
-                () ->
-                    new Outlines(
-                        access.rights(), settings, System.nanoTime(), new ConcurrentHashMap<>()));
+            .filter(last ->
+                last.rights == access.rights()
+                    && last.settings.equals(settings)
+                    && System.nanoTime() - last.sinceNs < KEPT_NS)
+            .orElseGet(() ->
+                new Outlines(
+                    access.rights(), settings, System.nanoTime(), new ConcurrentHashMap<>()));
     known.put(access.asker(), outlines);
     var visible = new ArrayList<>(of(all, user));
-    visible.replaceAll(
-        each ->
-            each.kind() != DefinitionKind.VIEW
-                ? each
-                : each.temporary()
-                    ? outline(each, user, bind)
-                    : outlines.ofViews.computeIfAbsent(each, _ -> outline(each, user, bind)));
+    visible.replaceAll(each ->
+        each.kind() != DefinitionKind.VIEW
+            ? each
+            : each.temporary()
+                ? outline(each, user, bind)
+                : outlines.ofViews.computeIfAbsent(each, _ -> outline(each, user, bind)));
     outlines.ofViews.values().removeIf(view -> view.createSql().endsWith(BROKEN));
     return visible;
   }
@@ -109,9 +106,8 @@ public final class VisibleCatalog {
                 + name)) {
           case Binding.Bound bound ->
               bound.columns().stream()
-                      .map(
-                          column ->
-                              "NULL::" + column.type() + " AS " + Sql.identifier(column.name()))
+                      .map(column ->
+                          "NULL::" + column.type() + " AS " + Sql.identifier(column.name()))
                       .collect(Collectors.joining(", "))
                   + " WHERE error("
                   + Sql.literal(

@@ -108,10 +108,8 @@ final class AvroManifests {
                   type.getNamespace(),
                   false,
                   type.getFields().stream()
-                      .map(
-                          field ->
-                              new Schema.Field(
-                                  field, wanted(field.schema(), field.name(), ofDeletes)))
+                      .map(field ->
+                          new Schema.Field(field, wanted(field.schema(), field.name(), ofDeletes)))
                       .toList()),
               type);
       case UNION ->

@@ -62,17 +62,16 @@ record IcebergFilters(TableMetadata metadata) {
     for (Schema schema : metadata.schemas()) {
       Set<Integer> nested = TypeUtil.indexParents(schema.asStruct()).keySet();
       TypeUtil.indexById(schema.asStruct())
-          .forEach(
-              (id, field) -> {
-                Types.NestedField other = first.computeIfAbsent(id, _ -> field);
-                if (field.type().typeId() == Type.TypeID.UUID
-                    || field.isRequired() != other.isRequired()
-                    || (field.isRequired() && nested.contains(id))
-                    || mayHaveBeenDate(field.type())
-                    || isDate(field) != isDate(other)) {
-                  misjudged.add(id);
-                }
-              });
+          .forEach((id, field) -> {
+            Types.NestedField other = first.computeIfAbsent(id, _ -> field);
+            if (field.type().typeId() == Type.TypeID.UUID
+                || field.isRequired() != other.isRequired()
+                || (field.isRequired() && nested.contains(id))
+                || mayHaveBeenDate(field.type())
+                || isDate(field) != isDate(other)) {
+              misjudged.add(id);
+            }
+          });
     }
     return misjudged;
   }

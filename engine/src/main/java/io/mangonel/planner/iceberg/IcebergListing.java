@@ -263,10 +263,9 @@ final class IcebergListing {
         newestWith(id)
             .filter(
                 each -> each.findType(id).isPrimitiveType() && each.accessorForField(id) != null)
-            .orElseThrow(
-                () ->
-                    TableException.unsupported(
-                        title, "equality deletes by the unknown or nested field " + id));
+            .orElseThrow(() ->
+                TableException.unsupported(
+                    title, "equality deletes by the unknown or nested field " + id));
     return fields.field(TypeUtil.select(schema, Set.of(id)).columns().getFirst());
   }
 
@@ -284,11 +283,10 @@ final class IcebergListing {
     special.values().removeIf(TableRead.Rules.NONE::equals);
     List<TableRead.DeletedKeys> byKey =
         keys.entrySet().stream()
-            .map(
-                set ->
-                    new TableRead.DeletedKeys(
-                        set.getKey().stream().map(this::key).toList(),
-                        List.copyOf(set.getValue().values())))
+            .map(set ->
+                new TableRead.DeletedKeys(
+                    set.getKey().stream().map(this::key).toList(),
+                    List.copyOf(set.getValue().values())))
             .toList();
     return new TableSnapshot.Listing(
         listed,

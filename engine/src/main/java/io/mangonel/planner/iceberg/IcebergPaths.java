@@ -50,14 +50,13 @@ public final class IcebergPaths {
     }
     StoredObject file =
         (isMetadata(path) ? storage.find(path) : find(storage, version))
-            .orElseThrow(
-                () ->
-                    new TableException(
-                        "there is no Iceberg table"
-                            + (version.isEmpty() ? "" : " of version " + version)
-                            + " at '"
-                            + path
-                            + "'"));
+            .orElseThrow(() ->
+                new TableException(
+                    "there is no Iceberg table"
+                        + (version.isEmpty() ? "" : " of version " + version)
+                        + " at '"
+                        + path
+                        + "'"));
     TableMetadata metadata =
         parsed
             .get(storage.root())

@@ -39,9 +39,9 @@ final class IcebergReports {
           .add(snapshot.operation());
     }
     return """
-        SELECT r[1]::UBIGINT AS sequence_number, r[2]::UBIGINT AS snapshot_id,
-          r[3]::TIMESTAMP AS timestamp_ms, r[4] AS manifest_list, r[5] AS operation
-        """
+    SELECT r[1]::UBIGINT AS sequence_number, r[2]::UBIGINT AS snapshot_id,
+      r[3]::TIMESTAMP AS timestamp_ms, r[4] AS manifest_list, r[5] AS operation
+    """
         + from(rows);
   }
 
@@ -73,10 +73,10 @@ final class IcebergReports {
       }
     }
     return """
-        SELECT r[1] AS manifest_path, r[2]::BIGINT AS manifest_sequence_number, r[3] AS manifest_content,
-          r[4] AS status, r[5] AS content, r[6] AS file_path, r[7] AS file_format,
-          r[8]::BIGINT AS record_count
-        """
+    SELECT r[1] AS manifest_path, r[2]::BIGINT AS manifest_sequence_number, r[3] AS manifest_content,
+      r[4] AS status, r[5] AS content, r[6] AS file_path, r[7] AS file_format,
+      r[8]::BIGINT AS record_count
+    """
         + from(rows);
   }
 

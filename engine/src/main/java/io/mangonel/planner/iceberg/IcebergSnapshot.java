@@ -90,10 +90,9 @@ public final class IcebergSnapshot implements TableSnapshot {
     return (double)
         manifests().stream()
             .filter(manifest -> manifest.content() == ManifestContent.DATA)
-            .mapToLong(
-                manifest ->
-                    Objects.requireNonNullElse(manifest.addedRowsCount(), 0L)
-                        + Objects.requireNonNullElse(manifest.existingRowsCount(), 0L))
+            .mapToLong(manifest ->
+                Objects.requireNonNullElse(manifest.addedRowsCount(), 0L)
+                    + Objects.requireNonNullElse(manifest.existingRowsCount(), 0L))
             .sum();
   }
 
@@ -109,10 +108,9 @@ public final class IcebergSnapshot implements TableSnapshot {
     // Old manifest lists have no counts.
     long files =
         manifests().stream()
-            .mapToLong(
-                manifest ->
-                    (long) Objects.requireNonNullElse(manifest.addedFilesCount(), few + 1)
-                        + Objects.requireNonNullElse(manifest.existingFilesCount(), few + 1))
+            .mapToLong(manifest ->
+                (long) Objects.requireNonNullElse(manifest.addedFilesCount(), few + 1)
+                    + Objects.requireNonNullElse(manifest.existingFilesCount(), few + 1))
             .sum();
     if (files <= few) {
       return list(filter, ranged, filesMax);

@@ -98,26 +98,25 @@ public final class LoadedTable {
     return credentials.isEmpty()
         ? List.of()
         : scopes.stream()
-            .map(
-                scope -> {
-                  Map<String, String> best =
-                      credentials.reversed().entrySet().stream()
-                          .filter(each -> (scope + "/").startsWith(each.getKey()))
-                          .findFirst()
-                          .orElse(credentials.firstEntry())
-                          .getValue();
-                  String style = best.get("s3.path-style-access");
-                  return new ScopedKeys(
-                      scope,
-                      best.getOrDefault(KEY_ID, ""),
-                      best.getOrDefault("s3.secret-access-key", ""),
-                      best.get("s3.session-token"),
-                      best.get("s3.endpoint"),
-                      best.containsKey("client.region")
-                          ? best.get("client.region")
-                          : best.get("s3.region"),
-                      style == null ? null : Boolean.valueOf(style));
-                })
+            .map(scope -> {
+              Map<String, String> best =
+                  credentials.reversed().entrySet().stream()
+                      .filter(each -> (scope + "/").startsWith(each.getKey()))
+                      .findFirst()
+                      .orElse(credentials.firstEntry())
+                      .getValue();
+              String style = best.get("s3.path-style-access");
+              return new ScopedKeys(
+                  scope,
+                  best.getOrDefault(KEY_ID, ""),
+                  best.getOrDefault("s3.secret-access-key", ""),
+                  best.get("s3.session-token"),
+                  best.get("s3.endpoint"),
+                  best.containsKey("client.region")
+                      ? best.get("client.region")
+                      : best.get("s3.region"),
+                  style == null ? null : Boolean.valueOf(style));
+            })
             .toList();
   }
 

@@ -116,9 +116,8 @@ final class ManifestSlicer {
     List<PinnedManifest> used =
         new TreeMap<>(manifests)
             .values().stream()
-                .filter(
-                    each ->
-                        data.containsKey(each.location()) || deletes.containsKey(each.location()))
+                .filter(each ->
+                    data.containsKey(each.location()) || deletes.containsKey(each.location()))
                 .toList();
     if (sizes.getCount() <= table.planFilesMax() && !isCheaperThanNames(used)) {
       return null;

@@ -175,24 +175,22 @@ final class RestCalls {
             : AwsSessionCredentialsIdentity.create(
                 option("key_id"), option("secret"), option("session_token"));
     AwsV4HttpSigner.create()
-        .sign(
-            signing ->
-                signing
-                    .identity(keys)
-                    .request(SdkHttpRequest.builder().method(SdkHttpMethod.GET).uri(uri).build())
-                    .putProperty(
-                        AwsV4HttpSigner.SERVICE_SIGNING_NAME,
-                        secret.getOrDefault("service", amazon ? host.group(1) : "execute-api"))
-                    .putProperty(
-                        AwsV4HttpSigner.REGION_NAME,
-                        amazon ? host.group(2) : secret.getOrDefault("region", "us-east-1")))
+        .sign(signing ->
+            signing
+                .identity(keys)
+                .request(SdkHttpRequest.builder().method(SdkHttpMethod.GET).uri(uri).build())
+                .putProperty(
+                    AwsV4HttpSigner.SERVICE_SIGNING_NAME,
+                    secret.getOrDefault("service", amazon ? host.group(1) : "execute-api"))
+                .putProperty(
+                    AwsV4HttpSigner.REGION_NAME,
+                    amazon ? host.group(2) : secret.getOrDefault("region", "us-east-1")))
         .request()
-        .forEachHeader(
-            (name, values) -> {
-              if (!name.equalsIgnoreCase("Host")) {
-                request.header(name, values.getFirst());
-              }
-            });
+        .forEachHeader((name, values) -> {
+          if (!name.equalsIgnoreCase("Host")) {
+            request.header(name, values.getFirst());
+          }
+        });
   }
 
   private String token() throws IOException {

@@ -43,11 +43,10 @@ public final class RestCatalogs {
         ? access.secret("iceberg", attachment.endpoint()).orElse(Map.of())
         : access
             .sharedSecret(attachment.secret())
-            .orElseThrow(
-                () ->
-                    new TableException(
-                        "the catalogue %s needs the secret %s, which does not exist"
-                            .formatted(attachment.name(), attachment.secret())));
+            .orElseThrow(() ->
+                new TableException(
+                    "the catalogue %s needs the secret %s, which does not exist"
+                        .formatted(attachment.name(), attachment.secret())));
   }
 
   /** Asks the catalogue again for the credentials that it vended when a plan was made. */
@@ -58,10 +57,9 @@ public final class RestCatalogs {
         .load(name.subList(0, name.size() - 1), name.getLast(), true)
         .map(table -> table.keysFor(vending.scopes()))
         .filter(keys -> !keys.isEmpty())
-        .orElseThrow(
-            () ->
-                new TableException(
-                    "the catalogue %s no longer gives credentials for %s"
-                        .formatted(attachment.name(), String.join(".", name))));
+        .orElseThrow(() ->
+            new TableException(
+                "the catalogue %s no longer gives credentials for %s"
+                    .formatted(attachment.name(), String.join(".", name))));
   }
 }

@@ -93,9 +93,8 @@ public sealed interface DataType {
   record Field(String name, DataType type) {
     private static String sql(List<Field> fields) {
       return fields.stream()
-          .map(
-              field ->
-                  (field.name.isEmpty() ? "" : Sql.identifier(field.name) + " ") + field.type.sql())
+          .map(field ->
+              (field.name.isEmpty() ? "" : Sql.identifier(field.name) + " ") + field.type.sql())
           .collect(Collectors.joining(", "));
     }
   }

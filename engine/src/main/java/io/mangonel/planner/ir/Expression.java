@@ -212,14 +212,13 @@ public sealed interface Expression {
     public List<Expression> argumentsAsSorted() {
       List<Expression> keys = order.stream().map(SortKey::expression).toList();
       return arguments.stream()
-          .map(
-              argument ->
-                  argument instanceof Cast cast
-                          && !keys.contains(cast)
-                          && keys.contains(cast.operand())
-                          && !arguments.contains(cast.operand())
-                      ? cast.operand()
-                      : argument)
+          .map(argument ->
+              argument instanceof Cast cast
+                      && !keys.contains(cast)
+                      && keys.contains(cast.operand())
+                      && !arguments.contains(cast.operand())
+                  ? cast.operand()
+                  : argument)
           .toList();
     }
   }

@@ -123,10 +123,9 @@ public final class DefinitionSet {
 
   private boolean readsAttached(ParsedStatement statement) {
     return statement.names().stream()
-            .anyMatch(
-                name ->
-                    definitions.attached(name.parts().getFirst()).isPresent()
-                        && !CatalogNames.isSchema(name.parts().get(1)))
+            .anyMatch(name ->
+                definitions.attached(name.parts().getFirst()).isPresent()
+                    && !CatalogNames.isSchema(name.parts().get(1)))
         || statement.queries().stream().anyMatch(query -> readsAttached(query.parsed()));
   }
 

@@ -74,14 +74,13 @@ public record HiddenColumns(
     List<JsonNode> expressions = new ArrayList<>();
     collect(select, expressions);
     Set<String> named = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
-    expressions.forEach(
-        expression ->
-            named.add(
-                expression
-                    .path("column_names")
-                    .valueStream()
-                    .map(JsonNode::asText)
-                    .collect(Collectors.joining("."))));
+    expressions.forEach(expression ->
+        named.add(
+            expression
+                .path("column_names")
+                .valueStream()
+                .map(JsonNode::asText)
+                .collect(Collectors.joining("."))));
     expressions.forEach(expression -> named.add(receiver(expression)));
     return expressions.stream().filter(HiddenColumns::isStar).count() > ordersByAll(select)
             || named.contains(alias)
@@ -217,9 +216,8 @@ public record HiddenColumns(
     return NAMES.stream()
         .filter(name -> message.contains('"' + name + '"'))
         .findFirst()
-        .map(
-            name ->
-                message + "\nTo use it here, read the files with the option " + name + " = true.")
+        .map(name ->
+            message + "\nTo use it here, read the files with the option " + name + " = true.")
         .orElse(message);
   }
 }

@@ -205,11 +205,10 @@ public final class StatementParser {
     /** A struct or an alias may be named like the database. */
     private boolean hasItsTable(JsonNode column) {
       return Stream.concat(tables.stream(), calls.stream().flatMap(call -> call.names().stream()))
-          .anyMatch(
-              table ->
-                  Stream.of(1, 2)
-                      .map(i -> column.path("column_names").path(i).asText())
-                      .anyMatch(table.name()::equalsIgnoreCase));
+          .anyMatch(table ->
+              Stream.of(1, 2)
+                  .map(i -> column.path("column_names").path(i).asText())
+                  .anyMatch(table.name()::equalsIgnoreCase));
     }
 
     private ParsedStatement result(

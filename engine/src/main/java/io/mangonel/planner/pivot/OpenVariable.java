@@ -59,11 +59,9 @@ public record OpenVariable(String name, TextEdits query, boolean namesDefinition
     boolean names =
         tokens.size() > 1
             && tokens.stream()
-                .anyMatch(
-                    token ->
-                        token.isIdentifier()
-                            && known.named(token.value()).stream()
-                                .anyMatch(OpenVariable::hasContent));
+                .anyMatch(token ->
+                    token.isIdentifier()
+                        && known.named(token.value()).stream().anyMatch(OpenVariable::hasContent));
     if (!names && !asksSession && tokens.stream().noneMatch(token -> token.is("FROM"))) {
       return Optional.empty();
     }

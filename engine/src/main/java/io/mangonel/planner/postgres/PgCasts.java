@@ -65,25 +65,19 @@ final class PgCasts {
           string
               .filter(text -> text.startsWith("{"))
               .map(text -> PgLiterals.of(text, PgType.of("DECIMAL[]")))
-              .or(
-                  () ->
-                      Optional.of(operand)
-                          .filter(
-                              list ->
-                                  EXACT
-                                      .matcher(list)
-                                      .replaceAll("")
-                                      .matches("\\(\\[[, NUL]*]\\)")));
+              .or(() ->
+                  Optional.of(operand)
+                      .filter(list ->
+                          EXACT.matcher(list).replaceAll("").matches("\\(\\[[, NUL]*]\\)")));
       default ->
           string
               .filter(text -> type.endsWith("[]") && text.startsWith("{"))
               .map(text -> "CAST([" + elements(text) + "] AS " + renamed(type, catalog) + ")")
-              .or(
-                  () ->
-                      string
-                          .filter(_ -> plain(type).startsWith("timestamp"))
-                          .flatMap(PgLiterals::beforeChrist)
-                          .map(time -> "CAST(" + time + " AS " + renamed(type, catalog) + ")"));
+              .or(() ->
+                  string
+                      .filter(_ -> plain(type).startsWith("timestamp"))
+                      .flatMap(PgLiterals::beforeChrist)
+                      .map(time -> "CAST(" + time + " AS " + renamed(type, catalog) + ")"));
     };
   }
 

@@ -93,13 +93,11 @@ final class PgContents {
     // A connection sees one database, so an attached namespace is a schema with a dot in its name.
     attached
         .namespaces()
-        .forEach(
-            (catalog, namespaces) ->
-                namespaces.stream()
-                    .map(namespace -> catalog + "." + namespace)
-                    .forEach(
-                        name ->
-                            all.add(new Definition(DefinitionKind.SCHEMA, name, name, "", false))));
+        .forEach((catalog, namespaces) ->
+            namespaces.stream()
+                .map(namespace -> catalog + "." + namespace)
+                .forEach(
+                    name -> all.add(new Definition(DefinitionKind.SCHEMA, name, name, "", false))));
     for (AttachedTable table : attached.tables()) {
       all.add(
           new Definition(
@@ -155,12 +153,11 @@ final class PgContents {
           small(
               "setting_ value_ context_",
               asker.settings().entrySet().stream()
-                  .map(
-                      each ->
-                          row(
-                              each.getKey(),
-                              each.getValue(),
-                              PgDefaults.FIXED.containsKey(each.getKey()) ? "internal" : "user")));
+                  .map(each ->
+                      row(
+                          each.getKey(),
+                          each.getValue(),
+                          PgDefaults.FIXED.containsKey(each.getKey()) ? "internal" : "user")));
       default -> throw new IllegalArgumentException(name);
     };
   }
@@ -169,14 +166,13 @@ final class PgContents {
     var rows = new ArrayList<List<@Nullable String>>();
     rows.add(row(MAIN_OID, asksForPublic() ? "public" : Definition.MAIN, 3, roleOid(nobody())));
     of(DefinitionKind.SCHEMA)
-        .forEach(
-            each ->
-                rows.add(
-                    row(
-                        oid(each),
-                        each.name(),
-                        each.name().equalsIgnoreCase(asker.schema()) ? "2" : null,
-                        roleOid(owner(each)))));
+        .forEach(each ->
+            rows.add(
+                row(
+                    oid(each),
+                    each.name(),
+                    each.name().equalsIgnoreCase(asker.schema()) ? "2" : null,
+                    roleOid(owner(each)))));
     if (asker.definitions().stream().anyMatch(Definition::temporary)) {
       rows.add(row(TEMPORARY_OID, "pg_temp_1", 0, USER_OID));
     }
@@ -191,18 +187,15 @@ final class PgContents {
     return !schemas.containsKey("public")
         && !words.contains(Definition.MAIN)
         && IntStream.range(0, question.size())
-            .anyMatch(
-                i ->
-                    question.get(i).kind() == Kind.STRING
-                        && question
-                            .string(i)
-                            .matches("public|\\^\\(public\\)\\$|\\{(.*,)?\"?public\"?(,.*)?}")
-                        && IntStream.of(i - 2, i + 2)
-                            .mapToObj(question::get)
-                            .noneMatch(
-                                other ->
-                                    other.kind() == Kind.STRING
-                                        && other.value().equals("pg_catalog")));
+            .anyMatch(i ->
+                question.get(i).kind() == Kind.STRING
+                    && question
+                        .string(i)
+                        .matches("public|\\^\\(public\\)\\$|\\{(.*,)?\"?public\"?(,.*)?}")
+                    && IntStream.of(i - 2, i + 2)
+                        .mapToObj(question::get)
+                        .noneMatch(other ->
+                            other.kind() == Kind.STRING && other.value().equals("pg_catalog")));
   }
 
   private Source relations() {
@@ -212,17 +205,16 @@ final class PgContents {
         List.of(oids, counted, asker.access().asker(), asker.access().rights().grants()),
         () ->
             of(DefinitionKind.VIEW)
-                .map(
-                    view ->
-                        row(
-                            oid(view),
-                            namespace(view),
-                            view.name(),
-                            tables.containsKey(view) ? "r" : "v",
-                            view.temporary() ? "t" : "p",
-                            Optional.ofNullable(counted.get(view)).map(List::size).orElse(null),
-                            showsText(view) && !tables.containsKey(view) ? cache.body(view) : "",
-                            roleOid(owner(view)))));
+                .map(view ->
+                    row(
+                        oid(view),
+                        namespace(view),
+                        view.name(),
+                        tables.containsKey(view) ? "r" : "v",
+                        view.temporary() ? "t" : "p",
+                        Optional.ofNullable(counted.get(view)).map(List::size).orElse(null),
+                        showsText(view) && !tables.containsKey(view) ? cache.body(view) : "",
+                        roleOid(owner(view)))));
   }
 
   private Map<Definition, List<PgColumn>> viewColumns() {
@@ -243,31 +235,29 @@ final class PgContents {
         () ->
             Stream.concat(
                 PgFacts.RELATIONS.values().stream()
-                    .flatMap(
-                        relation ->
-                            numbered(
-                                relation.columns(),
-                                (place, column) ->
-                                    row(
-                                        relation.oid(),
-                                        place,
-                                        column.name(),
-                                        column.declared(),
-                                        -1,
-                                        column.required()))),
+                    .flatMap(relation ->
+                        numbered(
+                            relation.columns(),
+                            (place, column) ->
+                                row(
+                                    relation.oid(),
+                                    place,
+                                    column.name(),
+                                    column.declared(),
+                                    -1,
+                                    column.required()))),
                 views.entrySet().stream()
-                    .flatMap(
-                        view ->
-                            numbered(
-                                view.getValue(),
-                                (place, column) ->
-                                    row(
-                                        oid(view.getKey()),
-                                        place,
-                                        column.name(),
-                                        column.type().oid(),
-                                        column.type().modifier(),
-                                        false)))));
+                    .flatMap(view ->
+                        numbered(
+                            view.getValue(),
+                            (place, column) ->
+                                row(
+                                    oid(view.getKey()),
+                                    place,
+                                    column.name(),
+                                    column.type().oid(),
+                                    column.type().modifier(),
+                                    false)))));
   }
 
   private Stream<List<@Nullable String>> labels(Definition type) {

@@ -89,15 +89,14 @@ final class PgDatabase implements AutoCloseable {
       node.forEach(open::push);
       node.path("cte_map")
           .path("map")
-          .forEach(
-              entry ->
-                  local.add(
-                      entry
-                          .path("key")
-                          .asText()
-                          .toLowerCase(Locale.ROOT)
-                          .replace("(", "")
-                          .replace(".", "")));
+          .forEach(entry ->
+              local.add(
+                  entry
+                      .path("key")
+                      .asText()
+                      .toLowerCase(Locale.ROOT)
+                      .replace("(", "")
+                      .replace(".", "")));
       String type = node.path("type").asText();
       switch (type) {
         case "FUNCTION" -> {
@@ -264,14 +263,13 @@ final class PgDatabase implements AutoCloseable {
   private static String selection(
       PgFacts.SystemRelation relation, Function<PgFacts.Attribute, String> value) {
     return relation.columns().stream()
-        .map(
-            column ->
-                "CAST("
-                    + value.apply(column)
-                    + " AS "
-                    + column.sqlType()
-                    + ") AS "
-                    + Sql.identifier(column.name()))
+        .map(column ->
+            "CAST("
+                + value.apply(column)
+                + " AS "
+                + column.sqlType()
+                + ") AS "
+                + Sql.identifier(column.name()))
         .collect(joining(", ", "SELECT ", ""));
   }
 

@@ -94,10 +94,9 @@ public final class PgDialect {
     this.surroundings = surroundings;
     this.catalog = catalog;
     this.hasBarePublic =
-        Suppliers.memoize(
-            () ->
-                IntStream.range(0, tokens.size())
-                    .anyMatch(n -> tokens.name(n).equals("public") && !tokens.at(n + 1, ".")));
+        Suppliers.memoize(() ->
+            IntStream.range(0, tokens.size())
+                .anyMatch(n -> tokens.name(n).equals("public") && !tokens.at(n + 1, ".")));
     this.functions = new PgFunctions(tokens, this::translated);
   }
 
@@ -141,11 +140,10 @@ public final class PgDialect {
             && !hasNamesake(i)
             && !hidesOuterColumn(i)
             && IntStream.range(0, tokens.size())
-                .noneMatch(
-                    n ->
-                        tokens.at(n, "columns", "(")
-                            || (tokens.name(n).startsWith(tokens.word(i))
-                                && tokens.name(n).endsWith(")")))
+                .noneMatch(n ->
+                    tokens.at(n, "columns", "(")
+                        || (tokens.name(n).startsWith(tokens.word(i))
+                            && tokens.name(n).endsWith(")")))
         ? new Replacement(
             end, translated(new Part(i, end)) + " AS " + Sql.identifier(tokens.word(i)))
         : null;
@@ -160,11 +158,10 @@ public final class PgDialect {
     Part query = open < 0 ? new Part(0, tokens.size()) : tokens.inside(open);
     var list = new Part(query.from(), tokens.find(new Part(call, query.to()), "from"));
     return tokens.items(list).stream()
-        .anyMatch(
-            item ->
-                tokens.name(item.to() - 1).equalsIgnoreCase(tokens.word(call))
-                    || (item.from() > call
-                        && (tokens.at(item.from(), "*") || tokens.at(item.from() + 1, ".", "*"))));
+        .anyMatch(item ->
+            tokens.name(item.to() - 1).equalsIgnoreCase(tokens.word(call))
+                || (item.from() > call
+                    && (tokens.at(item.from(), "*") || tokens.at(item.from() + 1, ".", "*"))));
   }
 
   /** In the WHERE of a lateral subquery, DuckDB prefers an alias to a column from outside. */
@@ -175,11 +172,10 @@ public final class PgDialect {
     }
     Part query = tokens.inside(open);
     return IntStream.range(tokens.find(query, "where"), tokens.find(query, "by"))
-        .anyMatch(
-            n ->
-                tokens.name(n).equals(tokens.word(call))
-                    && !tokens.at(n - 1, ".")
-                    && !tokens.at(n + 1, "("));
+        .anyMatch(n ->
+            tokens.name(n).equals(tokens.word(call))
+                && !tokens.at(n - 1, ".")
+                && !tokens.at(n + 1, "("));
   }
 
   private String translated(Part part) {
@@ -275,18 +271,13 @@ public final class PgDialect {
     return PgCasts.ofConstant(
             tokens.text(operand), tokens.constant(operand), tokens.text(type), catalog)
         // Through its text, a floating-point number gets no further digits.
-        .or(
-            () ->
-                tokens.at(operand.to(), "as")
-                        && !tokens.at(operand.from(), "$")
-                        && name.matches("numeric|decimal|dec")
-                    ? Optional.of(
-                        "CAST(CAST("
-                            + translated(operand)
-                            + " AS VARCHAR) AS "
-                            + PgCasts.NUMERIC
-                            + ")")
-                    : Optional.empty())
+        .or(() ->
+            tokens.at(operand.to(), "as")
+                    && !tokens.at(operand.from(), "$")
+                    && name.matches("numeric|decimal|dec")
+                ? Optional.of(
+                    "CAST(CAST(" + translated(operand) + " AS VARCHAR) AS " + PgCasts.NUMERIC + ")")
+                : Optional.empty())
         .map(text -> new Replacement(whole.to(), text))
         .orElse(null);
   }
@@ -361,12 +352,11 @@ public final class PgDialect {
         || tokens.at(i - 1, "view")
         || tokens.at(tokens.next(i + 1), "as", "(")
         || surroundings.definitions.get().stream()
-            .anyMatch(
-                each ->
-                    each.kind() == DefinitionKind.MACRO
-                        && each.name().equalsIgnoreCase(tokens.name(i))
-                        && (each.schema().equals(Definition.MAIN)
-                            || each.schema().equalsIgnoreCase(surroundings.schema())));
+            .anyMatch(each ->
+                each.kind() == DefinitionKind.MACRO
+                    && each.name().equalsIgnoreCase(tokens.name(i))
+                    && (each.schema().equals(Definition.MAIN)
+                        || each.schema().equalsIgnoreCase(surroundings.schema())));
   }
 
   /** DuckDB's JSON aggregates are macros, which take neither ORDER BY, FILTER nor OVER. */
@@ -417,22 +407,19 @@ public final class PgDialect {
     }
     return tokens
         .constant(arguments.getFirst())
-        .flatMap(
-            name ->
-                assignments.reversed().stream()
-                    .filter(each -> each.name.equalsIgnoreCase(name))
-                    .map(Assignment::value)
-                    .findFirst()
-                    .or(() -> surroundings.setting.apply(name)))
+        .flatMap(name ->
+            assignments.reversed().stream()
+                .filter(each -> each.name.equalsIgnoreCase(name))
+                .map(Assignment::value)
+                .findFirst()
+                .or(() -> surroundings.setting.apply(name)))
         .map(value -> PgLiterals.of(value, PgType.TEXT))
         .or(() -> described(arguments))
-        .or(
-            () ->
-                Optional.of(PgLiterals.of(null, PgType.TEXT))
-                    .filter(
-                        _ ->
-                            tokens.constant(arguments.getFirst()).isPresent()
-                                && tokens.at(arguments.getLast().from(), "true")));
+        .or(() ->
+            Optional.of(PgLiterals.of(null, PgType.TEXT))
+                .filter(_ ->
+                    tokens.constant(arguments.getFirst()).isPresent()
+                        && tokens.at(arguments.getLast().from(), "true")));
   }
 
   private Optional<String> assignment(List<Part> arguments) {
@@ -596,10 +583,9 @@ public final class PgDialect {
   private @Nullable Replacement like(int i) {
     return new PgPatterns(tokens)
         .needingEscape(i)
-        .map(
-            pattern ->
-                new Replacement(
-                    pattern.to(), tokens.word(i) + " " + translated(pattern) + " ESCAPE '\\'"))
+        .map(pattern ->
+            new Replacement(
+                pattern.to(), tokens.word(i) + " " + translated(pattern) + " ESCAPE '\\'"))
         .orElse(null);
   }
 
@@ -616,13 +602,12 @@ public final class PgDialect {
     return tokens
         .constant(tokens.inside(open))
         .map(PgCasts::elements)
-        .map(
-            list ->
-                new Replacement(
-                    tokens.next(open),
-                    (any ? " IN (" : " NOT IN (")
-                        + (list.isEmpty() ? "SELECT NULL WHERE false" : list)
-                        + ")"))
+        .map(list ->
+            new Replacement(
+                tokens.next(open),
+                (any ? " IN (" : " NOT IN (")
+                    + (list.isEmpty() ? "SELECT NULL WHERE false" : list)
+                    + ")"))
         .orElse(null);
   }
 

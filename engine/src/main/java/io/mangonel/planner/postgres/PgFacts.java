@@ -77,13 +77,12 @@ final class PgFacts {
             Arrays.stream(cells)
                 .skip(5)
                 .map(cell -> cell.split(":", -1))
-                .map(
-                    parts ->
-                        new Attribute(
-                            parts[0],
-                            Integer.parseInt(parts[1]),
-                            Integer.parseInt(parts[2]),
-                            parts.length > 3))
+                .map(parts ->
+                    new Attribute(
+                        parts[0],
+                        Integer.parseInt(parts[1]),
+                        Integer.parseInt(parts[2]),
+                        parts.length > 3))
                 .toList();
         relations.put(
             (cells[2].equals("pg_catalog") ? "" : PgDialect.INFORMATION + ".") + cells[3],
@@ -105,11 +104,10 @@ final class PgFacts {
       Set<String> mentions =
           IntStream.range(body, tokens.size())
               .filter(i -> !tokens.at(i - 1, "."))
-              .mapToObj(
-                  i ->
-                      tokens.at(i - 2, "getvariable")
-                          ? tokens.string(i)
-                          : tokens.word(i) + (tokens.at(i + 1, "(") ? "(" : ""))
+              .mapToObj(i ->
+                  tokens.at(i - 2, "getvariable")
+                      ? tokens.string(i)
+                      : tokens.word(i) + (tokens.at(i + 1, "(") ? "(" : ""))
               .collect(Collectors.toSet());
       String sql =
           PgDialect.translate(
@@ -129,11 +127,10 @@ final class PgFacts {
     RELATIONS.values().stream()
         .filter(relation -> !relation.view)
         .flatMap(relation -> relation.columns.stream())
-        .forEach(
-            column ->
-                PgType.ofOid(column.type)
-                    .filter(type -> special.contains(type.scalar()))
-                    .ifPresent(type -> types.put(column.name, type)));
+        .forEach(column ->
+            PgType.ofOid(column.type)
+                .filter(type -> special.contains(type.scalar()))
+                .ifPresent(type -> types.put(column.name, type)));
     return types;
   }
 

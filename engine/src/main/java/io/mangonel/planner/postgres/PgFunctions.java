@@ -195,14 +195,13 @@ final class PgFunctions {
     }
     return tokens
         .constant(new PgTokens.Part(from + 1, inside.to()))
-        .map(
-            pattern -> {
-              boolean group = pattern.replaceAll("\\\\.|\\[[^]]*]|\\(\\?", "").contains("(");
-              String arguments =
-                  translated.apply(new PgTokens.Part(inside.from(), from))
-                      + ", "
-                      + PgLiterals.quoted(pattern);
-              return "(regexp_extract_all(" + arguments + ", " + (group ? 1 : 0) + ", 's')[1])";
-            });
+        .map(pattern -> {
+          boolean group = pattern.replaceAll("\\\\.|\\[[^]]*]|\\(\\?", "").contains("(");
+          String arguments =
+              translated.apply(new PgTokens.Part(inside.from(), from))
+                  + ", "
+                  + PgLiterals.quoted(pattern);
+          return "(regexp_extract_all(" + arguments + ", " + (group ? 1 : 0) + ", 's')[1])";
+        });
   }
 }

@@ -230,11 +230,10 @@ public final class PgTokens {
   /** Whether something is cast to a numeric without a scale, which a constant then decides. */
   public boolean castsToAnyScale() {
     return IntStream.range(0, size())
-        .anyMatch(
-            i ->
-                (at(i, "numeric") || at(i, "decimal"))
-                    && (at(i - 1, ":") || at(i - 1, "as") || at(i - 1, "."))
-                    && !at(i + 1, "("));
+        .anyMatch(i ->
+            (at(i, "numeric") || at(i, "decimal"))
+                && (at(i - 1, ":") || at(i - 1, "as") || at(i - 1, "."))
+                && !at(i + 1, "("));
   }
 
   /** Whether a parameter starts at the index that is the second argument of round or trunc. */

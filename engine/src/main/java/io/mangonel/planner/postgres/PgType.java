@@ -76,9 +76,8 @@ public record PgType(Scalar scalar, boolean array, int modifier) {
             .replaceFirst("^INT$", "INT4")
             .replaceFirst("^FLOAT$", "FLOAT8");
     return Arrays.stream(Scalar.values())
-        .filter(
-            scalar ->
-                scalar != Scalar.CHAR && (scalar.name().equals(name) || scalar.sql.equals(name)))
+        .filter(scalar ->
+            scalar != Scalar.CHAR && (scalar.name().equals(name) || scalar.sql.equals(name)))
         .findFirst()
         .map(scalar -> new PgType(scalar, written.endsWith("]"), -1));
   }

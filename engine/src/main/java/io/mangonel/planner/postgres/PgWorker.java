@@ -45,12 +45,11 @@ final class PgWorker {
    */
   <T> Order<T> submit(Work<T> work) {
     var order = new Order<T>(new CompletableFuture<>(), new AtomicBoolean());
-    thread.execute(
-        () -> {
-          if (order.taken.compareAndSet(false, true)) {
-            run(work, order.result);
-          }
-        });
+    thread.execute(() -> {
+      if (order.taken.compareAndSet(false, true)) {
+        run(work, order.result);
+      }
+    });
     return order;
   }
 

@@ -104,11 +104,9 @@ final class ViewBases {
     var owners = new HashMap<Securable, Privileges>();
     rights.grants().stream()
         .filter(grant -> grant.privilege() == Privilege.OWNER)
-        .forEach(
-            grant ->
-                owners.put(
-                    grant.on(),
-                    users.computeIfAbsent(grant.to(), to -> Privileges.of(rights, to))));
+        .forEach(grant ->
+            owners.put(
+                grant.on(), users.computeIfAbsent(grant.to(), to -> Privileges.of(rights, to))));
     return owners;
   }
 

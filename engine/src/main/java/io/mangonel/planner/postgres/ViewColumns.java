@@ -198,21 +198,19 @@ public final class ViewColumns {
    */
   void refreshLater(PgCatalog.Asker asker, boolean old) {
     if (refreshing.compareAndSet(false, true)) {
-      Thread.startVirtualThread(
-          () -> {
-            try {
-              for (Use use : uses(asker)) {
-                Found found = entries.getIfPresent(use.key);
-                long nowNs = clockNs.getAsLong();
-                if (found == null
-                    || (old && (found.isOld(nowNs) || found.untilRetryNs(nowNs) <= 0))) {
-                  tryToFind(use);
-                }
-              }
-            } finally {
-              refreshing.set(false);
+      Thread.startVirtualThread(() -> {
+        try {
+          for (Use use : uses(asker)) {
+            Found found = entries.getIfPresent(use.key);
+            long nowNs = clockNs.getAsLong();
+            if (found == null || (old && (found.isOld(nowNs) || found.untilRetryNs(nowNs) <= 0))) {
+              tryToFind(use);
             }
-          });
+          }
+        } finally {
+          refreshing.set(false);
+        }
+      });
     }
   }
 

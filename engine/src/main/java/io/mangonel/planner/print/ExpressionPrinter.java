@@ -244,9 +244,8 @@ public final class ExpressionPrinter {
     List<Expression> members = operands.subList(1, operands.size());
     if (lists.compares(in)) {
       return members.stream()
-          .map(
-              member ->
-                  first + (negated ? " <> " : " = ") + beside(tested, member, operand(member)))
+          .map(member ->
+              first + (negated ? " <> " : " = ") + beside(tested, member, operand(member)))
           .collect(Collectors.joining(negated ? " AND " : " OR "));
     }
     String list =

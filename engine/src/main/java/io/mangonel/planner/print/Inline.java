@@ -24,14 +24,13 @@ final class Inline {
     expressions.forEach(expression -> count(expression, 1, uses));
     return expressions.stream().noneMatch(expression -> bindsConstant(expression, false, block))
         && uses.entrySet().stream()
-            .allMatch(
-                use -> {
-                  Kind kind = block.outputs.get(use.getKey()).kind();
-                  // A barrier in a join's condition would turn it into a nested loop.
-                  boolean barred = block.outputs.get(use.getKey()).sql().contains(Barrier.FUNCTION);
-                  return kind.compareTo(Kind.CONSTANT) <= 0
-                      || (kind.compareTo(most) <= 0 && use.getValue() == 1 && !barred);
-                });
+            .allMatch(use -> {
+              Kind kind = block.outputs.get(use.getKey()).kind();
+              // A barrier in a join's condition would turn it into a nested loop.
+              boolean barred = block.outputs.get(use.getKey()).sql().contains(Barrier.FUNCTION);
+              return kind.compareTo(Kind.CONSTANT) <= 0
+                  || (kind.compareTo(most) <= 0 && use.getValue() == 1 && !barred);
+            });
   }
 
   /**

@@ -88,13 +88,12 @@ public final class RelationText {
   private static String join(Relation.Join join) {
     Stream<String> conditions =
         join.conditions().stream()
-            .map(
-                condition ->
-                    EXPRESSIONS.operand(condition.left())
-                        + " "
-                        + condition.operator().sql()
-                        + " right."
-                        + EXPRESSIONS.operand(condition.right()));
+            .map(condition ->
+                EXPRESSIONS.operand(condition.left())
+                    + " "
+                    + condition.operator().sql()
+                    + " right."
+                    + EXPRESSIONS.operand(condition.right()));
     return "Join "
         + join.joinType()
         + " ["

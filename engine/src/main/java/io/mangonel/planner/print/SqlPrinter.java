@@ -260,9 +260,8 @@ public final class SqlPrinter {
     Block input = block(filter.input());
     boolean twice =
         Columns.read(filter.conditions()).stream()
-            .anyMatch(
-                column ->
-                    input.outputs.get(column).kind() == Kind.SUBQUERY && readAbove.test(column));
+            .anyMatch(column ->
+                input.outputs.get(column).kind() == Kind.SUBQUERY && readAbove.test(column));
     return filter(twice ? nest(input) : input, filter.conditions());
   }
 
@@ -365,12 +364,11 @@ public final class SqlPrinter {
             .toList();
     return input.orderBy.stream()
         .map(Order::key)
-        .allMatch(
-            key ->
-                switch (key.kind()) {
-                  case COLUMN, CONSTANT -> true;
-                  case COMPUTED, SUBQUERY, VOLATILE -> kept.contains(key);
-                });
+        .allMatch(key ->
+            switch (key.kind()) {
+              case COLUMN, CONSTANT -> true;
+              case COMPUTED, SUBQUERY, VOLATILE -> kept.contains(key);
+            });
   }
 
   /**

@@ -148,11 +148,10 @@ public final class ImpliedTimes {
       return Optional.empty();
     }
     return end(limit, ofYear != null)
-        .map(
-            end ->
-                limit.lower
-                    ? near.compared(ComparisonOperator.GREATER_OR_EQUAL, end.minus(near.later()))
-                    : near.compared(ComparisonOperator.LESS_OR_EQUAL, end.plus(near.earlier())));
+        .map(end ->
+            limit.lower
+                ? near.compared(ComparisonOperator.GREATER_OR_EQUAL, end.minus(near.later()))
+                : near.compared(ComparisonOperator.LESS_OR_EQUAL, end.plus(near.earlier())));
   }
 
   /** Returns a condition on the column whose rows are all within a limit. */
@@ -162,11 +161,10 @@ public final class ImpliedTimes {
       return Optional.empty();
     }
     return end(limit, false)
-        .map(
-            end ->
-                limit.lower
-                    ? near.compared(ComparisonOperator.GREATER, end.plus(near.earlier()))
-                    : near.compared(ComparisonOperator.LESS, end.minus(near.later())));
+        .map(end ->
+            limit.lower
+                ? near.compared(ComparisonOperator.GREATER, end.plus(near.earlier()))
+                : near.compared(ComparisonOperator.LESS, end.minus(near.later())));
   }
 
   /** Returns the first time of a lower limit, or the last of an upper one. */

@@ -76,12 +76,11 @@ final class JoinPruning {
                 : newWidth + right.position(column - oldWidth);
     List<JoinCondition> conditions =
         join.conditions().stream()
-            .map(
-                condition ->
-                    new JoinCondition(
-                        condition.operator(),
-                        Columns.remap(condition.left(), left::position),
-                        Columns.remap(condition.right(), right::position)))
+            .map(condition ->
+                new JoinCondition(
+                    condition.operator(),
+                    Columns.remap(condition.left(), left::position),
+                    Columns.remap(condition.right(), right::position)))
             .toList();
     List<DataType> types = kept.stream().map(join.types()::get).toList();
     @Nullable Expression residual =

@@ -60,11 +60,10 @@ final class NullChecks {
 
   private static List<Expression> others(List<Expression> conditions, Column key) {
     return conditions.stream()
-        .filter(
-            condition ->
-                !(condition instanceof Operation check
-                    && check.operator() == Expression.Operator.IS_NOT_NULL
-                    && check.operands().getFirst().equals(key)))
+        .filter(condition ->
+            !(condition instanceof Operation check
+                && check.operator() == Expression.Operator.IS_NOT_NULL
+                && check.operands().getFirst().equals(key)))
         .toList();
   }
 

@@ -88,10 +88,9 @@ final class DecimalArithmetic {
         && target instanceof Decimal wide) {
       decimal(inner.type())
           .filter(narrow -> widens(narrow, wide))
-          .ifPresent(
-              narrow ->
-                  alternatives.add(
-                      inner.type().equals(narrow) ? inner : new Cast(inner, false, narrow)));
+          .ifPresent(narrow ->
+              alternatives.add(
+                  inner.type().equals(narrow) ? inner : new Cast(inner, false, narrow)));
     }
     alternatives.add(operand);
     return alternatives;

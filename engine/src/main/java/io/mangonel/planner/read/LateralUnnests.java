@@ -128,12 +128,11 @@ final class LateralUnnests {
     List<Expression.When> others =
         IntStream.range(0, cells.size())
             .filter(i -> !cells.get(i).equals(cells.getLast()))
-            .mapToObj(
-                i ->
-                    new Expression.When(
-                        ExpressionReader.compare(
-                            Expression.ComparisonOperator.EQUAL, row, numbers.get(i)),
-                        cells.get(i)))
+            .mapToObj(i ->
+                new Expression.When(
+                    ExpressionReader.compare(
+                        Expression.ComparisonOperator.EQUAL, row, numbers.get(i)),
+                    cells.get(i)))
             .toList();
     return others.isEmpty() ? cells.getLast() : new Expression.Case(others, cells.getLast(), type);
   }

@@ -104,11 +104,9 @@ public final class ColumnChunks {
   /** Returns whether Bloom filters may rule out a row group that its bounds do not. */
   private static boolean hasTellingBlooms(Demand demand, ParquetLayout layout) {
     return layout.groups().stream()
-        .anyMatch(
-            group ->
-                demand.filters.stream()
-                    .anyMatch(
-                        scan -> !group.excludes(scan) && BloomFilters.mayExclude(group, scan)));
+        .anyMatch(group ->
+            demand.filters.stream()
+                .anyMatch(scan -> !group.excludes(scan) && BloomFilters.mayExclude(group, scan)));
   }
 
   /** A span reaches to the next start, because old writers gave their chunks too small a size. */
@@ -138,10 +136,8 @@ public final class ColumnChunks {
     }
     wanted.remove(0L);
     return wanted.stream()
-        .map(
-            start ->
-                new Span(
-                    start, Objects.requireNonNullElse(starts.higher(start), demand.file.bytes())))
+        .map(start ->
+            new Span(start, Objects.requireNonNullElse(starts.higher(start), demand.file.bytes())))
         .toList();
   }
 }

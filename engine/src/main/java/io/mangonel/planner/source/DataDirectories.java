@@ -257,25 +257,23 @@ public final class DataDirectories {
   public String explained(String message) {
     return REFUSAL
         .matcher(message)
-        .replaceFirst(
-            refusal -> {
-              String path = refusal.group(1).replace('\0', ' ');
-              Optional<String> defect =
-                  ObjectUrl.isUrl(path) ? ObjectUrl.parse(path).defect() : Optional.empty();
-              if (defect.isPresent()) {
-                return Matcher.quoteReplacement("Permission Error: " + defect.get());
-              }
-              if (path.contains("://")) {
-                return Matcher.quoteReplacement(
-                    "Permission Error: '"
-                        + RemoteNames.withoutQuery(path)
-                        + "' cannot be read here: write a URL as a plain string after FROM, or in"
-                        + " read_parquet, read_csv or read_json. It cannot come from a macro");
-              }
-              return Matcher.quoteReplacement(
-                  "Permission Error: "
-                      + linkOut(Path.of(path)).orElse(outside("'" + path + "' is")));
-            });
+        .replaceFirst(refusal -> {
+          String path = refusal.group(1).replace('\0', ' ');
+          Optional<String> defect =
+              ObjectUrl.isUrl(path) ? ObjectUrl.parse(path).defect() : Optional.empty();
+          if (defect.isPresent()) {
+            return Matcher.quoteReplacement("Permission Error: " + defect.get());
+          }
+          if (path.contains("://")) {
+            return Matcher.quoteReplacement(
+                "Permission Error: '"
+                    + RemoteNames.withoutQuery(path)
+                    + "' cannot be read here: write a URL as a plain string after FROM, or in"
+                    + " read_parquet, read_csv or read_json. It cannot come from a macro");
+          }
+          return Matcher.quoteReplacement(
+              "Permission Error: " + linkOut(Path.of(path)).orElse(outside("'" + path + "' is")));
+        });
   }
 
   /** The directory in front of the first segment with a wildcard; all of a path that is no glob. */

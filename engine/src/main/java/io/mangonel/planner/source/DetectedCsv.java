@@ -41,7 +41,8 @@ record DetectedCsv(
               """
               SELECT unnest("Columns", recursive := true), "SkipRows", "HasHeader", "Delimiter", "Quote",
                 "Escape", "NewLineDelimiter", "Comment", "DateFormat", "TimestampFormat"
-              FROM sniff_csv(%s%s)"""
+              FROM sniff_csv(%s%s)\
+              """
                   .formatted(Sql.literal(Wildcards.escaped(path)), options));
     } catch (SQLException refused) {
       return Optional.empty();
@@ -50,19 +51,18 @@ record DetectedCsv(
         rows.stream().map(row -> new Column(String.valueOf(row.getFirst()), text(row, 1))).toList();
     return rows.stream()
         .findFirst()
-        .map(
-            row ->
-                new DetectedCsv(
-                    Integer.parseInt(text(row, 2)),
-                    Boolean.parseBoolean(text(row, 3)),
-                    text(row, 4),
-                    text(row, 5),
-                    text(row, 6),
-                    text(row, 7),
-                    text(row, 8),
-                    text(row, 9),
-                    text(row, 10),
-                    columns));
+        .map(row ->
+            new DetectedCsv(
+                Integer.parseInt(text(row, 2)),
+                Boolean.parseBoolean(text(row, 3)),
+                text(row, 4),
+                text(row, 5),
+                text(row, 6),
+                text(row, 7),
+                text(row, 8),
+                text(row, 9),
+                text(row, 10),
+                columns));
   }
 
   private static String text(List<@Nullable String> row, int index) {

@@ -96,14 +96,13 @@ final class FileCheck {
     remarks.stream()
         .sorted(Comparator.comparing(Remark::level))
         .limit(FILES_MAX)
-        .forEach(
-            remark ->
-                lines
-                    .addObject()
-                    .put("level", remark.level().name().toLowerCase(Locale.ROOT))
-                    .put("file", remark.file())
-                    .put("column", remark.column())
-                    .put("message", remark.line()));
+        .forEach(remark ->
+            lines
+                .addObject()
+                .put("level", remark.level().name().toLowerCase(Locale.ROOT))
+                .put("file", remark.file())
+                .put("column", remark.column())
+                .put("message", remark.line()));
     return report.put("doubtful", !doubts.isEmpty());
   }
 
@@ -132,11 +131,10 @@ final class FileCheck {
     } else if (csv) {
       readings
           .sniff(file, call.options())
-          .ifPresent(
-              found ->
-                  into.put("encoding", charset)
-                      .put("separator", found.separator())
-                      .put("header_row", found.header() ? found.skipped() + 1 : 0));
+          .ifPresent(found ->
+              into.put("encoding", charset)
+                  .put("separator", found.separator())
+                  .put("header_row", found.header() ? found.skipped() + 1 : 0));
     } else if (function.equals(FileFormats.JSON)) {
       into.put("encoding", charset);
     }

@@ -63,34 +63,32 @@ final class FooterKeys {
     SortedMap<String, List<KeyBounds>> keys = new TreeMap<>();
     Map<String, List<KeyBounds>> coarse = new HashMap<>();
     complete(rowGroups)
-        .forEach(
-            (column, bounds) -> {
-              double overlapped = overlapped(bounds);
-              if (overlapped <= OVERLAPPED_MAX) {
-                keys.put(column, bounds);
-              } else if (overlapped <= rowGroups * CLUSTERED_SHARE_MAX) {
-                coarse.put(column, bounds);
-              } else {
-                coarse.put(column, List.of(bounds.stream().reduce(KeyBounds::and).orElseThrow()));
-              }
-            });
+        .forEach((column, bounds) -> {
+          double overlapped = overlapped(bounds);
+          if (overlapped <= OVERLAPPED_MAX) {
+            keys.put(column, bounds);
+          } else if (overlapped <= rowGroups * CLUSTERED_SHARE_MAX) {
+            coarse.put(column, bounds);
+          } else {
+            coarse.put(column, List.of(bounds.stream().reduce(KeyBounds::and).orElseThrow()));
+          }
+        });
     return new Proven(keys, Map.copyOf(coarse));
   }
 
   private SortedMap<String, List<KeyBounds>> complete(int rowGroups) {
     SortedMap<String, List<KeyBounds>> complete = new TreeMap<>();
-    columns.forEach(
-        (column, found) -> {
-          List<KeyBounds> bounds = new ArrayList<>();
-          for (@Nullable KeyBounds each : found) {
-            if (each != null) {
-              bounds.add(each);
-            }
-          }
-          if (bounds.size() == rowGroups && found.size() == rowGroups) {
-            complete.put(column, List.copyOf(bounds));
-          }
-        });
+    columns.forEach((column, found) -> {
+      List<KeyBounds> bounds = new ArrayList<>();
+      for (@Nullable KeyBounds each : found) {
+        if (each != null) {
+          bounds.add(each);
+        }
+      }
+      if (bounds.size() == rowGroups && found.size() == rowGroups) {
+        complete.put(column, List.copyOf(bounds));
+      }
+    });
     return complete;
   }
 

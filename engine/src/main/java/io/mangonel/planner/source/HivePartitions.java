@@ -62,10 +62,9 @@ public final class HivePartitions {
     }
     Set<String> keys = values(files.getFirst().path()).keySet();
     return files.stream()
-            .allMatch(
-                file ->
-                    values(file.path()).keySet().equals(keys)
-                        && file.path().chars().noneMatch(c -> "?\n\\".indexOf(c) >= 0))
+            .allMatch(file ->
+                values(file.path()).keySet().equals(keys)
+                    && file.path().chars().noneMatch(c -> "?\n\\".indexOf(c) >= 0))
         ? keys
         : Set.of();
   }
@@ -216,11 +215,10 @@ public final class HivePartitions {
     Map<String, String> byDirectory = new HashMap<>();
     List<String> partitions =
         pins.stream()
-            .map(
-                file ->
-                    byDirectory.computeIfAbsent(
-                        file.path().substring(0, file.path().lastIndexOf('/')),
-                        _ -> plainValues(file, keys)))
+            .map(file ->
+                byDirectory.computeIfAbsent(
+                    file.path().substring(0, file.path().lastIndexOf('/')),
+                    _ -> plainValues(file, keys)))
             .toList();
     String all =
         partitions.stream()
@@ -232,10 +230,9 @@ public final class HivePartitions {
     }
     String columns =
         IntStream.range(0, keys.size())
-            .mapToObj(
-                i ->
-                    "CAST(url_decode(split_part(\"=\", '/', %s)) AS %s) AS %s"
-                        .formatted(i + 1, keys.get(i).type(), Sql.identifier(keys.get(i).name())))
+            .mapToObj(i ->
+                "CAST(url_decode(split_part(\"=\", '/', %s)) AS %s) AS %s"
+                    .formatted(i + 1, keys.get(i).type(), Sql.identifier(keys.get(i).name())))
             .collect(Collectors.joining(", "));
     Set<String> kept = new HashSet<>(Set.of(""));
     connection

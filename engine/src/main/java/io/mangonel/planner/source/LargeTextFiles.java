@@ -158,17 +158,13 @@ public final class LargeTextFiles {
     return readings
         .known(table.pins().getFirst(), sniffing)
         .or(() -> DetectedCsv.of(connection, path, sniffing + ", force_match = false"))
-        .flatMap(
-            dialect ->
-                dialect
-                    .syntax()
-                    .map(
-                        syntax ->
-                            new TextDivision(
-                                dialect.options(given) + kept.sql(), syntax, blockBytes)))
-        .filter(
-            division ->
-                givesColumns(new FileCall(FileFormats.CSV, List.of(path), division.options())));
+        .flatMap(dialect ->
+            dialect
+                .syntax()
+                .map(syntax ->
+                    new TextDivision(dialect.options(given) + kept.sql(), syntax, blockBytes)))
+        .filter(division ->
+            givesColumns(new FileCall(FileFormats.CSV, List.of(path), division.options())));
   }
 
   private boolean givesColumns(FileCall call) {

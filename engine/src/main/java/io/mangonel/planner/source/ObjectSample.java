@@ -103,14 +103,12 @@ final class ObjectSample {
     int count = (int) Math.min(wanted, Math.min(groups.size(), PlannerLimits.SAMPLE_CHUNKS));
     return IntStream.range(0, count)
         .mapToObj(i -> groups.get((int) ((long) i * groups.size() / count)))
-        .map(
-            group ->
-                new Demand(
-                    group.file,
-                    columns,
-                    new StageInput.RowRange(
-                        group.firstRow,
-                        group.firstRow + Math.min(group.rows, rowsMax / count) - 1)))
+        .map(group ->
+            new Demand(
+                group.file,
+                columns,
+                new StageInput.RowRange(
+                    group.firstRow, group.firstRow + Math.min(group.rows, rowsMax / count) - 1)))
         .toList();
   }
 }

@@ -62,10 +62,9 @@ final class ParquetSchemas {
         names(
             columns.stream()
                 .filter(column -> byName && forms.containsKey(folded(column)))
-                .filter(
-                    column ->
-                        forms.getOrDefault(folded(column), List.of()).stream()
-                            .allMatch(form -> widensTo(form, column)))));
+                .filter(column ->
+                    forms.getOrDefault(folded(column), List.of()).stream()
+                        .allMatch(form -> widensTo(form, column)))));
   }
 
   /**

@@ -64,12 +64,11 @@ record ReadableFiles(FileCall call, List<Stamp> stamps) {
     }
     List<Stamp> stamps =
         named.stream()
-            .map(
-                file ->
-                    new Stamp(
-                        paths.getOrDefault(file, file.path()),
-                        file.bytes(),
-                        file.frozen() instanceof FilePin.Fixed fixed ? fixed.modifiedMs() : 0))
+            .map(file ->
+                new Stamp(
+                    paths.getOrDefault(file, file.path()),
+                    file.bytes(),
+                    file.frozen() instanceof FilePin.Fixed fixed ? fixed.modifiedMs() : 0))
             .toList();
     if (many && call.options().isEmpty()) {
       // The first file gives the columns, and DuckDB need not list the others again.
@@ -133,9 +132,7 @@ record ReadableFiles(FileCall call, List<Stamp> stamps) {
    */
   boolean grewInPlace(List<FilePin> files) {
     return IntStream.range(0, stamps.size())
-        .anyMatch(
-            i ->
-                stamps.get(i).path().equals(files.get(i).path())
-                    && LocalPins.hasGrown(files.get(i)));
+        .anyMatch(i ->
+            stamps.get(i).path().equals(files.get(i).path()) && LocalPins.hasGrown(files.get(i)));
   }
 }

@@ -180,12 +180,9 @@ public final class Readings {
 
   private List<FileBytes> bytes(List<FilePin> files) {
     return files.stream()
-        .map(
-            file ->
-                new FileBytes(
-                    file.path(),
-                    file.bytes(),
-                    (offset, length) -> copies.open(file, offset, length)))
+        .map(file ->
+            new FileBytes(
+                file.path(), file.bytes(), (offset, length) -> copies.open(file, offset, length)))
         .toList();
   }
 
@@ -204,23 +201,15 @@ public final class Readings {
     Set<String> names = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
     return known(file, "")
         .map(DetectedCsv::columns)
-        .filter(
-            columns ->
-                columns.stream()
-                    .allMatch(
-                        column ->
-                            PLAIN_NAME.matcher(column.name()).matches()
-                                && names.add(column.name())))
-        .map(
-            columns ->
-                columns.stream()
-                    .map(
-                        column ->
-                            "CAST(NULL AS "
-                                + column.type()
-                                + ") AS "
-                                + Sql.identifier(column.name()))
-                    .collect(Collectors.joining(", ", "(SELECT ", ")")));
+        .filter(columns ->
+            columns.stream()
+                .allMatch(column ->
+                    PLAIN_NAME.matcher(column.name()).matches() && names.add(column.name())))
+        .map(columns ->
+            columns.stream()
+                .map(column ->
+                    "CAST(NULL AS " + column.type() + ") AS " + Sql.identifier(column.name()))
+                .collect(Collectors.joining(", ", "(SELECT ", ")")));
   }
 
   /** Returns what DuckDB has detected in a file with these options, if the look has asked it. */

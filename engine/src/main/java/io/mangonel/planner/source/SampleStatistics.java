@@ -212,13 +212,11 @@ record SampleStatistics(String table, Sample sample, List<Footer> footers, doubl
   /** Counts the different bounds in the footers. A sample has few of the days of daily files. */
   private long valuesInBounds(Column column) {
     return footers.stream()
-        .flatMap(
-            footer ->
-                footer
-                    .keys()
-                    .getOrDefault(
-                        column.name(), footer.coarse().getOrDefault(column.name(), List.of()))
-                    .stream())
+        .flatMap(footer ->
+            footer
+                .keys()
+                .getOrDefault(column.name(), footer.coarse().getOrDefault(column.name(), List.of()))
+                .stream())
         .filter(bounds -> !bounds.isAllNull())
         .flatMapToLong(bounds -> LongStream.of(bounds.smallest(), bounds.largest()))
         .distinct()

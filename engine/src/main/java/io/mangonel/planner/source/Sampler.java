@@ -112,12 +112,11 @@ final class Sampler {
 
   private static boolean isPassing(Exception why) {
     return Throwables.getCausalChain(why).stream()
-        .anyMatch(
-            cause ->
-                cause instanceof TimeoutException
-                    || Shortage.isCauseIn(String.valueOf(cause.getMessage()))
-                    || (cause instanceof ObjectStoreException store
-                        && store.kind() == ObjectStoreException.Kind.UNAVAILABLE));
+        .anyMatch(cause ->
+            cause instanceof TimeoutException
+                || Shortage.isCauseIn(String.valueOf(cause.getMessage()))
+                || (cause instanceof ObjectStoreException store
+                    && store.kind() == ObjectStoreException.Kind.UNAVAILABLE));
   }
 
   private Filled withRows(List<Column> columns, Input input) throws IOException, SQLException {

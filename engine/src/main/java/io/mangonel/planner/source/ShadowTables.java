@@ -565,12 +565,11 @@ public final class ShadowTables {
               .withFooters(compared.stream().filter(FilePin::needsCopy).toList());
       List<Stamp> stamps =
           compared.stream()
-              .map(
-                  file ->
-                      new Stamp(
-                          paths.getOrDefault(file, file.path()),
-                          file.bytes(),
-                          file instanceof FilePin.Fixed local ? local.modifiedMs() : 0))
+              .map(file ->
+                  new Stamp(
+                      paths.getOrDefault(file, file.path()),
+                      file.bytes(),
+                      file instanceof FilePin.Fixed local ? local.modifiedMs() : 0))
               .toList();
       List<Footer> read = footers.read(connection, stamps.subList(0, kept.size()));
       var statistics =

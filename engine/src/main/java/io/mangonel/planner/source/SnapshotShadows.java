@@ -195,10 +195,9 @@ public final class SnapshotShadows {
     Set<String> limited =
         KeyLimits.in(FirstGroups.aheadOfProjections(statement)).columnsOf(shadow.source().name());
     return snapshot(shadow).fields().stream()
-        .filter(
-            field ->
-                limited.contains(field.name())
-                    || (counted.contains(field.name()) && ValueRanges.isCountable(field)))
+        .filter(field ->
+            limited.contains(field.name())
+                || (counted.contains(field.name()) && ValueRanges.isCountable(field)))
         .toList();
   }
 
@@ -245,9 +244,8 @@ public final class SnapshotShadows {
     snapshot
         .storage()
         .foreign()
-        .ifPresent(
-            foreign ->
-                listings.put(question, new Known(listing, foreign, question.filter.checks())));
+        .ifPresent(foreign ->
+            listings.put(question, new Known(listing, foreign, question.filter.checks())));
     return listing;
   }
 
@@ -297,9 +295,8 @@ public final class SnapshotShadows {
               files(builder, copies),
               listing.read(),
               listing.files().stream()
-                  .filter(
-                      file ->
-                          divided && sliced == null && (all || (double) file.bytes() > largeBytes))
+                  .filter(file ->
+                      divided && sliced == null && (all || (double) file.bytes() > largeBytes))
                   .toList());
     } catch (IOException | SQLException failed) {
       throw unreadable(listing, failed);
@@ -314,13 +311,12 @@ public final class SnapshotShadows {
     var columns = new TreeMap<>(source.statistics().columns());
     listing
         .distinctMax()
-        .forEach(
-            (column, most) ->
-                columns.merge(
-                    column,
-                    new ColumnStatistics(Math.min(most, Math.max(1, listing.rows())), Long.BYTES),
-                    (sampled, bound) ->
-                        sampled.withDistinct(Math.min(sampled.distinct(), bound.distinct()))));
+        .forEach((column, most) ->
+            columns.merge(
+                column,
+                new ColumnStatistics(Math.min(most, Math.max(1, listing.rows())), Long.BYTES),
+                (sampled, bound) ->
+                    sampled.withDistinct(Math.min(sampled.distinct(), bound.distinct()))));
     return new TableSource(
         source.name(),
         FileFormats.PARQUET,
@@ -368,10 +364,9 @@ public final class SnapshotShadows {
         shadows.footers.read(
             builder,
             pins.stream()
-                .map(
-                    pin ->
-                        new FileListing.Stamp(
-                            files.path(pin), pin.bytes(), ((FilePin.Committed) pin).commit()))
+                .map(pin ->
+                    new FileListing.Stamp(
+                        files.path(pin), pin.bytes(), ((FilePin.Committed) pin).commit()))
                 .toList());
     Set<String> times =
         table.fields().stream()
@@ -395,22 +390,21 @@ public final class SnapshotShadows {
               stored.signature());
       files
           .storedNames(table, pins.get(i), table.fields())
-          .forEach(
-              (name, inFile) -> {
-                Optional.ofNullable(stored.ranges().get(inFile))
-                    .ifPresent(range -> footer.ranges().put(name, range));
-                Optional.ofNullable(stored.textBytes().get(inFile))
-                    .ifPresent(bytes -> footer.textBytes().put(name, bytes));
-                // A date that was widened to a timestamp has its bounds in days.
-                boolean widened = times.contains(name) && stored.ranges().containsKey(inFile);
-                Optional.ofNullable(widened ? null : stored.keys().get(inFile))
-                    .ifPresent(keys -> footer.keys().put(name, keys));
-                Optional.ofNullable(widened ? null : stored.coarse().get(inFile))
-                    .ifPresent(bounds -> footer.coarse().put(name, bounds));
-                if (stored.heavy().contains(inFile)) {
-                  footer.heavy().add(name);
-                }
-              });
+          .forEach((name, inFile) -> {
+            Optional.ofNullable(stored.ranges().get(inFile))
+                .ifPresent(range -> footer.ranges().put(name, range));
+            Optional.ofNullable(stored.textBytes().get(inFile))
+                .ifPresent(bytes -> footer.textBytes().put(name, bytes));
+            // A date that was widened to a timestamp has its bounds in days.
+            boolean widened = times.contains(name) && stored.ranges().containsKey(inFile);
+            Optional.ofNullable(widened ? null : stored.keys().get(inFile))
+                .ifPresent(keys -> footer.keys().put(name, keys));
+            Optional.ofNullable(widened ? null : stored.coarse().get(inFile))
+                .ifPresent(bounds -> footer.coarse().put(name, bounds));
+            if (stored.heavy().contains(inFile)) {
+              footer.heavy().add(name);
+            }
+          });
       footers.put(pins.get(i), footer);
     }
     return Collections.unmodifiableMap(footers);
@@ -492,12 +486,9 @@ public final class SnapshotShadows {
         copies,
         pieces.stream()
             .filter(piece -> piece.file().needsCopy())
-            .map(
-                piece ->
-                    new ColumnChunks.Demand(
-                        piece.file(),
-                        files.storedColumns(read, piece.file(), fields),
-                        piece.rows()))
+            .map(piece ->
+                new ColumnChunks.Demand(
+                    piece.file(), files.storedColumns(read, piece.file(), fields), piece.rows()))
             .toList(),
         SAMPLED_BYTES_MAX);
     return new TableSql(files)
@@ -510,22 +501,20 @@ public final class SnapshotShadows {
       return footers.keySet().stream().map(file -> new TableSql.Piece(file, null, "")).toList();
     }
     List<Map.Entry<FilePin, Long>> starts = new ArrayList<>();
-    footers.forEach(
-        (file, footer) -> {
-          long first = 0;
-          for (long rows : footer.rowGroups()) {
-            starts.add(Map.entry(file, first));
-            first += rows;
-          }
-        });
+    footers.forEach((file, footer) -> {
+      long first = 0;
+      for (long rows : footer.rowGroups()) {
+        starts.add(Map.entry(file, first));
+        first += rows;
+      }
+    });
     long rows = rowsMax / PlannerLimits.SAMPLE_CHUNKS;
     return Lists.spread(starts, PlannerLimits.SAMPLE_CHUNKS).stream()
-        .map(
-            start ->
-                new TableSql.Piece(
-                    start.getKey(),
-                    new StageInput.RowRange(start.getValue(), start.getValue() + rows - 1),
-                    ""))
+        .map(start ->
+            new TableSql.Piece(
+                start.getKey(),
+                new StageInput.RowRange(start.getValue(), start.getValue() + rows - 1),
+                ""))
         .toList();
   }
 }

@@ -87,10 +87,8 @@ public record BoundedShare(double least, double likely, double most) {
 
   private static boolean namesEnd(List<KeySpan> spans, KeyBounds bounds) {
     return spans.stream()
-        .anyMatch(
-            span ->
-                span.smallest() == span.largest()
-                    && (span.smallest() == bounds.smallest()
-                        || span.smallest() == bounds.largest()));
+        .anyMatch(span ->
+            span.smallest() == span.largest()
+                && (span.smallest() == bounds.smallest() || span.smallest() == bounds.largest()));
   }
 }

@@ -92,13 +92,10 @@ public final class DealtScans {
 
   private boolean isBounded(Expression condition, Relation.Scan scan) {
     return KeptKeys.of(condition, scan)
-        .anyMatch(
-            kept ->
-                table.files().stream()
-                    .anyMatch(
-                        file ->
-                            !file.rowGroups().isEmpty()
-                                && file.boundsOf(kept.column(), 0) != null));
+        .anyMatch(kept ->
+            table.files().stream()
+                .anyMatch(file ->
+                    !file.rowGroups().isEmpty() && file.boundsOf(kept.column(), 0) != null));
   }
 
   private boolean joinsFew(Relation operator) {

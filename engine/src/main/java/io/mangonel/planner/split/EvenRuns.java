@@ -139,14 +139,13 @@ public final class EvenRuns {
         runs.computeIfAbsent(pieceAt.applyAsInt(place), _ -> new ArrayList<>()).add(unit);
         before += unit.matchedBytes();
       }
-      runs.forEach(
-          (piece, run) ->
-              pieces
-                  .computeIfAbsent(piece, _ -> new ArrayList<>())
-                  .add(
-                      runs.size() == 1
-                          ? slice
-                          : new FileSlice(slice.path(), run.getFirst().through(run.getLast()))));
+      runs.forEach((piece, run) ->
+          pieces
+              .computeIfAbsent(piece, _ -> new ArrayList<>())
+              .add(
+                  runs.size() == 1
+                      ? slice
+                      : new FileSlice(slice.path(), run.getFirst().through(run.getLast()))));
     }
     return pieces.values();
   }
@@ -185,9 +184,8 @@ public final class EvenRuns {
   private List<Unit> units(FileSlice slice) {
     RowRange range = slice.range();
     return units(slice.path()).stream()
-        .filter(
-            unit ->
-                range == null || (unit.firstRow >= range.first() && unit.firstRow <= range.last()))
+        .filter(unit ->
+            range == null || (unit.firstRow >= range.first() && unit.firstRow <= range.last()))
         .toList();
   }
 

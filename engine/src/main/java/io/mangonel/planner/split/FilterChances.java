@@ -182,11 +182,10 @@ public record FilterChances(TableSource table, boolean unopened) {
         .filter(FilterChances::searches)
         .flatMap(condition -> Columns.read(condition).stream())
         .map(scan.columns()::get)
-        .anyMatch(
-            column ->
-                column != null
-                    && !table.statistics().fewValues().containsKey(column)
-                    && !isPartition(column));
+        .anyMatch(column ->
+            column != null
+                && !table.statistics().fewValues().containsKey(column)
+                && !isPartition(column));
   }
 
   private boolean isPartition(String column) {

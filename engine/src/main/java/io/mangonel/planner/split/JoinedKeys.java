@@ -52,11 +52,10 @@ public final class JoinedKeys {
   /** Returns whether a row group may have partners in all dimensions. */
   boolean matches(String table, SourceFile file, int rowGroup) {
     return spans.getOrDefault(table, Map.of()).entrySet().stream()
-        .allMatch(
-            span -> {
-              KeyBounds bounds = file.boundsOf(span.getKey(), rowGroup);
-              return bounds == null || span.getValue().meets(bounds);
-            });
+        .allMatch(span -> {
+          KeyBounds bounds = file.boundsOf(span.getKey(), rowGroup);
+          return bounds == null || span.getValue().meets(bounds);
+        });
   }
 
   /** Returns the share of a table that lies in the row groups with partners. */

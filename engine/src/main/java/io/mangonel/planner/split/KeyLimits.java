@@ -113,12 +113,11 @@ public record KeyLimits(List<Joined> joins, List<List<End>> ends, List<Relation.
       if (isOrdered(condition.operator())
           && condition.left().type().equals(condition.right().type())) {
         ScanKey.of(rows, condition.left())
-            .forEach(
-                key ->
-                    byColumn
-                        .computeIfAbsent(
-                            List.of(key.scan().table(), key.column()), _ -> new ArrayList<>())
-                        .add(new Bound(key, condition.operator(), condition.right())));
+            .forEach(key ->
+                byColumn
+                    .computeIfAbsent(
+                        List.of(key.scan().table(), key.column()), _ -> new ArrayList<>())
+                    .add(new Bound(key, condition.operator(), condition.right())));
       }
     }
     byColumn.values().forEach(bounds -> joins.add(new Joined(partners, bounds)));

@@ -63,10 +63,8 @@ final class KeyedTable {
         hasBounds(key.type())
             && !ScanSplits.isIndivisible(source)
             && source.columns().stream()
-                .anyMatch(
-                    column ->
-                        column.name().equals(key.column())
-                            && column.type().equals(key.type().sql()));
+                .anyMatch(column ->
+                    column.name().equals(key.column()) && column.type().equals(key.type().sql()));
     boolean proven =
         source.files().stream()
             .allMatch(file -> file.rowGroups().isEmpty() || file.keys().containsKey(key.column()));

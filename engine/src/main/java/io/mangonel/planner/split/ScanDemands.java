@@ -77,9 +77,8 @@ public final class ScanDemands {
   public static boolean isScannedOnceAsWritten(Relation statement, String table) {
     var found = new ScanDemands(table, false);
     return of(statement, table).once()
-        && !statement.has(
-            each ->
-                each instanceof Relation.Common common && found.isScannedIn(common.definition()));
+        && !statement.has(each ->
+            each instanceof Relation.Common common && found.isScannedIn(common.definition()));
   }
 
   /** Returns a demand's filters, extended by a task's range of keys. */
@@ -225,11 +224,10 @@ public final class ScanDemands {
     Between ends = other.intervals().getFirst();
     List<Between> closed =
         one.intervals().stream()
-            .map(
-                own ->
-                    new Between(
-                        own.from() == null ? ends.from() : own.from(),
-                        own.to() == null ? ends.to() : own.to()))
+            .map(own ->
+                new Between(
+                    own.from() == null ? ends.from() : own.from(),
+                    own.to() == null ? ends.to() : own.to()))
             .toList();
     return new WantedValues(one.column(), one.text(), closed, false);
   }

@@ -150,16 +150,15 @@ public record ScanKey(Relation.Scan scan, Expression value, boolean byRows) {
 
   private static Optional<Slack> slack(Expression value, Optional<Duration> offsetMax) {
     return Kind.of(value.type().sql())
-        .flatMap(
-            kind ->
-                switch (kind) {
-                  case INTEGER -> Optional.of(Slack.NONE).filter(_ -> isCastInteger(value));
-                  case TEXT -> Optional.of(Slack.NONE).filter(_ -> value instanceof Column);
-                  case TIME ->
-                      value instanceof Column
-                          ? ofTime(value, Duration.ZERO)
-                          : offsetMax.flatMap(offset -> ofTime(value, offset));
-                });
+        .flatMap(kind ->
+            switch (kind) {
+              case INTEGER -> Optional.of(Slack.NONE).filter(_ -> isCastInteger(value));
+              case TEXT -> Optional.of(Slack.NONE).filter(_ -> value instanceof Column);
+              case TIME ->
+                  value instanceof Column
+                      ? ofTime(value, Duration.ZERO)
+                      : offsetMax.flatMap(offset -> ofTime(value, offset));
+            });
   }
 
   private static boolean isCastInteger(Expression value) {

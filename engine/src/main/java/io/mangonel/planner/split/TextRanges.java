@@ -32,12 +32,10 @@ public final class TextRanges {
             && (division.syntax().ofJson() || table.fileCount() == 1);
     List<List<FileSlice>> splits =
         scan.splits().stream()
-            .map(
-                task ->
-                    task.stream()
-                        .flatMap(
-                            slice -> settled(slice, files.get(slice.path()), demand, wholeObjects))
-                        .toList())
+            .map(task ->
+                task.stream()
+                    .flatMap(slice -> settled(slice, files.get(slice.path()), demand, wholeObjects))
+                    .toList())
             .toList();
     Scan whole = scan.withSplits(splits, null);
     return whole.hasRanges() ? scan.withSplits(splits, division).withDemand(demand) : whole;

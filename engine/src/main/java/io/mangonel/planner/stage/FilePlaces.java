@@ -138,12 +138,10 @@ public record FilePlaces(
   /** Returns the statements that create the views of a whole statement on its connection. */
   public List<String> views(StagePlan stage) {
     return stage.inputs().stream()
-        .flatMap(
-            input ->
-                input instanceof StageInput.Files files ? files.views().stream() : Stream.empty())
-        .map(
-            view ->
-                "CREATE TEMP VIEW " + Sql.identifier(view.name()) + " AS " + selectIn(stage, view))
+        .flatMap(input ->
+            input instanceof StageInput.Files files ? files.views().stream() : Stream.empty())
+        .map(view ->
+            "CREATE TEMP VIEW " + Sql.identifier(view.name()) + " AS " + selectIn(stage, view))
         .toList();
   }
 

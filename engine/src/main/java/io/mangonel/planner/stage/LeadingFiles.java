@@ -95,10 +95,9 @@ public record LeadingFiles(String function, String options, String column) {
   public long weight(List<FilePin> leading) {
     return leading.stream()
         .mapToLong(FilePin::bytes)
-        .map(
-            bytes ->
-                SNIFFING_FACTOR * Math.min(bytes, SNIFFED_BYTES_MAX)
-                    + (column.equals(INDEX) ? bytes : 0))
+        .map(bytes ->
+            SNIFFING_FACTOR * Math.min(bytes, SNIFFED_BYTES_MAX)
+                + (column.equals(INDEX) ? bytes : 0))
         .sum();
   }
 

@@ -106,9 +106,8 @@ public final class PositionFilters {
   /** Returns a select list that gives no row, which DuckDB cannot foresee. */
   static String noRows(List<Column> columns) {
     return columns.stream()
-        .map(
-            column ->
-                "unnest(CAST(NULL AS " + column.type() + "[])) AS " + Sql.identifier(column.name()))
+        .map(column ->
+            "unnest(CAST(NULL AS " + column.type() + "[])) AS " + Sql.identifier(column.name()))
         .collect(Collectors.joining(", "));
   }
 

@@ -59,16 +59,15 @@ public final class RowHints {
   /** Returns whether each list of Parquet files in a stage can get a hint. */
   public static boolean reachAllFiles(StagePlan stage) {
     return stage.inputs().stream()
-        .allMatch(
-            input ->
-                switch (input) {
-                  case Scan scan ->
-                      scan.files().size() <= 1
-                          || !scan.function().equals(TaskSql.READ_PARQUET)
-                          || TaskSql.mayBeDecoded(scan);
-                  case StageInput.Exchange _ -> true;
-                  case StageInput.Files _ -> false;
-                });
+        .allMatch(input ->
+            switch (input) {
+              case Scan scan ->
+                  scan.files().size() <= 1
+                      || !scan.function().equals(TaskSql.READ_PARQUET)
+                      || TaskSql.mayBeDecoded(scan);
+              case StageInput.Exchange _ -> true;
+              case StageInput.Files _ -> false;
+            });
   }
 
   /**
@@ -106,7 +105,8 @@ public final class RowHints {
         : """
         SELECT %s
           FROM (FROM system.main.range(%s) LIMIT CAST(system.main.random() < 0 AS BIGINT))
-          UNION ALL (%s)"""
+          UNION ALL (%s)\
+        """
             .formatted(PositionFilters.noRows(columns), rows, select);
   }
 

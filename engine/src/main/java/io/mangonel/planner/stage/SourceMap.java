@@ -48,10 +48,8 @@ public record SourceMap(
    */
   public SourceMap in(TextEdits text, int startBytes) {
     Map<Integer, Origin> shifted = new TreeMap<>();
-    casts.forEach(
-        (key, at) ->
-            shifted.put(
-                key, new Origin(at.startBytes() - startBytes, at.lengthBytes(), at.column())));
+    casts.forEach((key, at) ->
+        shifted.put(key, new Origin(at.startBytes() - startBytes, at.lengthBytes(), at.column())));
     return ofCasts(shifted).preceded(text);
   }
 

@@ -135,11 +135,10 @@ public sealed interface StageInput {
 
     public static boolean callsIn(String options) {
       return Tokens.of(options).stream()
-          .anyMatch(
-              token ->
-                  token.isSymbol('(')
-                      || (token.kind() == Token.Kind.WORD
-                          && BARE_CALL.matcher(token.value()).matches()));
+          .anyMatch(token ->
+              token.isSymbol('(')
+                  || (token.kind() == Token.Kind.WORD
+                      && BARE_CALL.matcher(token.value()).matches()));
     }
 
     /** Returns what the files stand for if they are slices of manifests, else null. */

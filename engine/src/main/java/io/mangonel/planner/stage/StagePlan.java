@@ -103,19 +103,18 @@ public record StagePlan(
       return Optional.of(this);
     }
     return Optional.ofNullable(files.grown())
-        .map(
-            grown ->
-                new StagePlan(
-                    id,
-                    tasks,
-                    prelude,
-                    grown.catalog(),
-                    grown.sql(),
-                    List.of(new StageInput.Files(files.files(), grown.views(), grown)),
-                    output,
-                    deterministic,
-                    estimatedRows,
-                    source));
+        .map(grown ->
+            new StagePlan(
+                id,
+                tasks,
+                prelude,
+                grown.catalog(),
+                grown.sql(),
+                List.of(new StageInput.Files(files.files(), grown.views(), grown)),
+                output,
+                deterministic,
+                estimatedRows,
+                source));
   }
 
   public boolean unitesFiles() {

@@ -234,13 +234,12 @@ public final class StagePlanCodec {
 
   private static boolean readsCopies(StagePlan stage) {
     return stage.inputs().stream()
-        .anyMatch(
-            input ->
-                input.pins().stream().anyMatch(FilePin::needsCopy)
-                    || !input.tables().isEmpty()
-                    || (input instanceof StageInput.Scan scan
-                        && (scan.leading().isPresent() || scan.division() != null))
-                    || (input instanceof StageInput.Files files && !files.views().isEmpty()));
+        .anyMatch(input ->
+            input.pins().stream().anyMatch(FilePin::needsCopy)
+                || !input.tables().isEmpty()
+                || (input instanceof StageInput.Scan scan
+                    && (scan.leading().isPresent() || scan.division() != null))
+                || (input instanceof StageInput.Files files && !files.views().isEmpty()));
   }
 
   private static <T> T read(byte[] bytes, Class<T> type, BiFunction<T, Rest, T> completed) {

@@ -446,14 +446,13 @@ public final class TaskSql {
   private static String values(Scan scan, List<Column> columns, boolean typed, FilePlaces places) {
     String nameColumn = copiedName(scan, places);
     return columns.stream()
-        .map(
-            column -> {
-              String name = Sql.identifier(column.name());
-              if (column.name().equals(nameColumn)) {
-                return places.originalName(column.name()) + " AS " + name;
-              }
-              return typed ? name : "CAST(" + name + " AS " + column.type() + ") AS " + name;
-            })
+        .map(column -> {
+          String name = Sql.identifier(column.name());
+          if (column.name().equals(nameColumn)) {
+            return places.originalName(column.name()) + " AS " + name;
+          }
+          return typed ? name : "CAST(" + name + " AS " + column.type() + ") AS " + name;
+        })
         .collect(Collectors.joining(", "));
   }
 

@@ -77,18 +77,17 @@ public record TaskTerms(
             .list(secrets, RecordWriter::text)
             .toBytes();
     String entry = MARK + Base64.getEncoder().encodeToString(encoded.toByteArray());
-    return plan.withStages(
-        stage ->
-            new StagePlan(
-                stage.id(),
-                stage.tasks(),
-                Stream.concat(Stream.of(entry), stage.prelude().stream()).toList(),
-                stage.catalog(),
-                stage.sql(),
-                stage.inputs(),
-                stage.output(),
-                stage.deterministic(),
-                stage.estimatedRows(),
-                stage.source()));
+    return plan.withStages(stage ->
+        new StagePlan(
+            stage.id(),
+            stage.tasks(),
+            Stream.concat(Stream.of(entry), stage.prelude().stream()).toList(),
+            stage.catalog(),
+            stage.sql(),
+            stage.inputs(),
+            stage.output(),
+            stage.deterministic(),
+            stage.estimatedRows(),
+            stage.source()));
   }
 }

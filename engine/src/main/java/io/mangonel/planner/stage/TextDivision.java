@@ -53,10 +53,9 @@ public record TextDivision(String options, RowSyntax syntax, long blockBytes) {
             : Math.ceilDiv(range.length(), CSV_SECTIONS);
     long step = Math.ceilDiv(wanted, blockBytes) * blockBytes;
     return LongStream.iterate(range.first(), from -> from <= range.last(), from -> from + step)
-        .mapToObj(
-            from ->
-                new TextSection(
-                    file, syntax, blockBytes, from, Math.min(from + step, range.last() + 1)))
+        .mapToObj(from ->
+            new TextSection(
+                file, syntax, blockBytes, from, Math.min(from + step, range.last() + 1)))
         .toList();
   }
 }

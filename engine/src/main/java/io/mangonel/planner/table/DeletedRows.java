@@ -45,13 +45,12 @@ record DeletedRows(TableFiles files, TableRead table) {
     data.stream()
         .distinct()
         .filter(file -> table.rulesOf(file).deletesRows())
-        .forEach(
-            file ->
-                files
-                    .cache
-                    .deleted
-                    .get(version(file))
-                    .ifPresentOrElse(known -> found.put(file, known), () -> unknown.add(file)));
+        .forEach(file ->
+            files
+                .cache
+                .deleted
+                .get(version(file))
+                .ifPresentOrElse(known -> found.put(file, known), () -> unknown.add(file)));
     if (!unknown.isEmpty()) {
       Map<FilePin, String> counts = files.ask(unknown, "parquet_file_metadata", "max(num_rows)");
       Map<FilePin, Deleted> batch = new LinkedHashMap<>();
@@ -111,11 +110,10 @@ record DeletedRows(TableFiles files, TableRead table) {
     for (TableRead.DeletedKeys keys : table.keys()) {
       byKey(data, keys, mark);
     }
-    batch.forEach(
-        (file, rows) -> {
-          rows.positions().remove((long) rows.rows(), 1L << Integer.SIZE);
-          files.cache.deleted.put(version(file), rows);
-        });
+    batch.forEach((file, rows) -> {
+      rows.positions().remove((long) rows.rows(), 1L << Integer.SIZE);
+      files.cache.deleted.put(version(file), rows);
+    });
   }
 
   private void byPosition(List<FilePin> data, TableFiles.RowConsumer mark)
@@ -141,7 +139,8 @@ record DeletedRows(TableFiles files, TableRead table) {
       files.queries.forEachRow(
           """
           SELECT t.n, d.pos FROM (%s) d(place, seq, path, pos)
-          JOIN (VALUES %s) t(n, path, seq) ON d.path = t.path AND d.seq > t.seq"""
+          JOIN (VALUES %s) t(n, path, seq) ON d.path = t.path AND d.seq > t.seq\
+          """
               .formatted(
                   deleteFiles(
                       List.copyOf(deletes.keySet()),
@@ -172,7 +171,8 @@ record DeletedRows(TableFiles files, TableRead table) {
     files.queries.forEachRow(
         """
         SELECT t.n, t.place FROM (%s) t(place, n, seq, part) SEMI JOIN (%s) d(place, seq, part)
-        ON %s AND d.seq > t.seq AND (d.part = %s OR d.part = t.part)"""
+        ON %s AND d.seq > t.seq AND (d.part = %s OR d.part = t.part)\
+        """
             .formatted(
                 rows(
                     List.copyOf(targets.keySet()),
@@ -228,14 +228,11 @@ record DeletedRows(TableFiles files, TableRead table) {
             .toList()) {
       List<String> values = new ArrayList<>(List.of("file_row_number"));
       IntStream.range(0, numbers.apply(alike.getFirst()).size())
-          .forEach(
-              i ->
-                  values.add(
-                      FieldMapping.byFile(
-                          alike.stream()
-                              .map(file -> numbers.apply(file).get(i).toString())
-                              .toList(),
-                          "BIGINT")));
+          .forEach(i ->
+              values.add(
+                  FieldMapping.byFile(
+                      alike.stream().map(file -> numbers.apply(file).get(i).toString()).toList(),
+                      "BIGINT")));
       FieldMapping mapping = files.mapping(table, alike);
       for (int i = 0; i < fields.size(); i++) {
         String value = mapping.column(fields.get(i));

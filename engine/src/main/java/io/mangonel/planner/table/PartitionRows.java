@@ -63,12 +63,11 @@ public final class PartitionRows {
       return Optional.empty();
     }
     Map<List<@Nullable String>, Long> sums = new HashMap<>();
-    rows.forEach(
-        (constants, count) -> {
-          List<@Nullable String> values = new ArrayList<>();
-          columns.forEach(column -> values.add(constants.get(column.id())));
-          sums.merge(values, count, Long::sum);
-        });
+    rows.forEach((constants, count) -> {
+      List<@Nullable String> values = new ArrayList<>();
+      columns.forEach(column -> values.add(constants.get(column.id())));
+      sums.merge(values, count, Long::sum);
+    });
     return Optional.of(
         sums.entrySet().stream()
             .map(each -> new Partition(each.getKey(), each.getValue()))

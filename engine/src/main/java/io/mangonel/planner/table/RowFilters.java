@@ -46,10 +46,9 @@ public final class RowFilters {
           ofScans(
               project.input(),
               above.stream()
-                  .map(
-                      condition ->
-                          Columns.replace(
-                              condition, column -> project.expressions().get(column.index())))
+                  .map(condition ->
+                      Columns.replace(
+                          condition, column -> project.expressions().get(column.index())))
                   .toList(),
               table,
               fields);

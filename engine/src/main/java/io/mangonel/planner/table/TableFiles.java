@@ -100,17 +100,16 @@ public final class TableFiles {
                   + OLD_ARROW
                   + "'))");
       ask(batch, "parquet_schema", StoredField.SCHEMA)
-          .forEach(
-              (file, schema) -> {
-                List<StoredField> layout = shared.computeIfAbsent(schema, StoredField::columns);
-                String[] rowsAndOld = Objects.requireNonNull(facts.get(file)).split(" ", 2);
-                if (!rowsAndOld[1].equals("0")) {
-                  layout = layout.stream().map(StoredField::ofOldArrow).toList();
-                }
-                var footer = new Footer(layout, Long.parseLong(rowsAndOld[0]));
-                footers.put(file, footer);
-                cache.footers.put(file, footer);
-              });
+          .forEach((file, schema) -> {
+            List<StoredField> layout = shared.computeIfAbsent(schema, StoredField::columns);
+            String[] rowsAndOld = Objects.requireNonNull(facts.get(file)).split(" ", 2);
+            if (!rowsAndOld[1].equals("0")) {
+              layout = layout.stream().map(StoredField::ofOldArrow).toList();
+            }
+            var footer = new Footer(layout, Long.parseLong(rowsAndOld[0]));
+            footers.put(file, footer);
+            cache.footers.put(file, footer);
+          });
     }
   }
 
@@ -133,10 +132,8 @@ public final class TableFiles {
           row -> byPath.put(Path.of(row.getString(1)), row.getString(2)));
     }
     Map<FilePin, String> answers = new HashMap<>();
-    files.forEach(
-        file ->
-            answers.put(
-                file, Objects.requireNonNull(byPath.get(Path.of(path(file))), file.path())));
+    files.forEach(file ->
+        answers.put(file, Objects.requireNonNull(byPath.get(Path.of(path(file))), file.path())));
     return answers;
   }
 

@@ -123,10 +123,9 @@ public final class TableSql {
           .add(piece.file);
     }
     List<Call> calls = new ArrayList<>();
-    branches.forEach(
-        (branch, alike) ->
-            TableFiles.calls(alike)
-                .forEach(call -> calls.add(call(table, outputs, branch, call, deleted))));
+    branches.forEach((branch, alike) ->
+        TableFiles.calls(alike)
+            .forEach(call -> calls.add(call(table, outputs, branch, call, deleted))));
     return RowHints.ahead(
         calls.stream().map(Call::select).collect(Collectors.joining("\n  UNION ALL ")),
         hinted ? calls.stream().mapToLong(Call::overlookedRows).sum() : 0,
@@ -182,9 +181,10 @@ public final class TableSql {
    */
   private static String masked(String isDeleted, String rows, boolean placed) {
     return """
-      (SELECT *, coalesce(gone, system.main.error('no mask')) AS barrier
-      FROM (SELECT *, file_index%s, %s AS gone FROM %s)
-      WHERE gone = 0)"""
+    (SELECT *, coalesce(gone, system.main.error('no mask')) AS barrier
+    FROM (SELECT *, file_index%s, %s AS gone FROM %s)
+    WHERE gone = 0)\
+    """
         .formatted(placed ? ", " + PositionFilters.ROW_NUMBER : "", isDeleted, rows);
   }
 }

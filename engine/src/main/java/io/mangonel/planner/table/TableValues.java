@@ -65,10 +65,9 @@ public final class TableValues {
     String bytes =
         ESCAPED_BYTE
             .matcher(text)
-            .replaceAll(
-                hex ->
-                    Matcher.quoteReplacement(
-                        Character.toString(HexFormat.fromHexDigits(hex.group(1)))));
+            .replaceAll(hex ->
+                Matcher.quoteReplacement(
+                    Character.toString(HexFormat.fromHexDigits(hex.group(1)))));
     return ByteBuffer.wrap(bytes.getBytes(StandardCharsets.ISO_8859_1));
   }
 

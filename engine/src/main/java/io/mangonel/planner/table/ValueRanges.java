@@ -46,11 +46,10 @@ public final class ValueRanges {
     }
     if (keepsSpans) {
       span(column.type(), low, high)
-          .ifPresent(
-              span ->
-                  spans
-                      .computeIfAbsent(file.path(), _ -> HashMap.newHashMap(1))
-                      .put(column.name(), span));
+          .ifPresent(span ->
+              spans
+                  .computeIfAbsent(file.path(), _ -> HashMap.newHashMap(1))
+                  .put(column.name(), span));
     }
   }
 
@@ -92,9 +91,8 @@ public final class ValueRanges {
   /** Returns how many distinct values fit into the range of each column that has one. */
   public Map<String, Double> distinctMax() {
     Map<String, Double> counts = new HashMap<>();
-    ranges.forEach(
-        (column, range) ->
-            counts.put(column, Math.max(1, (double) range.getMax() - (double) range.getMin() + 1)));
+    ranges.forEach((column, range) ->
+        counts.put(column, Math.max(1, (double) range.getMax() - (double) range.getMin() + 1)));
     return counts;
   }
 }

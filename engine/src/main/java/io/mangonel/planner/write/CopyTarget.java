@@ -149,10 +149,9 @@ public record CopyTarget(WriteTarget target, String options, String partitionBy)
       return false;
     }
     try (Stream<Path> all = Files.walk(directory)) {
-      return all.anyMatch(
-          path ->
-              Files.isRegularFile(path)
-                  && !directory.relativize(path).toString().contains(WriteTarget.HIDDEN));
+      return all.anyMatch(path ->
+          Files.isRegularFile(path)
+              && !directory.relativize(path).toString().contains(WriteTarget.HIDDEN));
     } catch (IOException | UncheckedIOException unreadable) {
       return false;
     }
@@ -244,11 +243,10 @@ public record CopyTarget(WriteTarget target, String options, String partitionBy)
 
     private FileForm formOfPath() throws RejectedException {
       return FileForm.ofPath(path)
-          .orElseThrow(
-              () ->
-                  new RejectedException(
-                      "COPY writes Parquet, CSV and JSON: change the name's ending, or say FORMAT",
-                      at));
+          .orElseThrow(() ->
+              new RejectedException(
+                  "COPY writes Parquet, CSV and JSON: change the name's ending, or say FORMAT",
+                  at));
     }
 
     private FileForm form(CopyOption format) throws RejectedException {
@@ -289,11 +287,10 @@ public record CopyTarget(WriteTarget target, String options, String partitionBy)
       if (ObjectUrl.isUrl(path)) {
         return StoreTarget.parent(path, directories.stores())
             .or(() -> Optional.of(path).filter(_ -> directory))
-            .orElseThrow(
-                () ->
-                    new RejectedException(
-                        "'" + path + "' is a bucket or a prefix of --data-dirs: name a file in it",
-                        at));
+            .orElseThrow(() ->
+                new RejectedException(
+                    "'" + path + "' is a bucket or a prefix of --data-dirs: name a file in it",
+                    at));
       }
       Path parent = Path.of(path).getParent();
       if (parent != null && directories.all().stream().anyMatch(parent::startsWith)) {

@@ -99,10 +99,9 @@ public final class PgInput extends ByteToMessageDecoder {
 
   /** Makes {@link #next} throw, behind the messages that wait. */
   public void end(PgException reason) {
-    waiting.add(
-        () -> {
-          throw reason;
-        });
+    waiting.add(() -> {
+      throw reason;
+    });
   }
 
   @Override

@@ -163,26 +163,25 @@ final class PgEngine {
               }
               return new Shape(types, PgCatalog.columns(tokens, question.getMetaData()));
             })
-        .orElseGet(
-            () -> {
-              TextEdits edits = PgDialect.translate(tokens, surroundings(), false).edits();
-              Preparation prepared =
-                  value(
-                      queries()
-                          .prepare(
-                              request(edits.edited(), readingSession())
-                                  .until(interrupts::isCancelledOrGone)),
-                      edits);
-              return new Shape(
-                  prepared.parameters().stream()
-                      .map(each -> PgType.of(Objects.requireNonNullElse(each.type(), "VARCHAR")))
-                      .toList(),
-                  IntStream.range(0, prepared.parameters().size())
-                      .filter(i -> prepared.parameters().get(i).guessed())
-                      .boxed()
-                      .toList(),
-                  PgColumnNames.of(tokens, columns(prepared.header().columns())));
-            });
+        .orElseGet(() -> {
+          TextEdits edits = PgDialect.translate(tokens, surroundings(), false).edits();
+          Preparation prepared =
+              value(
+                  queries()
+                      .prepare(
+                          request(edits.edited(), readingSession())
+                              .until(interrupts::isCancelledOrGone)),
+                  edits);
+          return new Shape(
+              prepared.parameters().stream()
+                  .map(each -> PgType.of(Objects.requireNonNullElse(each.type(), "VARCHAR")))
+                  .toList(),
+              IntStream.range(0, prepared.parameters().size())
+                  .filter(i -> prepared.parameters().get(i).guessed())
+                  .boxed()
+                  .toList(),
+              PgColumnNames.of(tokens, columns(prepared.header().columns())));
+        });
   }
 
   /** Starts a statement without parameters. */
@@ -191,10 +190,9 @@ final class PgEngine {
     PgDialect.Translation translation = PgDialect.translate(tokens, surroundings(), false);
     translation
         .assignments()
-        .forEach(
-            each ->
-                settings.set(
-                    new PgCommand.Assign(each.name(), each.value(), each.local()), this::check));
+        .forEach(each ->
+            settings.set(
+                new PgCommand.Assign(each.name(), each.value(), each.local()), this::check));
     return fromCatalog(tokens).orElseGet(() -> submit(tokens, translation.edits()));
   }
 
@@ -412,11 +410,10 @@ final class PgEngine {
     settings
         .find(PgSettings.WRITE_KEY)
         .filter(key -> !key.isEmpty() && StatementHead.writes(sql))
-        .ifPresent(
-            key ->
-                all.put(
-                    PgSettings.WRITE_KEY,
-                    Hashing.sha256().hashString(key + "\0" + sql, UTF_8).toString()));
+        .ifPresent(key ->
+            all.put(
+                PgSettings.WRITE_KEY,
+                Hashing.sha256().hashString(key + "\0" + sql, UTF_8).toString()));
     return request(sql, identity, session, all);
   }
 

@@ -131,11 +131,10 @@ final class PgExecution {
     }
     return settings
         .find(show.name())
-        .map(
-            value ->
-                engine.texts(
-                    List.of(new PgColumn(all.tailMap(show.name()).firstKey(), PgType.TEXT)),
-                    List.of(List.of(value))));
+        .map(value ->
+            engine.texts(
+                List.of(new PgColumn(all.tailMap(show.name()).firstKey(), PgType.TEXT)),
+                List.of(List.of(value))));
   }
 
   /**
@@ -389,19 +388,18 @@ final class PgExecution {
   private static boolean fits(List<PgColumn> promised, List<PgColumn> actual, PgPortal portal) {
     return promised.size() == actual.size()
         && IntStream.range(0, actual.size())
-            .allMatch(
-                i -> {
-                  String name = promised.get(i).name();
-                  if (!name.equals(actual.get(i).name())
-                      && (!mayRename(portal, name, actual.get(i).name())
-                          || (!name.equals("?column?")
-                              && actual.stream().anyMatch(other -> other.name().equals(name))))) {
-                    return false;
-                  }
-                  PgType told = promised.get(i).type();
-                  PgType type = actual.get(i).type();
-                  return told.equals(type) || (told.oid() == type.oid() && told.modifier() == -1);
-                });
+            .allMatch(i -> {
+              String name = promised.get(i).name();
+              if (!name.equals(actual.get(i).name())
+                  && (!mayRename(portal, name, actual.get(i).name())
+                      || (!name.equals("?column?")
+                          && actual.stream().anyMatch(other -> other.name().equals(name))))) {
+                return false;
+              }
+              PgType told = promised.get(i).type();
+              PgType type = actual.get(i).type();
+              return told.equals(type) || (told.oid() == type.oid() && told.modifier() == -1);
+            });
   }
 
   /** Sends a RowDescription, or NoData. */

@@ -62,11 +62,10 @@ final class PgJob {
   /** Whether the job is known to have ended without writing. */
   boolean leftNothing() {
     return summary()
-        .filter(
-            job ->
-                job.state() == JobState.FAILED
-                    || job.state() == JobState.CANCELLED
-                    || job.stoppingTasks() > 0)
+        .filter(job ->
+            job.state() == JobState.FAILED
+                || job.state() == JobState.CANCELLED
+                || job.stoppingTasks() > 0)
         .isPresent();
   }
 

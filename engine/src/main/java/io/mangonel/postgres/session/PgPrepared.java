@@ -120,14 +120,11 @@ final class PgPrepared {
     anyNumbers = shape.guessed();
     inferred =
         IntStream.range(0, count())
-            .mapToObj(
-                i -> {
-                  PgType type =
-                      i < shape.parameters().size() ? shape.parameters().get(i) : PgType.TEXT;
-                  type =
-                      type.equals(PgType.TEXT) ? tokens.castOfParameter(i + 1).orElse(type) : type;
-                  return new PgType(type.scalar(), type.array() || arrays.contains(i), -1);
-                })
+            .mapToObj(i -> {
+              PgType type = i < shape.parameters().size() ? shape.parameters().get(i) : PgType.TEXT;
+              type = type.equals(PgType.TEXT) ? tokens.castOfParameter(i + 1).orElse(type) : type;
+              return new PgType(type.scalar(), type.array() || arrays.contains(i), -1);
+            })
             .toList();
     List<Integer> scales =
         IntStream.range(0, tokens.size())
@@ -155,11 +152,10 @@ final class PgPrepared {
             .filter(i -> tokens.at(i, "$"))
             .boxed()
             .collect(
-                Collectors.partitioningBy(
-                    i ->
-                        tokens.word(i - 1).matches("\\(|where|and|or|when")
-                            && (tokens.at(i + 2, "is", "null")
-                                || tokens.at(i + 2, "is", "not", "null"))));
+                Collectors.partitioningBy(i ->
+                    tokens.word(i - 1).matches("\\(|where|and|or|when")
+                        && (tokens.at(i + 2, "is", "null")
+                            || tokens.at(i + 2, "is", "not", "null"))));
     Set<String> others =
         byTest.getOrDefault(false, List.of()).stream()
             .map(i -> tokens.get(i + 1).value())
@@ -173,9 +169,8 @@ final class PgPrepared {
 
   private List<String> places(IntPredicate untyped) {
     return IntStream.range(0, count())
-        .mapToObj(
-            i ->
-                untyped.test(i) ? "$" + (i + 1) : "CAST($" + (i + 1) + " AS " + type(i).sql() + ")")
+        .mapToObj(i ->
+            untyped.test(i) ? "$" + (i + 1) : "CAST($" + (i + 1) + " AS " + type(i).sql() + ")")
         .toList();
   }
 
@@ -192,11 +187,10 @@ final class PgPrepared {
         !varies
             ? columns
             : columns.stream()
-                .map(
-                    column ->
-                        new PgColumn(
-                            column.name(),
-                            new PgType(column.type().scalar(), column.type().array(), -1)))
+                .map(column ->
+                    new PgColumn(
+                        column.name(),
+                        new PgType(column.type().scalar(), column.type().array(), -1)))
                 .toList();
     return promised;
   }

@@ -120,9 +120,8 @@ final class PgSettings {
   SortedMap<String, String> ofEngine() {
     var engine = new TreeMap<String, String>();
     for (Map<String, String> layer : List.of(values.session, values.local)) {
-      layer.forEach(
-          (name, value) ->
-              SessionSettings.canonicalName(name).ifPresent(known -> engine.put(known, value)));
+      layer.forEach((name, value) ->
+          SessionSettings.canonicalName(name).ifPresent(known -> engine.put(known, value)));
     }
     if (!get(TIMEOUT).equals("0")) {
       engine.put(SessionSettings.STATEMENT_TIMEOUT, String.valueOf(durationMs(get(TIMEOUT))));
@@ -237,12 +236,11 @@ final class PgSettings {
     Instant since = Instant.parse("2000-01-01T00:00:00Z");
     return ZoneId.getAvailableZoneIds().stream()
         .sorted()
-        .filter(
-            name -> {
-              var rules = ZoneId.of(name).getRules();
-              return rules.getOffset(since).getTotalSeconds() == eastSeconds
-                  && rules.nextTransition(since) == null;
-            })
+        .filter(name -> {
+          var rules = ZoneId.of(name).getRules();
+          return rules.getOffset(since).getTotalSeconds() == eastSeconds
+              && rules.nextTransition(since) == null;
+        })
         .findFirst()
         .orElseThrow(
             () -> new PgException(SqlState.INVALID_PARAMETER, "give this time zone by its name"));

@@ -80,10 +80,8 @@ final class PgTransaction {
   void changed(String description) {
     (isOpen() ? marks.stream() : Stream.of(implicit))
         .filter(mark -> mark.changes.size() <= LISTED_MAX)
-        .forEach(
-            mark ->
-                mark.changes.add(
-                    mark.changes.size() < LISTED_MAX ? description : "all later changes"));
+        .forEach(mark ->
+            mark.changes.add(mark.changes.size() < LISTED_MAX ? description : "all later changes"));
   }
 
   void savepoint(String name) {

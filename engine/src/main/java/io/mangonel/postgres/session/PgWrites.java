@@ -92,12 +92,11 @@ public final class PgWrites {
     unanswered.add(choice.key());
     choice
         .earlier()
-        .ifPresent(
-            job ->
-                notices.accept(
-                    "this repeats job "
-                        + job
-                        + ", whose answer was not confirmed, and does not write again"));
+        .ifPresent(job ->
+            notices.accept(
+                "this repeats job "
+                    + job
+                    + ", whose answer was not confirmed, and does not write again"));
     return new StatementRequest(
         write.sql(),
         write.identity(),

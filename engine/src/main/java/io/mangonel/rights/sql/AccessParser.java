@@ -63,13 +63,12 @@ public final class AccessParser {
     if (in.accept("SHOW")) {
       return in.oneOf(List.of(Topic.values()))
           .filter(_ -> !in.sees("."))
-          .map(
-              topic ->
-                  new AccessStatement.Show(
-                      topic,
-                      (topic == Topic.GRANTS || topic == Topic.LIMITS) && in.accept("FOR")
-                          ? who()
-                          : null))
+          .map(topic ->
+              new AccessStatement.Show(
+                  topic,
+                  (topic == Topic.GRANTS || topic == Topic.LIMITS) && in.accept("FOR")
+                      ? who()
+                      : null))
           .orElse(null);
     }
     boolean revoke = in.accept("REVOKE");
@@ -193,12 +192,11 @@ public final class AccessParser {
   private Quota.Resource resource() {
     List<Quota.Resource> all = List.of(Quota.Resource.values());
     return in.oneOf(all)
-        .orElseThrow(
-            () ->
-                in.expected(
-                    all.stream()
-                        .map(Quota.Resource::title)
-                        .collect(Collectors.joining(", ", "one of ", ""))));
+        .orElseThrow(() ->
+            in.expected(
+                all.stream()
+                    .map(Quota.Resource::title)
+                    .collect(Collectors.joining(", ", "one of ", ""))));
   }
 
   private @Nullable AccessStatement drop() {

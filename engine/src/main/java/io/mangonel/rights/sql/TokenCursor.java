@@ -78,10 +78,9 @@ final class TokenCursor {
   /** Returns whether these keywords stand together anywhere. */
   boolean contains(String... keywords) {
     return IntStream.rangeClosed(0, tokens.size() - keywords.length)
-        .anyMatch(
-            start ->
-                IntStream.range(0, keywords.length)
-                    .allMatch(i -> tokens.get(start + i).is(keywords[i])));
+        .anyMatch(start ->
+            IntStream.range(0, keywords.length)
+                .allMatch(i -> tokens.get(start + i).is(keywords[i])));
   }
 
   boolean atEnd() {
@@ -137,15 +136,14 @@ final class TokenCursor {
     }
     return ESCAPE
         .matcher(token.value())
-        .replaceAll(
-            escape ->
-                switch (escape.group(1)) {
-                  case "n" -> "\n";
-                  case "r" -> "\r";
-                  case "t" -> "\t";
-                  case "\\", "'" -> escape.group();
-                  default -> throw expected("a string without numeric escapes");
-                });
+        .replaceAll(escape ->
+            switch (escape.group(1)) {
+              case "n" -> "\n";
+              case "r" -> "\r";
+              case "t" -> "\t";
+              case "\\", "'" -> escape.group();
+              default -> throw expected("a string without numeric escapes");
+            });
   }
 
   /** Reads a string, a number or a word, as it is written. */

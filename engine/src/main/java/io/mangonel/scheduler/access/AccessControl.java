@@ -69,29 +69,27 @@ public final class AccessControl {
     boolean keyed = !request.idempotencyKey().isEmpty();
     String digest = keyed ? digest(sql, request) : "";
     String schema = request.settings().getOrDefault(SessionSettings.SCHEMA, Definition.MAIN);
-    return catalog.amend(
-        known -> {
-          if (keyed && known.rights().recent().contains(digest)) {
-            return new Amendment(known.rights());
-          }
-          var names = new AccessNames(known, catalogs, users, schema, request.workingDirectory());
-          var access = new Access(asked.asker(), known.rights(), asked.key());
-          Amendment next =
-              amendment(
-                  statement,
-                  new AccountChanges(names, access.privileges()),
-                  new ObjectChanges(names, access, trial));
-          int bytes = RightsCodec.encode(next.rights()).length();
-          if (bytes > BYTES_OF_USERS_MAX && bytes > RightsCodec.encode(known.rights()).length()) {
-            access
-                .privileges()
-                .requireAdmin(
-                    "add to the grants, policies and secrets, whose record is nearly full");
-          }
-          return keyed
-              ? new Amendment(next.rights().remembering(digest), next.guards(), next.operations())
-              : next;
-        });
+    return catalog.amend(known -> {
+      if (keyed && known.rights().recent().contains(digest)) {
+        return new Amendment(known.rights());
+      }
+      var names = new AccessNames(known, catalogs, users, schema, request.workingDirectory());
+      var access = new Access(asked.asker(), known.rights(), asked.key());
+      Amendment next =
+          amendment(
+              statement,
+              new AccountChanges(names, access.privileges()),
+              new ObjectChanges(names, access, trial));
+      int bytes = RightsCodec.encode(next.rights()).length();
+      if (bytes > BYTES_OF_USERS_MAX && bytes > RightsCodec.encode(known.rights()).length()) {
+        access
+            .privileges()
+            .requireAdmin("add to the grants, policies and secrets, whose record is nearly full");
+      }
+      return keyed
+          ? new Amendment(next.rights().remembering(digest), next.guards(), next.operations())
+          : next;
+    });
   }
 
   /**

@@ -39,13 +39,12 @@ record AccessListings(AccessNames names, Privileges user) {
           case USERS ->
               names.users().list().stream()
                   .filter(stored -> concerns(Grantee.user(stored.name())))
-                  .map(
-                      stored ->
-                          row(
-                              stored.name(),
-                              stored.admin(),
-                              stored.verifier() != null,
-                              Privileges.of(rights, Grantee.user(stored.name())).roles()));
+                  .map(stored ->
+                      row(
+                          stored.name(),
+                          stored.admin(),
+                          stored.verifier() != null,
+                          Privileges.of(rights, Grantee.user(stored.name())).roles()));
           case ROLES ->
               rights.roles().stream()
                   .filter(role -> concerns(Grantee.role(role)))
@@ -57,35 +56,32 @@ record AccessListings(AccessNames names, Privileges user) {
           case POLICIES ->
               rights.policies().stream()
                   .filter(policy -> user.owns(policy.view()))
-                  .map(
-                      policy ->
-                          row(
-                              policy.view(),
-                              policy.name(),
-                              policy.column(),
-                              policy.to(),
-                              policy.except(),
-                              policy.expression()));
+                  .map(policy ->
+                      row(
+                          policy.view(),
+                          policy.name(),
+                          policy.column(),
+                          policy.to(),
+                          policy.except(),
+                          policy.expression()));
           case LIMITS ->
               (of.isEmpty() && user.isAdmin()
                       ? rights.quotas().stream()
                       : effective(limited(of.orElse(user))))
-                  .map(
-                      quota ->
-                          row(
-                              quota.of(),
-                              quota.resource().title(),
-                              LimitValues.text(quota.resource(), quota.value())));
+                  .map(quota ->
+                      row(
+                          quota.of(),
+                          quota.resource().title(),
+                          LimitValues.text(quota.resource(), quota.value())));
           case SECRETS ->
               rights.secrets().stream()
                   .filter(secret -> user.sees(secret.securable()))
-                  .map(
-                      secret ->
-                          row(
-                              secret.name(),
-                              secret.type(),
-                              secret.scopes(),
-                              rights.owner(secret.securable()).orElse(Grantee.ADMINS)));
+                  .map(secret ->
+                      row(
+                          secret.name(),
+                          secret.type(),
+                          secret.scopes(),
+                          rights.owner(secret.securable()).orElse(Grantee.ADMINS)));
         };
     return rows.sorted(Comparator.comparing(row -> String.join("\0", row))).toList();
   }
@@ -126,11 +122,10 @@ record AccessListings(AccessNames names, Privileges user) {
 
   private static List<String> row(Object... values) {
     return Stream.of(values)
-        .map(
-            value ->
-                value instanceof List<?> list
-                    ? list.stream().map(String::valueOf).collect(Collectors.joining(", "))
-                    : value.toString())
+        .map(value ->
+            value instanceof List<?> list
+                ? list.stream().map(String::valueOf).collect(Collectors.joining(", "))
+                : value.toString())
         .toList();
   }
 }

@@ -171,10 +171,8 @@ record AccessNames(
         && catalogs.named(target.name().getFirst()).stream()
             .filter(Definition::temporary)
             .map(each -> Securable.defined(each.kind(), each.schema(), each.name()).kind())
-            .anyMatch(
-                kind ->
-                    kind == target.kind()
-                        || (kind == Kind.TABLE_MACRO && target.kind() == Kind.MACRO));
+            .anyMatch(kind ->
+                kind == target.kind() || (kind == Kind.TABLE_MACRO && target.kind() == Kind.MACRO));
   }
 
   private Stream<Securable> defined() {

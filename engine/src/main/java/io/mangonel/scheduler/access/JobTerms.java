@@ -82,12 +82,11 @@ public final class JobTerms {
               mine.limit(Quota.Resource.RUNNING_JOBS),
               JobRequest.QUEUED_JOBS,
               mine.limit(Quota.Resource.QUEUED_JOBS))
-          .forEach(
-              (term, limit) -> {
-                if (limit != Quota.UNLIMITED) {
-                  settings.put(term, limit.toString());
-                }
-              });
+          .forEach((term, limit) -> {
+            if (limit != Quota.UNLIMITED) {
+              settings.put(term, limit.toString());
+            }
+          });
     }
   }
 

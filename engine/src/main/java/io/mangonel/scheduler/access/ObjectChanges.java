@@ -360,9 +360,8 @@ record ObjectChanges(AccessNames names, Access access, Trial trial) {
     return rights.withSecrets(
         _ -> true,
         rights.secrets().stream()
-            .map(
-                old ->
-                    rights.owner(old.securable()).isEmpty() ? old : old.sealedAgain(access.key()))
+            .map(old ->
+                rights.owner(old.securable()).isEmpty() ? old : old.sealedAgain(access.key()))
             .toList());
   }
 

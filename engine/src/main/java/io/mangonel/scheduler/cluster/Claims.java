@@ -66,19 +66,18 @@ public final class Claims implements AutoCloseable {
 
   /** Returns at once. The outcome is {@code OrphansListed} or {@code OrphansUnreadable}. */
   public void listOrphans() {
-    execute(
-        () -> {
-          try {
-            events.put(new Event.OrphansListed(takeovers.orphans()));
-          } catch (StateException e) {
-            if (!threads.isShutdown()) {
-              LOG.warn("jobs without an owner are not looked for now: {}", e.getMessage());
-            }
-            events.put(new Event.OrphansUnreadable());
-          } catch (RuntimeException | Error bug) {
-            failed(bug);
-          }
-        });
+    execute(() -> {
+      try {
+        events.put(new Event.OrphansListed(takeovers.orphans()));
+      } catch (StateException e) {
+        if (!threads.isShutdown()) {
+          LOG.warn("jobs without an owner are not looked for now: {}", e.getMessage());
+        }
+        events.put(new Event.OrphansUnreadable());
+      } catch (RuntimeException | Error bug) {
+        failed(bug);
+      }
+    });
   }
 
   private void execute(Runnable work) {
@@ -100,18 +99,17 @@ public final class Claims implements AutoCloseable {
    * ClaimAnswered}.
    */
   public void claim(Effect.ClaimJobs claim) {
-    execute(
-        () -> {
-          try {
-            claimNow(claim);
-          } catch (StateException e) {
-            LOG.warn("jobs of {} are not claimed now: {}", claim.owner(), e.getMessage());
-          } catch (RuntimeException | Error bug) {
-            failed(bug);
-          } finally {
-            events.put(new Event.ClaimAnswered(claim.jobs()));
-          }
-        });
+    execute(() -> {
+      try {
+        claimNow(claim);
+      } catch (StateException e) {
+        LOG.warn("jobs of {} are not claimed now: {}", claim.owner(), e.getMessage());
+      } catch (RuntimeException | Error bug) {
+        failed(bug);
+      } finally {
+        events.put(new Event.ClaimAnswered(claim.jobs()));
+      }
+    });
   }
 
   private void claimNow(Effect.ClaimJobs claim) {

@@ -85,18 +85,17 @@ public final class ForeignJobs implements AutoCloseable {
   void tellOwner(TrackedJob job) {
     Thread.ofVirtual()
         .name("tell-" + job.id())
-        .start(
-            () -> {
-              try {
-                Optional<Boolean> said;
-                do { // A later message may overtake this one.
-                  said = job.clients().here();
-                  var _ = askOwner(job, 0);
-                } while (!said.equals(job.clients().here()));
-              } catch (StateException e) {
-                LOG.info("nobody is told who waits for {}: {}", job.id(), e.getMessage());
-              }
-            });
+        .start(() -> {
+          try {
+            Optional<Boolean> said;
+            do { // A later message may overtake this one.
+              said = job.clients().here();
+              var _ = askOwner(job, 0);
+            } while (!said.equals(job.clients().here()));
+          } catch (StateException e) {
+            LOG.info("nobody is told who waits for {}: {}", job.id(), e.getMessage());
+          }
+        });
   }
 
   private JobProgress askOwner(TrackedJob job, long waitMs) {

@@ -275,10 +275,9 @@ public final class Members implements AutoCloseable {
   public List<Other> others(Incarnation self) {
     return present.stream()
         .filter(one -> !one.incarnation().equals(self))
-        .flatMap(
-            one ->
-                HostPort.parse(one.record().address()).stream()
-                    .map(address -> new Other(one.incarnation(), address)))
+        .flatMap(one ->
+            HostPort.parse(one.record().address()).stream()
+                .map(address -> new Other(one.incarnation(), address)))
         .toList();
   }
 

@@ -165,34 +165,31 @@ public final class Peers implements AutoCloseable {
     HostPort address = peer == null ? null : peer.address().orElse(null);
     switch (effect) {
       case PeerEffect.TryPeer(var id, long inquiry) ->
-          run(
-              () -> {
-                Sighting seen = address == null ? Sighting.SILENT : witness.look(id, address);
-                LOG.atLevel(news.level("this scheduler", id, seen))
-                    .log("scheduler {} at {} is {}", id, address, seen);
-                events.put(new Event.OfPeer(new PeerEvent.Tried(id, inquiry, seen)));
-              });
+          run(() -> {
+            Sighting seen = address == null ? Sighting.SILENT : witness.look(id, address);
+            LOG.atLevel(news.level("this scheduler", id, seen))
+                .log("scheduler {} at {} is {}", id, address, seen);
+            events.put(new Event.OfPeer(new PeerEvent.Tried(id, inquiry, seen)));
+          });
       case PeerEffect.AskWitnesses(var id, long inquiry, var ofExecutors, var ofSchedulers) -> {
         if (address != null) {
           for (ExecutorId executor : ofExecutors) {
             executorAddress
                 .apply(executor)
-                .ifPresent(
-                    at ->
-                        ask(
-                            new Question(id, inquiry),
-                            "executor " + executor,
-                            () -> executors.witness(at, id, address)));
+                .ifPresent(at ->
+                    ask(
+                        new Question(id, inquiry),
+                        "executor " + executor,
+                        () -> executors.witness(at, id, address)));
           }
           for (Incarnation other : ofSchedulers) {
             Optional.ofNullable(known.get(other))
                 .flatMap(StoredState.Scheduler::address)
-                .ifPresent(
-                    at ->
-                        ask(
-                            new Question(id, inquiry),
-                            "scheduler " + other,
-                            () -> schedulers.witness(at, id, address)));
+                .ifPresent(at ->
+                    ask(
+                        new Question(id, inquiry),
+                        "scheduler " + other,
+                        () -> schedulers.witness(at, id, address)));
           }
         }
       }
@@ -208,18 +205,17 @@ public final class Peers implements AutoCloseable {
 
   private void ask(Question question, String whom, Supplier<Reply<Sighting>> call) {
     Incarnation about = question.about;
-    run(
-        () -> {
-          Reply<Sighting> reply = call.get();
-          if (reply instanceof Reply.Answered<Sighting>(var seen)) {
-            LOG.atLevel(news.level(whom, about, seen))
-                .log("{} says of scheduler {}: {}", whom, about, seen);
-            events.put(new Event.OfPeer(new PeerEvent.Witnessed(about, question.inquiry, seen)));
-          } else {
-            LOG.atLevel(news.level(whom, about, reply))
-                .log("{} says nothing of scheduler {}: {}", whom, about, reply);
-          }
-        });
+    run(() -> {
+      Reply<Sighting> reply = call.get();
+      if (reply instanceof Reply.Answered<Sighting>(var seen)) {
+        LOG.atLevel(news.level(whom, about, seen))
+            .log("{} says of scheduler {}: {}", whom, about, seen);
+        events.put(new Event.OfPeer(new PeerEvent.Witnessed(about, question.inquiry, seen)));
+      } else {
+        LOG.atLevel(news.level(whom, about, reply))
+            .log("{} says nothing of scheduler {}: {}", whom, about, reply);
+      }
+    });
   }
 
   private void remove(StoredState.Scheduler peer) {
@@ -241,16 +237,15 @@ public final class Peers implements AutoCloseable {
   private void run(Runnable work) {
     Thread.ofVirtual()
         .name("peer")
-        .start(
-            () -> {
-              try {
-                work.run();
-              } catch (StateException away) {
-                LOG.warn("not done now: {}", away.getMessage());
-              } catch (RuntimeException | Error bug) {
-                failed(bug);
-              }
-            });
+        .start(() -> {
+          try {
+            work.run();
+          } catch (StateException away) {
+            LOG.warn("not done now: {}", away.getMessage());
+          } catch (RuntimeException | Error bug) {
+            failed(bug);
+          }
+        });
   }
 
   private void failed(Throwable bug) {

@@ -87,11 +87,9 @@ public final class StoreUpkeep implements AutoCloseable {
   private void measure() {
     Optional<StateBackend.Space> now = backend.space();
     space = now;
-    now.ifPresent(
-        found ->
-            events.put(
-                new Event.StoreMeasured(
-                    found.usedBytes(), found.quotaBytes(), found.takesNothing())));
+    now.ifPresent(found ->
+        events.put(
+            new Event.StoreMeasured(found.usedBytes(), found.quotaBytes(), found.takesNothing())));
   }
 
   /** Returns the last measurement, or nothing if measuring failed. */
@@ -113,11 +111,10 @@ public final class StoreUpkeep implements AutoCloseable {
       return;
     }
     try {
-      thread.execute(
-          () -> {
-            guarded(() -> trimNow(trim));
-            trimming.set(false);
-          });
+      thread.execute(() -> {
+        guarded(() -> trimNow(trim));
+        trimming.set(false);
+      });
     } catch (RejectedExecutionException e) {
       LOG.debug("closing: nothing is trimmed any more");
     }

@@ -106,11 +106,10 @@ public final class JobHistory {
   }
 
   private void gone(ExecutorId executor, Set<TaskAttemptId> kept, String reason, long atMs) {
-    attempts.replaceAll(
-        (id, line) ->
-            line.endedMs() == null && line.executor().equals(executor) && !kept.contains(id)
-                ? line.ended(atMs, "EXECUTOR_LOST", reason)
-                : line);
+    attempts.replaceAll((id, line) ->
+        line.endedMs() == null && line.executor().equals(executor) && !kept.contains(id)
+            ? line.ended(atMs, "EXECUTOR_LOST", reason)
+            : line);
   }
 
   synchronized boolean hasEnded() {

@@ -140,12 +140,11 @@ public final class JobDirectory {
   private Optional<TrackedJob> ended(JobId id) {
     return store
         .ended(id)
-        .map(
-            record -> {
-              var found = new TrackedJob(id, record.request(), null);
-              found.end().complete(record.record());
-              return found;
-            });
+        .map(record -> {
+          var found = new TrackedJob(id, record.request(), null);
+          found.end().complete(record.record());
+          return found;
+        });
   }
 
   /** A job that has not ended, and is another scheduler's. */
@@ -176,16 +175,15 @@ public final class JobDirectory {
   private static TerminalRecord over(TrackedJob job, Optional<StoredState.Ended> end) {
     boolean writes = end.isEmpty() && StatementHead.writes(job.request().sql());
     return end.map(StoredState.Ended::record)
-        .orElseGet(
-            () ->
-                new TerminalRecord.Failed(
-                    "the state store has no record of job "
-                        + job.id()
-                        + (writes
-                            ? " that this version can read: check the target before you write again"
-                            : ": run the statement again"),
-                    !writes,
-                    job.request().submittedAtMs()));
+        .orElseGet(() ->
+            new TerminalRecord.Failed(
+                "the state store has no record of job "
+                    + job.id()
+                    + (writes
+                        ? " that this version can read: check the target before you write again"
+                        : ": run the statement again"),
+                !writes,
+                job.request().submittedAtMs()));
   }
 
   /** Looks what became of a job of another scheduler; whether it has ended, or is gone. */

@@ -84,11 +84,10 @@ public final class JobPlanning {
         .filter(divided -> Division.mayReplace(running, divided))
         .map(planning::encoded)
         .filter(divided -> divided.refusal().isEmpty())
-        .ifPresent(
-            divided -> {
-              planning.hints().ranLong(effect.request());
-              events.put(new Event.JobDivided(effect.job(), divided.jobPlan()));
-            });
+        .ifPresent(divided -> {
+          planning.hints().ranLong(effect.request());
+          events.put(new Event.JobDivided(effect.job(), divided.jobPlan()));
+        });
   }
 
   private Optional<QueryPlan> inStages(Effect.DivideJob effect, Origin origin) {
@@ -150,10 +149,8 @@ public final class JobPlanning {
     return effect
         .exhaustion()
         .map(cause -> inSmallerTasks(effect, old, cause))
-        .orElseGet(
-            () ->
-                answer(
-                    effect, old, QuietInputs.plan(old, asSubmitted(effect, planning.knownSize()))));
+        .orElseGet(() ->
+            answer(effect, old, QuietInputs.plan(old, asSubmitted(effect, planning.knownSize()))));
   }
 
   /** The client gets the task's error whatever goes wrong here, so the log has the reason. */
@@ -187,11 +184,8 @@ public final class JobPlanning {
   /** Files that differ from the old plan's may still be being written. */
   private static Optional<QueryPlan> atRest(QueryPlan old, Supplier<Outcome> planner) {
     return query(planner.get())
-        .flatMap(
-            plan ->
-                plan.readsTheFilesOf(old)
-                    ? Optional.of(plan)
-                    : query(QuietInputs.plan(old, planner)));
+        .flatMap(plan ->
+            plan.readsTheFilesOf(old) ? Optional.of(plan) : query(QuietInputs.plan(old, planner)));
   }
 
   /** Only the scheduler that took the submit knows what the job's names meant then. */

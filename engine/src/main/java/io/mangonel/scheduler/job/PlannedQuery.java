@@ -72,14 +72,13 @@ public record PlannedQuery(QueryPlan plan, Bytes body, List<Bytes> stageBytes, i
     return stageBytes.stream()
         .filter(stage -> stage.length() > StagePlanCodec.STAGE_BYTES_MAX)
         .findFirst()
-        .map(
-            stage ->
-                ("the plan for %s files has a stage of %s MB, and at most %s MB can be sent:"
-                        + " read fewer files at once, or compact them")
-                    .formatted(
-                        plan.pins().count(),
-                        Math.ceilDiv(stage.length(), 1 << 20),
-                        StagePlanCodec.STAGE_BYTES_MAX >> 20));
+        .map(stage ->
+            ("the plan for %s files has a stage of %s MB, and at most %s MB can be sent:"
+                    + " read fewer files at once, or compact them")
+                .formatted(
+                    plan.pins().count(),
+                    Math.ceilDiv(stage.length(), 1 << 20),
+                    StagePlanCodec.STAGE_BYTES_MAX >> 20));
   }
 
   PlannedQuery withNumber(int other) {

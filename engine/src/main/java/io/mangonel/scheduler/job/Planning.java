@@ -176,15 +176,14 @@ public final class Planning implements AutoCloseable {
   }
 
   private Optional<ClusterSize> askedSize() {
-    return events.ask(
-        core -> {
-          List<ExecutorInfo.View> alive =
-              core.executors().stream().filter(ExecutorInfo.View::alive).toList();
-          return new ClusterSize(
-              alive.size(),
-              alive.stream().mapToInt(view -> view.info().slots()).sum(),
-              slotBytes.applyAsLong(alive));
-        });
+    return events.ask(core -> {
+      List<ExecutorInfo.View> alive =
+          core.executors().stream().filter(ExecutorInfo.View::alive).toList();
+      return new ClusterSize(
+          alive.size(),
+          alive.stream().mapToInt(view -> view.info().slots()).sum(),
+          slotBytes.applyAsLong(alive));
+    });
   }
 
   /** Plans a statement for a cluster of {@code size}; one of no executors counts as one. */

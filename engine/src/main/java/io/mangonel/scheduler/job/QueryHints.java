@@ -46,12 +46,11 @@ final class QueryHints {
   void neededIfItFinishes(TrackedJob job, int tasks) {
     var _ =
         job.end()
-            .thenAccept(
-                end -> {
-                  if (end instanceof TerminalRecord.Finished) {
-                    needed(job.request(), tasks);
-                  }
-                });
+            .thenAccept(end -> {
+              if (end instanceof TerminalRecord.Finished) {
+                needed(job.request(), tasks);
+              }
+            });
   }
 
   /** Notes a statement that ran out of memory, and was planned for so many tasks (rule D18). */

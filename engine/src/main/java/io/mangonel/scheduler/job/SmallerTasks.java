@@ -42,13 +42,12 @@ record SmallerTasks(QueryPlan old, StagePlan failed, int tasks) {
     return stage.tasks() > 1
         && stage.output() instanceof StageOutput.Shuffle
         && stage.inputs().stream()
-            .allMatch(
-                input ->
-                    switch (input) {
-                      case StageInput.Scan scan -> scan.cut() == null;
-                      case StageInput.Exchange read -> read.kind() == EdgeKind.ALL;
-                      case StageInput.Files _ -> false;
-                    });
+            .allMatch(input ->
+                switch (input) {
+                  case StageInput.Scan scan -> scan.cut() == null;
+                  case StageInput.Exchange read -> read.kind() == EdgeKind.ALL;
+                  case StageInput.Files _ -> false;
+                });
   }
 
   private static int widthBesideScans(QueryPlan plan) {

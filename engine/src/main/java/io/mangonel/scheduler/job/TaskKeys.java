@@ -92,10 +92,8 @@ public final class TaskKeys {
             access
                 .rights()
                 .secret(name)
-                .orElseThrow(
-                    () ->
-                        new DeniedException(
-                            "secret " + name + " was dropped while the statement ran"))
+                .orElseThrow(() ->
+                    new DeniedException("secret " + name + " was dropped while the statement ran"))
                 .keys(access.key())
                 .stream()
                 .filter(free)

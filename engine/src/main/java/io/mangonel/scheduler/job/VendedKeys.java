@@ -83,12 +83,11 @@ final class VendedKeys {
       answers.put(request.getKey(), await(request.getValue()));
     }
     recent.putAll(answers);
-    answers.forEach(
-        (key, answer) -> {
-          if (System.nanoTime() - requireNonNull(asked.get(key)).sinceNs > LATE.toNanos()) {
-            recent.put(new Key(key.subject, attempt + 1), answer);
-          }
-        });
+    answers.forEach((key, answer) -> {
+      if (System.nanoTime() - requireNonNull(asked.get(key)).sinceNs > LATE.toNanos()) {
+        recent.put(new Key(key.subject, attempt + 1), answer);
+      }
+    });
     answers.keySet().forEach(key -> pending.invalidate(key.subject));
     answers.values().forEach(keys::addAll);
     return keys;

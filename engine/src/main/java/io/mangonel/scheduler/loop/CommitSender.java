@@ -60,14 +60,13 @@ public final class CommitSender implements AutoCloseable {
     this.thread =
         Thread.ofPlatform()
             .name("scheduler-committer")
-            .unstarted(
-                () -> {
-                  try {
-                    run();
-                  } catch (Throwable fatal) {
-                    onFatal.accept(fatal);
-                  }
-                });
+            .unstarted(() -> {
+              try {
+                run();
+              } catch (Throwable fatal) {
+                onFatal.accept(fatal);
+              }
+            });
   }
 
   public void start() {

@@ -56,14 +56,13 @@ public final class EventLoop implements AutoCloseable {
     this.thread =
         Thread.ofPlatform()
             .name("scheduler-loop")
-            .unstarted(
-                () -> {
-                  try {
-                    run();
-                  } catch (Throwable fatal) {
-                    onFatal.accept(fatal);
-                  }
-                });
+            .unstarted(() -> {
+              try {
+                run();
+              } catch (Throwable fatal) {
+                onFatal.accept(fatal);
+              }
+            });
   }
 
   public void start() {

@@ -193,11 +193,10 @@ public final class ExecutorCalls {
             .map(peer -> client.launchAndAwait(peer, batch))
             .orElseGet(() -> CompletableFuture.completedFuture(new Reply.Unreachable<>(NO_ADDRESS)))
             .thenAccept(reply -> answer(to, reply).ifPresent(all -> launched(to, target, all)))
-            .exceptionally(
-                bug -> {
-                  LOG.error("the answer to a launch is lost by a bug", bug);
-                  return null;
-                });
+            .exceptionally(bug -> {
+              LOG.error("the answer to a launch is lost by a bug", bug);
+              return null;
+            });
   }
 
   private void launched(ExecutorId to, Incarnation target, Launched launched) {

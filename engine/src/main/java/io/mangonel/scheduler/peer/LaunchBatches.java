@@ -124,12 +124,11 @@ public final class LaunchBatches {
         .filter(plan -> !TaskKeys.areNeededBy(plan.plan().stages().getFirst()))
         .map(plan -> plan.stageBytes().getFirst())
         .filter(stage -> stage.length() <= QUICK_BYTES_MAX)
-        .map(
-            stage -> {
-              TaskAttemptId id = message.launches().getFirst().id();
-              var plans = List.of(new PlanBytes(id.job(), id.stage(), stage));
-              return new LaunchBatch(message, plans, List.of(), exchange, Map.of());
-            });
+        .map(stage -> {
+          TaskAttemptId id = message.launches().getFirst().id();
+          var plans = List.of(new PlanBytes(id.job(), id.stage(), stage));
+          return new LaunchBatch(message, plans, List.of(), exchange, Map.of());
+        });
   }
 
   private Optional<PlannedQuery> lightPlan(LaunchTasks message) {
@@ -166,10 +165,9 @@ public final class LaunchBatches {
     int stage = launch.id().stage();
     try {
       return jobs.inMemory(launch.id().job())
-          .flatMap(
-              job ->
-                  jobs.plan(job, launch.id().plan())
-                      .flatMap(plan -> keys.keyed(job.request(), plan, launch.id())))
+          .flatMap(job ->
+              jobs.plan(job, launch.id().plan())
+                  .flatMap(plan -> keys.keyed(job.request(), plan, launch.id())))
           .map(bytes -> new PlanBytes(launch.id().job(), stage, bytes));
     } catch (StateException unanswered) {
       return Optional.empty(); // The core repeats a launch that has no answer.

@@ -47,11 +47,10 @@ public final class SeenPaths {
       Thread.ofPlatform()
           .daemon()
           .name("paths")
-          .start(
-              () -> {
-                look.run();
-                free.release();
-              });
+          .start(() -> {
+            look.run();
+            free.release();
+          });
     } catch (OutOfMemoryError refused) {
       free.release();
       throw new Reply.Rejection("the system refuses a thread");

@@ -68,13 +68,12 @@ final class AccessSubmissions {
   Optional<Answer<Preparation>> prepare(
       StatementRequest statement, List<Preparation.Parameter> parameters) {
     return describe(statement.withValues(Collections.nCopies(parameters.size(), "''")))
-        .map(
-            _ ->
-                new Answer.Ok<>(
-                    new Preparation(
-                        new Submission.Header(
-                            List.of(), SessionSettings.timeZone(catalog.settings(statement))),
-                        parameters)));
+        .map(_ ->
+            new Answer.Ok<>(
+                new Preparation(
+                    new Submission.Header(
+                        List.of(), SessionSettings.timeZone(catalog.settings(statement))),
+                    parameters)));
   }
 
   Optional<Answer<Submission>> submit(StatementRequest statement) {
@@ -120,16 +119,14 @@ final class AccessSubmissions {
     try {
       return AccessParser.parse(sql, statement.principal())
           .filter(parsed -> !showsView(parsed, statement))
-          .map(
-              parsed ->
-                  requests
-                      .apply(statement, Confidential.redacted(sql))
-                      .then(
-                          asked ->
-                              renamesTemporary(parsed, asked)
-                                  ? new Answer.UserFault<T>(
-                                      "a temporary view cannot be renamed: create it under the other name")
-                                  : work.apply(parsed, asked)));
+          .map(parsed ->
+              requests
+                  .apply(statement, Confidential.redacted(sql))
+                  .then(asked ->
+                      renamesTemporary(parsed, asked)
+                          ? new Answer.UserFault<T>(
+                              "a temporary view cannot be renamed: create it under the other name")
+                          : work.apply(parsed, asked)));
     } catch (DeniedException refused) {
       return Optional.of(new Answer.UserFault<>(refused.text()));
     }
@@ -138,11 +135,10 @@ final class AccessSubmissions {
   private static boolean renamesTemporary(AccessStatement parsed, Planning.Statement asked) {
     return parsed instanceof AccessStatement.RenameView rename
         && asked.definitions().stream()
-            .anyMatch(
-                each ->
-                    each.temporary()
-                        && each.kind() == DefinitionKind.VIEW
-                        && each.name().equalsIgnoreCase(String.join(".", rename.view().name())));
+            .anyMatch(each ->
+                each.temporary()
+                    && each.kind() == DefinitionKind.VIEW
+                    && each.name().equalsIgnoreCase(String.join(".", rename.view().name())));
   }
 
   /** Without a login, {@code SHOW users} describes a view of that name, as in DuckDB. */
@@ -151,10 +147,9 @@ final class AccessSubmissions {
         && show.of() == null
         && catalog.asker(statement).standing() == Asker.Standing.UNCHECKED
         && catalog.definitions(statement).stream()
-            .anyMatch(
-                each ->
-                    each.kind() == DefinitionKind.VIEW
-                        && each.name().equalsIgnoreCase(show.topic().name()));
+            .anyMatch(each ->
+                each.kind() == DefinitionKind.VIEW
+                    && each.name().equalsIgnoreCase(show.topic().name()));
   }
 
   private static List<QueryPlan.ResultColumn> columns(AccessStatement parsed) {

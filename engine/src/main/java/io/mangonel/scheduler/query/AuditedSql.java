@@ -117,30 +117,28 @@ final class AuditedSql {
   private static Optional<String> ofAccess(String sql) {
     try {
       return AccessParser.parse(sql, "")
-          .map(
-              parsed -> {
-                List<Token> tokens = Tokens.of(sql);
-                if (parsed instanceof AccessStatement.CreateSecret secret) {
-                  int options =
-                      tokens.stream().filter(Token::opens).findFirst().orElseThrow().end();
-                  return sql.substring(0, options)
-                      + "TYPE "
-                      + secret.type()
-                      + ", SCOPE "
-                      + secret.scopes().stream().map(Sql::literal).toList()
-                      + ", "
-                      + REDACTED
-                      + ")";
-                }
-                boolean account =
-                    tokens.stream()
-                        .filter(token -> !token.isSymbol(';'))
-                        .limit(4)
-                        .anyMatch(token -> token.is("USER") || token.is("ROLE"));
-                return account && tokens.stream().anyMatch(token -> token.is("PASSWORD"))
-                    ? withoutValues(sql)
-                    : sql;
-              });
+          .map(parsed -> {
+            List<Token> tokens = Tokens.of(sql);
+            if (parsed instanceof AccessStatement.CreateSecret secret) {
+              int options = tokens.stream().filter(Token::opens).findFirst().orElseThrow().end();
+              return sql.substring(0, options)
+                  + "TYPE "
+                  + secret.type()
+                  + ", SCOPE "
+                  + secret.scopes().stream().map(Sql::literal).toList()
+                  + ", "
+                  + REDACTED
+                  + ")";
+            }
+            boolean account =
+                tokens.stream()
+                    .filter(token -> !token.isSymbol(';'))
+                    .limit(4)
+                    .anyMatch(token -> token.is("USER") || token.is("ROLE"));
+            return account && tokens.stream().anyMatch(token -> token.is("PASSWORD"))
+                ? withoutValues(sql)
+                : sql;
+          });
     } catch (DeniedException malformed) {
       return Optional.empty();
     }

@@ -20,10 +20,9 @@ public record ExecutorDisk(ExecutorId executor, long freeBytes, long totalBytes)
     var asked =
         executors.stream()
             .filter(executor -> executor.state().equals("alive"))
-            .map(
-                executor ->
-                    CompletableFuture.supplyAsync(
-                        () -> ask(directory, client, executor.id()), Thread::startVirtualThread))
+            .map(executor ->
+                CompletableFuture.supplyAsync(
+                    () -> ask(directory, client, executor.id()), Thread::startVirtualThread))
             .toList();
     return asked.stream().flatMap(answer -> answer.join().stream()).toList();
   }

@@ -59,23 +59,22 @@ public final class JobReports {
   Optional<List<JobSummary>> newest(int limit) {
     return events
         .ask(core -> core.jobs())
-        .map(
-            lines -> {
-              Map<JobId, JobSummary> found = new LinkedHashMap<>();
-              for (JobView.Line line : lines) {
-                found.put(line.job(), summary(line));
-              }
-              for (StoredState.Ended ended : archive.newest(limit)) {
-                found.putIfAbsent(ended.job(), summary(ended));
-              }
-              if (shared) {
-                addForeign(found);
-              }
-              return found.values().stream()
-                  .sorted(Comparator.comparing(JobSummary::id).reversed())
-                  .limit(limit)
-                  .toList();
-            });
+        .map(lines -> {
+          Map<JobId, JobSummary> found = new LinkedHashMap<>();
+          for (JobView.Line line : lines) {
+            found.put(line.job(), summary(line));
+          }
+          for (StoredState.Ended ended : archive.newest(limit)) {
+            found.putIfAbsent(ended.job(), summary(ended));
+          }
+          if (shared) {
+            addForeign(found);
+          }
+          return found.values().stream()
+              .sorted(Comparator.comparing(JobSummary::id).reversed())
+              .limit(limit)
+              .toList();
+        });
   }
 
   List<UserTotals> totals(List<JobSummary> listed, boolean admin) {
@@ -92,9 +91,8 @@ public final class JobReports {
     }
     archive
         .requests(foreign.keySet())
-        .forEach(
-            (job, request) ->
-                found.put(job, summary(Objects.requireNonNull(foreign.get(job)), request)));
+        .forEach((job, request) ->
+            found.put(job, summary(Objects.requireNonNull(foreign.get(job)), request)));
   }
 
   /** Of another scheduler's job; what its log says is left out: there may be many. */
@@ -197,20 +195,16 @@ public final class JobReports {
   private JobHistory.View history(StoredState.Ended ended, StoredJob details) {
     return histories
         .find(ended.job())
-        .orElseGet(
-            () ->
-                JobHistories.ofEnded(
-                    stored.log(ended.job()),
-                    details.snapshot() == null,
-                    ended.record().endedAtMs()));
+        .orElseGet(() ->
+            JobHistories.ofEnded(
+                stored.log(ended.job()), details.snapshot() == null, ended.record().endedAtMs()));
   }
 
   private JobDetail detail(JobSummary summary, List<StageView> stages, JobHistory.View history) {
     Optional<PlannedQuery> plan =
         jobs.find(summary.id())
-            .flatMap(
-                job ->
-                    stages.isEmpty() ? jobs.plan(job) : jobs.plan(job, stages.getFirst().plan()));
+            .flatMap(job ->
+                stages.isEmpty() ? jobs.plan(job) : jobs.plan(job, stages.getFirst().plan()));
     if (plan.isEmpty()) {
       return new JobDetail(summary, List.of(), null, history);
     }

@@ -189,18 +189,17 @@ final class OpenParameters {
 
   private void adoptTold() {
     told(List.copyOf(open))
-        .forEach(
-            (index, type) -> {
-              if (!common.isInteger() || NO_NUMBER.matcher(type).matches()) {
-                settle(index, type, Basis.TOLD);
-                values.set(index, common.unlessTyped(type));
-              } else {
-                settle(
-                    index,
-                    common.type,
-                    FRACTIONAL.matcher(type).matches() ? Basis.ANY_NUMBER : Basis.GUESSED);
-              }
-            });
+        .forEach((index, type) -> {
+          if (!common.isInteger() || NO_NUMBER.matcher(type).matches()) {
+            settle(index, type, Basis.TOLD);
+            values.set(index, common.unlessTyped(type));
+          } else {
+            settle(
+                index,
+                common.type,
+                FRACTIONAL.matcher(type).matches() ? Basis.ANY_NUMBER : Basis.GUESSED);
+          }
+        });
   }
 
   private void settle(int index, @Nullable String type, Basis basis) {

@@ -171,21 +171,18 @@ public final class QueryService {
    *     goes on
    */
   public Answer<ResultStream> openResult(JobId job, long timeoutMs) {
-    return whenStarted(
-            now ->
-                find(now, job)
-                    .map(
-                        tracked -> {
-                          try (ClientCall poll = clientCall()) {
-                            now.jobs.waits(poll, tracked);
-                            return now.results.open(tracked, timeoutMs);
-                          }
-                        })
-                    .orElseGet(() -> unknown(job)))
-        .then(
-            rows ->
-                rows.<Answer<ResultStream>>map(Answer.Ok::new)
-                    .orElseGet(() -> new Answer.Retryable<>("job " + job + " has not ended yet")));
+    return whenStarted(now ->
+            find(now, job)
+                .map(tracked -> {
+                  try (ClientCall poll = clientCall()) {
+                    now.jobs.waits(poll, tracked);
+                    return now.results.open(tracked, timeoutMs);
+                  }
+                })
+                .orElseGet(() -> unknown(job)))
+        .then(rows ->
+            rows.<Answer<ResultStream>>map(Answer.Ok::new)
+                .orElseGet(() -> new Answer.Retryable<>("job " + job + " has not ended yet")));
   }
 
   /**
@@ -195,15 +192,13 @@ public final class QueryService {
    * @param client whose job may end when it leaves
    */
   public Answer<Optional<ResultStream>> awaitResult(JobId job, ClientCall client, long timeoutMs) {
-    return whenStarted(
-        now ->
-            find(now, job)
-                .map(
-                    tracked -> {
-                      client.waitsFor(tracked);
-                      return now.results.openEarly(tracked, timeoutMs);
-                    })
-                .orElseGet(() -> unknown(job)));
+    return whenStarted(now ->
+        find(now, job)
+            .map(tracked -> {
+              client.waitsFor(tracked);
+              return now.results.openEarly(tracked, timeoutMs);
+            })
+            .orElseGet(() -> unknown(job)));
   }
 
   /**
@@ -212,10 +207,8 @@ public final class QueryService {
    */
   public Optional<ResultStream> quickResult(JobId job, long timeoutMs) {
     Answer<Optional<ResultStream>> answer =
-        whenStarted(
-            now ->
-                new Answer.Ok<>(
-                    find(now, job).flatMap(found -> now.results.inline(found, timeoutMs))));
+        whenStarted(now ->
+            new Answer.Ok<>(find(now, job).flatMap(found -> now.results.inline(found, timeoutMs))));
     return answer instanceof Answer.Ok<Optional<ResultStream>>(var rows) ? rows : Optional.empty();
   }
 
@@ -249,23 +242,22 @@ public final class QueryService {
    * time; the state tells what came of it.
    */
   public Answer<JobSummary> cancel(JobId job) {
-    return whenStarted(
-        now -> {
-          Optional<TrackedJob> tracked = find(now, job);
-          if (tracked.isEmpty()) {
-            return unknown(job);
-          }
-          if (!tracked.get().end().isDone()) {
-            audit.write("cancel", asker, line -> line.put("job", job.value()));
-            boolean marked = now.jobs.cancel(job, "cancelled on request");
-            boolean ended = tracked.get().awaitEnd(ShellLimits.CANCEL_DEADLINE_MS);
-            if (!marked && !ended) {
-              return new Answer.Retryable<>(
-                  "the state store did not accept the request; try again later");
-            }
-          }
-          return awaitStopped(job);
-        });
+    return whenStarted(now -> {
+      Optional<TrackedJob> tracked = find(now, job);
+      if (tracked.isEmpty()) {
+        return unknown(job);
+      }
+      if (!tracked.get().end().isDone()) {
+        audit.write("cancel", asker, line -> line.put("job", job.value()));
+        boolean marked = now.jobs.cancel(job, "cancelled on request");
+        boolean ended = tracked.get().awaitEnd(ShellLimits.CANCEL_DEADLINE_MS);
+        if (!marked && !ended) {
+          return new Answer.Retryable<>(
+              "the state store did not accept the request; try again later");
+        }
+      }
+      return awaitStopped(job);
+    });
   }
 
   /** Waits briefly for the tasks of a cancelled job to stop. */
@@ -303,18 +295,16 @@ public final class QueryService {
 
   /** The newest jobs first, running and ended. */
   public Answer<List<JobSummary>> jobs(int limit) {
-    return whenStarted(
-        now ->
-            now.reports
-                .newest(asker.admin() ? limit : Integer.MAX_VALUE)
-                .map(
-                    all ->
-                        all.stream()
-                            .filter(job -> asker.mayActFor(job.principal(), job.account()))
-                            .limit(limit)
-                            .toList())
-                .<Answer<List<JobSummary>>>map(Answer.Ok::new)
-                .orElseGet(() -> new Answer.Retryable<>(OVERLOADED)));
+    return whenStarted(now ->
+        now.reports
+            .newest(asker.admin() ? limit : Integer.MAX_VALUE)
+            .map(all ->
+                all.stream()
+                    .filter(job -> asker.mayActFor(job.principal(), job.account()))
+                    .limit(limit)
+                    .toList())
+            .<Answer<List<JobSummary>>>map(Answer.Ok::new)
+            .orElseGet(() -> new Answer.Retryable<>(OVERLOADED)));
   }
 
   /** Adds up, for each user, jobs that were listed for the asker. */
@@ -328,32 +318,28 @@ public final class QueryService {
    * @param timeoutMs how long to wait for the end
    */
   public Answer<JobDetail> awaitEnd(JobId job, long timeoutMs) {
-    return whenStarted(
-        now -> {
-          find(now, job)
-              .ifPresent(
-                  tracked -> {
-                    now.jobs.follow(tracked);
-                    try (ClientCall poll = clientCall()) {
-                      now.jobs.waits(poll, tracked);
-                      tracked.awaitEnd(timeoutMs);
-                    }
-                  });
-          return job(job);
-        });
+    return whenStarted(now -> {
+      find(now, job)
+          .ifPresent(tracked -> {
+            now.jobs.follow(tracked);
+            try (ClientCall poll = clientCall()) {
+              now.jobs.waits(poll, tracked);
+              tracked.awaitEnd(timeoutMs);
+            }
+          });
+      return job(job);
+    });
   }
 
   public Answer<JobDetail> job(JobId job) {
-    return whenStarted(
-        now ->
-            now.reports
-                .job(job)
-                .or(() -> now.jobs.find(job).flatMap(_ -> now.reports.job(job)))
-                .filter(
-                    detail -> maySee(job, detail.summary().principal(), detail.summary().account()))
-                .map(detail -> asker.admin() ? detail : now.reports.restricted(detail))
-                .<Answer<JobDetail>>map(Answer.Ok::new)
-                .orElseGet(() -> unknown(job)));
+    return whenStarted(now ->
+        now.reports
+            .job(job)
+            .or(() -> now.jobs.find(job).flatMap(_ -> now.reports.job(job)))
+            .filter(detail -> maySee(job, detail.summary().principal(), detail.summary().account()))
+            .map(detail -> asker.admin() ? detail : now.reports.restricted(detail))
+            .<Answer<JobDetail>>map(Answer.Ok::new)
+            .orElseGet(() -> unknown(job)));
   }
 
   /** Replaces the keys that sign tokens, and returns {@code revoke}. Only an admin may. */
@@ -367,12 +353,11 @@ public final class QueryService {
       return new Answer.UserFault<>(reason);
     }
     TokenKeys keys = logins.keys();
-    return whenStarted(
-        _ -> {
-          keys.rotate(revoke);
-          audit.write("keys_rotated", asker, line -> line.put("revoked", revoke));
-          return new Answer.Ok<>(revoke);
-        });
+    return whenStarted(_ -> {
+      keys.rotate(revoke);
+      audit.write("keys_rotated", asker, line -> line.put("revoked", revoke));
+      return new Answer.Ok<>(revoke);
+    });
   }
 
   /** Lists the executors by id. */
@@ -411,12 +396,11 @@ public final class QueryService {
 
   /** Returns the settings of the request's session, over this server's defaults. */
   public Answer<SortedMap<String, String>> sessionSettings(StatementRequest request) {
-    return whenStarted(
-        _ -> {
-          SortedMap<String, String> settings = catalog.settings(request);
-          settings.put(SessionSettings.STATEMENT_TIMEOUT, catalog.timeout(settings));
-          return new Answer.Ok<>(settings);
-        });
+    return whenStarted(_ -> {
+      SortedMap<String, String> settings = catalog.settings(request);
+      settings.put(SessionSettings.STATEMENT_TIMEOUT, catalog.timeout(settings));
+      return new Answer.Ok<>(settings);
+    });
   }
 
   /**
@@ -455,20 +439,17 @@ public final class QueryService {
 
   /** Returns the present definitions and rights, for the request's user and session. */
   public Answer<CatalogSnapshot> snapshot(StatementRequest request) {
-    return whenStarted(
-        _ -> {
-          Meaning own = catalog.meaning(request);
-          var shared = new Meaning(own.shared(), Optional.empty(), own.timeZone(), own.rights());
-          return new Answer.Ok<>(
-              new CatalogSnapshot(
-                  own.definitions(),
-                  catalog.access(request, own),
-                  query ->
-                      whenStarted(
-                          now ->
-                              now.submissions.describe(
-                                  query, query.sessionId() == null ? shared : own))));
-        });
+    return whenStarted(_ -> {
+      Meaning own = catalog.meaning(request);
+      var shared = new Meaning(own.shared(), Optional.empty(), own.timeZone(), own.rights());
+      return new Answer.Ok<>(
+          new CatalogSnapshot(
+              own.definitions(),
+              catalog.access(request, own),
+              query ->
+                  whenStarted(now ->
+                      now.submissions.describe(query, query.sessionId() == null ? shared : own))));
+    });
   }
 
   /** Lists what the user sees of the attached catalogues, with the columns of some tables. */

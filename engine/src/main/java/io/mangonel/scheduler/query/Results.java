@@ -195,12 +195,11 @@ public final class Results {
     }
     int slots =
         events
-            .ask(
-                core ->
-                    core.executors().stream()
-                        .filter(view -> view.alive())
-                        .mapToInt(view -> view.info().slots())
-                        .sum())
+            .ask(core ->
+                core.executors().stream()
+                    .filter(view -> view.alive())
+                    .mapToInt(view -> view.info().slots())
+                    .sum())
             .orElse(0);
     List<String> lines = AnalyzeText.of(plan.plan(), detail.get(), slots).lines().toList();
     var arrow = new ByteArrayInputStream(TextRows.arrow(lines));

@@ -67,14 +67,13 @@ public final class StatementAudit implements AutoCloseable {
     catalog = names;
     log = target;
     if (target.isOn()) {
-      jobs.onEnd(
-          job -> {
-            try {
-              writers.execute(() -> ended(job));
-            } catch (RejectedExecutionException closed) {
-              ended(job);
-            }
-          });
+      jobs.onEnd(job -> {
+        try {
+          writers.execute(() -> ended(job));
+        } catch (RejectedExecutionException closed) {
+          ended(job);
+        }
+      });
     }
   }
 
@@ -194,12 +193,11 @@ public final class StatementAudit implements AutoCloseable {
       // A light job ends before its history is written (rule D12).
       finished
           .result()
-          .forEach(
-              part ->
-                  attempts.merge(
-                      part.attempt(),
-                      Optional.ofNullable(part.output().usage()),
-                      (known, other) -> known.or(() -> other)));
+          .forEach(part ->
+              attempts.merge(
+                  part.attempt(),
+                  Optional.ofNullable(part.output().usage()),
+                  (known, other) -> known.or(() -> other)));
       line.put(
           "result_bytes",
           finished.result().stream().mapToLong(part -> part.output().bytes()).sum());
@@ -207,9 +205,8 @@ public final class StatementAudit implements AutoCloseable {
     attempts.values().stream()
         .flatMap(Optional::stream)
         .reduce(TaskUsage::plus)
-        .ifPresent(
-            sum ->
-                line.put("cpu_ms", sum.cpuMicros() / 1_000.0).put("read_bytes", sum.readBytes()));
+        .ifPresent(sum ->
+            line.put("cpu_ms", sum.cpuMicros() / 1_000.0).put("read_bytes", sum.readBytes()));
   }
 
   private void putFiles(ObjectNode line, JobId job, QueryPlan plan) {

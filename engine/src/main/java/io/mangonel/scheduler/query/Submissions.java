@@ -110,10 +110,9 @@ public final class Submissions {
   Answer<Submission.Header> describe(StatementRequest statement, Meaning meaning) {
 
     return request(statement, meaning)
-        .then(
-            asked ->
-                planned(statement, forColumns(asked))
-                    .then(result -> new Answer.Ok<>(header(asked.request(), columns(result)))));
+        .then(asked ->
+            planned(statement, forColumns(asked))
+                .then(result -> new Answer.Ok<>(header(asked.request(), columns(result)))));
   }
 
   private Planning.Outcome forColumns(Planning.Statement asked) {
@@ -164,10 +163,9 @@ public final class Submissions {
     return rights
         .prepare(
             statement, described(parameters, Collections.nCopies(parameters.count(), null), null))
-        .orElseGet(
-            () ->
-                typesOfQuery(statement, parameters)
-                    .then(types -> prepared(statement, parameters, types, settled)));
+        .orElseGet(() ->
+            typesOfQuery(statement, parameters)
+                .then(types -> prepared(statement, parameters, types, settled)));
   }
 
   /** Programs send texts for the parameters of other statements, wherever those fit. */
@@ -236,10 +234,8 @@ public final class Submissions {
       StandIn sample) {
     List<String> values = types.stream().map(sample::unlessTyped).toList();
     return describe(statement.withValues(values))
-        .then(
-            header ->
-                new Answer.Ok<>(
-                    new Preparation(header, described(parameters, types, sample.type))));
+        .then(header ->
+            new Answer.Ok<>(new Preparation(header, described(parameters, types, sample.type))));
   }
 
   private OpenParameters open(StatementRequest statement, Parameters parameters, StandIn common) {
@@ -453,11 +449,9 @@ public final class Submissions {
       return new Answer.Retryable<>("job " + existing + " is still being planned");
     }
     return jobs.plan(job)
-        .<Answer<Submission>>map(
-            known ->
-                new Answer.Ok<>(
-                    new Submission.Job(
-                        job.id(), JobStarts.header(job.request(), known.plan()), false)))
+        .<Answer<Submission>>map(known ->
+            new Answer.Ok<>(
+                new Submission.Job(job.id(), JobStarts.header(job.request(), known.plan()), false)))
         .orElseGet(() -> withoutPlan(job));
   }
 

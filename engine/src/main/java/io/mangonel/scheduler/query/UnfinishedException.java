@@ -15,9 +15,8 @@ public final class UnfinishedException extends IOException {
 
   /** What its reader is told; never {@link Answer.Ok}. */
   public <T> Answer<T> answer() {
-    return reason.then(
-        value -> {
-          throw new IllegalStateException("an answer after all: " + value);
-        });
+    return reason.then(value -> {
+      throw new IllegalStateException("an answer after all: " + value);
+    });
   }
 }

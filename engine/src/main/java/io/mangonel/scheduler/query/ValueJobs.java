@@ -59,11 +59,8 @@ public final class ValueJobs {
   public Found run(Planning.Statement query, PlannedQuery plan) {
     Answer<Found> answer =
         start(query, plan)
-            .then(
-                job ->
-                    await(job, query)
-                        .then(ValueJobs::read)
-                        .then(values -> found(job, plan, values)));
+            .then(job ->
+                await(job, query).then(ValueJobs::read).then(values -> found(job, plan, values)));
     return switch (answer) {
       case Answer.Ok<Found>(Found found) -> found;
       case Answer.UserFault<?>(String message) -> new Found.Failure(message, false);

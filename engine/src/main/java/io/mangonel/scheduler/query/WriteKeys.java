@@ -89,10 +89,9 @@ public final class WriteKeys {
     return writes
         .connect()
         .<Answer<Long>>map(Answer.Ok::new)
-        .orElseGet(
-            () ->
-                new Answer.Retryable<>(
-                    "the state store did not store the named session; try again later"));
+        .orElseGet(() ->
+            new Answer.Retryable<>(
+                "the state store did not store the named session; try again later"));
   }
 
   /**

@@ -120,14 +120,13 @@ public final class Effects implements AutoCloseable {
   }
 
   private void run(ExecutorService on, Runnable work) {
-    on.execute(
-        () -> {
-          try {
-            work.run();
-          } catch (RuntimeException | Error bug) {
-            onFatal.accept(bug);
-          }
-        });
+    on.execute(() -> {
+      try {
+        work.run();
+      } catch (RuntimeException | Error bug) {
+        onFatal.accept(bug);
+      }
+    });
   }
 
   /**

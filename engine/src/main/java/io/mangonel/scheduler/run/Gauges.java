@@ -62,12 +62,11 @@ final class Gauges {
         callback ->
             upkeep
                 .space()
-                .ifPresent(
-                    space -> {
-                      callback.call((double) space.usedBytes(), "used");
-                      callback.call((double) space.fileBytes(), "file");
-                      callback.call((double) space.quotaBytes(), "quota");
-                    }));
+                .ifPresent(space -> {
+                  callback.call((double) space.usedBytes(), "used");
+                  callback.call((double) space.fileBytes(), "file");
+                  callback.call((double) space.quotaBytes(), "quota");
+                }));
   }
 
   private static List<ExecutorInfo.View> alive(EventQueue events) {

@@ -50,16 +50,15 @@ final class JobLoading {
     if (plansAhead.tryAcquire()) {
       Thread.ofVirtual()
           .name("plan " + job)
-          .start(
-              () -> {
-                try {
-                  jobs.inMemory(job).ifPresent(jobs::plan);
-                } catch (StateException | IllegalStateException e) {
-                  LOG.debug("the plan of {} is read at its launch: {}", job, e.getMessage());
-                } finally {
-                  plansAhead.release();
-                }
-              });
+          .start(() -> {
+            try {
+              jobs.inMemory(job).ifPresent(jobs::plan);
+            } catch (StateException | IllegalStateException e) {
+              LOG.debug("the plan of {} is read at its launch: {}", job, e.getMessage());
+            } finally {
+              plansAhead.release();
+            }
+          });
     }
   }
 

@@ -45,10 +45,8 @@ record EndedJob(
       case TerminalRecord.Finished(var parts, long endedAtMs) -> {
         List<ResultPart> lean =
             parts.stream()
-                .map(
-                    part ->
-                        new ResultPart(
-                            part.attempt(), part.executor(), part.output().withoutInline()))
+                .map(part ->
+                    new ResultPart(part.attempt(), part.executor(), part.output().withoutInline()))
                 .toList();
         yield new EndedJob(
             owner,

@@ -426,10 +426,9 @@ public final class FencedStore {
   public Event.FenceRead readFence() {
     Optional<Entry> key = backend.get(Keyspace.SCHEDULERS, self.value());
     List<SubmitHolder> holders = holders();
-    return key.map(
-            entry ->
-                new Event.FenceRead(
-                    entry.createRevision(), SchedulerRecord.decode(entry.value()).count(), holders))
+    return key.map(entry ->
+            new Event.FenceRead(
+                entry.createRevision(), SchedulerRecord.decode(entry.value()).count(), holders))
         .orElseGet(() -> new Event.FenceRead(-1, 0));
   }
 
@@ -442,12 +441,11 @@ public final class FencedStore {
           .get(Keyspace.SUBMITS, key(made))
           .map(entry -> SubmitRecord.decode(entry.value()))
           .filter(submit -> !submit.job().equals(made.job()))
-          .ifPresent(
-              submit -> {
-                encoder.forget(made.job());
-                boolean same = submit.isOf(made.request());
-                holders.add(new SubmitHolder(made.job(), submit.job(), same));
-              });
+          .ifPresent(submit -> {
+            encoder.forget(made.job());
+            boolean same = submit.isOf(made.request());
+            holders.add(new SubmitHolder(made.job(), submit.job(), same));
+          });
     }
     return holders;
   }

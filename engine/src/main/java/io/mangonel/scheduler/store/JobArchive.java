@@ -130,11 +130,10 @@ public final class JobArchive {
   private static Optional<Ended> ended(JobId job, Optional<Entry> end, Optional<Entry> request) {
     try {
       return end.map(entry -> EndedJob.decode(entry.value()))
-          .flatMap(
-              record ->
-                  request
-                      .map(entry -> RecordCodec.decodeRequest(entry.value()))
-                      .map(sent -> record.withoutRows().listed(job, sent)));
+          .flatMap(record ->
+              request
+                  .map(entry -> RecordCodec.decodeRequest(entry.value()))
+                  .map(sent -> record.withoutRows().listed(job, sent)));
     } catch (UnreadableRecordException e) {
       return Optional.empty();
     }

@@ -93,13 +93,12 @@ final class JobRanges implements StoreReads {
     String first = Collections.min(jobs).value();
     String last = Collections.max(jobs).value();
     return kinds.stream()
-        .map(
-            kind ->
-                new Page(
-                    kind.keyspace,
-                    kind.prefix + common(first, last),
-                    before(kind.prefix + first),
-                    PAGE))
+        .map(kind ->
+            new Page(
+                kind.keyspace,
+                kind.prefix + common(first, last),
+                before(kind.prefix + first),
+                PAGE))
         .toList();
   }
 

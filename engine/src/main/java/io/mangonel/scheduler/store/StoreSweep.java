@@ -93,15 +93,14 @@ public final class StoreSweep {
     // This is read second, because nothing more is written for a job that has ended.
     Map<JobId, List<String>> details = details();
     Set<JobId> others = sweepDetails(ended, details);
-    ended.forEach(
-        (keyspace, jobs) -> {
-          jobs.removeAll(writes);
-          int over = Math.max(0, jobs.size() - historyMax);
-          Set<JobId> old = new LinkedHashSet<>(jobs.subList(0, over));
-          old.removeAll(others);
-          old.removeAll(kept.apply(Set.copyOf(old))); // Their results can still be read.
-          sweepHistory(keyspace, old, details);
-        });
+    ended.forEach((keyspace, jobs) -> {
+      jobs.removeAll(writes);
+      int over = Math.max(0, jobs.size() - historyMax);
+      Set<JobId> old = new LinkedHashSet<>(jobs.subList(0, over));
+      old.removeAll(others);
+      old.removeAll(kept.apply(Set.copyOf(old))); // Their results can still be read.
+      sweepHistory(keyspace, old, details);
+    });
     sweepCancels();
   }
 
@@ -121,15 +120,13 @@ public final class StoreSweep {
   private Set<JobId> sweepDetails(
       Map<Keyspace, List<JobId>> ended, Map<JobId, List<String>> details) {
     Map<JobId, Keyspace> found = new HashMap<>();
-    ended.forEach(
-        (keyspace, jobs) ->
-            jobs.stream().filter(details::containsKey).forEach(job -> found.put(job, keyspace)));
+    ended.forEach((keyspace, jobs) ->
+        jobs.stream().filter(details::containsKey).forEach(job -> found.put(job, keyspace)));
     owners.keySet().retainAll(found.keySet());
     Set<JobId> unkept = new HashSet<>();
     Set<JobId> others = new HashSet<>();
-    found.forEach(
-        (job, keyspace) ->
-            lastOwner(keyspace, job).ifPresent(one -> (mine.test(one) ? unkept : others).add(job)));
+    found.forEach((job, keyspace) ->
+        lastOwner(keyspace, job).ifPresent(one -> (mine.test(one) ? unkept : others).add(job)));
     // After all were looked at: some became ours just now, and what is others' hangs on no answer.
     unkept.removeAll(kept.apply(Set.copyOf(unkept)));
     boolean _ = commit(deletesOfDetails(unkept, details));
@@ -182,12 +179,11 @@ public final class StoreSweep {
 
   /** Takes out of {@code old} what wrote under a key, but for the oldest of very many. */
   private void spareWrites(Set<JobId> old, Map<JobId, StoredState.SentUnder> sent) {
-    sent.forEach(
-        (job, under) -> {
-          if (under.writes()) {
-            writes.add(job);
-          }
-        });
+    sent.forEach((job, under) -> {
+      if (under.writes()) {
+        writes.add(job);
+      }
+    });
     old.removeAll(writes);
     Set<JobId> surplus = new HashSet<>();
     while (writes.size() > ShellLimits.HISTORY_JOBS_MAX) {

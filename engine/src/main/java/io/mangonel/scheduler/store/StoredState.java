@@ -386,12 +386,11 @@ public final class StoredState {
     var body = new ByteArrayOutputStream();
     Keys.byPlainKey(chunks)
         .tailMap(after, false)
-        .forEach(
-            (key, chunk) -> {
-              if (last.isEmpty() || key.compareTo(last) <= 0) {
-                body.writeBytes(chunk.toByteArray());
-              }
-            });
+        .forEach((key, chunk) -> {
+          if (last.isEmpty() || key.compareTo(last) <= 0) {
+            body.writeBytes(chunk.toByteArray());
+          }
+        });
     return body.size() == 0
         ? Optional.empty()
         : Optional.of(new PlanBody(Bytes.of(body.toByteArray()), plan.number()));

@@ -53,15 +53,14 @@ final class EtcdCensus implements AutoCloseable {
         case PERMISSION_DENIED ->
             metrics
                 .of(member.endpoint())
-                .map(
-                    sizes ->
-                        new Entry(
-                            member,
-                            0,
-                            sizes.leader(),
-                            sizes.fileBytes(),
-                            sizes.usedBytes(),
-                            sizes.quotaBytes()));
+                .map(sizes ->
+                    new Entry(
+                        member,
+                        0,
+                        sizes.leader(),
+                        sizes.fileBytes(),
+                        sizes.usedBytes(),
+                        sizes.quotaBytes()));
         default -> Optional.empty();
       };
     }

@@ -121,25 +121,23 @@ final class EtcdMember implements AutoCloseable {
 
   /** Ids of all members that vote, also of those that nobody named to us. */
   List<Long> voters() throws EtcdCalls.FailedCall {
-    return called(
-        () ->
-            ClusterGrpc.newBlockingStub(channel)
-                .withDeadlineAfter(EtcdLimits.STATUS_MS, TimeUnit.MILLISECONDS)
-                .memberList(MemberListRequest.getDefaultInstance())
-                .getMembersList()
-                .stream()
-                .filter(member -> !member.getIsLearner())
-                .map(Member::getID)
-                .toList());
+    return called(() ->
+        ClusterGrpc.newBlockingStub(channel)
+            .withDeadlineAfter(EtcdLimits.STATUS_MS, TimeUnit.MILLISECONDS)
+            .memberList(MemberListRequest.getDefaultInstance())
+            .getMembersList()
+            .stream()
+            .filter(member -> !member.getIsLearner())
+            .map(Member::getID)
+            .toList());
   }
 
   private <T> T ask(long timeoutMs, Function<MaintenanceGrpc.MaintenanceBlockingStub, T> question)
       throws EtcdCalls.FailedCall {
-    return called(
-        () ->
-            question.apply(
-                MaintenanceGrpc.newBlockingStub(channel)
-                    .withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS)));
+    return called(() ->
+        question.apply(
+            MaintenanceGrpc.newBlockingStub(channel)
+                .withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS)));
   }
 
   /** All of these may be asked twice. */

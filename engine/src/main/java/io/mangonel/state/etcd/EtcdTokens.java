@@ -87,19 +87,18 @@ final class EtcdTokens implements ClientInterceptor {
     public void applyRequestMetadata(RequestInfo call, Executor executor, MetadataApplier applier) {
       var _ =
           current(channel)
-              .whenComplete(
-                  (known, failure) -> {
-                    if (failure != null) {
-                      applier.fail(refused(failure));
-                      return;
-                    }
-                    token = known;
-                    Metadata headers = new Metadata();
-                    if (!known.equals(NONE)) {
-                      headers.put(TOKEN, known);
-                    }
-                    applier.apply(headers);
-                  });
+              .whenComplete((known, failure) -> {
+                if (failure != null) {
+                  applier.fail(refused(failure));
+                  return;
+                }
+                token = known;
+                Metadata headers = new Metadata();
+                if (!known.equals(NONE)) {
+                  headers.put(TOKEN, known);
+                }
+                applier.apply(headers);
+              });
     }
   }
 

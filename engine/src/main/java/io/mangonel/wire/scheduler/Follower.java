@@ -38,12 +38,11 @@ public final class Follower {
               .setScheduler(self.value())
               .setExecutorsReached(executorsReached)
               .setReadsParts(true);
-      left.forEach(
-          job ->
-              news.addLeftBuilder()
-                  .setJob(job.job().value())
-                  .setEpoch(job.epoch())
-                  .setPlanned(job.planned()));
+      left.forEach(job ->
+          news.addLeftBuilder()
+              .setJob(job.job().value())
+              .setEpoch(job.epoch())
+              .setPlanned(job.planned()));
       try {
         observer.onNext(news.build());
       } catch (StatusRuntimeException gone) {

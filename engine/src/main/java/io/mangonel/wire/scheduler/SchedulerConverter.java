@@ -234,14 +234,13 @@ final class SchedulerConverter {
 
   static List<PathState> read(LookAtPathsResponse response) {
     return response.getSeenList().stream()
-        .map(
-            state ->
-                switch (state) {
-                  case UNREADABLE, UNRECOGNIZED -> PathState.UNREADABLE;
-                  case MISSING -> PathState.MISSING;
-                  case EMPTY -> PathState.EMPTY;
-                  case FILLED -> PathState.FILLED;
-                })
+        .map(state ->
+            switch (state) {
+              case UNREADABLE, UNRECOGNIZED -> PathState.UNREADABLE;
+              case MISSING -> PathState.MISSING;
+              case EMPTY -> PathState.EMPTY;
+              case FILLED -> PathState.FILLED;
+            })
         .toList();
   }
 }

@@ -108,16 +108,15 @@ public final class Calls {
     var _ =
         CompletableFuture.completedFuture(work)
             .thenCompose(Supplier::get)
-            .whenComplete(
-                (answer, failure) -> {
-                  if (failure == null) {
-                    observer.onNext(answer);
-                    observer.onCompleted();
-                  } else { // A dependent future always wraps the cause.
-                    Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
-                    observer.onError(status(name, cause).asRuntimeException());
-                  }
-                });
+            .whenComplete((answer, failure) -> {
+              if (failure == null) {
+                observer.onNext(answer);
+                observer.onCompleted();
+              } else { // A dependent future always wraps the cause.
+                Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
+                observer.onError(status(name, cause).asRuntimeException());
+              }
+            });
   }
 
   private static Status status(String name, Throwable failure) {

@@ -118,13 +118,12 @@ public final class GraphConverter {
   public static TaskLaunch read(io.mangonel.wire.proto.TaskLaunch launch) {
     List<InputLocation> inputs =
         launch.getInputsList().stream()
-            .map(
-                input ->
-                    new InputLocation(
-                        read(input.getProducer()),
-                        new ExecutorId(input.getExecutor()),
-                        readFiles(input.getFilesList()),
-                        input.getReproducible()))
+            .map(input ->
+                new InputLocation(
+                    read(input.getProducer()),
+                    new ExecutorId(input.getExecutor()),
+                    readFiles(input.getFilesList()),
+                    input.getReproducible()))
             .toList();
     return new TaskLaunch(read(launch.getId()), launch.getReservation(), launch.getEpoch(), inputs);
   }
@@ -160,28 +159,26 @@ public final class GraphConverter {
 
   private static List<io.mangonel.wire.proto.OutputFile> writeFiles(List<OutputFile> files) {
     return files.stream()
-        .map(
-            file ->
-                io.mangonel.wire.proto.OutputFile.newBuilder()
-                    .setPartition(file.partition())
-                    .setPath(file.path())
-                    .setRows(file.rows())
-                    .setBytes(file.bytes())
-                    .setChecksum(file.checksum())
-                    .build())
+        .map(file ->
+            io.mangonel.wire.proto.OutputFile.newBuilder()
+                .setPartition(file.partition())
+                .setPath(file.path())
+                .setRows(file.rows())
+                .setBytes(file.bytes())
+                .setChecksum(file.checksum())
+                .build())
         .toList();
   }
 
   private static List<OutputFile> readFiles(List<io.mangonel.wire.proto.OutputFile> files) {
     return files.stream()
-        .map(
-            file ->
-                new OutputFile(
-                    file.getPartition(),
-                    file.getPath(),
-                    file.getRows(),
-                    file.getBytes(),
-                    file.hasChecksum() ? file.getChecksum() : OutputFile.NO_CHECKSUM))
+        .map(file ->
+            new OutputFile(
+                file.getPartition(),
+                file.getPath(),
+                file.getRows(),
+                file.getBytes(),
+                file.hasChecksum() ? file.getChecksum() : OutputFile.NO_CHECKSUM))
         .toList();
   }
 
@@ -264,10 +261,9 @@ public final class GraphConverter {
 
   public static List<HostPort> readAddresses(List<String> addresses) {
     return addresses.stream()
-        .map(
-            text ->
-                HostPort.parse(text)
-                    .orElseThrow(() -> new IllegalArgumentException("not an address: " + text)))
+        .map(text ->
+            HostPort.parse(text)
+                .orElseThrow(() -> new IllegalArgumentException("not an address: " + text)))
         .toList();
   }
 }

@@ -38,22 +38,19 @@ public final class SmallOutputs {
 
   public static List<SmallOutput> write(Map<TaskAttemptId, Bytes> copies) {
     return copies.entrySet().stream()
-        .map(
-            copy ->
-                SmallOutput.newBuilder()
-                    .setAttempt(GraphConverter.write(copy.getKey()))
-                    .setContent(GraphConverter.write(copy.getValue()))
-                    .build())
+        .map(copy ->
+            SmallOutput.newBuilder()
+                .setAttempt(GraphConverter.write(copy.getKey()))
+                .setContent(GraphConverter.write(copy.getValue()))
+                .build())
         .toList();
   }
 
   /** Leaves out what exceeds the limits. */
   public static Map<TaskAttemptId, Bytes> read(List<SmallOutput> copies) {
     var read = new SmallOutputs();
-    copies.forEach(
-        copy ->
-            read.offer(
-                GraphConverter.read(copy.getAttempt()), GraphConverter.read(copy.getContent())));
+    copies.forEach(copy ->
+        read.offer(GraphConverter.read(copy.getAttempt()), GraphConverter.read(copy.getContent())));
     return read.all();
   }
 }

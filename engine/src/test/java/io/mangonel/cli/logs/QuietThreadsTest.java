@@ -50,11 +50,10 @@ class QuietThreadsTest {
     Executor shared = GrpcUtil.SHARED_CHANNEL_EXECUTOR.create();
     try (var _ = QuietThreads.begin()) {
       var work =
-          new FutureTask<>(
-              () -> {
-                logger.info("shared");
-                return onNewThread(() -> logger.info("call"));
-              });
+          new FutureTask<>(() -> {
+            logger.info("shared");
+            return onNewThread(() -> logger.info("call"));
+          });
       shared.execute(work);
       work.get();
     } finally {

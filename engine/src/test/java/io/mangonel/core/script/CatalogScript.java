@@ -56,13 +56,12 @@ final class CatalogScript {
                   false);
           case "filter" -> catalog.amend(known -> filtering(known, view, words[2]));
           case "grant", "revoke" ->
-              catalog.amend(
-                  known -> {
-                    if (!commands.isEmpty()) {
-                      apply(commands.remove());
-                    }
-                    return amendment(known, view, words[0].equals("grant"));
-                  });
+              catalog.amend(known -> {
+                if (!commands.isEmpty()) {
+                  apply(commands.remove());
+                }
+                return amendment(known, view, words[0].equals("grant"));
+              });
           default -> throw new IllegalArgumentException("unknown command: " + line);
         };
     return outcome

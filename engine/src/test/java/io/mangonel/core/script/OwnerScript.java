@@ -258,12 +258,11 @@ final class OwnerScript {
     return w.words().stream()
         .filter(word -> word.contains("="))
         .map(word -> word.split("[=/]", -1))
-        .map(
-            names ->
-                new Succession(
-                    new Incarnation(names[0]),
-                    new Lineage(
-                        incarnations(names[1]), incarnations(names.length > 2 ? names[2] : ""))))
+        .map(names ->
+            new Succession(
+                new Incarnation(names[0]),
+                new Lineage(
+                    incarnations(names[1]), incarnations(names.length > 2 ? names[2] : ""))))
         .toList();
   }
 
@@ -285,12 +284,11 @@ final class OwnerScript {
     return w.words().stream()
         .filter(word -> word.contains("="))
         .map(word -> word.split("!?=", -1))
-        .map(
-            sides ->
-                new Event.Orphan(
-                    new JobId(sides[0]),
-                    new Incarnation(sides[1]),
-                    w.toString().contains(sides[0] + "!=")))
+        .map(sides ->
+            new Event.Orphan(
+                new JobId(sides[0]),
+                new Incarnation(sides[1]),
+                w.toString().contains(sides[0] + "!=")))
         .toList();
   }
 
@@ -299,12 +297,9 @@ final class OwnerScript {
     return w.words().stream()
         .filter(word -> word.contains("="))
         .map(word -> word.split("!?=", -1))
-        .map(
-            sides ->
-                new SubmitHolder(
-                    new JobId(sides[0]),
-                    new JobId(sides[1]),
-                    !w.toString().contains(sides[0] + "!=")))
+        .map(sides ->
+            new SubmitHolder(
+                new JobId(sides[0]), new JobId(sides[1]), !w.toString().contains(sides[0] + "!=")))
         .toList();
   }
 

@@ -83,14 +83,12 @@ final class Stored {
     List<TaskAttemptId> running = parts(w.named("running", "")).map(Words::attempt).toList();
     List<TaskStatus> ended =
         parts(w.named("ended", ""))
-            .map(
-                text -> {
-                  var ids = Arrays.stream(text.split(">", -1)).map(Words::attempt).toList();
-                  var won = new TaskOutcome.Succeeded(Words.output(ids.getFirst()));
-                  var inputs = ids.subList(1, ids.size());
-                  return new TaskStatus(
-                      ids.getFirst(), w.executor(1), w.incarnation(1), inputs, won);
-                })
+            .map(text -> {
+              var ids = Arrays.stream(text.split(">", -1)).map(Words::attempt).toList();
+              var won = new TaskOutcome.Succeeded(Words.output(ids.getFirst()));
+              var inputs = ids.subList(1, ids.size());
+              return new TaskStatus(ids.getFirst(), w.executor(1), w.incarnation(1), inputs, won);
+            })
             .toList();
     long refused = Long.parseLong(w.named("refused", "0"));
     if (refused > 0) {

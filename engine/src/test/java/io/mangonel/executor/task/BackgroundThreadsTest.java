@@ -43,12 +43,11 @@ class BackgroundThreadsTest {
     try (var threads = Executors.newFixedThreadPool(1, new BackgroundThreads())) {
       Future<Integer> there = threads.submit(BackgroundThreadsTest::niceness);
       Future<Integer> ofTheirs =
-          threads.submit(
-              () -> {
-                try (var started = Executors.newSingleThreadExecutor()) {
-                  return started.submit(BackgroundThreadsTest::niceness).get();
-                }
-              });
+          threads.submit(() -> {
+            try (var started = Executors.newSingleThreadExecutor()) {
+              return started.submit(BackgroundThreadsTest::niceness).get();
+            }
+          });
       assertThat(there.get()).isEqualTo(Math.min(19, here + TaskLimits.TASK_NICENESS));
       assertThat(ofTheirs.get()).isEqualTo(there.get());
     }

@@ -98,11 +98,10 @@ class DecodedCacheTest {
     StagePlan plan = over(name, SUM);
     executor.decoded.pauses().taskBegan();
     await()
-        .until(
-            () -> {
-              executor.succeed(plan, nextJob());
-              return executor.decoded.usage().pending() > 0;
-            });
+        .until(() -> {
+          executor.succeed(plan, nextJob());
+          return executor.decoded.usage().pending() > 0;
+        });
     executor.decoded.pauses().taskEnded();
     await().until(() -> executor.decoded.usage().pending() == 0);
   }

@@ -65,11 +65,10 @@ class DecodingDemandTest {
     List<FilePin> files = new ArrayList<>(List.of(file("a", FILE_BYTES, 0)));
 
     long tables =
-        tablesOf(
-            version -> {
-              files.add(file("new-" + version, 10_000, version));
-              return key(List.copyOf(files));
-            });
+        tablesOf(version -> {
+          files.add(file("new-" + version, 10_000, version));
+          return key(List.copyOf(files));
+        });
 
     assertThat(tables).isEqualTo(2);
   }
@@ -77,12 +76,11 @@ class DecodingDemandTest {
   @Test
   void aMovingSelectionOfFilesIsSeldomDecoded() {
     long tables =
-        tablesOf(
-            first ->
-                key(
-                    IntStream.range(first, first + 25)
-                        .mapToObj(day -> file("day-" + day, FILE_BYTES / 10, 0))
-                        .toList()));
+        tablesOf(first ->
+            key(
+                IntStream.range(first, first + 25)
+                    .mapToObj(day -> file("day-" + day, FILE_BYTES / 10, 0))
+                    .toList()));
 
     // Each file may be in two tables, and the 50 selections move over three times their width.
     assertThat(tables).isBetween(2L, 6L);

@@ -64,19 +64,19 @@ final class FailureClassifierTest {
       quoteCharacter = '`',
       textBlock =
           """
-      UserError         | Binder          | SELECT nope
-      UserError         | Catalog         | FROM nosuch
-      UserError         | Parser          | SELECT FROM FROM
-      UserError         | Conversion      | SELECT 'x'::INTEGER
-      UserError         | Out of Range    | SELECT 127::TINYINT + 1::TINYINT
-      UserError         | Invalid Input   | SELECT (FROM range(2))
-      UserError         | Invalid Input   | FROM '{dir}/text.parquet'
-      Inaccessible      | IO              | FROM '{dir}/none.parquet'
-      Inaccessible      | Permission      | FROM read_csv('{dir}/../other.csv')
-      UserError         | Not implemented | SELECT date_part('year', TIME '10:00:00')
-      ResourceExhausted | Out of Memory   | SELECT list(range) FROM range(100000000)
-      Io                | Invalid         | FROM '{dir}/footer.parquet'
-      """)
+          UserError         | Binder          | SELECT nope
+          UserError         | Catalog         | FROM nosuch
+          UserError         | Parser          | SELECT FROM FROM
+          UserError         | Conversion      | SELECT 'x'::INTEGER
+          UserError         | Out of Range    | SELECT 127::TINYINT + 1::TINYINT
+          UserError         | Invalid Input   | SELECT (FROM range(2))
+          UserError         | Invalid Input   | FROM '{dir}/text.parquet'
+          Inaccessible      | IO              | FROM '{dir}/none.parquet'
+          Inaccessible      | Permission      | FROM read_csv('{dir}/../other.csv')
+          UserError         | Not implemented | SELECT date_part('year', TIME '10:00:00')
+          ResourceExhausted | Out of Memory   | SELECT list(range) FROM range(100000000)
+          Io                | Invalid         | FROM '{dir}/footer.parquet'
+          """)
   void theKindDecides(String expected, String kind, String sql) {
     Failure failure = fail(sql);
     assertThat(failure.message()).startsWith(kind + " Error: ");

@@ -67,9 +67,8 @@ class PartitionedWriteTest {
     List<Integer> numbers = output.files().stream().map(OutputFile::partition).toList();
     String files =
         output.files().stream()
-            .map(
-                file ->
-                    Sql.literal(harness.work.shuffle().file(file.path()).orElseThrow().toString()))
+            .map(file ->
+                Sql.literal(harness.work.shuffle().file(file.path()).orElseThrow().toString()))
             .collect(Collectors.joining(", "));
     String written =
         "SELECT c0, c1, %s[file_index::INTEGER + 1] AS p FROM read_parquet([%s])"

@@ -79,14 +79,13 @@ final class AttemptRecordsTest {
     try (WorkDirectory work = WorkDirectory.open(directory)) {
       IntStream.range(0, count)
           .parallel()
-          .forEach(
-              partition -> {
-                try {
-                  work.records().write(attempt(partition));
-                } catch (IOException failed) {
-                  throw new AssertionError(failed);
-                }
-              });
+          .forEach(partition -> {
+            try {
+              work.records().write(attempt(partition));
+            } catch (IOException failed) {
+              throw new AssertionError(failed);
+            }
+          });
     }
     assertThat(nextRun())
         .containsExactlyInAnyOrderElementsOf(

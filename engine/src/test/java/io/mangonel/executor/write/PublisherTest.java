@@ -65,18 +65,17 @@ class PublisherTest {
         new Staging(target, JOB, List.of(data)),
         new ExecutorId("e1"),
         IntStream.range(0, tasks)
-            .mapToObj(
-                p ->
-                    new InputLocation(
-                        new TaskAttemptId(JOB, 0, 0, p, 1, new Incarnation("s"), 0),
-                        new ExecutorId("e2"),
-                        List.of(
-                            new OutputFile(
-                                OutputFile.ALL_PARTITIONS,
-                                hidden.resolve(p + ".0/rows").toString(),
-                                5,
-                                rows(p).length,
-                                checksum(rows(p))))))
+            .mapToObj(p ->
+                new InputLocation(
+                    new TaskAttemptId(JOB, 0, 0, p, 1, new Incarnation("s"), 0),
+                    new ExecutorId("e2"),
+                    List.of(
+                        new OutputFile(
+                            OutputFile.ALL_PARTITIONS,
+                            hidden.resolve(p + ".0/rows").toString(),
+                            5,
+                            rows(p).length,
+                            checksum(rows(p))))))
             .toList());
   }
 
@@ -261,14 +260,13 @@ class PublisherTest {
     for (int round = 0; round < 300; round++) {
       var done = new AtomicBoolean();
       var discarding =
-          new FutureTask<>(
-              () -> {
-                // One attempt removes the job's directory once at most.
-                for (int removals = 0; !done.get() && removals < 10; ) {
-                  removals += root.toFile().delete() ? 1 : 0;
-                }
-                return true;
-              });
+          new FutureTask<>(() -> {
+            // One attempt removes the job's directory once at most.
+            for (int removals = 0; !done.get() && removals < 10; ) {
+              removals += root.toFile().delete() ? 1 : 0;
+            }
+            return true;
+          });
       Thread.ofPlatform().start(discarding);
       try {
         Path staged = staging.create(LATER, shuffle);

@@ -74,7 +74,8 @@ class KnownPlansTest {
         """
         CREATE TABLE t (id BIGINT, n INTEGER, tiny TINYINT, u8 UTINYINT, u64 UBIGINT, name VARCHAR,
           folded VARCHAR COLLATE nocase, price DECIMAL(4, 2), real FLOAT, day DATE,
-          kind ENUM ('a', '7'), doc JSON, yes BOOLEAN)""");
+          kind ENUM ('a', '7'), doc JSON, yes BOOLEAN)\
+        """);
   }
 
   @AfterAll

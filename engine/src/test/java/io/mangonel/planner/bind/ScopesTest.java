@@ -26,9 +26,8 @@ class ScopesTest {
     var context =
         new StatementContext(new TreeMap<>(), Definitions.of(List.of()), "/", 0, Access.OPEN);
     var path =
-        new FutureTask<>(
-            () ->
-                scopes.enter(new Scopes.Scope(List.of(step), "main"), context, new ArrayList<>()));
+        new FutureTask<>(() ->
+            scopes.enter(new Scopes.Scope(List.of(step), "main"), context, new ArrayList<>()));
     Thread.ofPlatform().daemon().start(path);
     return path;
   }

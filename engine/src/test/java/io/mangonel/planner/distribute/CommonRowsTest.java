@@ -115,8 +115,7 @@ class CommonRowsTest {
     assertThat(plan.stages()).hasSizeGreaterThan(1);
     return plan.stages().stream()
         .flatMap(stage -> stage.inputs().stream())
-        .anyMatch(
-            input ->
-                input instanceof StageInput.Exchange exchange && exchange.kind() == EdgeKind.SAME);
+        .anyMatch(input ->
+            input instanceof StageInput.Exchange exchange && exchange.kind() == EdgeKind.SAME);
   }
 }

@@ -116,7 +116,8 @@ class ComposedQueriesTest {
     String sql =
         """
         WITH RECURSIVE up(a) AS (SELECT 7::BIGINT UNION SELECT b FROM up JOIN heads USING (a))
-        SELECT c, count(*) FROM up JOIN lines USING (a) GROUP BY c""";
+        SELECT c, count(*) FROM up JOIN lines USING (a) GROUP BY c\
+        """;
     List<StagePlan> stages = FILES.answerAsIf(sql, 2, Map.of("lines", 1e8)).stages();
     assertThat(stages)
         .filteredOn(stage -> stage.sql().contains("RECURSIVE"))

@@ -25,11 +25,11 @@ class CountedQuantilesTest {
           Map.of(
               "times",
               """
-      SELECT nullif(floor(sqrt(i))::INTEGER, 9) AS g, i % 2 AS half, hash(i) AS token,
-        i // 100 AS hundred, least(greatest(i % 100, 53), 57) AS place,
-        if(i % 7 = 3 OR i BETWEEN 4 AND 8, NULL, (hash(i) % 41)::INTEGER * 5 - 97) AS n
-      FROM range({f}, 3600, 3) r(i)\
-      """));
+              SELECT nullif(floor(sqrt(i))::INTEGER, 9) AS g, i % 2 AS half, hash(i) AS token,
+                i // 100 AS hundred, least(greatest(i % 100, 53), 57) AS place,
+                if(i % 7 = 3 OR i BETWEEN 4 AND 8, NULL, (hash(i) % 41)::INTEGER * 5 - 97) AS n
+              FROM range({f}, 3600, 3) r(i)\
+              """));
 
   private static boolean counts(QueryPlan plan) {
     return plan.stages().stream()
@@ -135,10 +135,10 @@ class CountedQuantilesTest {
     QueryPlan plan =
         answered(
             """
-        SELECT count(*), median(n), quantile_cont(g, [0.2]), median(n) FILTER (half = 1), max(token),
-          count(DISTINCT n), count(DISTINCT half), round(stddev(n), 6), fsum(n), avg(n)
-        FROM times
-        """
+            SELECT count(*), median(n), quantile_cont(g, [0.2]), median(n) FILTER (half = 1), max(token),
+              count(DISTINCT n), count(DISTINCT half), round(stddev(n), 6), fsum(n), avg(n)
+            FROM times
+            """
                 + rest);
 
     assertThat(counts(plan)).isTrue();

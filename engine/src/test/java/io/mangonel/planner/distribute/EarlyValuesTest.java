@@ -29,11 +29,12 @@ class EarlyValuesTest {
           Map.of(
               "events",
               """
-    SELECT i AS id, if(i % 11 = 0, NULL, {k: nullif(i * 7 % 60, 3), note: 'n' || i % 40,
-      geo: if(i % 5 = 0, NULL, {x: i % 9, y: i}), tags: range(i % 3), m: MAP {'a' || i % 2: i}}) AS r,
-                1 AS shop
-    FROM range({f} * 30, {f} * 30 + 30) t(i)\
-    """,
+              SELECT i AS id, if(i % 11 = 0, NULL, {k: nullif(i * 7 % 60, 3), note: 'n' || i % 40,
+                geo: if(i % 5 = 0, NULL, {x: i % 9, y: i}), tags: range(i % 3),
+                m: MAP {'a' || i % 2: i}}) AS r,
+                          1 AS shop
+              FROM range({f} * 30, {f} * 30 + 30) t(i)\
+              """,
               "words",
               "SELECT i AS id, 'w' || nullif(i % 40, 7) AS t FROM range({f}, 90, 3) r(i)"));
 
@@ -192,10 +193,11 @@ class EarlyValuesTest {
   void aFilterOnTheKeyOfAWindowStaysAboveIt() throws SQLException, IOException {
     String sql =
         """
-     FROM (SELECT s::INT AS v, count(*) OVER (PARTITION BY id, s::INT ORDER BY s)
-       FROM (SELECT id, id || repeat('x', id % 2) AS s FROM words)
-       ANTI JOIN (FROM events WHERE id % 2 = 1) USING (id))
-     WHERE v > 0""";
+        FROM (SELECT s::INT AS v, count(*) OVER (PARTITION BY id, s::INT ORDER BY s)
+          FROM (SELECT id, id || repeat('x', id % 2) AS s FROM words)
+          ANTI JOIN (FROM events WHERE id % 2 = 1) USING (id))
+        WHERE v > 0\
+        """;
     MADE.answerAsDuckDb(sql, 3);
   }
 

@@ -24,13 +24,13 @@ class ExactAveragesTest {
           Map.of(
               "sales",
               """
-          SELECT i AS id, i % 200 AS item, (item / 100)::DECIMAL(9, 2) AS list_price,
-            if(item > 0, i * i % 1999 / 100 - 9, NULL)::DECIMAL(15, 2) AS price,
-                price::DECIMAL(4, 2) AS short,
-            (price * 1e12 / 7)::DECIMAL(38, 18) AS wide, 1700000000000000123 + i * i * 7919 AS nanos,
-            TIMESTAMP '1969-11-01' + to_microseconds(if(item > 0, i * i * 791903, NULL)) AS seen
-          FROM range({f} * 1400, {f} * 1400 + 1400) r(i)\
-          """,
+              SELECT i AS id, i % 200 AS item, (item / 100)::DECIMAL(9, 2) AS list_price,
+                if(item > 0, i * i % 1999 / 100 - 9, NULL)::DECIMAL(15, 2) AS price,
+                    price::DECIMAL(4, 2) AS short,
+                (price * 1e12 / 7)::DECIMAL(38, 18) AS wide, 1700000000000000123 + i * i * 7919 AS nanos,
+                TIMESTAMP '1969-11-01' + to_microseconds(if(item > 0, i * i * 791903, NULL)) AS seen
+              FROM range({f} * 1400, {f} * 1400 + 1400) r(i)\
+              """,
               "items",
               "SELECT i AS item, 'brand ' || i % 67 AS brand FROM range({f}, 210, 3) r(i)"));
 
@@ -77,9 +77,9 @@ class ExactAveragesTest {
         template.replace(
             "{}",
             """
-        avg(seen), avg(seen::DATE), mean(seen::TIMESTAMPTZ), avg(seen::TIME),
-        avg((seen::TIME || '+02')::TIMETZ)::VARCHAR,  avg(age(seen, TIMESTAMP '1970-01-01'))
-        """);
+            avg(seen), avg(seen::DATE), mean(seen::TIMESTAMPTZ), avg(seen::TIME),
+            avg((seen::TIME || '+02')::TIMETZ)::VARCHAR,  avg(age(seen, TIMESTAMP '1970-01-01'))
+            """);
     MADE.answerAsDuckDb(sql, 3);
     assertThat(MADE.plan(sql).stages())
         .anyMatch(stage -> stage.sql().contains("'avg', ['INTERVAL']"));
@@ -110,10 +110,10 @@ class ExactAveragesTest {
 
   private static String calls(String over) {
     return """
-        avg(price) %1$s, sum(price) %1$s, avg(short) %1$s, avg(wide) %1$s, avg(nanos) %1$s,
-        avg(nanos::HUGEINT * 1000) %1$s, avg(price::TINYINT) %1$s, avg(id::INTEGER) %1$s,
-        mean(price::DECIMAL(9, 0)) %1$s, avg(list_price) FILTER (id > 700) %1$s
-        """
+    avg(price) %1$s, sum(price) %1$s, avg(short) %1$s, avg(wide) %1$s, avg(nanos) %1$s,
+    avg(nanos::HUGEINT * 1000) %1$s, avg(price::TINYINT) %1$s, avg(id::INTEGER) %1$s,
+    mean(price::DECIMAL(9, 0)) %1$s, avg(list_price) FILTER (id > 700) %1$s
+    """
         .formatted(over);
   }
 }

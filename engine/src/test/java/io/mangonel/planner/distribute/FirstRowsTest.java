@@ -109,13 +109,12 @@ class FirstRowsTest {
   @Test
   void duckDbFailsOnSuchRows() throws Exception {
     writeStructs();
-    assertThatThrownBy(
-            () ->
-                planned
-                    .plain()
-                    .rows(
-                        planned.here(
-                            "SELECT i, s, n FROM '{dir}/t.parquet' WHERE st.a > 4 ORDER BY i LIMIT 4")))
+    assertThatThrownBy(() ->
+            planned
+                .plain()
+                .rows(
+                    planned.here(
+                        "SELECT i, s, n FROM '{dir}/t.parquet' WHERE st.a > 4 ORDER BY i LIMIT 4")))
         .hasMessageContaining("INTERNAL");
   }
 

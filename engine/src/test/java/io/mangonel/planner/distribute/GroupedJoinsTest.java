@@ -25,15 +25,17 @@ class GroupedJoinsTest {
           Map.of(
               "users",
               """
-    SELECT nullif(n * 37 % 397, 5) AS id, if(n % 50 = 0, NULL, 'name of user number ' || n % 390) AS name,
-      n % 3 AS plan, if(n % 2 = 0, NULL, name) AS company
-    FROM (SELECT range * 4 + {f} AS n FROM range(100))
-    """,
+              SELECT nullif(n * 37 % 397, 5) AS id,
+                if(n % 50 = 0, NULL, 'name of user number ' || n % 390) AS name,
+                n % 3 AS plan, if(n % 2 = 0, NULL, name) AS company
+              FROM (SELECT range * 4 + {f} AS n FROM range(100))
+              """,
               "visits",
               """
-    SELECT nullif(n * 101 % 1499, 7) AS who, n AS paid FROM (SELECT range * 4 + {f} AS n FROM range(400))
-    WHERE who IS NULL OR who % 10 > 0
-    """));
+              SELECT nullif(n * 101 % 1499, 7) AS who, n AS paid
+                FROM (SELECT range * 4 + {f} AS n FROM range(400))
+              WHERE who IS NULL OR who % 10 > 0
+              """));
 
   private static final Map<String, Double> LARGE = Map.of("users", 4e6, "visits", 1e7);
   private static final String BY_NAME =

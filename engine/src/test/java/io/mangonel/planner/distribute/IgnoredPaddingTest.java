@@ -67,11 +67,10 @@ class IgnoredPaddingTest {
 
   private static boolean joinsInPlace(String sql) throws SQLException {
     return MADE.plan(written(sql)).stages().stream()
-        .anyMatch(
-            stage ->
-                stage.tasks() > 1
-                    && stage.sql().contains("\"lines\"")
-                    && stage.sql().contains(" JOIN "));
+        .anyMatch(stage ->
+            stage.tasks() > 1
+                && stage.sql().contains("\"lines\"")
+                && stage.sql().contains(" JOIN "));
   }
 
   private static String written(String sql) {

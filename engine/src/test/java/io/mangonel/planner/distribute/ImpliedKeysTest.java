@@ -38,12 +38,11 @@ class ImpliedKeysTest {
   void aKeyGoesOnlyIfAnotherImpliesIt(int keys, String rows) throws SQLException, IOException {
     List<JoinCondition> both =
         Stream.of(0, 1)
-            .map(
-                column ->
-                    new JoinCondition(
-                        ComparisonOperator.EQUAL,
-                        new Column(column, Types.BIGINT),
-                        new Column(0, Types.BIGINT)))
+            .map(column ->
+                new JoinCondition(
+                    ComparisonOperator.EQUAL,
+                    new Column(column, Types.BIGINT),
+                    new Column(0, Types.BIGINT)))
             .toList();
     var join =
         new Join(

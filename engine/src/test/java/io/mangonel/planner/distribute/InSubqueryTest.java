@@ -51,9 +51,8 @@ class InSubqueryTest {
             Map.of("sales", 6e8, "buyers", buyers));
 
     assertThat(plan.stages())
-        .anyMatch(
-            stage ->
-                stage.tasks() == 3 && stage.sql().contains(" IN (") && stage.sql().contains(way));
+        .anyMatch(stage ->
+            stage.tasks() == 3 && stage.sql().contains(" IN (") && stage.sql().contains(way));
   }
 
   @Test

@@ -18,26 +18,26 @@ class LimitedWindowsTest {
       delimiter = '|',
       textBlock =
           """
-      true  | rank() OVER (ORDER BY buyer DESC) | ORDER BY w, sale
-      true  | dense_rank() OVER (ORDER BY buyer NULLS FIRST) | ORDER BY buyer NULLS FIRST, sale DESC
-      true  | rank() OVER (ORDER BY buyer * amount DESC) | ORDER BY buyer * amount DESC, -sale
-      true  | row_number() OVER o | ORDER BY w
-      true  | row_number() OVER o | ''
-      true  | rank() OVER o + lag(amount, 3) OVER o | ORDER BY buyer, sale
-      true  | sum(amount) OVER (o ROWS 5 PRECEDING) | ORDER BY buyer, sale
-      false | rank() OVER o | ORDER BY w DESC
-      false | rank() OVER o | ORDER BY buyer NULLS FIRST, sale
-      false | rank() OVER o | ORDER BY buyer, amount, sale
-      false | rank() OVER o + rank() OVER (ORDER BY amount) | ORDER BY buyer, sale
-      false | rank() OVER o | QUALIFY w % 2 = 0 ORDER BY w
-      false | rank() OVER (PARTITION BY day ORDER BY buyer) | ORDER BY w, sale
-      false | rank(ORDER BY amount) OVER o | ORDER BY w, sale
-      false | sum(amount) OVER (ORDER BY buyer) | ORDER BY buyer, sale
-      false | lag(amount) OVER o | ORDER BY w, sale
-      false | lag(amount, -1) OVER o | ORDER BY buyer, sale
-      false | lead(amount) OVER (o ROWS 5 PRECEDING) | ORDER BY buyer, sale
-      false | percent_rank() OVER (o ROWS 5 PRECEDING) | ORDER BY buyer, sale
-      """)
+          true  | rank() OVER (ORDER BY buyer DESC) | ORDER BY w, sale
+          true  | dense_rank() OVER (ORDER BY buyer NULLS FIRST) | ORDER BY buyer NULLS FIRST, sale DESC
+          true  | rank() OVER (ORDER BY buyer * amount DESC) | ORDER BY buyer * amount DESC, -sale
+          true  | row_number() OVER o | ORDER BY w
+          true  | row_number() OVER o | ''
+          true  | rank() OVER o + lag(amount, 3) OVER o | ORDER BY buyer, sale
+          true  | sum(amount) OVER (o ROWS 5 PRECEDING) | ORDER BY buyer, sale
+          false | rank() OVER o | ORDER BY w DESC
+          false | rank() OVER o | ORDER BY buyer NULLS FIRST, sale
+          false | rank() OVER o | ORDER BY buyer, amount, sale
+          false | rank() OVER o + rank() OVER (ORDER BY amount) | ORDER BY buyer, sale
+          false | rank() OVER o | QUALIFY w % 2 = 0 ORDER BY w
+          false | rank() OVER (PARTITION BY day ORDER BY buyer) | ORDER BY w, sale
+          false | rank(ORDER BY amount) OVER o | ORDER BY w, sale
+          false | sum(amount) OVER (ORDER BY buyer) | ORDER BY buyer, sale
+          false | lag(amount) OVER o | ORDER BY w, sale
+          false | lag(amount, -1) OVER o | ORDER BY buyer, sale
+          false | lead(amount) OVER (o ROWS 5 PRECEDING) | ORDER BY buyer, sale
+          false | percent_rank() OVER (o ROWS 5 PRECEDING) | ORDER BY buyer, sale
+          """)
   void onlyRowsThatNoCallNeedsAreDropped(boolean limited, String call, String order)
       throws SQLException, IOException {
     String sql =

@@ -355,16 +355,14 @@ class OddFilesTest {
     planned.write("FROM range(10000) t(a)", "b.parquet");
     var done = new AtomicBoolean();
     var replacing =
-        new FutureTask<>(
-            () -> {
-              long time = 0;
-              while (!done.get()) {
-                Files.setLastModifiedTime(
-                    directory.resolve("b.parquet"), FileTime.fromMillis(++time));
-                planned.plan("SELECT count(*) FROM '{dir}/*.parquet'");
-              }
-              return time;
-            });
+        new FutureTask<>(() -> {
+          long time = 0;
+          while (!done.get()) {
+            Files.setLastModifiedTime(directory.resolve("b.parquet"), FileTime.fromMillis(++time));
+            planned.plan("SELECT count(*) FROM '{dir}/*.parquet'");
+          }
+          return time;
+        });
     Thread.ofPlatform().start(replacing);
     try {
       for (int i = 0; i < 20; i++) {
@@ -418,9 +416,9 @@ class OddFilesTest {
         .execute(
             planned.here(
                 """
-            COPY (SELECT i || repeat('x', 2200) AS text, i % 10 AS k FROM range(1_000_000) r(i))
-            TO '{dir}/large.parquet' (ROW_GROUP_SIZE 2_000_000, COMPRESSION uncompressed)\
-            """));
+                COPY (SELECT i || repeat('x', 2200) AS text, i % 10 AS k FROM range(1_000_000) r(i))
+                TO '{dir}/large.parquet' (ROW_GROUP_SIZE 2_000_000, COMPRESSION uncompressed)\
+                """));
     assertThat(
             planned
                 .plain()

@@ -219,25 +219,23 @@ final class Planning implements AutoCloseable {
   /** Returns the tables with made-up numbers of rows, and as many more values in their keys. */
   Tables resized(ToDoubleFunction<TableSource> rows) {
     Map<String, TableSource> sources = new TreeMap<>(tables().sources());
-    sources.replaceAll(
-        (name, old) -> {
-          double newRows = rows.applyAsDouble(old);
-          double factor = newRows / Math.max(1, old.statistics().rows());
-          var columns = new TreeMap<>(old.statistics().columns());
-          columns.replaceAll(
-              (_, column) ->
-                  column.distinct() * KEY_ROWS_MAX > old.statistics().rows()
-                      ? new TableSource.ColumnStatistics(
-                          Math.max(1, column.distinct() * factor), column.bytes())
-                      : column);
-          return new TableSource(
-              name,
-              old.function(),
-              old.options(),
-              old.columns(),
-              old.files(),
-              new TableSource.TableStatistics(newRows, columns));
-        });
+    sources.replaceAll((name, old) -> {
+      double newRows = rows.applyAsDouble(old);
+      double factor = newRows / Math.max(1, old.statistics().rows());
+      var columns = new TreeMap<>(old.statistics().columns());
+      columns.replaceAll((_, column) ->
+          column.distinct() * KEY_ROWS_MAX > old.statistics().rows()
+              ? new TableSource.ColumnStatistics(
+                  Math.max(1, column.distinct() * factor), column.bytes())
+              : column);
+      return new TableSource(
+          name,
+          old.function(),
+          old.options(),
+          old.columns(),
+          old.files(),
+          new TableSource.TableStatistics(newRows, columns));
+    });
     return new Tables(sources, tables().selectivity());
   }
 

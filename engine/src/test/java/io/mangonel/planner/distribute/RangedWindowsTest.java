@@ -104,13 +104,13 @@ class RangedWindowsTest {
         "SELECT n, sum(id) FROM (SELECT id, ntile(9) OVER (ORDER BY id) AS n FROM events) GROUP BY n",
         "SELECT id // 2, rank() OVER (ORDER BY median(few)) FROM events GROUP BY 1",
         """
-   SELECT visit, count(*) FROM (SELECT count_if(gap > 1) OVER (ORDER BY id) AS visit
-   FROM (SELECT id, id - lag(id) OVER (ORDER BY id) AS gap FROM events WHERE few > 0)) GROUP BY visit
-   """,
+        SELECT visit, count(*) FROM (SELECT count_if(gap > 1) OVER (ORDER BY id) AS visit
+        FROM (SELECT id, id - lag(id) OVER (ORDER BY id) AS gap FROM events WHERE few > 0)) GROUP BY visit
+        """,
         """
-   WITH n AS MATERIALIZED (SELECT id, row_number() OVER (ORDER BY price, id) AS n FROM events)
-   SELECT a.id, b.id FROM n a JOIN n b ON a.n = b.n + 1
-   """
+        WITH n AS MATERIALIZED (SELECT id, row_number() OVER (ORDER BY price, id) AS n FROM events)
+        SELECT a.id, b.id FROM n a JOIN n b ON a.n = b.n + 1
+        """
       })
   void otherOperatorsTakeTheDividedRows(String sql) throws SQLException, IOException {
     answersByRanges(sql, SameRows::as);

@@ -15,14 +15,14 @@ final class SalesTables {
         Map.of(
             "sales",
             """
-              SELECT i AS sale, CASE WHEN i % 97 <> 0 THEN i * 7 % 400 END AS buyer, i * 13 % 101 AS amount,
-                i % 3 AS day
-              FROM range({f} * 2000, {f} * 2000 + 2000) r(i)\
-              """,
+            SELECT i AS sale, CASE WHEN i % 97 <> 0 THEN i * 7 % 400 END AS buyer, i * 13 % 101 AS amount,
+              i % 3 AS day
+            FROM range({f} * 2000, {f} * 2000 + 2000) r(i)\
+            """,
             "buyers",
             """
-              SELECT CASE WHEN i <> 57 THEN i % 450 END AS id, i % 50 AS kind, i * 37 % 600 AS score
-              FROM range({f} * 200, {f} * 200 + 200) r(i)\
-              """));
+            SELECT CASE WHEN i <> 57 THEN i % 450 END AS id, i % 50 AS kind, i * 37 % 600 AS score
+            FROM range({f} * 200, {f} * 200 + 200) r(i)\
+            """));
   }
 }

@@ -291,11 +291,10 @@ class SmallStatementsTest {
                 objectBytes == 0
                     ? old.files()
                     : old.files().stream()
-                        .map(
-                            file ->
-                                new TableSource.SourceFile(
-                                    new FilePin.Remote("s3:/" + file.path(), objectBytes, "1", 0),
-                                    file.rowGroups()))
+                        .map(file ->
+                            new TableSource.SourceFile(
+                                new FilePin.Remote("s3:/" + file.path(), objectBytes, "1", 0),
+                                file.rowGroups()))
                         .toList(),
                 new TableSource.TableStatistics(rows, old.statistics().columns())));
     var request =

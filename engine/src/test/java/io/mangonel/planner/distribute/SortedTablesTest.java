@@ -121,7 +121,8 @@ class SortedTablesTest {
       duckDb.execute(
           """
           COPY (SELECT i // 500 * 4 + %s AS key, i %% 500 AS kind FROM range(491520) r(i))
-          TO '%s/side%1$s.parquet'"""
+          TO '%s/side%1$s.parquet'\
+          """
               .formatted(file, directory));
     }
     String sql = query.replaceAll("\\$(\\w+)", "'$1*.parquet'");

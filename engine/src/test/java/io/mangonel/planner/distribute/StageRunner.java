@@ -117,11 +117,10 @@ final class StageRunner {
     List<String> planned =
         plan.stages().stream()
             .flatMap(reader -> reader.inputs().stream())
-            .flatMap(
-                input ->
-                    input instanceof StageInput.Exchange exchange && exchange.stage() == stage.id()
-                        ? Stream.of(exchange.types())
-                        : Stream.empty())
+            .flatMap(input ->
+                input instanceof StageInput.Exchange exchange && exchange.stage() == stage.id()
+                    ? Stream.of(exchange.types())
+                    : Stream.empty())
             .findFirst()
             .orElse(plan.columns().stream().map(ResultColumn::clientType).toList());
     String nulls =
@@ -148,14 +147,13 @@ final class StageRunner {
           }
           produced
               .get(producer)
-              .forEach(
-                  (partition, paths) -> {
-                    boolean wanted =
-                        exchange.kind() != EdgeKind.HASH || partition == MIXED || partition == task;
-                    if (wanted) {
-                      paths.forEach(path -> files.add(new LocalFile(path, partition == MIXED)));
-                    }
-                  });
+              .forEach((partition, paths) -> {
+                boolean wanted =
+                    exchange.kind() != EdgeKind.HASH || partition == MIXED || partition == task;
+                if (wanted) {
+                  paths.forEach(path -> files.add(new LocalFile(path, partition == MIXED)));
+                }
+              });
         }
         inputs.put(exchange.stage(), files);
       }

@@ -37,9 +37,10 @@ class SummariesTest {
     database.execute("SET file_search_path = '" + directory + "'");
     write(
         """
-     SELECT i, DATE '2020-01-01' + nullif(i % 900, 5)::INT AS day, 't' || i % 5000 AS t, [i % 70] AS l,
-       {a: i % 300} AS s, MAP {i % 3: 1} AS m, i % 2 = 0 AS b
-     FROM range(300000) r(i)""",
+        SELECT i, DATE '2020-01-01' + nullif(i % 900, 5)::INT AS day, 't' || i % 5000 AS t, [i % 70] AS l,
+          {a: i % 300} AS s, MAP {i % 3: 1} AS m, i % 2 = 0 AS b
+        FROM range(300000) r(i)\
+        """,
         "mixed");
     write("FROM range(9)", "small");
     write(
@@ -80,8 +81,9 @@ class SummariesTest {
     QueryPlan plan =
         answered(
             """
-     SELECT * EXCLUDE (std, q25, q50, q75), std[:9], round(TRY_CAST(q50 AS INT), -4)
-     FROM (SUMMARIZE 'mixed.parquet')""",
+            SELECT * EXCLUDE (std, q25, q50, q75), std[:9], round(TRY_CAST(q50 AS INT), -4)
+            FROM (SUMMARIZE 'mixed.parquet')\
+            """,
             "auto");
     assertThat(plan.stages()).map(StagePlan::tasks).containsExactly(2, 1);
     assertThat(plan.stages().getFirst().estimatedRows()).isLessThan(3);

@@ -92,11 +92,10 @@ public final class IcebergWriter implements TableOperations, FileIO {
   public static Schema schema(String... columns) {
     return new Schema(
         IntStream.range(0, columns.length)
-            .mapToObj(
-                i -> {
-                  String[] words = columns[i].split(" ", 2);
-                  return Types.NestedField.optional(i + 1, words[0], Types.fromTypeName(words[1]));
-                })
+            .mapToObj(i -> {
+              String[] words = columns[i].split(" ", 2);
+              return Types.NestedField.optional(i + 1, words[0], Types.fromTypeName(words[1]));
+            })
             .toList());
   }
 
@@ -131,14 +130,13 @@ public final class IcebergWriter implements TableOperations, FileIO {
 
   private static String ids(List<Types.NestedField> fields) {
     return fields.stream()
-        .map(
-            field ->
-                Sql.identifier(field.name())
-                    + ": "
-                    + (field.type().isNestedType()
-                        ? "{__duckdb_field_id: %s, %s}"
-                            .formatted(field.fieldId(), ids(field.type().asNestedType().fields()))
-                        : field.fieldId()))
+        .map(field ->
+            Sql.identifier(field.name())
+                + ": "
+                + (field.type().isNestedType()
+                    ? "{__duckdb_field_id: %s, %s}"
+                        .formatted(field.fieldId(), ids(field.type().asNestedType().fields()))
+                    : field.fieldId()))
         .collect(Collectors.joining(", "));
   }
 

@@ -193,7 +193,8 @@ public final class RandomIceberg {
     duckDb.execute(
         """
         INSERT INTO %s BY NAME SELECT pos, false AS gone, pos + %s AS f1, %s AS f2, %s AS f3, %s AS f4%s
-        FROM range(%s) t(pos)"""
+        FROM range(%s) t(pos)\
+        """
             .formatted(model, rows, k, day, text, others, count));
     rows += count;
     List<PartitionField> parts = writer.current().spec().fields();
@@ -246,11 +247,10 @@ public final class RandomIceberg {
   private void deleteKeys(RowDelta delta) throws SQLException {
     List<NestedField> possible =
         fields().stream()
-            .filter(
-                field ->
-                    field.type().isPrimitiveType()
-                        && schema().accessorForField(field.fieldId()) != null
-                        && !List.of("float", "double").contains(field.type().toString()))
+            .filter(field ->
+                field.type().isPrimitiveType()
+                    && schema().accessorForField(field.fieldId()) != null
+                    && !List.of("float", "double").contains(field.type().toString()))
             .toList();
     Set<Integer> ids = new TreeSet<>(List.of(oneOf(possible).fieldId(), oneOf(possible).fieldId()));
     DataFile file = oneOf(files);

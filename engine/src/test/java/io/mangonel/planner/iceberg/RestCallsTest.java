@@ -29,10 +29,9 @@ class RestCallsTest {
           .until(() -> calls.get(PATH, false).status() == 200 && catalog.refusedLogins.get() > 0);
       await()
           .atMost(WAIT)
-          .untilAsserted(
-              () ->
-                  assertThatThrownBy(() -> calls.get(PATH, false))
-                      .hasMessageContaining("the token server is down"));
+          .untilAsserted(() ->
+              assertThatThrownBy(() -> calls.get(PATH, false))
+                  .hasMessageContaining("the token server is down"));
     }
   }
 }

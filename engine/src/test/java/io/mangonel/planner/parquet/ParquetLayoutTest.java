@@ -42,7 +42,8 @@ class ParquetLayoutTest {
           """
           COPY (SELECT i - 3000 AS big, (i - 3000)::SMALLINT AS small, (i * 700000)::UINTEGER AS plus,
             {a: i, b: [i, NULL]} AS nest, nullif(i %% 7, 0) AS few, MAP {i: 'x'} AS pairs
-          FROM range(6000) t(i)) TO %s (ROW_GROUP_SIZE 2048)"""
+          FROM range(6000) t(i)) TO %s (ROW_GROUP_SIZE 2048)\
+          """
               .formatted(Sql.literal(file().toString())));
     }
   }
@@ -104,11 +105,13 @@ class ParquetLayoutTest {
       var said =
           duckDb.rows(
               """
-          SELECT row_group_num_rows, split_part(path_in_schema, ', ', 1) AS top,
-            coalesce(dictionary_page_offset, data_page_offset), total_compressed_size,
-            coalesce(bloom_filter_offset, 0), coalesce(stats_null_count, -1),
-            if(top = path_in_schema, stats_min_value, NULL), if(top = path_in_schema, stats_max_value, NULL)
-          FROM parquet_metadata(%s) ORDER BY row_group_id, column_id"""
+              SELECT row_group_num_rows, split_part(path_in_schema, ', ', 1) AS top,
+                coalesce(dictionary_page_offset, data_page_offset), total_compressed_size,
+                coalesce(bloom_filter_offset, 0), coalesce(stats_null_count, -1),
+                if(top = path_in_schema, stats_min_value, NULL),
+                if(top = path_in_schema, stats_max_value, NULL)
+              FROM parquet_metadata(%s) ORDER BY row_group_id, column_id\
+              """
                   .formatted(Sql.literal(file().toString())));
       assertThat(read).hasSize(24).isEqualTo(said.stream().map(Object::toString).toList());
     }
@@ -122,10 +125,9 @@ class ParquetLayoutTest {
       byte[] damaged = whole.clone();
       damaged[random.nextInt(whole.length)] = (byte) random.nextInt();
       ParquetLayout.parse(damaged)
-          .ifPresent(
-              layout ->
-                  assertThat(layout.groups().stream().mapToLong(ParquetLayout.Group::rows).sum())
-                      .isEqualTo(6_000));
+          .ifPresent(layout ->
+              assertThat(layout.groups().stream().mapToLong(ParquetLayout.Group::rows).sum())
+                  .isEqualTo(6_000));
       assertThat(ParquetLayout.parse(Arrays.copyOf(whole, random.nextInt(whole.length)))).isEmpty();
     }
   }

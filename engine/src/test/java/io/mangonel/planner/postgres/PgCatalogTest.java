@@ -40,9 +40,8 @@ class PgCatalogTest {
     var columns = new ViewColumns(new DataDirectories(List.of()), () -> {});
     try (var catalog = new PgCatalog(columns, false, 2_000)) {
       var stuck =
-          new FutureTask<>(
-              () ->
-                  catalog.ask(QUESTION, user("ann"), _ -> begun.complete(true) && endless.join()));
+          new FutureTask<>(() ->
+              catalog.ask(QUESTION, user("ann"), _ -> begun.complete(true) && endless.join()));
       Thread.startVirtualThread(stuck);
       try {
         begun.get(1, TimeUnit.MINUTES);

@@ -92,14 +92,13 @@ class ViewColumnsTest {
     Definitions all =
         Definitions.of(
             IntStream.range(0, count)
-                .mapToObj(
-                    i ->
-                        new Definition(
-                            DefinitionKind.VIEW,
-                            Definition.MAIN,
-                            "v" + i,
-                            "CREATE VIEW v" + i + " AS SELECT 'x' AS a",
-                            false))
+                .mapToObj(i ->
+                    new Definition(
+                        DefinitionKind.VIEW,
+                        Definition.MAIN,
+                        "v" + i,
+                        "CREATE VIEW v" + i + " AS SELECT 'x' AS a",
+                        false))
                 .toList());
     return new PgCatalog.Asker(
         new PgDialect.Surroundings("ann", 0, _ -> Optional.empty(), () -> all),

@@ -37,10 +37,9 @@ class DealtScansTest {
   private static Optional<List<List<FileSlice>>> ofTwoTasks(IntFunction<ValueSpan> keys) {
     List<SourceFile> files =
         IntStream.range(0, 8)
-            .mapToObj(
-                i ->
-                    new SourceFile(new FilePin.Fixed("f" + i, 1_000, 0), List.of(10L))
-                        .withListed(Map.of("k", keys.apply(i))))
+            .mapToObj(i ->
+                new SourceFile(new FilePin.Fixed("f" + i, 1_000, 0), List.of(10L))
+                    .withListed(Map.of("k", keys.apply(i))))
             .toList();
     var table =
         new TableSource(

@@ -54,7 +54,8 @@ class DeleteMasksTest {
           """
           SELECT file_index, file_row_number FROM (
             SELECT file_index, file_row_number, %s AS gone FROM read_parquet(%s)
-            WHERE file_row_number BETWEEN %s AND %s) WHERE gone = 1"""
+            WHERE file_row_number BETWEEN %s AND %s) WHERE gone = 1\
+          """
               .formatted(masks.isDeleted(files, rows), paths, read.first(), read.last());
       duckDb.setBits(masks.variables());
       assertThat(duckDb.rows(query)).map(Object::toString).isEqualTo(expected);

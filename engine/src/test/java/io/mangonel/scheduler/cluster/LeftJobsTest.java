@@ -52,12 +52,11 @@ class LeftJobsTest {
 
   @BeforeEach
   void start() {
-    members.start(
-        () -> {
-          List<Event.Orphan> known = takeovers.known(members.lately(), members::isPresent);
-          told.add(known);
-          return known;
-        });
+    members.start(() -> {
+      List<Event.Orphan> known = takeovers.known(members.lately(), members::isPresent);
+      told.add(known);
+      return known;
+    });
     assertThat(members.isPresent(LEAVING)).isTrue();
   }
 

@@ -50,10 +50,9 @@ class LostClientsTest {
         // The call of the client that has sent it may end meanwhile.
         try (Context.CancellableContext call = Context.current().withCancellation()) {
           call.cancel(null);
-          call.run(
-              () ->
-                  assertThat(client.reattach(peer, LostClients.resent(COPY), true))
-                      .isEqualTo(new Reply.Answered<>(new Reattached(Optional.of(JOB), false))));
+          call.run(() ->
+              assertThat(client.reattach(peer, LostClients.resent(COPY), true))
+                  .isEqualTo(new Reply.Answered<>(new Reattached(Optional.of(JOB), false))));
         }
         assertThat(client.reattach(peer, LostClients.resent(COPY), true))
             .isEqualTo(new Reply.Answered<>(new Reattached(Optional.empty(), false)));

@@ -33,10 +33,9 @@ class PlannerThreadsTest {
     try (var threads = new PlannerThreads(100)) {
       try {
         await()
-            .until(
-                () ->
-                    threads.run(ANN, step) instanceof Outcome.Overloaded
-                        && stuck.get() == PlanningTurns.AT_ONCE_MAX);
+            .until(() ->
+                threads.run(ANN, step) instanceof Outcome.Overloaded
+                    && stuck.get() == PlanningTurns.AT_ONCE_MAX);
 
         assertThat(threads.run(ANN, () -> DONE)).asString().contains("too many of your statements");
         await().until(() -> threads.run(BOB, () -> DONE).equals(DONE));

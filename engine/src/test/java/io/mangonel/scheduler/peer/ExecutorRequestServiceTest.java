@@ -47,10 +47,9 @@ class ExecutorRequestServiceTest {
   @Test
   void nothingIsSaidOfJobsWhileTheStoreIsSilent() {
     ExecutorRequestService service =
-        service(
-            _ -> {
-              throw new StateException("etcd does not answer");
-            });
+        service(_ -> {
+          throw new StateException("etcd does not answer");
+        });
     assertThatThrownBy(() -> service.knownJobs(ASKED))
         .isInstanceOf(Reply.Rejection.class)
         .hasMessage("etcd does not answer");
