@@ -27,11 +27,8 @@ final class EtcdMember implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(EtcdMember.class);
 
   /**
-   * Numbers of fields of etcd's {@code StatusResponse} that are newer than jetcd's. The bytes in
-   * use come from 3.4 on, the quota from 3.6 on.
+   * The quota's number in etcd's {@code StatusResponse}. It comes from 3.6 on, and jetcd lacks it.
    */
-  private static final int USED_FIELD = 9;
-
   private static final int QUOTA_FIELD = 12;
 
   private final URI endpoint;
@@ -93,12 +90,12 @@ final class EtcdMember implements AutoCloseable {
         status.getHeader().getMemberId(),
         status.getLeader(),
         status.getDbSize(),
-        newer(status, USED_FIELD),
-        newer(status, QUOTA_FIELD));
+        status.getDbSizeInUse(),
+        quota(status));
   }
 
-  private static long newer(StatusResponse status, int field) {
-    List<Long> values = status.getUnknownFields().getField(field).getVarintList();
+  private static long quota(StatusResponse status) {
+    List<Long> values = status.getUnknownFields().getField(QUOTA_FIELD).getVarintList();
     return values.isEmpty() ? 0 : values.getLast();
   }
 

@@ -103,9 +103,8 @@ final class AgeBenchmark {
 
   private List<Outcome.Answered> answers(Contestant contestant) {
     return IntStream.rangeClosed(1, TpchQueries.COUNT)
-        .mapToObj(
-            query ->
-                Outcome.expectAnswer(contestant, TpchQueries.text(query), options.timeLimitMs()))
+        .mapToObj(query ->
+            Outcome.expectAnswer(contestant, TpchQueries.text(query), options.timeLimitMs()))
         .toList();
   }
 

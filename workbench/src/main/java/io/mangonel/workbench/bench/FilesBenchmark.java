@@ -237,7 +237,8 @@ final class FilesBenchmark {
       plain.execute(
           """
           COPY (SELECT i %% 7 AS k, i AS n, i / 8 AS amount, DATE '2020-01-01' + (i %% 999)::INT AS day,
-            md5(i::VARCHAR) AS token, 'text, ' || i AS s FROM range(%s) t(i)) TO %s"""
+            md5(i::VARCHAR) AS token, 'text, ' || i AS s FROM range(%s) t(i)) TO %s\
+          """
               .formatted(rows, Sql.literal(file.toString())));
       List<List<Double>> times = List.of(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
       for (int run = 0; run < runs; run++) {
@@ -268,10 +269,9 @@ final class FilesBenchmark {
     answered
         .answer()
         .differenceInOrder(right.answer())
-        .ifPresent(
-            difference -> {
-              throw CommandFailure.failed("a wrong answer: " + difference);
-            });
+        .ifPresent(difference -> {
+          throw CommandFailure.failed("a wrong answer: " + difference);
+        });
     return answered.ms();
   }
 

@@ -36,13 +36,12 @@ final class HeapWatch implements AutoCloseable {
         .map(GarbageCollectorMXBean::getLastGcInfo)
         .filter(Objects::nonNull)
         .max(Comparator.comparingLong(GcInfo::getEndTime))
-        .ifPresent(
-            last ->
-                bytes.accumulate(
-                    last.getMemoryUsageAfterGc().entrySet().stream()
-                        .filter(pool -> pools.contains(pool.getKey()))
-                        .mapToLong(pool -> pool.getValue().getUsed())
-                        .sum()));
+        .ifPresent(last ->
+            bytes.accumulate(
+                last.getMemoryUsageAfterGc().entrySet().stream()
+                    .filter(pool -> pools.contains(pool.getKey()))
+                    .mapToLong(pool -> pool.getValue().getUsed())
+                    .sum()));
   }
 
   long bytesMax() {

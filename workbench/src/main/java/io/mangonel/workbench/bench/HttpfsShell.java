@@ -46,7 +46,8 @@ final class HttpfsShell implements AutoCloseable {
         """
         SET autoinstall_known_extensions = false; SET threads = %s; LOAD %s;
         CREATE SECRET (TYPE s3, KEY_ID '%s', SECRET '%s', REGION '%s', ENDPOINT '%s',
-          URL_STYLE 'path', USE_SSL false)"""
+          URL_STYLE 'path', USE_SSL false)\
+        """
             .formatted(
                 threads,
                 Sql.literal(extension.toString()),

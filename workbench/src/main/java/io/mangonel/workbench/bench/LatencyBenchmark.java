@@ -123,10 +123,9 @@ final class LatencyBenchmark {
       Contestant client = clients.get(number % clients.size());
       expectAnswer(client, SmallQuery.MIXED.query(number))
           .differenceTo(expected)
-          .ifPresent(
-              difference -> {
-                throw CommandFailure.failed("a wrong answer: " + difference);
-              });
+          .ifPresent(difference -> {
+            throw CommandFailure.failed("a wrong answer: " + difference);
+          });
     }
   }
 
@@ -186,12 +185,8 @@ final class LatencyBenchmark {
     for (int i = 0; i < clients.size(); i++) {
       Contestant client = clients.get(i);
       int first = i;
-      shares.add(
-          () ->
-              times(
-                  kind,
-                  client,
-                  IntStream.range(from, to).filter(n -> n % clients.size() == first)));
+      shares.add(() ->
+          times(kind, client, IntStream.range(from, to).filter(n -> n % clients.size() == first)));
     }
     ExecutorService threads =
         Executors.newFixedThreadPool(

@@ -43,28 +43,26 @@ record PlanningBenchmark(LinkedTable table, String scan, int executors) {
     Map<String, List<Pair>> measured = new LinkedHashMap<>();
     for (int run = 0; run < runs; run++) {
       statements()
-          .forEach(
-              (name, sql) ->
-                  measured.computeIfAbsent(name, _ -> new ArrayList<>()).add(twice(sql)));
+          .forEach((name, sql) ->
+              measured.computeIfAbsent(name, _ -> new ArrayList<>()).add(twice(sql)));
     }
     out.printf(
         "%-10s%9s%14s%10s%14s%10s%9s%9s%n",
         "", "files", "first CPU ms", "first ms", "again CPU ms", "again ms", "heap MB", "plan kB");
-    measured.forEach(
-        (name, all) -> {
-          List<Pair> warm = all.subList(runs / 2, runs);
-          out.printf(
-              Locale.ROOT,
-              "%-10s%9d%14.0f%10.0f%14.0f%10.0f%9.0f%9.0f%n",
-              name,
-              warm.getFirst().first.files,
-              median(warm, pair -> pair.first.cpuMs),
-              median(warm, pair -> pair.first.ms),
-              median(warm, pair -> pair.again.cpuMs),
-              median(warm, pair -> pair.again.ms),
-              median(warm, pair -> Math.max(pair.first.heapBytes, pair.again.heapBytes) / 1e6),
-              median(warm, pair -> pair.first.planBytes / 1e3));
-        });
+    measured.forEach((name, all) -> {
+      List<Pair> warm = all.subList(runs / 2, runs);
+      out.printf(
+          Locale.ROOT,
+          "%-10s%9d%14.0f%10.0f%14.0f%10.0f%9.0f%9.0f%n",
+          name,
+          warm.getFirst().first.files,
+          median(warm, pair -> pair.first.cpuMs),
+          median(warm, pair -> pair.first.ms),
+          median(warm, pair -> pair.again.cpuMs),
+          median(warm, pair -> pair.again.ms),
+          median(warm, pair -> Math.max(pair.first.heapBytes, pair.again.heapBytes) / 1e6),
+          median(warm, pair -> pair.first.planBytes / 1e3));
+    });
   }
 
   private static double median(List<Pair> pairs, Function<Pair, Double> figure) {
@@ -96,11 +94,8 @@ record PlanningBenchmark(LinkedTable table, String scan, int executors) {
           (System.nanoTime() - startNs) / 1e6,
           plan.stages().stream()
               .flatMap(stage -> stage.inputs().stream())
-              .mapToInt(
-                  input ->
-                      input instanceof StageInput.Scan read
-                          ? read.fileCount()
-                          : input.pins().size())
+              .mapToInt(input ->
+                  input instanceof StageInput.Scan read ? read.fileCount() : input.pins().size())
               .max()
               .orElse(0),
           planBytes,

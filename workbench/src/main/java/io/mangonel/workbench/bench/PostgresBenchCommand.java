@@ -73,10 +73,8 @@ final class PostgresBenchCommand implements Callable<Integer> {
     Path directory = ScratchDirectory.create("bench");
     Driver arrow =
         ClientCalls.driver(HOME.resolve("workbench/target/drivers"))
-            .orElseThrow(
-                () ->
-                    CommandFailure.failed(
-                        "the JDBC driver of Flight SQL is missing: run mvn package"));
+            .orElseThrow(() ->
+                CommandFailure.failed("the JDBC driver of Flight SQL is missing: run mvn package"));
     try (var scheduler = startScheduler(directory)) {
       String address = URI.create(Server.part(scheduler.awaitReady(), "flight=")).getAuthority();
       String url = url(scheduler);

@@ -131,10 +131,9 @@ final class SharedLatencyBenchmark {
       ContestAnswer expected = expectAnswer(plain, query);
       expectAnswer(clients.get(number % clients.size()).contestant, query)
           .differenceTo(expected)
-          .ifPresent(
-              difference -> {
-                throw CommandFailure.failed("a wrong answer: " + difference);
-              });
+          .ifPresent(difference -> {
+            throw CommandFailure.failed("a wrong answer: " + difference);
+          });
     }
   }
 
@@ -153,14 +152,13 @@ final class SharedLatencyBenchmark {
     asking.forEach(_ -> ms.add(new ArrayList<>()));
     var _ =
         inThreads(
-            List.of(
-                () -> {
-                  for (int number = 0; number < sizes.queries; number++) {
-                    int turn = number % asking.size();
-                    ms.get(turn).add(timed(asking.get(turn), number));
-                  }
-                  return ms;
-                }));
+            List.of(() -> {
+              for (int number = 0; number < sizes.queries; number++) {
+                int turn = number % asking.size();
+                ms.get(turn).add(timed(asking.get(turn), number));
+              }
+              return ms;
+            }));
     List<SharedLatencyReport.Share> shares = new ArrayList<>();
     for (int i = 0; i < asking.size(); i++) {
       shares.add(new SharedLatencyReport.Share(asking.get(i).scheduler, ms.get(i)));
@@ -174,14 +172,13 @@ final class SharedLatencyBenchmark {
     for (int i = 0; i < clients.size(); i++) {
       Client client = clients.get(i);
       int first = i;
-      work.add(
-          () -> {
-            List<Double> ms = new ArrayList<>();
-            for (int number = first; ms.isEmpty() || System.nanoTime() < untilNs; number++) {
-              ms.add(timed(client, number));
-            }
-            return new SharedLatencyReport.Share(client.scheduler, ms);
-          });
+      work.add(() -> {
+        List<Double> ms = new ArrayList<>();
+        for (int number = first; ms.isEmpty() || System.nanoTime() < untilNs; number++) {
+          ms.add(timed(client, number));
+        }
+        return new SharedLatencyReport.Share(client.scheduler, ms);
+      });
     }
     return inThreads(work);
   }

@@ -154,9 +154,8 @@ final class SpillBenchmark {
     }
     cluster
         .executorPeakBytes()
-        .ifPresent(
-            bytes ->
-                out.printf(Locale.ROOT, "an executor had at most %.0f MB resident%n", bytes / 1e6));
+        .ifPresent(bytes ->
+            out.printf(Locale.ROOT, "an executor had at most %.0f MB resident%n", bytes / 1e6));
     out.flush();
     return figures;
   }

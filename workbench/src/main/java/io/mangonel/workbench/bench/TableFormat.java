@@ -53,11 +53,10 @@ enum TableFormat {
     duckDb.execute("COPY " + name + " TO " + file);
     String columns =
         duckDb.answer("DESCRIBE " + name).rows().stream()
-            .map(
-                row ->
-                    Sql.literal(String.valueOf(row.getFirst()))
-                        + ": "
-                        + Sql.literal(String.valueOf(row.get(1))))
+            .map(row ->
+                Sql.literal(String.valueOf(row.getFirst()))
+                    + ": "
+                    + Sql.literal(String.valueOf(row.get(1))))
             .collect(Collectors.joining(", "));
     return "CREATE VIEW %s AS FROM read_%s(%s, columns = {%s}%s)"
         .formatted(name, format, file, columns, this == CSV ? ", header = true" : "");

@@ -84,14 +84,13 @@ final class TpchBenchmark {
     ContestCluster cluster = ContestCluster.start(servers, Host.LOCAL, serverFlags, resources);
     cluster
         .warmUp()
-        .ifPresent(
-            took ->
-                out.printf(
-                    Locale.ROOT,
-                    "warm-up  of %s: %.1f s, and %.1f s of processor time that no line below counts%n",
-                    name,
-                    took.time().toMillis() / 1e3,
-                    took.cpuMs() / 1e3));
+        .ifPresent(took ->
+            out.printf(
+                Locale.ROOT,
+                "warm-up  of %s: %.1f s, and %.1f s of processor time that no line below counts%n",
+                name,
+                took.time().toMillis() / 1e3,
+                took.cpuMs() / 1e3));
     String mode = setup.joinMode().toLowerCase(Locale.ROOT);
     ClusterClient client = resources.add(cluster.connect("bench", Map.of(JOIN_MODE, mode)));
     for (String view : suite.views()) {

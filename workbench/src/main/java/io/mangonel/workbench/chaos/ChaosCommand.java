@@ -88,10 +88,9 @@ public final class ChaosCommand implements Callable<Integer> {
     }
     Path etcd =
         LocalEtcd.executable()
-            .orElseThrow(
-                () ->
-                    CommandFailure.usage(
-                        "chaos needs etcd on the PATH; get it with 'apt-get install etcd-server'"));
+            .orElseThrow(() ->
+                CommandFailure.usage(
+                    "chaos needs etcd on the PATH; get it with 'apt-get install etcd-server'"));
     PrintStream out = System.out;
     Path root = directory.root().toAbsolutePath().resolve("chaos");
     Path data = root.resolve("tpch-sf" + SCALE_FACTOR);

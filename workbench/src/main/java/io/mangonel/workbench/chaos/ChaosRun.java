@@ -132,9 +132,8 @@ final class ChaosRun {
       }
       begun.ifPresent(fault -> say(kind.words() + ": " + fault.target()));
       if (kind == FaultKind.ROLLING_RESTART) {
-        begun.ifPresent(
-            fault ->
-                history.add(History.Kind.FAULT, fault.target(), from, Instant.now(), kind.words()));
+        begun.ifPresent(fault ->
+            history.add(History.Kind.FAULT, fault.target(), from, Instant.now(), kind.words()));
       }
       return begun;
     } catch (CommandFailure e) {

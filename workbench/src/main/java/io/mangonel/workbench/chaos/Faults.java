@@ -242,11 +242,10 @@ final class Faults {
         false,
         () -> true,
         () ->
-            members.forEach(
-                member -> {
-                  member.start();
-                  supervisor.release(member.name());
-                }));
+            members.forEach(member -> {
+              member.start();
+              supervisor.release(member.name());
+            }));
   }
 
   private ActiveFault memberPaused(FaultKind kind, EtcdProcess member) {
@@ -270,13 +269,11 @@ final class Faults {
     if (one.isPresent() && other.isEmpty()) {
       supervisor.release(one.get().name());
     }
-    return other.map(
-        second -> {
-          ActiveFault killed = membersKilled(kind, List.of(one.orElseThrow(), second), QUORUM_MS);
-          BooleanSupplier lost = () -> !answers();
-          return new ActiveFault(
-              kind, killed.target(), killed.holdMs(), false, lost, killed.heal());
-        });
+    return other.map(second -> {
+      ActiveFault killed = membersKilled(kind, List.of(one.orElseThrow(), second), QUORUM_MS);
+      BooleanSupplier lost = () -> !answers();
+      return new ActiveFault(kind, killed.target(), killed.holdMs(), false, lost, killed.heal());
+    });
   }
 
   /** Whether any member serves. */

@@ -81,8 +81,7 @@ record Reruns(long tasks, long withReason, List<String> withoutReason, long inte
 
   private static boolean isExcused(Run before, Run again, List<History.Span> excuses) {
     return excuses.stream()
-        .anyMatch(
-            span ->
-                span.from().isBefore(again.startedAt()) && span.to().isAfter(before.startedAt()));
+        .anyMatch(span ->
+            span.from().isBefore(again.startedAt()) && span.to().isAfter(before.startedAt()));
   }
 }

@@ -90,16 +90,15 @@ final class TimeLinePage {
     spans.stream()
         .filter(span -> span.kind() == History.Kind.FAULT || span.kind() == History.Kind.DOWN)
         .sorted(Comparator.comparing(History.Span::from))
-        .forEach(
-            span ->
-                rows.append(
-                    String.format(
-                        Locale.ROOT,
-                        "<tr><td>%.1f s</td><td>%.1f s</td><td>%s</td><td>%s</td></tr>%n",
-                        seconds(span.from()),
-                        seconds(span.to()),
-                        text(span.lane()),
-                        text(span.what()))));
+        .forEach(span ->
+            rows.append(
+                String.format(
+                    Locale.ROOT,
+                    "<tr><td>%.1f s</td><td>%.1f s</td><td>%s</td><td>%s</td></tr>%n",
+                    seconds(span.from()),
+                    seconds(span.to()),
+                    text(span.lane()),
+                    text(span.what()))));
     return rows.toString();
   }
 

@@ -65,11 +65,10 @@ public record CpuByThread(double allMs, Map<Path, Used> threads) {
   /** Returns the milliseconds after an earlier reading. Threads that have ended count as others. */
   public Map<Kind, Double> since(CpuByThread earlier) {
     Map<Kind, Double> sums = new EnumMap<>(Kind.class);
-    threads.forEach(
-        (thread, used) -> {
-          Used before = earlier.threads.get(thread);
-          sums.merge(used.kind, used.ms - (before == null ? 0 : before.ms), Double::sum);
-        });
+    threads.forEach((thread, used) -> {
+      Used before = earlier.threads.get(thread);
+      sums.merge(used.kind, used.ms - (before == null ? 0 : before.ms), Double::sum);
+    });
     double known = sums.values().stream().mapToDouble(Double::doubleValue).sum();
     sums.merge(Kind.OTHER, Math.max(0, allMs - earlier.allMs - known), Double::sum);
     return sums;

@@ -85,11 +85,10 @@ final class ExploredCluster {
     var request =
         new JobRequest("SELECT 1", new TreeMap<>(), "/", "s", "p", "duckdb", world.nowMs(), "k", 0);
     oracle.planned(JOB, 1, STAGES);
-    happen(
-        () ->
-            schedulers
-                .getFirst()
-                .step(new Event.JobQueued(JOB, request, new JobPlan(STAGES, Bytes.EMPTY), true)));
+    happen(() ->
+        schedulers
+            .getFirst()
+            .step(new Event.JobQueued(JOB, request, new JobPlan(STAGES, Bytes.EMPTY), true)));
   }
 
   private final class Durable implements SimulatedStore.Listener {
@@ -323,12 +322,11 @@ final class ExploredCluster {
     var gone =
         schedulers.stream().map(SchedulerNode::self).filter(one -> !store.present(one)).toList();
     schedulers.add(next);
-    happen(
-        () -> {
-          schedulers.forEach(SchedulerNode::list);
-          executors.forEach(executor -> executor.found(next.self()));
-          executors.forEach(executor -> gone.forEach(executor::gone));
-        });
+    happen(() -> {
+      schedulers.forEach(SchedulerNode::list);
+      executors.forEach(executor -> executor.found(next.self()));
+      executors.forEach(executor -> gone.forEach(executor::gone));
+    });
     int steps = 0;
     while (!isOver()) {
       Oracle.check(++steps < STRAIGHT_STEPS_MAX, "stuck: " + this);

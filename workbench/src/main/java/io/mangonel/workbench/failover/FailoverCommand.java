@@ -131,12 +131,11 @@ public final class FailoverCommand implements Callable<Integer> {
     }
     Path etcd =
         LocalEtcd.executable()
-            .orElseThrow(
-                () ->
-                    CommandFailure.usage(
-                        "the case "
-                            + what
-                            + " needs etcd on the PATH; get it with 'apt-get install etcd-server'"));
+            .orElseThrow(() ->
+                CommandFailure.usage(
+                    "the case "
+                        + what
+                        + " needs etcd on the PATH; get it with 'apt-get install etcd-server'"));
     List<Host> hosts = Collections.nCopies(what.etcdMembers(), Host.LOCAL);
     LocalEtcd store = LocalEtcd.of(etcd, work.resolve("etcd"), hosts, List.of());
     return new LocalCluster(setup, store, 0, 0);

@@ -176,13 +176,12 @@ final class Laboratory implements AutoCloseable {
         .filter(line -> line.startsWith("failed "))
         .findFirst()
         .map(line -> line.substring("failed ".length()))
-        .or(
-            () ->
-                Optional.of(
-                    "ended with code "
-                        + ended.code
-                        + ": "
-                        + ended.lines.stream().findFirst().orElse("no word")));
+        .or(() ->
+            Optional.of(
+                "ended with code "
+                    + ended.code
+                    + ": "
+                    + ended.lines.stream().findFirst().orElse("no word")));
   }
 
   private Ended run(Path classes, List<String> jvmOptions, List<String> program)

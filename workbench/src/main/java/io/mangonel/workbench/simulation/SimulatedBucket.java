@@ -160,12 +160,11 @@ final class SimulatedBucket {
     ended(false);
     // An attempt may also stand still until the note of the end is gone again.
     int stepsMax = random.nextInt(3) == 0 ? 12 : 1;
-    discardAll(
-        () -> {
-          for (int i = random.nextInt(stepsMax); i > 0; i--) {
-            attempt.advance();
-          }
-        });
+    discardAll(() -> {
+      for (int i = random.nextInt(stepsMax); i > 0; i--) {
+        attempt.advance();
+      }
+    });
     if (random.nextBoolean()) {
       attempt.finish();
     } else if (others == Others.DELETE) {
@@ -224,14 +223,13 @@ final class SimulatedBucket {
       winners.values().stream()
           .filter(open::contains)
           .findFirst()
-          .ifPresent(
-              writer -> {
-                tampered = true;
-                open.remove(writer);
-                if (random.nextBoolean()) {
-                  objects.put(url(writer), LATER);
-                }
-              });
+          .ifPresent(writer -> {
+            tampered = true;
+            open.remove(writer);
+            if (random.nextBoolean()) {
+              objects.put(url(writer), LATER);
+            }
+          });
     }
 
     /** Makes one request, after which another cluster sweeps as if days had passed. */
@@ -250,21 +248,17 @@ final class SimulatedBucket {
       world.say("publication of " + job + ": " + step);
       switch (step) {
         case Publication.Mark _ ->
-            requests.add(
-                () -> {
-                  marked = true;
-                  plan(publication.marked());
-                });
+            requests.add(() -> {
+              marked = true;
+              plan(publication.marked());
+            });
         case Publication.ListTarget _ ->
             requests.add(() -> plan(publication.listed(objects.keySet())));
         case Publication.Inspect _ -> {
           SortedMap<String, Fate> fates = new TreeMap<>();
           winners.forEach((url, writer) -> requests.add(() -> fates.put(url, fate(writer))));
-          requests.add(
-              () ->
-                  plan(
-                      publication.inspected(
-                          fates, notes.contains(firstWinner), pausedMs, pausedMs)));
+          requests.add(() ->
+              plan(publication.inspected(fates, notes.contains(firstWinner), pausedMs, pausedMs)));
         }
         case Publication.Pause(long ms) -> {
           pausedMs += ms;

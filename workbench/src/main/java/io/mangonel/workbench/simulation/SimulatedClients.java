@@ -107,14 +107,13 @@ final class SimulatedClients {
   private void leave(JobId id) {
     someone()
         .filter(owner -> owner.schedules(id))
-        .ifPresent(
-            owner -> {
-              world.count(Fault.CLIENT_LEFT);
-              owner.receive(new Event.ClientsLeft(id, false));
-              if (world.random.nextBoolean()) {
-                world.after(world.random.nextInt(BACK_MAX_MS), () -> comeBack(id, owner));
-              }
-            });
+        .ifPresent(owner -> {
+          world.count(Fault.CLIENT_LEFT);
+          owner.receive(new Event.ClientsLeft(id, false));
+          if (world.random.nextBoolean()) {
+            world.after(world.random.nextInt(BACK_MAX_MS), () -> comeBack(id, owner));
+          }
+        });
   }
 
   private void comeBack(JobId id, SimulatedScheduler owner) {
@@ -211,14 +210,12 @@ final class SimulatedClients {
       return;
     }
     someone()
-        .ifPresent(
-            reader -> {
-              world.count(Fault.READ_SLOWLY);
-              reader.receive(new Event.ReadingBegins(id));
-              world.after(
-                  world.random.nextInt(READ_MAX_MS),
-                  () -> reader.receive(new Event.ReadingEnds(id)));
-            });
+        .ifPresent(reader -> {
+          world.count(Fault.READ_SLOWLY);
+          reader.receive(new Event.ReadingBegins(id));
+          world.after(
+              world.random.nextInt(READ_MAX_MS), () -> reader.receive(new Event.ReadingEnds(id)));
+        });
   }
 
   /** Each time under another id, as the shell gives them. */

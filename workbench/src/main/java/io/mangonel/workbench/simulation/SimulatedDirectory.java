@@ -73,12 +73,11 @@ final class SimulatedDirectory {
     simulation
         .at(address)
         .filter(SimulatedScheduler::up)
-        .ifPresent(
-            there -> {
-              var others = there.member().addresses();
-              simulation.network.send(
-                  address, me, () -> process.arrive(() -> answered(address, there.self(), others)));
-            });
+        .ifPresent(there -> {
+          var others = there.member().addresses();
+          simulation.network.send(
+              address, me, () -> process.arrive(() -> answered(address, there.self(), others)));
+        });
   }
 
   private void answered(String address, Incarnation now, List<String> others) {

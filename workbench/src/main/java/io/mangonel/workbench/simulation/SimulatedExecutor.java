@@ -155,15 +155,14 @@ final class SimulatedExecutor {
 
   /** It is asked what it sees of a scheduler: of an address that it knows it says so. */
   void testify(Incarnation scheduler, String address, Consumer<Sighting> answer) {
-    process.arrive(
-        () -> {
-          if (knows(address)) {
-            var probe = new SimulatedProbe(simulation, process, setup.id.value(), setup.id::value);
-            probe.testify(scheduler, address, answer);
-          } else {
-            answer.accept(Sighting.SILENT);
-          }
-        });
+    process.arrive(() -> {
+      if (knows(address)) {
+        var probe = new SimulatedProbe(simulation, process, setup.id.value(), setup.id::value);
+        probe.testify(scheduler, address, answer);
+      } else {
+        answer.accept(Sighting.SILENT);
+      }
+    });
   }
 
   private long open(String caller) {

@@ -121,27 +121,26 @@ final class SimulatedMember {
   }
 
   private void list() {
-    unlessAway(
-        () -> {
-          Look look = reader.look();
-          lately = look.survey();
-          var before = present;
-          present = look.schedulers();
-          scheduler.peers().listed(present);
-          scheduler.step(
-              new Event.SchedulersListed(
-                  here(), present.stream().flatMap(one -> one.succession().stream()).toList()));
-          if (!here().containsAll(incarnations(before))) {
-            claimKnown();
-          }
-          var marks = new TreeSet<>(look.cancelMarks());
-          cancelled.retainAll(marks);
-          for (JobId job : marks) {
-            if (cancelled.add(job)) {
-              scheduler.step(new Event.CancelRequested(job, "cancelled on request"));
-            }
-          }
-        });
+    unlessAway(() -> {
+      Look look = reader.look();
+      lately = look.survey();
+      var before = present;
+      present = look.schedulers();
+      scheduler.peers().listed(present);
+      scheduler.step(
+          new Event.SchedulersListed(
+              here(), present.stream().flatMap(one -> one.succession().stream()).toList()));
+      if (!here().containsAll(incarnations(before))) {
+        claimKnown();
+      }
+      var marks = new TreeSet<>(look.cancelMarks());
+      cancelled.retainAll(marks);
+      for (JobId job : marks) {
+        if (cancelled.add(job)) {
+          scheduler.step(new Event.CancelRequested(job, "cancelled on request"));
+        }
+      }
+    });
   }
 
   private List<Incarnation> here() {
@@ -166,23 +165,21 @@ final class SimulatedMember {
       world.say(scheduler.self() + " is not renewed");
       return;
     }
-    unlessAway(
-        () -> {
-          if (!fenced.keepAlive()) {
-            world.count(Fault.SCHEDULER_FENCED);
-            scheduler.fencedOut();
-          }
-        });
+    unlessAway(() -> {
+      if (!fenced.keepAlive()) {
+        world.count(Fault.SCHEDULER_FENCED);
+        scheduler.fencedOut();
+      }
+    });
   }
 
   /** Rule T1: the list shows what came of it. */
   void removeSuspected(StoredState.Scheduler peer) {
-    unlessAway(
-        () -> {
-          boolean removed = fenced.removeSuspected(peer);
-          world.say(scheduler.self() + " suspects " + peer.incarnation() + ": " + removed);
-          list();
-        });
+    unlessAway(() -> {
+      boolean removed = fenced.removeSuspected(peer);
+      world.say(scheduler.self() + " suspects " + peer.incarnation() + ": " + removed);
+      list();
+    });
   }
 
   /** Where all listen, as it was listed last. */
@@ -243,14 +240,13 @@ final class SimulatedMember {
   }
 
   private void claimNow(Effect.ClaimJobs claim) {
-    unlessAway(
-        () -> {
-          var ours = takeovers.claim(claim, scheduler.process().nowMs());
-          ours.forEach(job -> scheduler.load(job.job(), true));
-          if (!ours.isEmpty() && world.happens(Fault.DIED_WHILE_TAKING_OVER)) {
-            world.after(world.random.nextInt(DIES_WITHIN_MS), () -> simulation.kill(scheduler));
-          }
-        });
+    unlessAway(() -> {
+      var ours = takeovers.claim(claim, scheduler.process().nowMs());
+      ours.forEach(job -> scheduler.load(job.job(), true));
+      if (!ours.isEmpty() && world.happens(Fault.DIED_WHILE_TAKING_OVER)) {
+        world.after(world.random.nextInt(DIES_WITHIN_MS), () -> simulation.kill(scheduler));
+      }
+    });
     scheduler.step(new Event.ClaimAnswered(claim.jobs()));
   }
 }

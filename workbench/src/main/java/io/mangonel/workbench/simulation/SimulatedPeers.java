@@ -288,10 +288,8 @@ final class SimulatedPeers {
         me,
         whom,
         () ->
-            question.accept(
-                seen ->
-                    simulation.network.send(
-                        whom, me, () -> process(() -> tell(report.apply(seen))))));
+            question.accept(seen ->
+                simulation.network.send(whom, me, () -> process(() -> tell(report.apply(seen))))));
   }
 
   private void testify(Incarnation about, String address, Consumer<Sighting> answer) {

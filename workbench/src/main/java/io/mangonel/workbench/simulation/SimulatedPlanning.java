@@ -28,14 +28,13 @@ final class SimulatedPlanning {
 
   /** Takes its time, and may fail. */
   void plan(JobId id, int number) {
-    afterPlanning(
-        () -> {
-          if (number > 0 && world.happens(Fault.VALUES_SEARCHED)) {
-            SimulatedSearch.begin(scheduler, id, () -> planned(id, number));
-          } else {
-            planned(id, number);
-          }
-        });
+    afterPlanning(() -> {
+      if (number > 0 && world.happens(Fault.VALUES_SEARCHED)) {
+        SimulatedSearch.begin(scheduler, id, () -> planned(id, number));
+      } else {
+        planned(id, number);
+      }
+    });
   }
 
   /** Finds stages for a job whose one task runs on (rule D17). */

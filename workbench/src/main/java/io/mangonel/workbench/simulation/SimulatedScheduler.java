@@ -139,14 +139,13 @@ final class SimulatedScheduler {
 
   /** An executor asks which jobs are still known (rule T13). */
   void jobsAsked(ExecutorId from, List<JobId> asked) {
-    process.arrive(
-        () -> {
-          try {
-            calls.send(from, new AgentEvent.JobsKnown(asked, reader.known(asked)));
-          } catch (StateException noAnswer) {
-            world.say("no answer about " + asked);
-          }
-        });
+    process.arrive(() -> {
+      try {
+        calls.send(from, new AgentEvent.JobsKnown(asked, reader.known(asked)));
+      } catch (StateException noAnswer) {
+        world.say("no answer about " + asked);
+      }
+    });
   }
 
   Incarnation self() {
@@ -211,11 +210,10 @@ final class SimulatedScheduler {
   /** Whether it has this job, and the job has not ended there. */
   boolean schedules(JobId id) {
     return core.job(id)
-        .filter(
-            job ->
-                job.line().phase() == JobView.Phase.PLANNING
-                    || job.line().phase() == JobView.Phase.QUEUED
-                    || job.line().phase() == JobView.Phase.RUNNING)
+        .filter(job ->
+            job.line().phase() == JobView.Phase.PLANNING
+                || job.line().phase() == JobView.Phase.QUEUED
+                || job.line().phase() == JobView.Phase.RUNNING)
         .isPresent();
   }
 

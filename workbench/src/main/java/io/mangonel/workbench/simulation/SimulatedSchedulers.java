@@ -297,11 +297,10 @@ final class SimulatedSchedulers {
     Oracle.check(
         scheduler.dead()
             || simulation.store.jobs.values().stream()
-                .noneMatch(
-                    job ->
-                        job.end == null
-                            && job.owner.equals(scheduler.self())
-                            && world.nowMs() - job.ownedSinceMs > USELESS_SLACK_MS),
+                .noneMatch(job ->
+                    job.end == null
+                        && job.owner.equals(scheduler.self())
+                        && world.nowMs() - job.ownedSinceMs > USELESS_SLACK_MS),
         "T3: hears from nobody, and keeps its jobs: " + scheduler.self());
   }
 
@@ -372,15 +371,13 @@ final class SimulatedSchedulers {
       return;
     }
     long mostMs = simulation.scenario.linksAreCut() ? ALONE_AND_CUT_MAX_MS : ALONE_MAX_MS;
-    simulation.store.jobs.forEach(
-        (id, job) -> {
-          if (job.end != null || up().isEmpty() || simulation.store.present(job.owner)) {
-            aloneSinceMs.remove(id);
-          } else if (world.nowMs() - aloneSinceMs.computeIfAbsent(id, _ -> world.nowMs())
-              > mostMs) {
-            throw new AssertionError("T4: nobody claims " + id + " of " + job.owner);
-          }
-        });
+    simulation.store.jobs.forEach((id, job) -> {
+      if (job.end != null || up().isEmpty() || simulation.store.present(job.owner)) {
+        aloneSinceMs.remove(id);
+      } else if (world.nowMs() - aloneSinceMs.computeIfAbsent(id, _ -> world.nowMs()) > mostMs) {
+        throw new AssertionError("T4: nobody claims " + id + " of " + job.owner);
+      }
+    });
   }
 
   /** Rule D3: who has its key schedules only what is its own. */
@@ -390,16 +387,15 @@ final class SimulatedSchedulers {
     }
     checkAlone();
     for (SimulatedScheduler scheduler : up()) {
-      simulation.store.jobs.forEach(
-          (id, job) -> {
-            if (job.end == null
-                && !job.owner.equals(scheduler.self())
-                && scheduler.schedules(id)
-                && simulation.store.present(scheduler.self())) {
-              throw new AssertionError(
-                  "D3: " + scheduler.self() + " schedules " + id + " of " + job.owner);
-            }
-          });
+      simulation.store.jobs.forEach((id, job) -> {
+        if (job.end == null
+            && !job.owner.equals(scheduler.self())
+            && scheduler.schedules(id)
+            && simulation.store.present(scheduler.self())) {
+          throw new AssertionError(
+              "D3: " + scheduler.self() + " schedules " + id + " of " + job.owner);
+        }
+      });
     }
   }
 

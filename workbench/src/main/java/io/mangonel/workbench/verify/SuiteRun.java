@@ -82,11 +82,10 @@ final class SuiteRun {
                 tally.add(verdict);
                 verdict
                     .line()
-                    .ifPresent(
-                        line ->
-                            out.printf(
-                                "%s:%d: %s%n    %s%n",
-                                script, step.line(), oneLine(line), oneLine(sql)));
+                    .ifPresent(line ->
+                        out.printf(
+                            "%s:%d: %s%n    %s%n",
+                            script, step.line(), oneLine(line), oneLine(sql)));
               };
           ScriptSql.split(step.sql()).forEach(sql -> run.run(sql, report));
         }

@@ -48,25 +48,24 @@ class MemoryLimitTest {
   /** DuckDB takes the number of cores from this variable, and starts four threads for each. */
   @Test
   void aServerStartsThoughTheStacksOfItsThreadsExceedTheLimit() throws IOException {
-    inCgroup(
-        limit -> {
-          var host =
-              new Host("limited", Host.LOCAL.address(), limit, Map.of("SLURM_CPUS_ON_NODE", "64"));
-          List<String> command =
-              command(
-                  "standalone",
-                  "--port=0",
-                  "--http-port=0",
-                  "--threads=256",
-                  "--data-dirs=" + Files.createDirectory(directory.resolve("data")));
-          try (var server =
-              ChildProcess.startCommand(host, "standalone", directory.resolve("errors"), command)) {
-            assertThat(server.awaitReady()).contains("flight=");
-            assertThat(Path.of("/proc/" + server.pid() + "/limits"))
-                .content()
-                .containsPattern("Max data size +\\d+");
-          }
-        });
+    inCgroup(limit -> {
+      var host =
+          new Host("limited", Host.LOCAL.address(), limit, Map.of("SLURM_CPUS_ON_NODE", "64"));
+      List<String> command =
+          command(
+              "standalone",
+              "--port=0",
+              "--http-port=0",
+              "--threads=256",
+              "--data-dirs=" + Files.createDirectory(directory.resolve("data")));
+      try (var server =
+          ChildProcess.startCommand(host, "standalone", directory.resolve("errors"), command)) {
+        assertThat(server.awaitReady()).contains("flight=");
+        assertThat(Path.of("/proc/" + server.pid() + "/limits"))
+            .content()
+            .containsPattern("Max data size +\\d+");
+      }
+    });
   }
 
   @Test
@@ -183,11 +182,10 @@ class MemoryLimitTest {
               .formatted(ROWS, file));
       await()
           .atMost(Duration.ofMillis(LIMIT_MS))
-          .until(
-              () -> {
-                client.answer("SELECT max(i), max(md5(text)) FROM '" + file + "'");
-                return Files.exists(work.resolve("decoded")) && holdsFiles(work.resolve("decoded"));
-              });
+          .until(() -> {
+            client.answer("SELECT max(i), max(md5(text)) FROM '" + file + "'");
+            return Files.exists(work.resolve("decoded")) && holdsFiles(work.resolve("decoded"));
+          });
 
       // The first sort begins while the table is written, and the second reads it.
       assertSorts(client, file);

@@ -125,11 +125,10 @@ class DeployTest {
   void allServicesShareDataDirectoriesThatTheyMayWriteTo() throws IOException {
     assertThat(services(DEPLOY))
         .hasSize(3)
-        .allSatisfy(
-            service -> {
-              assertThat(texts(service.path("command"))).contains("--data-dirs=/data,/output");
-              assertThat(texts(service.path("volumes"))).contains("./data:/data", "output:/output");
-            });
+        .allSatisfy(service -> {
+          assertThat(texts(service.path("command"))).contains("--data-dirs=/data,/output");
+          assertThat(texts(service.path("volumes"))).contains("./data:/data", "output:/output");
+        });
     // A new volume gets the owner that its directory has in the image.
     assertThat(dockerfile())
         .anyMatch(line -> line.matches(".*chown mangonel:mangonel .* /data /output"));

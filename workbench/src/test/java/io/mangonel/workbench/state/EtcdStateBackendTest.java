@@ -158,11 +158,10 @@ class EtcdStateBackendTest implements StateBackendContract, ScanContract {
       for (Map<String, Known> wanted : List.of(views, Map.<String, Known>of())) {
         await()
             .atMost(BOUND)
-            .until(
-                () -> {
-                  writer.save(wanted); // A commit that takes too long is left to the next call.
-                  return new StoredColumns(store, "engine").load().equals(wanted);
-                });
+            .until(() -> {
+              writer.save(wanted); // A commit that takes too long is left to the next call.
+              return new StoredColumns(store, "engine").load().equals(wanted);
+            });
       }
     }
   }
@@ -203,12 +202,11 @@ class EtcdStateBackendTest implements StateBackendContract, ScanContract {
         store.putTxn(puts(IntStream.range(from, from + 100), 0));
       }
       var writer =
-          CompletableFuture.runAsync(
-              () -> {
-                for (int value = 1; value <= 100; value++) {
-                  store.putTxn(puts(IntStream.of(100, 599), value));
-                }
-              });
+          CompletableFuture.runAsync(() -> {
+            for (int value = 1; value <= 100; value++) {
+              store.putTxn(puts(IntStream.of(100, 599), value));
+            }
+          });
       do {
         List<StateBackend.Entry> all = store.scan(ACTIVE_JOBS, "", "", 1_000);
         assertThat(all.getLast().value()).isEqualTo(all.getFirst().value());
@@ -283,11 +281,10 @@ class EtcdStateBackendTest implements StateBackendContract, ScanContract {
       assertThat(store.get(SCHEDULERS, "me")).isPresent();
       await()
           .atMost(BOUND)
-          .until(
-              () -> {
-                store.put(SCHEDULERS, "other", bytes("1"));
-                return heardOf(heard, "other");
-              });
+          .until(() -> {
+            store.put(SCHEDULERS, "other", bytes("1"));
+            return heardOf(heard, "other");
+          });
       assertThat(heard).contains(new Change.Lost());
     }
   }

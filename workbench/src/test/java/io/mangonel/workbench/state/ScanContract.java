@@ -64,9 +64,8 @@ interface ScanContract {
       assertThat(store.scanAll(pages))
           .isEqualTo(
               pages.stream()
-                  .map(
-                      page ->
-                          store.scan(page.keyspace(), page.prefix(), page.after(), page.limit()))
+                  .map(page ->
+                      store.scan(page.keyspace(), page.prefix(), page.after(), page.limit()))
                   .toList());
       assertThat(store.scanAll(pages))
           .extracting(page -> page.stream().map(Entry::key).toList())

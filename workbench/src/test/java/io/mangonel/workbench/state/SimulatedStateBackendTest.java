@@ -39,11 +39,10 @@ class SimulatedStateBackendTest implements StateBackendContract, ScanContract {
   public void passTime(long ms) {
     long nowMs = clockMs.addAndGet(ms);
     Map<Long, Runnable> due = new TreeMap<>(later.headMap(nowMs, true));
-    due.forEach(
-        (atMs, action) -> {
-          later.remove(atMs);
-          action.run();
-        });
+    due.forEach((atMs, action) -> {
+      later.remove(atMs);
+      action.run();
+    });
   }
 
   @AfterEach

@@ -296,13 +296,12 @@ interface StateBackendContract {
       done(store.delete(ACTIVE_JOBS, "job/absent"));
       await()
           .atMost(10, TimeUnit.SECONDS)
-          .untilAsserted(
-              () ->
-                  assertThat(heard)
-                      .containsExactly(
-                          new Change.Put(new Entry("job/a", bytes("1"), first, first)),
-                          new Change.Put(new Entry("job/a", bytes("2"), first, second)),
-                          new Change.Deleted("job/a")));
+          .untilAsserted(() ->
+              assertThat(heard)
+                  .containsExactly(
+                      new Change.Put(new Entry("job/a", bytes("1"), first, first)),
+                      new Change.Put(new Entry("job/a", bytes("2"), first, second)),
+                      new Change.Deleted("job/a")));
       watch.close();
       done(store.put(ACTIVE_JOBS, "job/after", bytes("3")));
       StateBackend.Watch later = store.watch(ACTIVE_JOBS, "job/", heard::add);

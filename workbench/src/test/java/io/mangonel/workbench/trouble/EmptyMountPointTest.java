@@ -154,10 +154,9 @@ class EmptyMountPointTest {
     long before = refusals(cluster);
     await()
         .atMost(BOUND)
-        .until(
-            () -> {
-              round.run();
-              return refusals(cluster) >= before + 2;
-            });
+        .until(() -> {
+          round.run();
+          return refusals(cluster) >= before + 2;
+        });
   }
 }

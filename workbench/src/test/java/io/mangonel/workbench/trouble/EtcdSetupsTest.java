@@ -132,12 +132,11 @@ class EtcdSetupsTest {
     await()
         .atMost(BOUND)
         .ignoreExceptionsMatching(e -> e.toString().contains("invalid auth token"))
-        .until(
-            () -> {
-              try (Client root = root(etcd)) {
-                return EtcdUsers.done(root.getAuthClient().roleAdd(EtcdUsers.text("another")));
-              }
-            });
+        .until(() -> {
+          try (Client root = root(etcd)) {
+            return EtcdUsers.done(root.getAuthClient().roleAdd(EtcdUsers.text("another")));
+          }
+        });
   }
 
   /**
@@ -147,16 +146,12 @@ class EtcdSetupsTest {
       StateBackend store, List<Guard> fence, Operation write, Queue<Change> changes) {
     await()
         .atMost(BOUND)
-        .untilAsserted(
-            () -> {
-              assertThat(store.commit(fence, List.of(write)))
-                  .isInstanceOf(CommitOutcome.Done.class);
-              assertThat(changes)
-                  .anyMatch(
-                      change ->
-                          change instanceof Change.Put put
-                              && put.entry().key().equals(write.key()));
-            });
+        .untilAsserted(() -> {
+          assertThat(store.commit(fence, List.of(write))).isInstanceOf(CommitOutcome.Done.class);
+          assertThat(changes)
+              .anyMatch(change ->
+                  change instanceof Change.Put put && put.entry().key().equals(write.key()));
+        });
   }
 
   @ParameterizedTest
@@ -222,12 +217,10 @@ class EtcdSetupsTest {
       etcd.startAgain(0);
       await()
           .atMost(BOUND)
-          .untilAsserted(
-              () -> {
-                assertThat(store.put(ACTIVE_JOBS, "a", value))
-                    .isInstanceOf(CommitOutcome.Done.class);
-                assertThat(changes).anyMatch(Change.Put.class::isInstance);
-              });
+          .untilAsserted(() -> {
+            assertThat(store.put(ACTIVE_JOBS, "a", value)).isInstanceOf(CommitOutcome.Done.class);
+            assertThat(changes).anyMatch(Change.Put.class::isInstance);
+          });
     }
   }
 

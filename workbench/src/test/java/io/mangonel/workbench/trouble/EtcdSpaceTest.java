@@ -43,11 +43,10 @@ class EtcdSpaceTest {
     await()
         .atMost(BOUND)
         .ignoreExceptionsInstanceOf(StateException.class)
-        .until(
-            () -> {
-              EtcdStateBackend.open(access).close();
-              return true;
-            });
+        .until(() -> {
+          EtcdStateBackend.open(access).close();
+          return true;
+        });
     return EtcdStateBackend.open(access);
   }
 

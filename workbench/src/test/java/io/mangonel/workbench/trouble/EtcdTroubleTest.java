@@ -58,7 +58,8 @@ class EtcdTroubleTest {
   private static final String JOIN =
       """
       SELECT sum(l_linenumber)::BIGINT + %d AS x
-      FROM 'lineitem/*.parquet' JOIN 'orders/*.parquet' ON l_orderkey = o_orderkey""";
+      FROM 'lineitem/*.parquet' JOIN 'orders/*.parquet' ON l_orderkey = o_orderkey\
+      """;
 
   /** Some seconds on one core. */
   private static final String LONG =
@@ -208,10 +209,9 @@ class EtcdTroubleTest {
     JobId job = ((Answer.Ok<JobId>) submitted).value();
     await()
         .atMost(BOUND)
-        .until(
-            () ->
-                detail(job).history().attempts().stream()
-                    .anyMatch(line -> line.outcome().equals(AttemptLine.RUNNING)));
+        .until(() ->
+            detail(job).history().attempts().stream()
+                .anyMatch(line -> line.outcome().equals(AttemptLine.RUNNING)));
     return job;
   }
 

@@ -110,11 +110,10 @@ class FullEtcdTest {
         int scheduler = i;
         await()
             .atMost(BOUND)
-            .until(
-                () -> {
-                  fill(another, batches);
-                  return refusal(cluster, scheduler).contains("% full");
-                });
+            .until(() -> {
+              fill(another, batches);
+              return refusal(cluster, scheduler).contains("% full");
+            });
       }
       for (int i = 0; i < batches.get(); i++) {
         List<Operation> deletes = new ArrayList<>();

@@ -38,7 +38,8 @@ class QuotaLoadTest {
   private static final String JOIN =
       """
       SELECT sum(l_linenumber)::BIGINT * 0 + %d AS x
-      FROM 'lineitem/*.parquet' JOIN 'orders/*.parquet' ON l_orderkey = o_orderkey""";
+      FROM 'lineitem/*.parquet' JOIN 'orders/*.parquet' ON l_orderkey = o_orderkey\
+      """;
 
   /** About 60 KB of rows, which are kept with the job (rule D9). */
   private static final String ROWS =

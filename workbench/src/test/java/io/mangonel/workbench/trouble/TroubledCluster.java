@@ -148,12 +148,11 @@ final class TroubledCluster implements AutoCloseable {
     var request =
         new StatementRequest(sql, "tester", "session-" + key, key, data.toString(), settings);
     return ask(scheduler, queries -> queries.submit(request))
-        .then(
-            submission ->
-                switch (submission) {
-                  case Submission.Job(JobId id, var _, boolean _) -> new Answer.Ok<>(id);
-                  case Submission.Immediate _ -> throw new AssertionError(sql);
-                });
+        .then(submission ->
+            switch (submission) {
+              case Submission.Job(JobId id, var _, boolean _) -> new Answer.Ok<>(id);
+              case Submission.Immediate _ -> throw new AssertionError(sql);
+            });
   }
 
   /** What no code expected. */

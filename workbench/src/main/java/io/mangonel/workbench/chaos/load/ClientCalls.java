@@ -145,11 +145,10 @@ public final class ClientCalls {
             FlightInfo info = session.execute(sql);
             Thread.ofPlatform()
                 .daemon()
-                .start(
-                    () -> {
-                      pause(afterMs);
-                      session.cancel();
-                    });
+                .start(() -> {
+                  pause(afterMs);
+                  session.cancel();
+                });
             return read(session, info);
           },
           TRY_MAX,
@@ -260,13 +259,12 @@ public final class ClientCalls {
     // It may hang as the statement does.
     Thread.ofPlatform()
         .daemon()
-        .start(
-            () -> {
-              try {
-                connection.close();
-              } catch (SQLException e) {
-                // It was broken; that is why.
-              }
-            });
+        .start(() -> {
+          try {
+            connection.close();
+          } catch (SQLException e) {
+            // It was broken; that is why.
+          }
+        });
   }
 }

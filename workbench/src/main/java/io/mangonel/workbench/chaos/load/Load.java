@@ -179,12 +179,11 @@ public final class Load implements AutoCloseable {
     Thread second = Thread.ofPlatform().daemon().start(() -> keyed(question, key, other, told));
     keyed(question, key, order.getFirst(), told);
     join(second);
-    told.forEach(
-        (under, jobs) -> {
-          if (jobs.size() > 1) {
-            findings.add("one key, two jobs: " + String.join(" and ", jobs) + ", key " + under);
-          }
-        });
+    told.forEach((under, jobs) -> {
+      if (jobs.size() > 1) {
+        findings.add("one key, two jobs: " + String.join(" and ", jobs) + ", key " + under);
+      }
+    });
   }
 
   /** Under its key it is one job for ever: when that failed, it takes another key. */

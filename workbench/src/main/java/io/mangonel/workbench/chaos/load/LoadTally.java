@@ -58,15 +58,14 @@ public final class LoadTally {
   public synchronized String text() {
     TextTable table =
         new TextTable("ASKED", "TIMES", "RIGHT", "CANCELLED", "TOO LATE", "SENT AGAIN");
-    kinds.forEach(
-        (kind, counts) ->
-            table.row(
-                kind,
-                String.valueOf(counts.asked),
-                String.valueOf(counts.right),
-                String.valueOf(counts.ended),
-                String.valueOf(counts.late),
-                String.valueOf(counts.again)));
+    kinds.forEach((kind, counts) ->
+        table.row(
+            kind,
+            String.valueOf(counts.asked),
+            String.valueOf(counts.right),
+            String.valueOf(counts.ended),
+            String.valueOf(counts.late),
+            String.valueOf(counts.again)));
     TextTable told = new TextTable("TIMES", "CLIENTS WERE TOLD");
     messages.entrySet().stream()
         .sorted(Map.Entry.<String, Integer>comparingByValue(Comparator.reverseOrder()))

@@ -24,14 +24,13 @@ final class Patience {
     Thread.ofPlatform()
         .daemon()
         .name("attempt")
-        .start(
-            () -> {
-              try {
-                answer.complete(attempt.call());
-              } catch (Exception e) {
-                answer.completeExceptionally(e);
-              }
-            });
+        .start(() -> {
+          try {
+            answer.complete(attempt.call());
+          } catch (Exception e) {
+            answer.completeExceptionally(e);
+          }
+        });
     try {
       try {
         return new Told.Rows(answer.get(max.toMillis(), TimeUnit.MILLISECONDS));

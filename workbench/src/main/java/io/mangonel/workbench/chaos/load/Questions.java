@@ -26,24 +26,29 @@ final class Questions {
           WITH r AS MATERIALIZED (
             SELECT l_orderkey AS k, l_linenumber AS n, l_quantity AS l, random() AS x FROM lineitem)
           SELECT count(*) AS pairs FROM r a JOIN r b ON a.k = b.k AND a.n = b.n AND a.x = b.x
-          WHERE b.l > 0""",
+          WHERE b.l > 0\
+          """,
           """
           SELECT count(*) AS n, count(DISTINCT u) AS d
-          FROM (SELECT uuid() AS u, l_orderkey FROM lineitem)""",
+          FROM (SELECT uuid() AS u, l_orderkey FROM lineitem)\
+          """,
           """
           SELECT count(*) AS n FROM (
             SELECT l_orderkey FROM lineitem ORDER BY random() LIMIT 1000) JOIN orders
-          ON l_orderkey = o_orderkey""",
+          ON l_orderkey = o_orderkey\
+          """,
           """
           SELECT sum(len(k)) AS n FROM (
-            SELECT l_suppkey, list(l_orderkey) AS k FROM lineitem GROUP BY l_suppkey)""");
+            SELECT l_suppkey, list(l_orderkey) AS k FROM lineitem GROUP BY l_suppkey)\
+          """);
 
   /** Some seconds of several tasks: what is running when something breaks. */
   private static final String LONG =
       """
       SELECT a.l_returnflag, count(*) AS pairs, sum(a.l_quantity * b.l_discount) AS weight
       FROM lineitem a JOIN lineitem b ON a.l_suppkey = b.l_suppkey AND a.l_orderkey < b.l_orderkey
-      GROUP BY a.l_returnflag""";
+      GROUP BY a.l_returnflag\
+      """;
 
   /** Too large for its job's record: it stays on executors. */
   private static final String LARGE =

@@ -32,13 +32,12 @@ final class Activities {
   void start(Runnable activity) {
     var turn = new Semaphore(0);
     living.add(turn);
-    Thread.startVirtualThread(
-        () -> {
-          turn.acquireUninterruptibly();
-          unlessFailed(activity);
-          living.remove(turn);
-          driver.release();
-        });
+    Thread.startVirtualThread(() -> {
+      turn.acquireUninterruptibly();
+      unlessFailed(activity);
+      living.remove(turn);
+      driver.release();
+    });
     world.after(0, () -> resume(turn));
   }
 

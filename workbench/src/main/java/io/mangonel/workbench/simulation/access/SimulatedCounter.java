@@ -24,16 +24,15 @@ final class SimulatedCounter {
   }
 
   void begin() {
-    simulation.activities.start(
-        () -> {
-          for (int i = 1; i <= STATEMENTS; i++) {
-            while (!send("key-" + i)) {
-              simulation.note("the client adds one again");
-            }
-            long stored = value(simulation.store);
-            Oracle.check(stored == i, "D8: the variable is " + stored + " after statement " + i);
-          }
-        });
+    simulation.activities.start(() -> {
+      for (int i = 1; i <= STATEMENTS; i++) {
+        while (!send("key-" + i)) {
+          simulation.note("the client adds one again");
+        }
+        long stored = value(simulation.store);
+        Oracle.check(stored == i, "D8: the variable is " + stored + " after statement " + i);
+      }
+    });
   }
 
   private boolean send(String key) {

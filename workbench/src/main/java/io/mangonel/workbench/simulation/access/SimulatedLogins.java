@@ -80,16 +80,15 @@ final class SimulatedLogins {
     Set<String> rotated = Set.copyOf(rotatedKeys);
     var login = new LoginOutcome.Accepted(SimulatedUser.identity(to), to.stamp(), () -> true);
     at.serve(() -> tokens.issue(login, "session", nowMs), () -> keysChanged(false))
-        .ifPresent(
-            text -> {
-              String key = keyOf(text);
-              simulation.note(key + " signs a token");
-              Oracle.check(
-                  storedKeys.contains(key) || removedKeys.contains(key),
-                  "D15: a key signs before it is stored");
-              Oracle.check(!rotated.contains(key), "D15: a key signs after its rotation");
-              issued.add(new Issued(text, key, to.stamp(), nowMs + LIFETIME_MS));
-            });
+        .ifPresent(text -> {
+          String key = keyOf(text);
+          simulation.note(key + " signs a token");
+          Oracle.check(
+              storedKeys.contains(key) || removedKeys.contains(key),
+              "D15: a key signs before it is stored");
+          Oracle.check(!rotated.contains(key), "D15: a key signs after its rotation");
+          issued.add(new Issued(text, key, to.stamp(), nowMs + LIFETIME_MS));
+        });
   }
 
   private void rotate(SchedulerLife at, TokenKeys keys, boolean revoke) {
@@ -101,31 +100,26 @@ final class SimulatedLogins {
               return before;
             },
             () -> keysChanged(revoke))
-        .ifPresent(
-            rotated -> {
-              rotatedKeys.addAll(rotated);
-              Oracle.check(
-                  !revoke || removedKeys.containsAll(rotated),
-                  "D15: a key outlives its revocation");
-            });
+        .ifPresent(rotated -> {
+          rotatedKeys.addAll(rotated);
+          Oracle.check(
+              !revoke || removedKeys.containsAll(rotated), "D15: a key outlives its revocation");
+        });
   }
 
   /** Checks a token's key and user. What is revoked during the call may count either way. */
   private void call(SchedulerLife at, LoginTokens tokens, Issued token) {
     boolean heldBefore = holds(token);
-    at.read(
-            () ->
-                tokens
-                    .verify(token.text)
-                    .flatMap(claims -> new UserStore(at).findStamped(claims.user(), claims.stamp()))
-                    .isPresent())
-        .ifPresent(
-            accepted -> {
-              simulation.note(
-                  "a token of " + token.key + (accepted ? " is accepted" : " is refused"));
-              Oracle.check(!accepted || heldBefore, "D15: a revoked token is accepted");
-              Oracle.check(accepted || !holds(token), "D15: a valid token is refused");
-            });
+    at.read(() ->
+            tokens
+                .verify(token.text)
+                .flatMap(claims -> new UserStore(at).findStamped(claims.user(), claims.stamp()))
+                .isPresent())
+        .ifPresent(accepted -> {
+          simulation.note("a token of " + token.key + (accepted ? " is accepted" : " is refused"));
+          Oracle.check(!accepted || heldBefore, "D15: a revoked token is accepted");
+          Oracle.check(accepted || !holds(token), "D15: a valid token is refused");
+        });
   }
 
   private boolean holds(Issued token) {

@@ -75,16 +75,15 @@ final class SimulatedRights {
         .amend(
             known -> new Catalog.Amendment(known.rights().withGrants(_ -> false, List.of(create))));
     for (int i = 0; i < CLIENTS; i++) {
-      simulation.activities.start(
-          () -> {
-            for (int sent = 0; sent < STATEMENTS; sent++) {
-              simulation.activities.pause(world.random.nextInt(THINKING_MAX_MS));
-              change(world.pick(USERS), world.pick(VIEWS));
-              if (!jobs.isEmpty() && world.random.nextBoolean()) {
-                plan(world.pick(jobs));
-              }
-            }
-          });
+      simulation.activities.start(() -> {
+        for (int sent = 0; sent < STATEMENTS; sent++) {
+          simulation.activities.pause(world.random.nextInt(THINKING_MAX_MS));
+          change(world.pick(USERS), world.pick(VIEWS));
+          if (!jobs.isEmpty() && world.random.nextBoolean()) {
+            plan(world.pick(jobs));
+          }
+        }
+      });
     }
   }
 
@@ -232,20 +231,18 @@ final class SimulatedRights {
     int version = model.version();
     var meanings = new Meanings(at, catalog(at), new Sessions(at, AccessSimulation.ENGINE), "UTC");
     at.read(() -> meanings.now(null, name, world.nowMs()))
-        .ifPresent(
-            meaning -> {
-              Set<Fact> seen = model.checkSeen(meaning, version);
-              Optional<StoredUser> before = users.find(name);
-              Optional<Access> access =
-                  at.read(
-                      () ->
-                          new JobTerms(new UserStore(at), ClusterKey.NONE, true)
-                              .access(job.request, meaning.rights()));
-              if (access.isPresent() && before.isPresent() && before.equals(users.find(name))) {
-                boolean removed = !before.get().account().equals(job.user.account());
-                checkPlan(job.user, access.get().privileges(), removed ? Set.of() : seen);
-              }
-            });
+        .ifPresent(meaning -> {
+          Set<Fact> seen = model.checkSeen(meaning, version);
+          Optional<StoredUser> before = users.find(name);
+          Optional<Access> access =
+              at.read(() ->
+                  new JobTerms(new UserStore(at), ClusterKey.NONE, true)
+                      .access(job.request, meaning.rights()));
+          if (access.isPresent() && before.isPresent() && before.equals(users.find(name))) {
+            boolean removed = !before.get().account().equals(job.user.account());
+            checkPlan(job.user, access.get().privileges(), removed ? Set.of() : seen);
+          }
+        });
   }
 
   private void checkPlan(Identity user, Privileges privileges, Set<Fact> rights) {
@@ -257,10 +254,9 @@ final class SimulatedRights {
           rights.stream()
               .filter(fact -> fact.view().equals(view))
               .map(Fact::who)
-              .anyMatch(
-                  who ->
-                      who.equals("user " + user.name())
-                          || (who.equals("group " + GROUP) && user.groups().contains(GROUP)));
+              .anyMatch(who ->
+                  who.equals("user " + user.name())
+                      || (who.equals("group " + GROUP) && user.groups().contains(GROUP)));
       String verdict = "a job of " + user.name() + (may ? " may read " : " may not read ") + view;
       simulation.note(verdict);
       Oracle.check(may == granted, "D14: " + verdict + ", against the rights " + rights);

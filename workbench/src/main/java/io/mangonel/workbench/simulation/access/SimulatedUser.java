@@ -89,10 +89,9 @@ final class SimulatedUser {
   private boolean inheritsNothing(StoredUser user) {
     Identity next = identity(user);
     return holders.stream()
-        .noneMatch(
-            old ->
-                next.mayActFor(old.name(), old.account())
-                    || next.scoped("session").equals(old.scoped("session")));
+        .noneMatch(old ->
+            next.mayActFor(old.name(), old.account())
+                || next.scoped("session").equals(old.scoped("session")));
   }
 
   private static boolean onlyStampDiffers(StoredUser before, StoredUser after) {

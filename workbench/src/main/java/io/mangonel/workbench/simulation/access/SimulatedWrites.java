@@ -58,29 +58,28 @@ final class SimulatedWrites {
 
   void begin() {
     simulation.note("writes of " + user.uniqueName());
-    simulation.activities.start(
-        () -> {
-          NamedConnection connection = connect();
-          for (int i = 0; i < BATCHES; i++) {
-            var batch =
-                new Batch(
-                    i,
-                    Stream.generate(() -> world.pick(WRITES))
-                        .limit(1L + world.random.nextInt(3))
-                        .toList());
-            Outcome outcome;
-            do {
-              outcome = connection.send(batch);
-              if (outcome == Outcome.BROKEN) {
-                connection = connect();
-              }
-            } while (outcome != Outcome.KNOWN);
-            if (world.random.nextBoolean()) {
-              connection.terminate();
-              connection = connect();
-            }
+    simulation.activities.start(() -> {
+      NamedConnection connection = connect();
+      for (int i = 0; i < BATCHES; i++) {
+        var batch =
+            new Batch(
+                i,
+                Stream.generate(() -> world.pick(WRITES))
+                    .limit(1L + world.random.nextInt(3))
+                    .toList());
+        Outcome outcome;
+        do {
+          outcome = connection.send(batch);
+          if (outcome == Outcome.BROKEN) {
+            connection = connect();
           }
-        });
+        } while (outcome != Outcome.KNOWN);
+        if (world.random.nextBoolean()) {
+          connection.terminate();
+          connection = connect();
+        }
+      }
+    });
   }
 
   private NamedConnection connect() {
@@ -154,20 +153,18 @@ final class SimulatedWrites {
       List<JobId> confirms = busyConnections == 0 && ledger.idle() ? received : List.of();
       var answer = new CompletableFuture<Outcome>();
       busyConnections++;
-      simulation.activities.start(
-          () -> {
-            answer.complete(
-                serve(
-                    () -> {
-                      simulation.activities.pause(delayMs);
-                      writes.confirm(arrivedMs);
-                      if (world.nowMs() - arrivedMs < CONFIRMATION_MS) {
-                        ledger.confirmed(confirms);
-                      }
-                      work.run();
-                    }));
-            busyConnections--;
-          });
+      simulation.activities.start(() -> {
+        answer.complete(
+            serve(() -> {
+              simulation.activities.pause(delayMs);
+              writes.confirm(arrivedMs);
+              if (world.nowMs() - arrivedMs < CONFIRMATION_MS) {
+                ledger.confirmed(confirms);
+              }
+              work.run();
+            }));
+        busyConnections--;
+      });
       return answer;
     }
 

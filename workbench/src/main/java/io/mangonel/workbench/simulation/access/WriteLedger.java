@@ -70,9 +70,8 @@ final class WriteLedger {
     String key = Objects.requireNonNull(write.idempotencyKey());
     Oracle.check(
         records.stream()
-            .anyMatch(
-                bytes ->
-                    new String(bytes.toByteArray(), StandardCharsets.ISO_8859_1).contains(key)),
+            .anyMatch(bytes ->
+                new String(bytes.toByteArray(), StandardCharsets.ISO_8859_1).contains(key)),
         "D16: a write is submitted before its key is stored");
     Started job =
         byKey.computeIfAbsent(write.identity().scoped(key), _ -> start(batch, write.sql()));
@@ -83,9 +82,8 @@ final class WriteLedger {
   private Started start(Batch batch, String sql) {
     long before =
         byKey.values().stream()
-            .filter(
-                job ->
-                    job.batch.equals(batch) && job.sql.equals(sql) && counts(job.id, world.nowMs()))
+            .filter(job ->
+                job.batch.equals(batch) && job.sql.equals(sql) && counts(job.id, world.nowMs()))
             .count();
     Oracle.check(
         before < Collections.frequency(batch.writes, sql),
@@ -110,11 +108,10 @@ final class WriteLedger {
   /** Returns whether an equal write at this time would repeat the job. */
   private boolean counts(JobId job, long atMs) {
     return end(job)
-        .map(
-            end ->
-                end.endedAtMs() >= atMs
-                    || (end instanceof TerminalRecord.Finished
-                        && atMs - end.endedAtMs() < REPEATED_WITHIN_MS))
+        .map(end ->
+            end.endedAtMs() >= atMs
+                || (end instanceof TerminalRecord.Finished
+                    && atMs - end.endedAtMs() < REPEATED_WITHIN_MS))
         .orElse(true);
   }
 

@@ -176,13 +176,12 @@ final class DurableGraph {
     var rows = lineage.of(id);
     Oracle.check(!rows.mixed(), "T7: a winner of mixed rows: " + id);
     rows.sources()
-        .forEach(
-            (source, by) -> {
-              Winner winner = source.equals(place) ? null : winners.get(source);
-              Oracle.check(
-                  source.equals(place) || (winner != null && winner.id.equals(by)),
-                  "T7: " + id + " read " + by + ", which does not count");
-            });
+        .forEach((source, by) -> {
+          Winner winner = source.equals(place) ? null : winners.get(source);
+          Oracle.check(
+              source.equals(place) || (winner != null && winner.id.equals(by)),
+              "T7: " + id + " read " + by + ", which does not count");
+        });
     Oracle.check(
         winners.put(place, new Winner(id, attempt.executor, losable)) == null,
         "two winners: " + id);
@@ -227,30 +226,28 @@ final class DurableGraph {
   }
 
   private void gone(ExecutorId executor, Set<TaskAttemptId> kept) {
-    running.forEach(
-        (_, attempt) -> {
-          if (attempt.executor.equals(executor) && !kept.contains(attempt.id)) {
-            died(attempt.id);
-          }
-        });
+    running.forEach((_, attempt) -> {
+      if (attempt.executor.equals(executor) && !kept.contains(attempt.id)) {
+        died(attempt.id);
+      }
+    });
     running
         .values()
         .removeIf(attempt -> attempt.executor.equals(executor) && !kept.contains(attempt.id));
     for (StageSpec stage : publishing ? List.of(plan.getLast()) : plan) {
       var lost = new ArrayList<String>();
-      winners.forEach(
-          (place, winner) -> {
-            if (winner.id.stage() == stage.id()
-                && winner.executor.equals(executor)
-                && winner.losable
-                && stage.kind() != StageKind.WRITE
-                && !(stage.equals(root())
-                    && !stage.deterministic()
-                    && winner.id.partition() < sentPartition)
-                && !kept.contains(winner.id)) {
-              lost.add(place);
-            }
-          });
+      winners.forEach((place, winner) -> {
+        if (winner.id.stage() == stage.id()
+            && winner.executor.equals(executor)
+            && winner.losable
+            && stage.kind() != StageKind.WRITE
+            && !(stage.equals(root())
+                && !stage.deterministic()
+                && winner.id.partition() < sentPartition)
+            && !kept.contains(winner.id)) {
+          lost.add(place);
+        }
+      });
       if (!lost.isEmpty()) {
         lose(stage.id(), lost);
       }

@@ -183,9 +183,8 @@ public final class Evidence {
   /** Whether one that hears from so few executors hands its jobs over rightly. */
   public boolean isUseless(Incarnation scheduler, int executors, long nowMs) {
     return files.getOrDefault(scheduler, Map.of()).values().stream()
-        .anyMatch(
-            file ->
-                nowMs - file.reachAtMs <= SuspicionLimits.REPORT_MS + NEWS_SLACK_MS
-                    && 2 * executors < file.reach);
+        .anyMatch(file ->
+            nowMs - file.reachAtMs <= SuspicionLimits.REPORT_MS + NEWS_SLACK_MS
+                && 2 * executors < file.reach);
   }
 }

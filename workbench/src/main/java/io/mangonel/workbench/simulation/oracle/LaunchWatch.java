@@ -78,8 +78,7 @@ public final class LaunchWatch {
     }
     unheard.replaceAll((_, sent) -> new Sent(sent.executor, sent.ticks + 1));
     unheard.entrySet().removeIf(e -> e.getValue().ticks > ticksMax && !runs.test(e.getKey()));
-    unheard.forEach(
-        (id, sent) ->
-            Oracle.check(sent.ticks <= ticksMax, "T9: heard nothing of, not sent again: " + id));
+    unheard.forEach((id, sent) ->
+        Oracle.check(sent.ticks <= ticksMax, "T9: heard nothing of, not sent again: " + id));
   }
 }

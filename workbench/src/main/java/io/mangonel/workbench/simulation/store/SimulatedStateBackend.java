@@ -238,13 +238,12 @@ public final class SimulatedStateBackend implements StateBackend {
   private void endLease(long id) {
     leaseDeadlinesMs.remove(id);
     long next = revision + 1;
-    rows.forEach(
-        (keyspace, table) ->
-            table.entrySet().stream()
-                .filter(row -> row.getValue().leaseId == id)
-                .map(Map.Entry::getKey)
-                .toList()
-                .forEach(key -> delete(keyspace, key, next)));
+    rows.forEach((keyspace, table) ->
+        table.entrySet().stream()
+            .filter(row -> row.getValue().leaseId == id)
+            .map(Map.Entry::getKey)
+            .toList()
+            .forEach(key -> delete(keyspace, key, next)));
   }
 
   @Override

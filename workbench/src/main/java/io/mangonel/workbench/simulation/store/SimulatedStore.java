@@ -119,10 +119,8 @@ public final class SimulatedStore {
   /** A lone scheduler replaces the key of the one before. */
   public FencedStore registerAlone(FaultyStateBackend view, Incarnation self) {
     var made = new ArrayList<FencedStore>();
-    view.spare(
-        () ->
-            made.add(
-                FencedStore.registerAlone(view, self, "h:1", world.nowMs(), LONE_LEASE_TTL_MS)));
+    view.spare(() ->
+        made.add(FencedStore.registerAlone(view, self, "h:1", world.nowMs(), LONE_LEASE_TTL_MS)));
     FencedStore store = made.getFirst();
     registered(store);
     return store;
@@ -160,11 +158,10 @@ public final class SimulatedStore {
   public void checkAlone(Incarnation scheduler, String address) {
     truth
         .schedulers()
-        .forEach(
-            one ->
-                check(
-                    one.incarnation().equals(scheduler) || !one.record().address().equals(address),
-                    "T2: left its predecessor's key: " + scheduler + " after " + one));
+        .forEach(one ->
+            check(
+                one.incarnation().equals(scheduler) || !one.record().address().equals(address),
+                "T2: left its predecessor's key: " + scheduler + " after " + one));
   }
 
   /** Whether the scheduler has its key. */
@@ -225,14 +222,13 @@ public final class SimulatedStore {
 
   private boolean byPresentKey(List<Guard> guards) {
     return guards.stream()
-        .anyMatch(
-            guard ->
-                guard instanceof Guard.CreateRevision key
-                    && key.keyspace() == Keyspace.SCHEDULERS
-                    && backend
-                        .get(Keyspace.SCHEDULERS, key.key())
-                        .filter(entry -> entry.createRevision() == key.revision())
-                        .isPresent());
+        .anyMatch(guard ->
+            guard instanceof Guard.CreateRevision key
+                && key.keyspace() == Keyspace.SCHEDULERS
+                && backend
+                    .get(Keyspace.SCHEDULERS, key.key())
+                    .filter(entry -> entry.createRevision() == key.revision())
+                    .isPresent());
   }
 
   /** Rule D3: an owner changes only when it has no key, and to one that has. */
