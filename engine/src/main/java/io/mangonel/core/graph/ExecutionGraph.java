@@ -38,16 +38,6 @@ import java.util.function.Supplier;
  * complete.
  */
 public final class ExecutionGraph {
-  /** The state of a stage, which follows from the states of the tasks. */
-  public enum StageState {
-    /** A stage it reads is not complete. */
-    UNRESOLVED,
-    RESOLVED,
-    RUNNING,
-    SUCCESSFUL,
-    FAILED
-  }
-
   /** The reason for the job's failure. */
   public record Failed(String message, boolean retryable) {}
 
@@ -77,10 +67,8 @@ public final class ExecutionGraph {
   private SentRows sent = SentRows.NONE;
   private boolean publishing;
 
-  /**
-   * Whether a changed input file is the failure. No snapshot is taken of a graph that has failed.
-   */
-  private boolean inputChanged;
+  /** Whether a changed file or engine is the failure. A failed graph gets no snapshot. */
+  private boolean outdated;
 
   /** Is present if the job has failed for that reason. */
   private Optional<Exhaustion> exhaustion = Optional.empty();
@@ -114,11 +102,11 @@ public final class ExecutionGraph {
   }
 
   /**
-   * Returns whether it failed in a way that another plan may avoid (rules D13, D18), before anybody
-   * saw a result of it.
+   * Returns whether it failed in a way that another plan may avoid (rules D13, D18, D20), before
+   * anybody saw a result of it.
    */
   public boolean replaceable() {
-    return (inputChanged || exhaustion.isPresent()) && !sent.any() && !publishing;
+    return (outdated || exhaustion.isPresent()) && !sent.any() && !publishing;
   }
 
   public Optional<Exhaustion> exhaustion() {
@@ -366,6 +354,16 @@ public final class ExecutionGraph {
     return List.of(transition);
   }
 
+  /** Gives up a plan that no executor can run (rule D20). */
+  public List<GraphTransition> engineGone(String engine) {
+    if (done() || publishing) {
+      return List.of();
+    }
+    var transition = new GraphTransition.EngineGone(engine);
+    apply(transition);
+    return List.of(transition);
+  }
+
   /** The stage whose rows are the answer. */
   public int rootId() {
     return stages.root().spec.id();
@@ -431,17 +429,7 @@ public final class ExecutionGraph {
   }
 
   public StageState state(int id) {
-    Stage stage = stages.get(id);
-    if (stage.complete()) {
-      return StageState.SUCCESSFUL;
-    }
-    if (failure.isPresent()) {
-      return StageState.FAILED;
-    }
-    if (!stages.resolved(id)) {
-      return StageState.UNRESOLVED;
-    }
-    return stage.started() ? StageState.RUNNING : StageState.RESOLVED;
+    return StageState.of(stages.get(id), stages.resolved(id), failure.isPresent());
   }
 
   /** The attempt that runs for a partition, if one does. */
@@ -478,6 +466,10 @@ public final class ExecutionGraph {
         }
       }
       case GraphTransition.PublishingBegun() -> publishing = true;
+      case GraphTransition.EngineGone(var engine) -> {
+        outdated = true;
+        fail("no executor is left with DuckDB " + engine + ", for which the plan was made", true);
+      }
       case GraphTransition.PartLost(var id, var reason) -> {
         if (id.partition() <= sent.partition() && !stages.root().spec.deterministic()) {
           failSent(reason);
@@ -503,7 +495,7 @@ public final class ExecutionGraph {
     switch (reason) {
       case Failure.UserError _, Failure.Inaccessible _ -> fail(reason.message(), false);
       case Failure.InputChanged(_, var message) -> {
-        inputChanged = true;
+        outdated = true;
         fail(message, true);
       }
       case Failure.LaunchRejected _, Failure.HolderUnreachable _, Failure.Killed _ -> {}

@@ -52,6 +52,9 @@ public sealed interface GraphTransition {
   /** The exchange has lost the part of the answer that this winner made (rule T18). */
   record PartLost(TaskAttemptId id, String reason) implements GraphTransition {}
 
+  /** No executor is left with the engine version that the plan was made for (rule D20). */
+  record EngineGone(String engine) implements GraphTransition {}
+
   default void write(RecordWriter out) {
     switch (this) {
       case TaskLaunched(var id, var executor, var incarnation) -> {
@@ -73,6 +76,7 @@ public sealed interface GraphTransition {
               .list(kept, (o, id) -> id.write(o))
               .text(reason);
       case RowsSent(int partition) -> out.number(7).number(partition);
+      case EngineGone(var engine) -> out.number(9).text(engine);
       case PublishingBegun() -> out.number(6);
       case PartLost(var id, var reason) -> {
         id.write(out.number(8));
@@ -99,6 +103,7 @@ public sealed interface GraphTransition {
       case 6 -> new PublishingBegun();
       case 7 -> new RowsSent(in.integer());
       case 8 -> new PartLost(TaskAttemptId.read(in), in.text());
+      case 9 -> new EngineGone(in.text());
       default -> throw new UnreadableRecordException("transition of kind " + kind);
     };
   }

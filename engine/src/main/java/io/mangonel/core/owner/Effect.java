@@ -30,7 +30,8 @@ public sealed interface Effect {
    * @param suspect whether schedulers have died before they had planned it; if so, it is planned in
    *     a separate process first (rule T14)
    * @param plan the number of the plan. Above 0 it replaces one that has failed
-   * @param exhaustion the failure of that plan (rule D18), unless its files have changed (rule D13)
+   * @param exhaustion the failure of that plan (rule D18), unless its files or the engine have
+   *     changed (rules D13, D20)
    */
   record PlanJob(
       JobId job,

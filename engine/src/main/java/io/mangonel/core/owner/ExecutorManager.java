@@ -364,6 +364,11 @@ final class ExecutorManager {
     return found;
   }
 
+  /** Returns whether any known executor has this engine version, even a silent or leaving one. */
+  boolean anyHas(String engine) {
+    return executors.keySet().stream().anyMatch(id -> fingerprint(id).equals(engine));
+  }
+
   /** Asks for an inventory: one question for all jobs of these steps (rule T5). */
   void adopt(ExecutorId id, AdoptQuestion question) {
     questions.add(id, question);

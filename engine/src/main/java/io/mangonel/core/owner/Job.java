@@ -49,10 +49,13 @@ final class Job {
   /** The epoch in which its plan was made: older attempts are of another plan. */
   long planEpoch;
 
+  /** The engine version that its executors must have. {@link TaskManager} changes it. */
+  String engine;
+
   /** The number of stored pieces of all its plans. */
   int planChunks;
 
-  /** Whether it waits for a plan that replaces its graph (rules D13, D18). */
+  /** Whether it waits for a plan that replaces its graph (rules D13, D18, D20). */
   boolean replanning;
 
   /** Whether an earlier owner may have ended while it made that plan (rule T14). */
@@ -114,6 +117,7 @@ final class Job {
     this.order = order;
     this.epoch = epoch;
     this.request = request;
+    this.engine = request.fingerprint();
   }
 
   boolean ended() {
@@ -123,6 +127,11 @@ final class Job {
   /** Whether it can no longer be stopped (rule T16). */
   boolean publishing() {
     return !ended() && graph != null && graph.publishing();
+  }
+
+  /** Whether an executor of this engine may run its tasks. Publishing only renames files. */
+  boolean runsOn(String executorEngine) {
+    return engine.equals(executorEngine) || publishing();
   }
 
   /** Whether it is known to change nothing but its own result. */
@@ -220,7 +229,8 @@ final class Job {
         .flag(failedWhenClaimed)
         .number(planChunks);
     out.text(ownerBefore == null ? "" : ownerBefore.value());
-    out.text(id.value())
+    out.text(engine)
+        .text(id.value())
         .number(order)
         .number(epoch)
         .number(planEpoch)

@@ -78,7 +78,7 @@ final class JobDeadlines {
 
   private static void awaitExecutor(
       Job job, Set<String> fingerprints, long nowMs, BiConsumer<Job, TerminalRecord> fail) {
-    if (fingerprints.contains(job.request.fingerprint())) {
+    if (fingerprints.stream().anyMatch(job::runsOn)) {
       job.noExecutorSinceMs = 0;
     } else if (job.noExecutorSinceMs == 0) {
       job.noExecutorSinceMs = nowMs;
@@ -89,7 +89,7 @@ final class JobDeadlines {
               : "the executors run " + String.join(", ", fingerprints);
       String message =
           "no executor with DuckDB "
-              + job.request.fingerprint()
+              + job.engine
               + ", for which the statement was planned, registered within "
               + OwnerLimits.EXECUTOR_WAIT_MS
               + " ms: "

@@ -155,6 +155,7 @@ final class JobLifecycle {
   }
 
   private void submit(Job job, JobPlan plan, long plannedAtMs, long nowMs) {
+    String engine = tasks.engine();
     int firstChunk = job.planChunks;
     for (Bytes chunk : plan.body().chunks(limits.planChunkBytes())) {
       committer.add(job, new Change.PlanChunkWritten(job.id, job.planChunks++, chunk), nowMs);
@@ -171,7 +172,8 @@ final class JobLifecycle {
             job.planChunks - firstChunk,
             plannedAtMs,
             graph.plan(),
-            firstChunk);
+            firstChunk,
+            engine.equals(job.request.fingerprint()) ? "" : engine);
     if (old == null) {
       committer.add(job, new Change.PlanWritten(job.id, stored), nowMs);
     } else {
@@ -179,6 +181,7 @@ final class JobLifecycle {
       replacePlan(job, stored, graph, nowMs);
     }
     job.planEpoch = job.epoch;
+    tasks.plannedFor(job, engine);
     job.plannedAtMs = plannedAtMs;
     job.graph = graph;
     job.small = plan.small();
@@ -204,7 +207,7 @@ final class JobLifecycle {
     }
   }
 
-  /** Asks for a new plan once the old one's failure is durable (rules D13, D18). */
+  /** Asks for a new plan once the old one's failure is durable (rules D13, D18, D20). */
   private void planAgain(Job job, ExecutionGraph old, long nowMs) {
     if (!job.replanning) {
       job.replanning = true;
@@ -445,9 +448,31 @@ final class JobLifecycle {
 
   /** Fails, divides and forgets the jobs whose time for that has come. */
   void tick(long nowMs) {
-    deadlines.tick(executors.fingerprints(nowMs), nowMs, (job, failed) -> end(job, failed, nowMs));
+    Set<String> inReach = executors.fingerprints(nowMs);
+    if (inReach.contains(tasks.engine())) {
+      giveUpPlansOfGoneEngines(nowMs);
+    }
+    deadlines.tick(inReach, nowMs, (job, failed) -> end(job, failed, nowMs));
     longTasks.tick(nowMs).ifPresent(job -> effects.add(new Effect.DivideJob(job.id, job.request)));
     forgetEnded(nowMs);
+  }
+
+  /**
+   * Rule D20. Two engines may hash a value differently, so neither a plan nor its finished tasks
+   * carry over. The inventories come first, because they may show that the job is complete.
+   */
+  private void giveUpPlansOfGoneEngines(long nowMs) {
+    for (String other : List.copyOf(tasks.openFingerprints())) {
+      if (!executors.anyHas(other)) {
+        for (Job job : tasks.open()) {
+          if (job.engine.equals(other)
+              && !job.adopting()
+              && tasks.changed(job, graph -> graph.engineGone(other), nowMs)) {
+            settle(job, nowMs);
+          }
+        }
+      }
+    }
   }
 
   void shiftDeadlines(long byMs, long nowMs) {

@@ -47,7 +47,7 @@ public record OwnerLimits(
   /** The one task of a light job may run this long before the job is divided (rule D17). */
   public static final long DIVIDE_AFTER_MS = 1_000;
 
-  /** The most plans of one job (rules D13, D17, D18). */
+  /** The most plans of one job (rules D13, D17, D18, D20). */
   public static final int PLANS_MAX = 4;
 
   /** A job fails when this many executors have died while running one task (rule T14). */

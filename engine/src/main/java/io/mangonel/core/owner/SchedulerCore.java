@@ -69,12 +69,13 @@ public final class SchedulerCore {
   /**
    * @param self this scheduler's incarnation
    * @param fenceRevision creation revision of its key, whose count is 0
+   * @param engine the engine version for which its shell plans
    */
-  public SchedulerCore(Incarnation self, long fenceRevision, OwnerLimits limits) {
+  public SchedulerCore(Incarnation self, long fenceRevision, String engine, OwnerLimits limits) {
     this.self = self;
     this.committer = new Committer(fenceRevision);
     this.admission = new Admission(limits);
-    this.tasks = new TaskManager(self, committer, admission);
+    this.tasks = new TaskManager(self, engine, committer, admission);
     this.executors = new ExecutorManager(self);
     this.takeover = new Takeover(tasks, executors, limits);
     this.jobs = new JobLifecycle(limits, committer, tasks, admission, executors, takeover, effects);

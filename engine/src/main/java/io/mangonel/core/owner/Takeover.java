@@ -133,6 +133,9 @@ final class Takeover {
       throw new IllegalArgumentException(job.id + " has no plan to restore");
     }
     job.planEpoch = plan.epoch();
+    if (!plan.engine().isEmpty()) {
+      tasks.plannedFor(job, plan.engine());
+    }
     job.planChunks = plan.firstChunk() + plan.chunks();
     ExecutionGraph graph = graph(stored, plan, limits);
     job.graph = graph;

@@ -56,6 +56,7 @@ final class TaskManager {
       Supplier<ExecutorShare> share) {}
 
   private final Incarnation self;
+  private final String engine;
   private final Committer committer;
   private final Admission admission;
   private final Map<JobId, Job> jobs = new TreeMap<>();
@@ -72,10 +73,16 @@ final class TaskManager {
       new TreeMap<>(); // The keys are principal and idempotency key.
   private long submitted;
 
-  TaskManager(Incarnation self, Committer committer, Admission admission) {
+  TaskManager(Incarnation self, String engine, Committer committer, Admission admission) {
     this.self = self;
+    this.engine = engine;
     this.committer = committer;
     this.admission = admission;
+  }
+
+  /** The engine version for which this scheduler plans. */
+  String engine() {
+    return engine;
   }
 
   /** Adds a job with a new id, as the last in order of submission. */
@@ -87,6 +94,13 @@ final class TaskManager {
     openOf.merge(request.fingerprint(), 1, Integer::sum);
     submitKey(request).ifPresent(key -> submits.put(key, id));
     return job;
+  }
+
+  /** Notes the engine version for which an open job's plan was made. */
+  void plannedFor(Job job, String version) {
+    openOf.computeIfPresent(job.engine, (_, n) -> n == 1 ? null : n - 1);
+    openOf.merge(version, 1, Integer::sum);
+    job.engine = version;
   }
 
   private static Optional<String> submitKey(JobRequest request) {
@@ -157,7 +171,7 @@ final class TaskManager {
       Job job = find(id).orElseThrow();
       if (job.graph != null && mayWait(job, nowMs)) {
         job.graph
-            .avoided(able(executors, job.request.fingerprint(), nowMs))
+            .avoided(able(executors, job.engine, nowMs))
             .forEach((executor, tasks) -> counts.merge(executor, tasks, Integer::sum));
       }
     }
@@ -187,7 +201,7 @@ final class TaskManager {
   void refresh(Job job) {
     place(job);
     if (job.ended() && open.remove(job.id)) {
-      openOf.computeIfPresent(job.request.fingerprint(), (_, n) -> n == 1 ? null : n - 1);
+      openOf.computeIfPresent(job.engine, (_, n) -> n == 1 ? null : n - 1);
       openOfUser.computeIfPresent(job.request.principal(), (_, n) -> n == 1 ? null : n - 1);
       admission.leave(job).flatMap(this::find).ifPresent(this::place);
     }
@@ -292,7 +306,7 @@ final class TaskManager {
   private Optional<TaskLaunch> launch(Job job, Slot slot, long nowMs) {
     ExecutionGraph graph = job.graph;
     ExecutorReservation reservation = slot.reservation;
-    if (graph == null || !launchable(job) || !job.request.fingerprint().equals(slot.fingerprint)) {
+    if (graph == null || !launchable(job) || !job.runsOn(slot.fingerprint)) {
       return Optional.empty();
     }
     if (reservation.lane() && !job.small) {

@@ -2,6 +2,7 @@ package io.mangonel.core.owner;
 
 import io.mangonel.core.RecordWriter;
 import io.mangonel.core.graph.ExecutionGraph;
+import io.mangonel.core.graph.StageState;
 import io.mangonel.core.record.ExecutorInfo;
 import io.mangonel.core.task.ExecutorId;
 import io.mangonel.core.task.Failure;
@@ -112,7 +113,7 @@ final class UnreachableHolders {
     if (job == null
         || graph == null
         || !graph.isRunning(id)
-        || graph.state(id.stage()) != ExecutionGraph.StageState.RUNNING) {
+        || graph.state(id.stage()) != StageState.RUNNING) {
       return;
     }
     // The status names only the inputs that cannot be reproduced.

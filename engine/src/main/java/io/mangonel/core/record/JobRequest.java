@@ -12,7 +12,8 @@ import java.util.TreeMap;
  * @param workingDirectory the base of relative paths
  * @param session id of the session it came from
  * @param principal the user who sent the statement
- * @param fingerprint the engine version that its executors must have
+ * @param fingerprint the engine version of the scheduler that took it. Its executors must have the
+ *     same, unless its plan names another
  * @param submittedAtMs milliseconds since 1970
  * @param idempotencyKey the same principal's submit under the same key is the same job (rule D6);
  *     empty for none

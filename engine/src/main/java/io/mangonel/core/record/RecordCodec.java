@@ -32,6 +32,9 @@ public final class RecordCodec {
   /** Only a plan that replaces another has this version, so older schedulers read all others. */
   private static final int LATER_PLAN_VERSION = 4;
 
+  /** Only a plan for another engine than that of its request has this version (rule D20). */
+  private static final int ENGINE_PLAN_VERSION = 5;
+
   private RecordCodec() {}
 
   public static Bytes encodeRequest(JobRequest request) {
@@ -64,23 +67,33 @@ public final class RecordCodec {
   }
 
   public static Bytes encodePlan(StoredJob.Plan plan) {
-    boolean later = plan.number() > 0;
+    int version = versionOf(plan);
     var out =
         new RecordWriter()
-            .number(later ? LATER_PLAN_VERSION : PLAN_VERSION)
+            .number(version)
             .number(plan.epoch())
             .list(plan.stages(), (o, stage) -> stage.write(o))
             .number(plan.chunks())
             .number(plan.plannedAtMs());
-    if (later) {
+    if (version >= LATER_PLAN_VERSION) {
       out.number(plan.number()).number(plan.firstChunk());
+    }
+    if (version >= ENGINE_PLAN_VERSION) {
+      out.text(plan.engine());
     }
     return out.toBytes();
   }
 
+  private static int versionOf(StoredJob.Plan plan) {
+    if (!plan.engine().isEmpty()) {
+      return ENGINE_PLAN_VERSION;
+    }
+    return plan.number() > 0 ? LATER_PLAN_VERSION : PLAN_VERSION;
+  }
+
   public static StoredJob.Plan decodePlan(Bytes bytes) {
     var in = new RecordReader(bytes);
-    int version = in.version("plan", LATER_PLAN_VERSION);
+    int version = in.version("plan", ENGINE_PLAN_VERSION);
     var plan =
         new StoredJob.Plan(
             in.number(),
@@ -88,7 +101,8 @@ public final class RecordCodec {
             version < 2 ? StoredJob.Plan.CHUNKS_UNKNOWN : in.integer(),
             version < 2 ? 0 : in.number(),
             version < LATER_PLAN_VERSION ? 0 : in.integer(),
-            version < LATER_PLAN_VERSION ? 0 : in.integer());
+            version < LATER_PLAN_VERSION ? 0 : in.integer(),
+            version < ENGINE_PLAN_VERSION ? "" : in.text());
     in.end();
     return plan;
   }

@@ -46,6 +46,7 @@ public record StoredJob(
    * @param number how many plans the job had before (rule D13)
    * @param firstChunk the index of its first piece. Earlier plans keep theirs, so no reader sees a
    *     mix
+   * @param engine the engine version that it was made for, or empty if the request names it
    */
   public record Plan(
       long epoch,
@@ -53,7 +54,8 @@ public record StoredJob(
       int chunks,
       long plannedAtMs,
       int number,
-      int firstChunk) {
+      int firstChunk,
+      String engine) {
     /** A plan of version 1 does not store its number of chunks, so all that exist are read. */
     public static final int CHUNKS_UNKNOWN = -1;
 
@@ -63,7 +65,7 @@ public record StoredJob(
 
     /** A job's first plan. */
     public Plan(long epoch, List<StageSpec> stages, int chunks, long plannedAtMs) {
-      this(epoch, stages, chunks, plannedAtMs, 0, 0);
+      this(epoch, stages, chunks, plannedAtMs, 0, 0, "");
     }
   }
 }

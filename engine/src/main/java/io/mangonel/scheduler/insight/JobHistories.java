@@ -70,7 +70,7 @@ public final class JobHistories {
           of(replaced.job()).forgetAttempts();
           log(
               replaced.job(),
-              "was planned again, because a file changed, or a task ran long or out of memory");
+              "was planned again, because a file or DuckDB changed, or a task ran long or out of memory");
         }
         case Change.JobForgotten(var job) -> histories.remove(job);
         case Change.PlanChunkWritten _,
@@ -108,6 +108,8 @@ public final class JobHistories {
           log(job, "gives up the output of %s: %s".formatted(producer, message));
       case GraphTransition.PartLost(var id, var reason) ->
           log(job, "gives up the output of %s: %s".formatted(id, reason));
+      case GraphTransition.EngineGone(var engine) ->
+          log(job, "gives up its plan, because no executor is left with DuckDB " + engine);
       case GraphTransition.PublishingBegun _ ->
           log(job, "publishes what it wrote: it cannot be cancelled any more");
       case GraphTransition.TaskFailed _,

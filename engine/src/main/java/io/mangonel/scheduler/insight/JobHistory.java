@@ -101,6 +101,7 @@ public final class JobHistory {
           gone(executor, new HashSet<>(kept), reason, atMs);
       case GraphTransition.RowsSent _,
           GraphTransition.PartLost _,
+          GraphTransition.EngineGone _,
           GraphTransition.PublishingBegun _ -> {}
     }
   }

@@ -187,6 +187,7 @@ public final class SchedulerMetrics {
       case GraphTransition.ExecutorGone _ -> executorsGone.inc();
       case GraphTransition.RowsSent _,
           GraphTransition.PartLost _,
+          GraphTransition.EngineGone _,
           GraphTransition.PublishingBegun _ -> {}
     }
   }

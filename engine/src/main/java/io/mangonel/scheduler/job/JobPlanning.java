@@ -144,7 +144,10 @@ public final class JobPlanning {
     }
   }
 
-  /** Plans a job whose task was too large (rule D18), or whose files have changed (rule D13). */
+  /**
+   * Plans a job whose task was too large (rule D18), or whose files or engine have changed (rules
+   * D13, D20).
+   */
   private Event insteadOf(QueryPlan old, Effect.PlanJob effect) {
     return effect
         .exhaustion()

@@ -12,7 +12,7 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * What a new plan needs of its job's submit (rules D13, D17, D18).
+ * What a new plan needs of its job's submit (rules D13, D17, D18, D20).
  *
  * @param definitions what its names meant, which its client may have redefined since
  * @param asWritten makes a plan's errors quote the statement without its parameters' values

@@ -278,7 +278,8 @@ public final class SchedulerRun implements AutoCloseable {
     address = listening;
     long nowMs = setup.clock.nowMs();
     FencedStore store = register(listening.toString(), nowMs);
-    var core = new SchedulerCore(setup.self, store.createRevision(), setup.limits);
+    var core =
+        new SchedulerCore(setup.self, store.createRevision(), setup.engineVersion, setup.limits);
     core.inherit(suspicionOffUntilMs, setup.formerly);
     store.lineage().off().forEach(other -> core.cameBack(other, nowMs));
     loadExecutors(core, nowMs);

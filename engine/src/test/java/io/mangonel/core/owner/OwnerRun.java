@@ -43,7 +43,7 @@ final class OwnerRun {
   private int reservations;
 
   OwnerRun(OwnerLimits limits) {
-    core = new SchedulerCore(new Incarnation("s"), 1, limits);
+    core = new SchedulerCore(new Incarnation("s"), 1, VERSION, limits);
   }
 
   void step(Event event) {

@@ -27,6 +27,7 @@ import io.mangonel.core.record.Change;
 import io.mangonel.core.record.Commit;
 import io.mangonel.core.record.JobPlan;
 import io.mangonel.core.record.JobRequest;
+import io.mangonel.core.record.StoredJob;
 import io.mangonel.core.record.SubmitHolder;
 import io.mangonel.core.suspicion.Lineage;
 import io.mangonel.core.suspicion.PeerEffect;
@@ -67,7 +68,7 @@ final class OwnerScript {
   private final Map<Incarnation, Long> inquiries = new TreeMap<>();
 
   private static SchedulerCore core(OwnerLimits limits) {
-    return new SchedulerCore(new Incarnation("s"), REVISION, limits);
+    return new SchedulerCore(new Incarnation("s"), REVISION, "duckdb", limits);
   }
 
   String apply(String line) {
@@ -399,9 +400,10 @@ final class OwnerScript {
     return switch (change) {
       case Change.JobCreated(var job, long epoch, _) -> "created " + job + " epoch " + epoch;
       case Change.PlanChunkWritten(var job, int index, _) -> "plan-chunk " + job + " " + index;
-      case Change.PlanWritten(var job, var plan) -> "plan " + job + " epoch " + plan.epoch();
+      case Change.PlanWritten(var job, var plan) ->
+          "plan " + job + " epoch " + plan.epoch() + engineOf(plan);
       case Change.PlanReplaced(var plan, var snapshot) ->
-          "plan " + snapshot.job() + " number " + plan.number();
+          "plan " + snapshot.job() + " number " + plan.number() + engineOf(plan);
       case Change.JobClaimed(var job, long epoch) -> "claimed " + job + " epoch " + epoch;
       case Change.Transitions(var job, _, long sequence, var all, _) ->
           "log "
@@ -426,6 +428,10 @@ final class OwnerScript {
     };
   }
 
+  private static String engineOf(StoredJob.Plan plan) {
+    return plan.engine().isEmpty() ? "" : " for " + plan.engine();
+  }
+
   private static String text(GraphTransition transition) {
     return switch (transition) {
       case GraphTransition.TaskLaunched(var id, var at, _) -> "launched " + id + " on " + at;
@@ -439,6 +445,7 @@ final class OwnerScript {
       case GraphTransition.ExecutorGone(_, var run, _, _) -> "gone " + run;
       case GraphTransition.RowsSent(int partition) -> "rows-sent " + partition;
       case GraphTransition.PublishingBegun() -> "publishing";
+      case GraphTransition.EngineGone(var engine) -> "engine-gone " + engine;
       case GraphTransition.PartLost(var id, _) -> "part-lost " + id;
     };
   }

@@ -37,14 +37,23 @@ final class Stored {
   static StoredJob job(Words w) {
     long epoch = Long.parseLong(w.named("epoch", "1"));
     var request =
-        new JobRequest("SELECT 1", new TreeMap<>(), "/", "session", "alice", "duckdb", 0, "");
+        new JobRequest(
+            "SELECT 1",
+            new TreeMap<>(),
+            "/",
+            "session",
+            "alice",
+            w.named("engine", "duckdb"),
+            0,
+            "");
     boolean cancel = Boolean.parseBoolean(w.named("cancel", "false"));
     String plan = w.named("plan", "");
     if (plan.isEmpty()) {
       return new StoredJob(w.job(1), epoch, request, null, null, 0, 0, List.of(), cancel);
     }
     long planEpoch = Long.parseLong(w.named("plan-epoch", "1"));
-    var stored = new StoredJob.Plan(planEpoch, Words.stages(plan), 1, 0);
+    var stored =
+        new StoredJob.Plan(planEpoch, Words.stages(plan), 1, 0, 0, 0, w.named("plan-engine", ""));
     List<GraphTransition> log = parts(w.named("log", "")).map(Stored::transition).toList();
     return new StoredJob(w.job(1), epoch, request, stored, null, 0, 0, List.of(log), cancel);
   }
@@ -53,6 +62,12 @@ final class Stored {
     String[] words = text.split(">", -1);
     if (words[0].equals("publishing")) {
       return new GraphTransition.PublishingBegun();
+    }
+    if (words[0].equals("rows-sent")) {
+      return new GraphTransition.RowsSent(Integer.parseInt(words[1]));
+    }
+    if (words[0].equals("engine-gone")) {
+      return new GraphTransition.EngineGone(words[1]);
     }
     if (words[0].equals("gone")) { // With all that was there.
       var run = new Incarnation(words[1]);

@@ -36,7 +36,7 @@ class EventLoopTest {
   private EventLoop loop() {
     var clock = new Clock();
     return new EventLoop(
-        new SchedulerCore(new Incarnation("s1"), 1, OwnerLimits.DEFAULTS),
+        new SchedulerCore(new Incarnation("s1"), 1, "duckdb", OwnerLimits.DEFAULTS),
         queue,
         commits::add,
         effects::add,

@@ -36,7 +36,7 @@ final class SchedulerNode {
             view, self, name, cluster.world.nowMs(), ShellLimits.LONE_LEASE_TTL_MS);
     cluster.store.registered(fenced);
     this.takeovers = new Takeovers(fenced, reader);
-    this.core = new SchedulerCore(self, fenced.createRevision(), cluster.limits);
+    this.core = new SchedulerCore(self, fenced.createRevision(), "duckdb", cluster.limits);
     this.watch = cluster.oracle.started(self);
     reader.executors().forEach(info -> step(new Event.ExecutorLoaded(info)));
   }

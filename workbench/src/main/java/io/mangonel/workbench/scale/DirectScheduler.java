@@ -87,7 +87,7 @@ final class DirectScheduler implements AutoCloseable {
                 backend, self, self.value(), nowMs, ShellLimits.SHARED_LEASE_TTL_MS)
             : FencedStore.registerAlone(
                 backend, self, self.value(), nowMs, ShellLimits.LONE_LEASE_TTL_MS);
-    var core = new SchedulerCore(self, store.createRevision(), LIMITS);
+    var core = new SchedulerCore(self, store.createRevision(), Shapes.FINGERPRINT, LIMITS);
     stored.executors().forEach(info -> core.step(new Event.ExecutorLoaded(info), nowMs));
     if (!shared) {
       for (StoredState.Claimable found : stored.jobs().claimable()) {

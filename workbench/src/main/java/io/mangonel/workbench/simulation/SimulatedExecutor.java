@@ -46,6 +46,7 @@ final class SimulatedExecutor {
 
   final AgentCore agent;
   final Setup setup;
+  private final String engine;
   private final World world;
   private final Simulation simulation;
   private final Map<TaskAttemptId, Recovered> files = new TreeMap<>();
@@ -67,8 +68,9 @@ final class SimulatedExecutor {
     this.world = simulation.world;
     this.process = new SimulatedProcess(world);
     this.setup = setup;
+    this.engine = simulation.engine();
     var incarnation = new Incarnation(setup.id + "#" + run);
-    var info = new ExecutorInfo(setup.id, incarnation, "h", 1, setup.slots, "duckdb", setup.pull);
+    var info = new ExecutorInfo(setup.id, incarnation, "h", 1, setup.slots, engine, setup.pull);
     this.agent = new AgentCore(info, setup.limits, kept);
     this.outboxMax = setup.limits.outboxMax() + setup.slots + kept.size();
     kept.forEach(file -> files.put(file.id(), file));
@@ -260,6 +262,7 @@ final class SimulatedExecutor {
 
   private void run(TaskLaunch launch) {
     simulation.oracle.reruns().started(launch.id());
+    simulation.oracle.runsOn(launch.id(), engine);
     long heard = epochs.getOrDefault(launch.id().job(), 0L);
     Oracle.check(launch.epoch() >= heard, "T8: older than epoch " + heard + ": " + launch.id());
     running.put(launch.id(), launch);

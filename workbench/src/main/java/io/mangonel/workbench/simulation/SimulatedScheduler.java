@@ -94,7 +94,8 @@ final class SimulatedScheduler {
     this.view = store.view(address);
     this.reader = new StoredState(view);
     this.fenced = SimulatedMember.register(simulation, view, identity);
-    this.core = new SchedulerCore(fenced.self(), fenced.createRevision(), limits);
+    this.core =
+        new SchedulerCore(fenced.self(), fenced.createRevision(), simulation.engine(), limits);
     Lineage lineage = fenced.lineage();
     identity.before.ifPresent(was -> core.inherit(was.core.suspicionOffUntilMs(), lineage.names()));
     lineage.off().forEach(other -> core.cameBack(other, world.nowMs()));

@@ -56,6 +56,10 @@ public final class Simulation {
   /** This has no factor in common with the cycle of scenarios, so each runs with an exchange. */
   private static final int EXCHANGE_EVERY = 3;
 
+  /** Of the wild runs, these get another DuckDB. This has no factor in common with those cycles. */
+  private static final int UPGRADE_EVERY = 7;
+
+  private static final int UPGRADE_START_MAX_MS = 5_000;
   private static final int MISFORTUNE_MS = 20;
   private static final int DOWN_MAX_MS = 3_000;
 
@@ -84,6 +88,8 @@ public final class Simulation {
   private final Map<JobId, SimulatedBucket> buckets = new TreeMap<>();
   private final Map<ExecutorId, SimulatedExecutor> executors = new TreeMap<>();
   private final Map<ExecutorId, Integer> runs = new TreeMap<>();
+  private final boolean upgrades;
+  private String engine = "duckdb";
 
   /**
    * @param seed decides everything
@@ -92,6 +98,7 @@ public final class Simulation {
   public Simulation(long seed, boolean verbose) {
     this.scenario = Scenario.of(seed);
     this.world = new World(seed, verbose, faultyMs());
+    this.upgrades = scenario.wild() && Math.floorMod(seed, UPGRADE_EVERY) == UPGRADE_EVERY - 1;
     this.failures = new TaskFailures(world);
     world.say("seed " + seed + ", " + scenario);
     this.network = new Network(world);
@@ -166,6 +173,9 @@ public final class Simulation {
     int jobs = 1 + world.random.nextInt(5);
     clients.begin(jobs);
     world.after(100, this::misfortune);
+    if (upgrades) {
+      world.after(1 + world.random.nextInt(UPGRADE_START_MAX_MS), this::upgrade);
+    }
     while (!clients.satisfied(jobs)) {
       Oracle.check(world.elapsedMs() < END_MS, "stuck: still waiting for " + clients.waiting());
       advance();
@@ -299,6 +309,24 @@ public final class Simulation {
     schedulers.misfortune();
     schedulers.checkOwners();
     world.after(MISFORTUNE_MS, this::misfortune);
+  }
+
+  /** Every process that starts from here on has another engine, and each is soon restarted. */
+  private void upgrade() {
+    world.count(Fault.ENGINE_REPLACED);
+    engine = "newer";
+    for (String address : schedulers.addresses()) {
+      at(address)
+          .ifPresent(old -> world.after(1 + world.random.nextInt(DOWN_MAX_MS), () -> kill(old)));
+    }
+    for (SimulatedExecutor old : executors.values()) {
+      world.after(1 + world.random.nextInt(DOWN_MAX_MS), () -> restartSoon(old, 1));
+    }
+  }
+
+  /** The engine version of a process that starts at this moment. */
+  String engine() {
+    return engine;
   }
 
   /** A process, or the clients. */

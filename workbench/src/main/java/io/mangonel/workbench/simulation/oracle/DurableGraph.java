@@ -41,6 +41,7 @@ final class DurableGraph {
   private int sentPartition = -1;
   private boolean publishing;
   private boolean inputChanged;
+  private boolean engineGone;
   private boolean exhausted; // A task has run out of a resource in its last attempt.
 
   DurableGraph(StoredJob.Plan plan, RowOrigins lineage) {
@@ -91,9 +92,14 @@ final class DurableGraph {
    */
   Fault checkReplaceable(boolean dividing) {
     boolean divisible = dividing && number == 0 && winners.isEmpty();
-    Oracle.check(inputChanged || divisible || exhausted, "D13, D18: planned again without a cause");
+    Oracle.check(
+        inputChanged || divisible || exhausted || engineGone,
+        "D13, D18: planned again without a cause");
     Oracle.check(sentPartition < 0, "D13: planned again after rows were sent");
     Oracle.check(!publishing, "D13: planned again after publishing began");
+    if (engineGone) {
+      return Fault.PLANNED_FOR_NEW_ENGINE;
+    }
     if (exhausted) {
       return Fault.TASKS_MADE_SMALLER;
     }
@@ -119,6 +125,10 @@ final class DurableGraph {
           gone(executor, new TreeSet<>(kept));
       case GraphTransition.RowsSent(int partition) -> send(partition);
       case GraphTransition.PublishingBegun() -> beginPublishing();
+      case GraphTransition.EngineGone _ -> {
+        Oracle.check(!publishing, "D20: given up after publishing began");
+        engineGone = true;
+      }
       case GraphTransition.PartLost(var id, _) -> {
         Oracle.check(isWinner(id), "T18: lost, and no winner: " + id);
         failures.merge(RowOrigins.place(id), 1, Integer::sum);

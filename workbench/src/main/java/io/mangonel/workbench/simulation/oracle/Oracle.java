@@ -51,6 +51,7 @@ public final class Oracle {
   private final Map<JobId, TerminalRecord> early = new TreeMap<>();
 
   private final Map<JobId, Incarnation> light = new TreeMap<>(); // By their plans (rule D12).
+  private final Map<String, String> engines = new TreeMap<>(); // By job, plan and its epoch.
   private final Set<JobId> dividing = new TreeSet<>();
   private final Set<JobId> firstSends = new TreeSet<>();
   private final Set<JobId> lightTaken = new TreeSet<>();
@@ -108,6 +109,16 @@ public final class Oracle {
 
   private static boolean isOneTask(List<StageSpec> stages) {
     return stages.size() == 1 && stages.getFirst().tasks() == 1;
+  }
+
+  /** An executor of this engine runs the attempt. */
+  public void runsOn(TaskAttemptId id, String engine) {
+    if (!publishes(id)) {
+      String plan = id.job() + "/" + id.plan() + "@" + lineage.planEpoch(id);
+      check(
+          engines.computeIfAbsent(plan, _ -> engine).equals(engine),
+          "D20: one plan runs on two engines: " + id);
+    }
   }
 
   public void runsInLane(TaskAttemptId id) {

@@ -173,6 +173,7 @@ public final class SchedulerWatch {
                 GraphTransition.ExecutorGone _,
                 GraphTransition.RowsSent _,
                 GraphTransition.PartLost _,
+                GraphTransition.EngineGone _,
                 GraphTransition.PublishingBegun _ -> {}
           }
         }

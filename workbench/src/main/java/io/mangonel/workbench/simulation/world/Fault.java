@@ -62,6 +62,10 @@ public enum Fault {
   TASKS_MADE_SMALLER,
   /** A new plan waits for a job that finds the values of its PIVOT (rule D19). */
   VALUES_SEARCHED,
+  /** All servers get another DuckDB, one after the other. */
+  ENGINE_REPLACED,
+  /** A job whose DuckDB is gone gets another plan (rule D20). */
+  PLANNED_FOR_NEW_ENGINE,
   FETCH_FAILED,
   HOLDER_UNREACHABLE,
   LAUNCH_REJECTED,

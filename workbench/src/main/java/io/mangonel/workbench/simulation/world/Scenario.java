@@ -58,6 +58,10 @@ public enum Scenario {
           Fault.DIED_WHILE_TAKING_OVER,
           Fault.OWNER_AND_EXECUTOR_DIED);
 
+  /** Wild runs draw no rate for these. The simulation decides by the seed who gets an upgrade. */
+  private static final EnumSet<Fault> NOT_DRAWN =
+      EnumSet.of(Fault.VALUES_SEARCHED, Fault.ENGINE_REPLACED, Fault.PLANNED_FOR_NEW_ENGINE);
+
   /** A mixture of all, the same for each seed. */
   public static Scenario of(long seed) {
     return switch (Math.floorMod(seed, EVERY)) {
@@ -162,7 +166,7 @@ public enum Scenario {
       case WILD, SEVERAL_WILD -> {
         // New plans are rare already, so no run is spared their searches.
         world.rate(Fault.VALUES_SEARCHED, most(Fault.VALUES_SEARCHED));
-        for (Fault fault : EnumSet.complementOf(EnumSet.of(Fault.VALUES_SEARCHED))) {
+        for (Fault fault : EnumSet.complementOf(NOT_DRAWN)) {
           boolean spared = world.random.nextInt(3) == 0;
           int rate = spared ? 0 : world.random.nextInt(most(fault) + 1);
           world.rate(fault, several() || !OF_SEVERAL.contains(fault) ? rate : 0);
@@ -232,6 +236,8 @@ public enum Scenario {
           PLANNING_GIVEN_UP,
           PLAN_REPLACED,
           JOB_DIVIDED,
+          ENGINE_REPLACED,
+          PLANNED_FOR_NEW_ENGINE,
           TASK_FAILS_ALWAYS,
           TASKS_MADE_SMALLER,
           SCHEDULER_FENCED,
