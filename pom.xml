@@ -22,6 +22,7 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>25</maven.compiler.release>
+    <!-- 2.0.1.0 breaks SQL that works: see docs/decisions.md. -->
     <duckdb.version>2.0.0.1</duckdb.version>
     <arrow.version>20.0.0</arrow.version>
     <!-- The stock JDBC driver, which tests and chaos use as a client. -->

@@ -4,11 +4,16 @@ import io.mangonel.cli.MangonelProcess;
 import io.mangonel.cli.Programs;
 import java.io.File;
 import java.io.IOException;
+import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
+import java.util.jar.JarOutputStream;
 import java.util.stream.Stream;
+import org.duckdb.DuckDBDriver;
 import org.jspecify.annotations.Nullable;
 
 /** A compiled version of Mangonel with its own libraries. */
@@ -62,6 +67,22 @@ public record Build(String classPath, List<String> jvmOptions) {
   /** Returns this build with one more option of the JVM. */
   public Build with(String jvmOption) {
     return new Build(classPath, Stream.concat(jvmOptions.stream(), Stream.of(jvmOption)).toList());
+  }
+
+  /** Returns this build with a DuckDB driver that has the same code under another version. */
+  public Build withDriver(String version, Path directory) throws IOException, URISyntaxException {
+    var location = DuckDBDriver.class.getProtectionDomain().getCodeSource().getLocation();
+    Path other = directory.resolve("driver.jar");
+    try (var real = new JarFile(Path.of(location.toURI()).toFile())) {
+      var manifest = real.getManifest();
+      manifest.getMainAttributes().putValue("Bundle-Version", version);
+      try (var jar = new JarOutputStream(Files.newOutputStream(other), manifest)) {
+        var entry = new JarEntry("org/duckdb/DuckDBDriver.class");
+        jar.putNextEntry(entry);
+        real.getInputStream(entry).transferTo(jar);
+      }
+    }
+    return new Build(other + File.pathSeparator + classPath, jvmOptions);
   }
 
   /** The command that runs {@code mangonel} of this build. */

@@ -145,10 +145,15 @@ final class EtcdProcesses implements AutoCloseable {
 
   /** At its address, after it ended; returns when it is ready. */
   void startSchedulerAgain(int index) throws IOException {
+    launchSchedulerAgain(index);
+    await().atMost(BOUND).until(() -> knowsExecutors(addresses.get(index)));
+  }
+
+  /** The same without waiting for executors, which it may refuse. */
+  void launchSchedulerAgain(int index) throws IOException {
     String http = String.valueOf(httpPorts.get(index));
     schedulers.get(index).startAgain(scheduler("" + addresses.get(index).port(), http));
     schedulers.get(index).awaitReady();
-    await().atMost(BOUND).until(() -> knowsExecutors(addresses.get(index)));
   }
 
   ServerProcess executor(int index) {
@@ -157,9 +162,14 @@ final class EtcdProcesses implements AutoCloseable {
 
   /** On its work directory, after it ended; returns when it is ready and all know it. */
   void startExecutorAgain(int index) throws IOException {
+    launchExecutorAgain(index);
+    await().atMost(BOUND).until(() -> addresses.stream().allMatch(this::knowsExecutors));
+  }
+
+  /** The same while other executors may be away. */
+  void launchExecutorAgain(int index) throws IOException {
     executors.get(index).startAgain(executorArguments(index));
     executors.get(index).awaitReady();
-    await().atMost(BOUND).until(() -> addresses.stream().allMatch(this::knowsExecutors));
   }
 
   /** One more scheduler; does not wait for executors to know it. */

@@ -3,6 +3,7 @@ package io.mangonel.core.record;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mangonel.core.Bytes;
+import io.mangonel.core.RecordReader;
 import io.mangonel.core.graph.EdgeKind;
 import io.mangonel.core.graph.ExecutionGraph;
 import io.mangonel.core.graph.GraphLimits;
@@ -47,6 +48,15 @@ final class OldRecordsTest {
   void readsPlanWithoutKinds() {
     var plan = RecordCodec.decodePlan(bytes("040604000400010202020008484153480004a413"));
     assertThat(plan).isEqualTo(new StoredJob.Plan(3, STAGES, 2, 1234));
+  }
+
+  @Test
+  void onlyAPlanForAnotherEngineNeedsVersion5() {
+    var usual = new StoredJob.Plan(3, STAGES, 2, 1234, 1, 2, "");
+    var moved = new StoredJob.Plan(3, STAGES, 2, 1234, 1, 2, "v9");
+    assertThat(new RecordReader(RecordCodec.encodePlan(usual)).integer()).isEqualTo(4);
+    assertThat(new RecordReader(RecordCodec.encodePlan(moved)).integer()).isEqualTo(5);
+    assertThat(RecordCodec.decodePlan(RecordCodec.encodePlan(moved))).isEqualTo(moved);
   }
 
   @Test

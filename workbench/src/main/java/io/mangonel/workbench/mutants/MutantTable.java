@@ -19,7 +19,7 @@ final class MutantTable {
   /** Every rule of the design. */
   static final List<String> RULES =
       Stream.concat(
-              IntStream.rangeClosed(1, 18).mapToObj(i -> "D" + i),
+              IntStream.rangeClosed(1, 20).mapToObj(i -> "D" + i),
               IntStream.rangeClosed(1, 18).mapToObj(i -> "T" + i))
           .toList();
 
