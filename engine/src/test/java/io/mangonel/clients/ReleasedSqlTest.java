@@ -21,9 +21,8 @@ class ReleasedSqlTest {
           nanos + INTERVAL 300 YEARS  | 2320-01-02 03:04:05.678
           """)
   void duckDbStillComputesIt(String expression, String value) throws Exception {
-    String sql =
-        "SELECT (%s)::VARCHAR FROM (VALUES (DATE '9999-12-31',"
-            + " TIMESTAMP_NS '2020-01-02 03:04:05.678')) t(day, nanos)";
-    assertThat(Rows.ofPlainDuckDb(sql.formatted(expression)).values()).hasToString("[[%s]]", value);
+    String row = "(DATE '9999-12-31', TIMESTAMP_NS '2020-01-02 03:04:05.678')";
+    String sql = "SELECT (%s)::VARCHAR FROM (VALUES %s) t(day, nanos)".formatted(expression, row);
+    assertThat(Rows.ofPlainDuckDb(sql).values()).hasToString("[[%s]]", value);
   }
 }

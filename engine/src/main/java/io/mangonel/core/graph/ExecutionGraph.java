@@ -67,8 +67,10 @@ public final class ExecutionGraph {
   private SentRows sent = SentRows.NONE;
   private boolean publishing;
 
-  /** Whether a changed file or engine is the failure. A failed graph gets no snapshot. */
-  private boolean outdated;
+  /** Whether a changed input file is the failure. A failed graph gets no snapshot. */
+  private boolean inputChanged;
+
+  private boolean engineGone;
 
   /** Is present if the job has failed for that reason. */
   private Optional<Exhaustion> exhaustion = Optional.empty();
@@ -106,7 +108,11 @@ public final class ExecutionGraph {
    * anybody saw a result of it.
    */
   public boolean replaceable() {
-    return (outdated || exhaustion.isPresent()) && !sent.any() && !publishing;
+    return (inputChanged || engineGone || exhaustion.isPresent()) && !sent.any() && !publishing;
+  }
+
+  public boolean inputChanged() {
+    return inputChanged;
   }
 
   public Optional<Exhaustion> exhaustion() {
@@ -355,7 +361,7 @@ public final class ExecutionGraph {
   }
 
   /** Gives up a plan that no executor can run (rule D20). */
-  public List<GraphTransition> engineGone(String engine) {
+  public List<GraphTransition> giveUp(String engine) {
     if (done() || publishing) {
       return List.of();
     }
@@ -467,7 +473,7 @@ public final class ExecutionGraph {
       }
       case GraphTransition.PublishingBegun() -> publishing = true;
       case GraphTransition.EngineGone(var engine) -> {
-        outdated = true;
+        engineGone = true;
         fail("no executor is left with DuckDB " + engine + ", for which the plan was made", true);
       }
       case GraphTransition.PartLost(var id, var reason) -> {
@@ -495,7 +501,7 @@ public final class ExecutionGraph {
     switch (reason) {
       case Failure.UserError _, Failure.Inaccessible _ -> fail(reason.message(), false);
       case Failure.InputChanged(_, var message) -> {
-        outdated = true;
+        inputChanged = true;
         fail(message, true);
       }
       case Failure.LaunchRejected _, Failure.HolderUnreachable _, Failure.Killed _ -> {}

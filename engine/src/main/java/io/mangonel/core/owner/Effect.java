@@ -30,19 +30,21 @@ public sealed interface Effect {
    * @param suspect whether schedulers have died before they had planned it; if so, it is planned in
    *     a separate process first (rule T14)
    * @param plan the number of the plan. Above 0 it replaces one that has failed
-   * @param exhaustion the failure of that plan (rule D18), unless its files or the engine have
-   *     changed (rules D13, D20)
+   * @param exhaustion the failure of that plan, if a task has run out of a resource (rule D18)
+   * @param inputChanged whether its files have changed (rule D13). If neither is the cause, its
+   *     engine is gone (rule D20)
    */
   record PlanJob(
       JobId job,
       JobRequest request,
       boolean suspect,
       int plan,
-      Optional<ExecutionGraph.Exhaustion> exhaustion)
+      Optional<ExecutionGraph.Exhaustion> exhaustion,
+      boolean inputChanged)
       implements Effect {
     /** Asks for a job's first plan. */
     PlanJob(JobId job, JobRequest request, boolean suspect) {
-      this(job, request, suspect, 0, Optional.empty());
+      this(job, request, suspect, 0, Optional.empty(), false);
     }
   }
 

@@ -214,7 +214,8 @@ final class JobLifecycle {
       boolean suspect =
           job.failedWhenClaimed && job.epoch - job.planEpoch >= OwnerLimits.UNSUSPECTED_CLAIMS_MAX;
       committer.answerAfterCommit(
-          new Effect.PlanJob(job.id, job.request, suspect, old.plan() + 1, old.exhaustion()),
+          new Effect.PlanJob(
+              job.id, job.request, suspect, old.plan() + 1, old.exhaustion(), old.inputChanged()),
           nowMs);
     }
   }
@@ -467,7 +468,8 @@ final class JobLifecycle {
         for (Job job : tasks.open()) {
           if (job.engine.equals(other)
               && !job.adopting()
-              && tasks.changed(job, graph -> graph.engineGone(other), nowMs)) {
+              && tasks.changed(job, graph -> graph.giveUp(other), nowMs)) {
+            job.noExecutorSinceMs = 0; // The wait for the former engine is over.
             settle(job, nowMs);
           }
         }

@@ -152,8 +152,11 @@ public final class JobPlanning {
     return effect
         .exhaustion()
         .map(cause -> inSmallerTasks(effect, old, cause))
-        .orElseGet(() ->
-            answer(effect, old, QuietInputs.plan(old, asSubmitted(effect, planning.knownSize()))));
+        .orElseGet(() -> {
+          Supplier<Outcome> planner = asSubmitted(effect, planning.knownSize());
+          return answer(
+              effect, old, effect.inputChanged() ? QuietInputs.plan(old, planner) : planner.get());
+        });
   }
 
   /** The client gets the task's error whatever goes wrong here, so the log has the reason. */

@@ -56,11 +56,13 @@ public final class ExecutorDirectory {
 
   /**
    * Whether all executors are known to make the same rows in the same order each time: only then
-   * can the rest of an answer come from another one.
+   * can the rest of an answer come from another one. Executors of another engine do not count,
+   * because they get no task of a plan that is made for this one.
    */
-  public boolean allKeepOrder() {
-    return infos.keySet().stream()
-        .map(capacities::get)
+  public boolean allKeepOrder(String engine) {
+    return infos.values().stream()
+        .filter(info -> info.fingerprint().equals(engine))
+        .map(info -> capacities.get(info.id()))
         .allMatch(capacity -> capacity != null && capacity.keepsOrder());
   }
 

@@ -20,15 +20,17 @@ final class ClusterVersions {
   private final Peers peers;
   private final ExecutorDirectory executors;
   private final EventQueue events;
+  private final String engine;
 
-  ClusterVersions(Peers peers, ExecutorDirectory executors, EventQueue events) {
+  ClusterVersions(Peers peers, ExecutorDirectory executors, EventQueue events, String engine) {
+    this.engine = engine;
     this.peers = peers;
     this.executors = executors;
     this.events = events;
   }
 
   boolean allAreCurrent() {
-    return peers.allReadParts() && executors.allKeepOrder();
+    return peers.allReadParts() && executors.allKeepOrder(engine);
   }
 
   boolean anyIsOlder() {

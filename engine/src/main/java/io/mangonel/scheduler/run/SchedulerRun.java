@@ -189,7 +189,7 @@ public final class SchedulerRun implements AutoCloseable {
             metrics,
             setup.onFatal);
     this.members = new Members(setup.backend, stored, events, peers::listed, setup.onFatal);
-    this.versions = new ClusterVersions(peers, executors, events);
+    this.versions = new ClusterVersions(peers, executors, events, setup.engineVersion);
     this.clientJobs =
         new ClientJobs(
             setup.self,

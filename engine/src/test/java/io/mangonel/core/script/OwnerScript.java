@@ -452,10 +452,11 @@ final class OwnerScript {
 
   private String text(Effect effect) {
     return switch (effect) {
-      case Effect.PlanJob(var job, _, boolean suspect, int plan, var exhaustion) ->
+      case Effect.PlanJob(var job, _, boolean suspect, int plan, var exhaustion, boolean changed) ->
           "plan "
               + job
               + (plan > 0 ? " again" : "")
+              + (plan > 0 && exhaustion.isEmpty() && !changed ? " for its engine" : "")
               + (suspect ? " suspect" : "")
               + exhaustion.map(of -> " for stage " + of.stage() + ": " + of.message()).orElse("");
       case Effect.DivideJob(var job, _) -> "divide " + job;

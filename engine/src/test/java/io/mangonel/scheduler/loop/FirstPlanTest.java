@@ -36,7 +36,7 @@ class FirstPlanTest {
               new JobDirectory(new StoredState(store)),
               events,
               () -> true)
-          .planJob(new Effect.PlanJob(job, request, false, 0, Optional.empty()));
+          .planJob(new Effect.PlanJob(job, request, false, 0, Optional.empty(), false));
 
       assertThat(events.take(0))
           .extracting(item -> ((EventQueue.Item.Step) item).event())

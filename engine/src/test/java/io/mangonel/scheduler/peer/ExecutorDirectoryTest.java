@@ -27,6 +27,15 @@ class ExecutorDirectoryTest {
     assertThat(directory.address(ID)).contains(new HostPort("host", 2));
   }
 
+  /** It is refused, so its resources are never learned, and a new plan would wait for them. */
+  @Test
+  void anExecutorOfAnotherEngineHoldsBackNoPlan() {
+    directory.learnStored(run(1));
+
+    assertThat(directory.allKeepOrder("duckdb")).isFalse();
+    assertThat(directory.allKeepOrder("newer")).isTrue();
+  }
+
   @Test
   void aReplacedRunIsRefusedUntilItsTwinIsGivenUp() {
     assertThat(directory.learnUnlessTwin(run(1))).isEmpty();

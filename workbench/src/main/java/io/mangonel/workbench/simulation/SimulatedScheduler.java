@@ -464,7 +464,7 @@ final class SimulatedScheduler {
 
   private void perform(Effect effect) {
     switch (effect) {
-      case Effect.PlanJob(var id, _, _, int number, _) -> planning.plan(id, number);
+      case Effect.PlanJob(var id, _, _, int number, _, _) -> planning.plan(id, number);
       case Effect.DivideJob(var id, _) -> planning.divide(id);
       case Effect.Send(var to, var message) -> calls.send(to, message);
       case Effect.AskToRegister(var to, _) ->

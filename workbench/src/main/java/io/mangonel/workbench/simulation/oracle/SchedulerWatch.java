@@ -206,7 +206,7 @@ public final class SchedulerWatch {
           oracle.evidence().removes(self, peer);
         }
       }
-      case Effect.PlanJob(var job, _, _, int number, _) -> {
+      case Effect.PlanJob(var job, _, _, int number, _, _) -> {
         var stored = store.jobs.get(job);
         check(
             number > 0 || stored == null || stored.epochBefore(self) < limits.unplannedClaimsMax(),
