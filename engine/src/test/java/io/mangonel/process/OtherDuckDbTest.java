@@ -20,9 +20,6 @@ class OtherDuckDbTest {
   private static final int CLIENTS = 2;
   private static final String JOIN =
       "SELECT count(*) FROM 'numbers.parquet' a JOIN 'numbers.parquet' b ON a.i = b.i + 7";
-  private static final String APPEND =
-      "COPY (SELECT %d AS round, i FROM 'numbers.parquet' WHERE i %% 2000 = 0)"
-          + " TO 'appended' (FORMAT parquet, PER_THREAD_OUTPUT, APPEND)";
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   private Path directory;
@@ -34,9 +31,7 @@ class OtherDuckDbTest {
         var load = new UpgradeLoad(round -> connect(cluster, round, data))) {
       load.repeat(
           (client, _) -> assertThat(client.execute(JOIN).readAll()).hasToString("[[199993]]"));
-      AtomicInteger appends =
-          load.repeat((client, round) ->
-              assertThat(client.execute(APPEND.formatted(round)).readAll()).hasToString("[[100]]"));
+      AtomicInteger appends = load.repeat(OtherDuckDbTest::append);
       load.awaitRound("before the upgrade");
 
       Build other = Build.current().withDriver("2.0.0.99", directory);
@@ -69,6 +64,12 @@ class OtherDuckDbTest {
       assertThat(EtcdProcesses.ask(cluster.address(0), AdminActions.JOBS_LIST, ""))
           .noneMatch(job -> job.path("state").asText().equals("FAILED"));
     }
+  }
+
+  private static void append(MangonelClient client, int round) {
+    String rows = "SELECT " + round + " AS round, i FROM 'numbers.parquet' WHERE i % 2000 = 0";
+    String sql = "COPY (" + rows + ") TO 'appended' (FORMAT parquet, PER_THREAD_OUTPUT, APPEND)";
+    assertThat(client.execute(sql).readAll()).hasToString("[[100]]");
   }
 
   private Path writeNumbers() throws Exception {
