@@ -31,6 +31,8 @@ to_char(INTERVAL '-90 minutes', 'HH24:MI'), to_char('0044-03-15 BC'::date, 'YYYY
 set_config('a.b', '2', true), current_setting('a.b'), date_bin('1 day', DATE '2024-01-02', '2001-01-01 06:00')::timestamp
 replace((json_object_agg(id, note ORDER BY id) FILTER (WHERE id < 3))::text, ' ', '') FROM orders
 count, t.* FROM (SELECT count(*), max(id), to_char(min(placed), 'YYYY') FROM orders) t
+'a_b'~~'a\_b' AS a, 'axb' !~~ 'a\_b' AS b, 'A_b' ~~* 'a\_b' AS c, 'A_b' !~~* 'a\_b' AS d, 'ab' ~ 'b' AS e, 'ab' !~ 'b' AS f, ~ 5 AS g
+'a_b' OPERATOR(pg_catalog.~~) p AS a, 'axb' OPERATOR(pg_catalog.!~~) p AS b, 'ab' OPERATOR(pg_catalog.~~) 'a%' AS c FROM (VALUES ('a\_b')) t(p)
 'a_b' LIKE 'a\_b' = true AS a, 'a_b' LIKE 'a\_b' <> false AS b, ARRAY['a_b' LIKE 'a\_b'] AS c
 '2024-01-02 03:04:05+02'::timestamp AS a, '2024-01-02 00:30:00+02'::date AS b
 numeric '1.23456' AS a, float '16777217' = 16777216 AS b, to_timestamp('2024-01-02 01:02 PM', 'YYYY-MM-DD HH24:MI AM')

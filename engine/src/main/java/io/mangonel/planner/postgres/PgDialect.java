@@ -537,20 +537,16 @@ public final class PgDialect {
       case "numeric", "decimal" -> typedLiteral(i, PgType.Scalar.NUMERIC);
       case "float" -> typedLiteral(i, PgType.Scalar.FLOAT8);
       case "as" -> castType(i);
-      case "operator" ->
-          tokens.at(i + 1, "(", "pg_catalog", ".")
-              ? new Replacement(
-                  tokens.next(i + 1),
-                  " " + tokens.text(new Part(i + 4, tokens.next(i + 1) - 1)) + " ")
-              : null;
+      case "operator" -> operator(i);
       case "collate" -> {
         int name = tokens.at(i + 1, "pg_catalog", ".") ? i + 3 : i + 1;
         yield tokens.name(name).equals("default") || (name > i + 1 && tokens.name(name).equals("C"))
             ? new Replacement(name + 1, "")
             : null;
       }
-      case "like", "ilike" -> like(i);
-      case "=", "<", "!" -> membership(i);
+      case "like", "ilike", "~" -> like(i);
+      case "!" -> tokens.at(i + 1, "~") ? like(i) : membership(i);
+      case "=", "<" -> membership(i);
       case "for" -> lock(i);
       case "tablesample" ->
           (tokens.at(i + 1, "bernoulli", "(") || tokens.at(i + 1, "system", "("))
@@ -580,12 +576,30 @@ public final class PgDialect {
     return renamed.equals(type) ? null : new Replacement(end, "AS " + renamed);
   }
 
+  private @Nullable Replacement operator(int i) {
+    Replacement like = like(i);
+    if (like != null || !tokens.at(i + 1, "(", "pg_catalog", ".")) {
+      return like;
+    }
+    int end = tokens.next(i + 1);
+    return new Replacement(end, " " + tokens.text(new Part(i + 4, end - 1)) + " ");
+  }
+
   private @Nullable Replacement like(int i) {
-    return new PgPatterns(tokens)
-        .needingEscape(i)
-        .map(pattern ->
-            new Replacement(
-                pattern.to(), tokens.word(i) + " " + translated(pattern) + " ESCAPE '\\'"))
+    var patterns = new PgPatterns(tokens);
+    return patterns
+        .at(i)
+        .flatMap(like ->
+            patterns
+                .needingEscape(like.last())
+                .map(pattern ->
+                    new Replacement(
+                        pattern.to(),
+                        (like.last() > i ? " " : "")
+                            + like.keyword()
+                            + " "
+                            + translated(pattern)
+                            + " ESCAPE '\\'")))
         .orElse(null);
   }
 
