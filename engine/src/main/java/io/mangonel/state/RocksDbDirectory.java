@@ -197,6 +197,9 @@ final class RocksDbDirectory {
     try (Options options = options(false);
         RocksDB db = RocksDB.openReadOnly(options, directory.toString())) {
       if (db.get(RocksDbTable.FORMAT_KEY) == null && hasRows(db)) {
+        if (acknowledged > 0) {
+          throw damaged(directory, current(directory) + " lacks table files", BEGIN_ANEW);
+        }
         throw new StateException(
             "the state directory "
                 + directory
