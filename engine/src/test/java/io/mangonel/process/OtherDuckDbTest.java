@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A cluster gets another build of DuckDB while clients join and append (rule D20). */
 class OtherDuckDbTest {
   private static final int SERVERS = 2;
-  private static final int CLIENTS = 2;
+  private static final String LATE = "SELECT count(*) FROM 'numbers.parquet' WHERE i < 7";
   private static final String JOIN =
       "SELECT count(*) FROM 'numbers.parquet' a JOIN 'numbers.parquet' b ON a.i = b.i + 7";
 
@@ -42,11 +42,17 @@ class OtherDuckDbTest {
       }
       load.awaitRound("in the manual's order");
 
-      // Without executors, each client is certain to have a job of the former build.
+      // No task of the third client's job can run, so it is certain to need a new plan.
       for (int i = 0; i < SERVERS; i++) {
-        cluster.executor(i).terminate();
+        cluster.executor(i).pause();
       }
-      await().atMost(Duration.ofMinutes(1)).until(() -> openJobs(cluster) == CLIENTS);
+      load.repeat((client, _) -> assertThat(client.execute(LATE).readAll()).hasToString("[[7]]"));
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> !cluster.jobs(cluster.address(0), LATE).isEmpty());
+      for (int i = 0; i < SERVERS; i++) {
+        cluster.executor(i).kill();
+      }
       replaceSchedulers(cluster, Build.current());
       for (int i = 0; i < SERVERS; i++) {
         startExecutor(cluster, i, Build.current());
@@ -87,13 +93,6 @@ class OtherDuckDbTest {
     return MangonelClient.connect(
         cluster.addressesFrom(first),
         MangonelClient.Options.DEFAULTS.withDirectory(data).with("mangonel_join_mode", "hash"));
-  }
-
-  private static long openJobs(EtcdProcesses cluster) {
-    return EtcdProcesses.ask(cluster.address(0), AdminActions.JOBS_LIST, "")
-        .valueStream()
-        .filter(job -> job.path("state").asText().matches("RUNNING|PUBLISHING"))
-        .count();
   }
 
   private static void replaceSchedulers(EtcdProcesses cluster, Build build) throws Exception {
