@@ -16,8 +16,10 @@ import org.jspecify.annotations.Nullable;
 public final class GrpcServer implements AutoCloseable {
   private final Server server;
   private final ExecutorService executor;
+  private final OpenCalls calls;
 
-  private GrpcServer(Server server, ExecutorService executor) {
+  private GrpcServer(Server server, ExecutorService executor, OpenCalls calls) {
+    this.calls = calls;
     this.server = server;
     this.executor = executor;
   }
@@ -53,6 +55,7 @@ public final class GrpcServer implements AutoCloseable {
     ExecutorService executor =
         Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("rpc-", 0).factory());
     CallThreads threads = new CallThreads(executor, guard != null);
+    var calls = new OpenCalls();
     NettyServerBuilder builder =
         NettyServerBuilder.forAddress(address)
             .directExecutor()
@@ -66,6 +69,7 @@ public final class GrpcServer implements AutoCloseable {
             .keepAliveTimeout(WireLimits.KEEPALIVE_TIMEOUT_MS, TimeUnit.MILLISECONDS)
             .permitKeepAliveTime(WireLimits.KEEPALIVE_PERMITTED_MS, TimeUnit.MILLISECONDS)
             .permitKeepAliveWithoutCalls(true)
+            .addStreamTracerFactory(calls)
             .addTransportFilter(new Connection.Filter())
             .intercept(new ProtocolVersion(WireLimits.PROTOCOL_VERSION))
             .intercept(threads); // The last one added sees a call first.
@@ -74,7 +78,7 @@ public final class GrpcServer implements AutoCloseable {
     }
     services.forEach(builder::addService);
     try {
-      return new Start.Running(new GrpcServer(builder.build().start(), executor));
+      return new Start.Running(new GrpcServer(builder.build().start(), executor, calls));
     } catch (IOException refused) {
       executor.shutdownNow();
       return new Start.Failed("cannot listen on " + bind + ": " + reason(refused));
@@ -108,8 +112,9 @@ public final class GrpcServer implements AutoCloseable {
   public void close() {
     server.shutdown();
     try {
-      if (!server.awaitTermination(WireLimits.CLOSE_GRACE_MS, TimeUnit.MILLISECONDS)) {
-        server.shutdownNow();
+      boolean quiet = awaitQuiet();
+      server.shutdownNow();
+      if (!quiet) {
         server.awaitTermination(WireLimits.CLOSE_GRACE_MS, TimeUnit.MILLISECONDS);
       }
     } catch (InterruptedException interrupted) {
@@ -117,5 +122,20 @@ public final class GrpcServer implements AutoCloseable {
       Thread.currentThread().interrupt();
     }
     executor.shutdownNow();
+  }
+
+  /**
+   * Waits for the calls and not for the connections: gRPC keeps an idle one for another second,
+   * which each command and each restart would wait for.
+   */
+  private boolean awaitQuiet() throws InterruptedException {
+    for (long ms = 0; ms < WireLimits.CLOSE_GRACE_MS; ms += WireLimits.CLOSE_QUIET_MS) {
+      boolean wasQuiet = !calls.any();
+      if (server.awaitTermination(WireLimits.CLOSE_QUIET_MS, TimeUnit.MILLISECONDS)
+          || (wasQuiet && !calls.any())) {
+        return true;
+      }
+    }
+    return false;
   }
 }

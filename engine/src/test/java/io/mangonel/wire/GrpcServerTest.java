@@ -3,6 +3,8 @@ package io.mangonel.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.base.Stopwatch;
+import com.google.common.collect.Comparators;
 import io.grpc.netty.NettyChannelBuilder;
 import io.mangonel.cli.demo.FreePorts;
 import io.mangonel.core.Bytes;
@@ -66,6 +68,7 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -159,6 +162,20 @@ final class GrpcServerTest {
                 new SchedulerDescription(SCHEDULER, List.of(new HostPort("::1", 3)))));
     assertThat(received)
         .containsExactly(registration, heartbeat, update, offer, offer, departure, jobs);
+  }
+
+  /** gRPC by itself waits a second. The quickest of several tries is safe from a busy machine. */
+  @Test
+  void anIdleConnectionDoesNotDelayTheClose() {
+    Duration quickest = Duration.ofDays(1);
+    for (int i = 0; i < 5; i++) {
+      assertThat(schedulers.describe(peer)).isInstanceOf(Reply.Answered.class);
+      Stopwatch closing = Stopwatch.createStarted();
+      server.close();
+      quickest = Comparators.min(quickest, closing.elapsed());
+      start();
+    }
+    assertThat(quickest).isLessThan(Duration.ofMillis(900));
   }
 
   @Test

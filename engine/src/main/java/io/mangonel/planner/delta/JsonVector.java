@@ -71,9 +71,7 @@ record JsonVector(DataType type, List<JsonNode> values) implements ColumnVector 
             : children);
   }
 
-  /**
-   * Kernel refuses a table with a column of NULLs that has no type. DuckDB calls those integers.
-   */
+  /** Gives a column of NULLs without a type the one that DuckDB has for such values: integer. */
   private static JsonNode withoutVoid(JsonNode schema) {
     return schema.isTextual()
         ? TextNode.valueOf(VOID.matcher(schema.textValue()).replaceAll("$1\"integer\""))
