@@ -308,7 +308,7 @@ public final class AgentCore {
     var held = new ArrayList<AgentJob>();
     for (var asked : request.jobs()) {
       AgentJob job = jobs.heard(asked.job(), request.scheduler(), nowMs);
-      if (asked.epoch() < job.epoch) {
+      if (asked.epoch() < job.lowestOpenEpoch()) {
         refused.add(new JobEpoch(asked.job(), job.epoch));
         continue;
       }
@@ -316,8 +316,7 @@ public final class AgentCore {
         // The former owner has lost its key (rule D3), so it will not use or return its slots.
         slots.forget(job.owner);
       }
-      job.epoch = asked.epoch();
-      job.owner = request.scheduler();
+      job.ownedBy(request.scheduler(), asked.epoch());
       adopted.add(asked.job());
       held.add(job);
     }

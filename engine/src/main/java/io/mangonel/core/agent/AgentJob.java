@@ -50,6 +50,21 @@ final class AgentJob {
     this.owner = owner;
   }
 
+  /**
+   * The lowest epoch in which the job may get launches or a new owner. A removed job goes on only
+   * if the store was restored from a backup, and its owner then claims a higher epoch (rule D11).
+   */
+  long lowestOpenEpoch() {
+    return removed ? epoch + 1 : epoch;
+  }
+
+  /** Takes an owner whose epoch is at least {@link #lowestOpenEpoch}. */
+  void ownedBy(Incarnation scheduler, long itsEpoch) {
+    owner = scheduler;
+    epoch = itsEpoch;
+    removed = false;
+  }
+
   /** Moves the deadlines after a pause of this process. */
   void shift(long byMs) {
     heardAtMs += byMs;

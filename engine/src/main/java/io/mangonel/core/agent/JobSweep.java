@@ -19,6 +19,10 @@ final class JobSweep {
   private final AgentLimits limits;
   private @Nullable Incarnation askedLast;
   private @Nullable JobId askedUpTo;
+
+  /** The last job of a pass. Ids rise, so a pass that took up new jobs might never end. */
+  private @Nullable JobId passEnd;
+
   private long nextAtMs;
 
   JobSweep(AgentLimits limits) {
@@ -34,8 +38,7 @@ final class JobSweep {
     }
     nextAtMs = nowMs + limits.sweepMs();
     var window = new ArrayList<JobId>();
-    var rest = askedUpTo == null ? jobs : jobs.tailMap(askedUpTo, false);
-    for (var entry : (rest.isEmpty() ? jobs : rest).entrySet()) {
+    for (var entry : restOfPass(jobs).entrySet()) {
       if (!entry.getValue().removed && window.size() < AgentLimits.SWEEP_JOBS_MAX) {
         window.add(entry.getKey());
       }
@@ -47,6 +50,17 @@ final class JobSweep {
     Incarnation next = askedLast == null ? null : schedulers.higher(askedLast);
     askedLast = next == null ? schedulers.first() : next;
     return Optional.of(new AgentEffect.AskJobs(askedLast, window));
+  }
+
+  private NavigableMap<JobId, AgentJob> restOfPass(NavigableMap<JobId, AgentJob> jobs) {
+    if (askedUpTo != null && passEnd != null) {
+      var rest = jobs.subMap(askedUpTo, false, passEnd, true);
+      if (!rest.isEmpty()) {
+        return rest;
+      }
+    }
+    passEnd = jobs.isEmpty() ? null : jobs.lastKey();
+    return jobs;
   }
 
   /** Takes an answer and returns the jobs to drop. */
@@ -73,5 +87,6 @@ final class JobSweep {
   void encode(RecordWriter out) {
     out.text(askedLast == null ? "" : askedLast.value());
     out.text(askedUpTo == null ? "" : askedUpTo.value()).number(nextAtMs);
+    out.text(askedUpTo == null || passEnd == null ? "" : passEnd.value());
   }
 }

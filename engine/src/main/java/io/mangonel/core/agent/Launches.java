@@ -98,16 +98,11 @@ final class Launches {
     if (known != null) {
       return new TaskLaunch.Answer.Accepted(launch.id());
     }
-    if (launch.epoch() < job.epoch) {
+    if (launch.epoch() < job.lowestOpenEpoch()) {
       slots.release(scheduler, launch.reservation());
       return new TaskLaunch.Answer.StaleEpoch(launch.id(), job.epoch);
     }
-    if (job.removed) {
-      slots.release(scheduler, launch.reservation());
-      return refuse(job, launch, TaskLaunch.Reason.CANCELLED, "its job was removed");
-    }
-    job.epoch = launch.epoch();
-    job.owner = scheduler;
+    job.ownedBy(scheduler, launch.epoch());
     if (jobs.outboxFull()) {
       slots.release(scheduler, launch.reservation());
       return refuse(
