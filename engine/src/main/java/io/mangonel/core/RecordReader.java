@@ -29,12 +29,28 @@ public final class RecordReader {
   }
 
   /**
+   * Reads a whole record.
+   *
+   * @throws UnreadableRecordException also if a value refuses what is read, as an enum does
+   */
+  public static <T> T decode(Bytes bytes, Function<RecordReader, T> read) {
+    var in = new RecordReader(bytes);
+    try {
+      T record = read.apply(in);
+      in.end();
+      return record;
+    } catch (IllegalArgumentException refused) {
+      throw new UnreadableRecordException(refused);
+    }
+  }
+
+  /**
    * Reads a record's format version.
    *
    * @throws UnreadableRecordException when it is newer than {@code known}
    */
   public int version(String record, int known) {
-    version = Math.toIntExact(number());
+    version = integer();
     if (version < 1 || version > known) {
       throw new UnreadableRecordException(
           record + " has format version " + version + "; this build reads 1 to " + known);
@@ -56,7 +72,11 @@ public final class RecordReader {
   }
 
   public int integer() {
-    return Math.toIntExact(number());
+    long number = number();
+    if (number != (int) number) {
+      throw new UnreadableRecordException("number too large at " + position);
+    }
+    return (int) number;
   }
 
   public boolean flag() {

@@ -5,4 +5,9 @@ public final class UnreadableRecordException extends RuntimeException {
   public UnreadableRecordException(String message) {
     super(message);
   }
+
+  /** Wraps the complaint about a value that was read. */
+  public UnreadableRecordException(RuntimeException cause) {
+    super(cause.getMessage(), cause);
+  }
 }

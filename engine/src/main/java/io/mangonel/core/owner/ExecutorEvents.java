@@ -323,7 +323,7 @@ final class ExecutorEvents {
   void update(TaskUpdates updates, boolean shared, long nowMs) {
     var statuses = accepted(updates, shared, nowMs);
     statuses.forEach(status -> executors.forget(updates.executor(), status.id()));
-    var changed = tasks.updateTaskStatuses(statuses, OwnerLimits.TRANSITION_BYTES_MAX, nowMs);
+    var changed = tasks.updateTaskStatuses(statuses, nowMs);
     changed.forEach(job -> jobs.settle(job, nowMs));
     committer.afterCommit(
         new Effect.Send(

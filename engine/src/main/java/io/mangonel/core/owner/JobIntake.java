@@ -1,5 +1,7 @@
 package io.mangonel.core.owner;
 
+import io.mangonel.core.UnreadableRecordException;
+import io.mangonel.core.graph.StageKind;
 import io.mangonel.core.record.Change;
 import io.mangonel.core.record.JobPlan;
 import io.mangonel.core.record.JobRequest;
@@ -7,6 +9,7 @@ import io.mangonel.core.record.RecordCodec;
 import io.mangonel.core.record.StoredJob;
 import io.mangonel.core.record.SubmitHolder;
 import io.mangonel.core.record.TerminalRecord;
+import io.mangonel.core.task.Failure;
 import io.mangonel.core.task.Incarnation;
 import io.mangonel.core.task.JobId;
 import java.util.List;
@@ -159,12 +162,13 @@ final class JobIntake {
     long epochBefore = claimed ? stored.epoch() - 1 : stored.epoch();
     Job job = jobs.begin(stored.job(), epochBefore + 1, stored.request());
     job.ownerBefore = before;
-    if (stored.plan() != null) {
-      takeover.restore(job, stored);
-      admission.enter(job, job.hasBegun());
-    }
+    Optional<TerminalRecord> damage = restore(job, stored, nowMs);
     if (!claimed) {
       jobs.madeEpoch(job, committer.add(new Change.JobClaimed(job.id, job.epoch), nowMs));
+    }
+    if (damage.isPresent()) {
+      jobs.end(job, damage.get(), nowMs);
+      return;
     }
     boolean cancelled = stored.cancelRequested() && !job.isOver() && !job.publishing();
     if (!cancelled) {
@@ -185,5 +189,26 @@ final class JobIntake {
       boolean suspect = epochBefore >= OwnerLimits.UNSUSPECTED_CLAIMS_MAX;
       effects.add(new Effect.PlanJob(job.id, job.request, suspect));
     }
+  }
+
+  /** Restores a planned job. Returns its end if it is damaged, as each owner would fail on it. */
+  private Optional<TerminalRecord> restore(Job job, StoredJob stored, long nowMs) {
+    StoredJob.Plan plan = stored.plan();
+    if (plan == null) {
+      return Optional.empty();
+    }
+    try {
+      takeover.restore(job, stored);
+    } catch (UnreadableRecordException damaged) {
+      takeover.mayBeAnywhere(job);
+      String message = "the stored state of the job is damaged (" + damaged.getMessage() + ")";
+      // Nothing tells whether a write had begun to publish (rule T14).
+      return Optional.of(
+          plan.stages().stream().allMatch(stage -> stage.kind() == StageKind.ROWS)
+              ? new TerminalRecord.Failed(message + ": run the statement again", true, nowMs)
+              : new TerminalRecord.Failed(message + Failure.PARTLY_PUBLISHED, false, nowMs));
+    }
+    admission.enter(job, job.hasBegun());
+    return Optional.empty();
   }
 }

@@ -1,5 +1,6 @@
 package io.mangonel.core.owner;
 
+import io.mangonel.core.UnreadableRecordException;
 import io.mangonel.core.graph.ExecutionGraph;
 import io.mangonel.core.record.JobRequest;
 import io.mangonel.core.record.StoredJob;
@@ -9,6 +10,7 @@ import io.mangonel.core.task.JobId;
 import io.mangonel.core.task.TaskAttemptId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,16 +84,23 @@ public record JobView(Line line, List<StageView> stages) {
     return stages;
   }
 
-  /** The stages of a job as the store has it; none when it was never planned. */
+  /** The stages of a job as the store has it; none when it was never planned, or is damaged. */
   public static List<StageView> stagesOf(StoredJob stored) {
-    var plan = stored.plan();
-    return plan == null ? List.of() : stagesOf(Takeover.graph(stored, plan, OwnerLimits.DEFAULTS));
+    return graphOf(stored).map(JobView::stagesOf).orElse(List.of());
   }
 
   /** Whether a job, as the store has it, cannot be stopped any more (rule T16). */
   public static boolean isPublishing(StoredJob stored) {
-    var plan = stored.plan();
-    return plan != null && Takeover.graph(stored, plan, OwnerLimits.DEFAULTS).publishing();
+    return graphOf(stored).filter(ExecutionGraph::publishing).isPresent();
+  }
+
+  private static Optional<ExecutionGraph> graphOf(StoredJob stored) {
+    try {
+      return Optional.ofNullable(stored.plan())
+          .map(plan -> Takeover.graph(stored, plan, OwnerLimits.DEFAULTS));
+    } catch (UnreadableRecordException damaged) {
+      return Optional.empty();
+    }
   }
 
   private static StageView stageView(ExecutionGraph graph, int stage) {

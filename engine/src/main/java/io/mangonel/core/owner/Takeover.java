@@ -1,6 +1,7 @@
 package io.mangonel.core.owner;
 
 import io.mangonel.core.RecordWriter;
+import io.mangonel.core.UnreadableRecordException;
 import io.mangonel.core.graph.ExecutionGraph;
 import io.mangonel.core.graph.GraphTransition;
 import io.mangonel.core.message.ToScheduler.JobsAdopted;
@@ -126,18 +127,22 @@ final class Takeover {
     this.limits = limits;
   }
 
-  /** Rebuilds the graph from snapshot and log. */
+  /**
+   * Rebuilds the graph from snapshot and log.
+   *
+   * @throws UnreadableRecordException if they are damaged, which leaves the job without a graph
+   */
   void restore(Job job, StoredJob stored) {
     var plan = stored.plan();
     if (plan == null) {
       throw new IllegalArgumentException(job.id + " has no plan to restore");
     }
+    ExecutionGraph graph = graph(stored, plan, limits);
     job.planEpoch = plan.epoch();
     if (!plan.engine().isEmpty()) {
       tasks.plannedFor(job, plan.engine());
     }
     job.planChunks = plan.firstChunk() + plan.chunks();
-    ExecutionGraph graph = graph(stored, plan, limits);
     job.graph = graph;
     job.failedWhenClaimed = job.needsNewPlan();
     job.log().resume(stored);
@@ -149,16 +154,35 @@ final class Takeover {
     adopting.put(job.id, job);
   }
 
-  /** The graph of a stored job: its snapshot and the log after it. */
+  /** Takes every executor for a holder of a job's data, because no graph names them. */
+  void mayBeAnywhere(Job job) {
+    for (ExecutorId id : executors.ids()) {
+      executors.info(id).ifPresent(info -> job.holders.put(id, info.incarnation()));
+    }
+  }
+
+  /**
+   * The graph of a stored job: its snapshot and the log after it.
+   *
+   * @throws UnreadableRecordException if the records are damaged, or do not fit each other
+   */
   static ExecutionGraph graph(StoredJob stored, StoredJob.Plan plan, OwnerLimits limits) {
     var snapshot = stored.snapshot();
-    ExecutionGraph graph =
-        snapshot == null
-            ? new ExecutionGraph(stored.job(), plan.stages(), limits.graph())
-            : ExecutionGraph.decode(snapshot, limits.graph());
-    stored.log().forEach(entry -> entry.forEach(graph::apply));
-    graph.takeObsolete(); // Whatever still runs, inventories show.
-    return graph;
+    try {
+      ExecutionGraph graph =
+          snapshot == null
+              ? new ExecutionGraph(stored.job(), plan.stages(), limits.graph())
+              : ExecutionGraph.decode(snapshot, limits.graph());
+      if (!graph.job().equals(stored.job())) {
+        throw new IllegalArgumentException("its snapshot is of job " + graph.job());
+      }
+      stored.log().forEach(entry -> entry.forEach(graph::apply));
+      graph.takeObsolete(); // Whatever still runs, inventories show.
+      return graph;
+    } catch (RuntimeException damaged) {
+      // The graph checks its invariants, and a replay changes nothing but the new graph.
+      throw new UnreadableRecordException(damaged);
+    }
   }
 
   /**
@@ -248,6 +272,9 @@ final class Takeover {
     }
     var changed = new ArrayList<Job>();
     for (Round round : List.copyOf(rounds)) {
+      if (!inventory.refused().isEmpty()) {
+        round.jobs.values().removeIf(Job::ended); // Its removal may have overtaken the question.
+      }
       if (round.unheard.contains(id) && round.isAnsweredBy(inventory.jobs())) {
         round.unheard.remove(id);
         var touched = hear(round, inventory, nowMs);
@@ -264,7 +291,7 @@ final class Takeover {
     for (TaskStatus status : inventory.ended()) {
       Job job = round.jobs.get(status.id().job());
       if (job != null && ofPlan(job, status.id())) {
-        job.found.put(status.id(), status);
+        job.found.put(status.id(), TaskManager.bounded(status));
         touched.put(job.id, job);
       }
     }

@@ -334,23 +334,23 @@ final class TaskManager {
   /**
    * Applies each status separately. A stale or unknown status changes nothing.
    *
-   * @param bytesMax a success whose record is larger counts as a failure
    * @return the jobs that changed
    */
-  List<Job> updateTaskStatuses(List<TaskStatus> statuses, int bytesMax, long nowMs) {
+  List<Job> updateTaskStatuses(List<TaskStatus> statuses, long nowMs) {
     var changed = new ArrayList<Job>();
     for (TaskStatus status : statuses) {
       find(status.id().job())
-          .filter(job -> changed(job, graph -> graph.update(bounded(status, bytesMax)), nowMs))
+          .filter(job -> changed(job, graph -> graph.update(bounded(status)), nowMs))
           .ifPresent(changed::add);
     }
     return changed;
   }
 
-  private static TaskStatus bounded(TaskStatus status, int bytesMax) {
+  /** Makes a failure of a success whose record would fit in no commit (rule D9). */
+  static TaskStatus bounded(TaskStatus status) {
     if (status.outcome() instanceof TaskOutcome.Succeeded(var output)) {
       int bytes = Committer.sizeOf(new GraphTransition.TaskSucceeded(status.id(), output));
-      if (bytes > bytesMax) {
+      if (bytes > OwnerLimits.TRANSITION_BYTES_MAX) {
         return status.tooLarge(bytes);
       }
     }

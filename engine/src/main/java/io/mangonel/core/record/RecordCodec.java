@@ -44,26 +44,26 @@ public final class RecordCodec {
   }
 
   public static JobRequest decodeRequest(Bytes bytes) {
-    var in = new RecordReader(bytes);
-    int version = in.version("job request", REQUEST_VERSION);
-    String sql = in.text();
-    SortedMap<String, String> settings = new TreeMap<>();
-    for (var entry : in.list(i -> List.of(i.text(), i.text()))) {
-      settings.put(entry.get(0), entry.get(1));
-    }
-    var request =
-        new JobRequest(
-            sql,
-            settings,
-            in.text(),
-            in.text(),
-            in.text(),
-            in.text(),
-            in.number(),
-            in.text(),
-            version < 2 ? 0 : in.number());
-    in.end();
-    return request;
+    return RecordReader.decode(
+        bytes,
+        in -> {
+          int version = in.version("job request", REQUEST_VERSION);
+          String sql = in.text();
+          SortedMap<String, String> settings = new TreeMap<>();
+          for (var entry : in.list(i -> List.of(i.text(), i.text()))) {
+            settings.put(entry.get(0), entry.get(1));
+          }
+          return new JobRequest(
+              sql,
+              settings,
+              in.text(),
+              in.text(),
+              in.text(),
+              in.text(),
+              in.number(),
+              in.text(),
+              version < 2 ? 0 : in.number());
+        });
   }
 
   public static Bytes encodePlan(StoredJob.Plan plan) {
@@ -92,19 +92,19 @@ public final class RecordCodec {
   }
 
   public static StoredJob.Plan decodePlan(Bytes bytes) {
-    var in = new RecordReader(bytes);
-    int version = in.version("plan", ENGINE_PLAN_VERSION);
-    var plan =
-        new StoredJob.Plan(
-            in.number(),
-            in.list(stage -> StageSpec.read(stage, version >= 3)),
-            version < 2 ? StoredJob.Plan.CHUNKS_UNKNOWN : in.integer(),
-            version < 2 ? 0 : in.number(),
-            version < LATER_PLAN_VERSION ? 0 : in.integer(),
-            version < LATER_PLAN_VERSION ? 0 : in.integer(),
-            version < ENGINE_PLAN_VERSION ? "" : in.text());
-    in.end();
-    return plan;
+    return RecordReader.decode(
+        bytes,
+        in -> {
+          int version = in.version("plan", ENGINE_PLAN_VERSION);
+          return new StoredJob.Plan(
+              in.number(),
+              in.list(stage -> StageSpec.read(stage, version >= 3)),
+              version < 2 ? StoredJob.Plan.CHUNKS_UNKNOWN : in.integer(),
+              version < 2 ? 0 : in.number(),
+              version < LATER_PLAN_VERSION ? 0 : in.integer(),
+              version < LATER_PLAN_VERSION ? 0 : in.integer(),
+              version < ENGINE_PLAN_VERSION ? "" : in.text());
+        });
   }
 
   public static Bytes encodeLogEntry(LogEntry entry) {
@@ -118,17 +118,19 @@ public final class RecordCodec {
   }
 
   public static LogEntry decodeLogEntry(Bytes bytes) {
-    var in = new RecordReader(bytes);
-    int version = in.version("log entry", VERSION);
-    String owner = version < LOG_TIMES_SINCE ? "" : in.text();
-    long epoch = version < LOG_TIMES_SINCE ? 0 : in.number();
-    var transitions = in.list(GraphTransition::read);
-    var atMs =
-        version < LOG_TIMES_SINCE
-            ? Collections.nCopies(transitions.size(), 0L)
-            : in.list(RecordReader::number);
-    in.end();
-    return new LogEntry(owner, epoch, transitions, atMs);
+    return RecordReader.decode(
+        bytes,
+        in -> {
+          int version = in.version("log entry", VERSION);
+          String owner = version < LOG_TIMES_SINCE ? "" : in.text();
+          long epoch = version < LOG_TIMES_SINCE ? 0 : in.number();
+          var transitions = in.list(GraphTransition::read);
+          var atMs =
+              version < LOG_TIMES_SINCE
+                  ? Collections.nCopies(transitions.size(), 0L)
+                  : in.list(RecordReader::number);
+          return new LogEntry(owner, epoch, transitions, atMs);
+        });
   }
 
   public static Bytes encodeTerminalRecord(TerminalRecord record) {
@@ -138,18 +140,19 @@ public final class RecordCodec {
   }
 
   public static TerminalRecord decodeTerminalRecord(Bytes bytes) {
-    var in = new RecordReader(bytes);
-    in.version("terminal record", VERSION);
-    int kind = in.integer();
-    TerminalRecord record =
-        switch (kind) {
-          case 1 -> new TerminalRecord.Finished(in.list(RecordCodec::readResultPart), in.number());
-          case 2 -> new TerminalRecord.Failed(in.text(), in.flag(), in.number());
-          case 3 -> new TerminalRecord.Cancelled(in.text(), in.number());
-          default -> throw new UnreadableRecordException("terminal record of kind " + kind);
-        };
-    in.end();
-    return record;
+    return RecordReader.decode(
+        bytes,
+        in -> {
+          in.version("terminal record", VERSION);
+          int kind = in.integer();
+          return switch (kind) {
+            case 1 ->
+                new TerminalRecord.Finished(in.list(RecordCodec::readResultPart), in.number());
+            case 2 -> new TerminalRecord.Failed(in.text(), in.flag(), in.number());
+            case 3 -> new TerminalRecord.Cancelled(in.text(), in.number());
+            default -> throw new UnreadableRecordException("terminal record of kind " + kind);
+          };
+        });
   }
 
   public static Bytes encodeExecutor(ExecutorInfo info) {
@@ -159,19 +162,19 @@ public final class RecordCodec {
   }
 
   public static ExecutorInfo decodeExecutor(Bytes bytes) {
-    var in = new RecordReader(bytes);
-    in.version("executor", VERSION);
-    var info =
-        new ExecutorInfo(
-            new ExecutorId(in.text()),
-            new Incarnation(in.text()),
-            in.text(),
-            in.integer(),
-            in.integer(),
-            in.text(),
-            in.flag());
-    in.end();
-    return info;
+    return RecordReader.decode(
+        bytes,
+        in -> {
+          in.version("executor", VERSION);
+          return new ExecutorInfo(
+              new ExecutorId(in.text()),
+              new Incarnation(in.text()),
+              in.text(),
+              in.integer(),
+              in.integer(),
+              in.text(),
+              in.flag());
+        });
   }
 
   /**

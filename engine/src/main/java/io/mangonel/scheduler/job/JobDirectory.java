@@ -65,7 +65,7 @@ public final class JobDirectory {
   }
 
   /** Takes over another scheduler's job. Clients that wait for it here keep waiting. */
-  public void adopt(JobId id, JobRequest request) {
+  public synchronized void adopt(JobId id, JobRequest request) {
     TrackedJob waited = foreign.remove(id);
     if (waited != null) {
       waited.forgetPlan(); // The former owner may have replaced it.
@@ -152,12 +152,15 @@ public final class JobDirectory {
     if (!store.open(id)) {
       return ended(id); // It ended between the two looks, or never was.
     }
-    Optional<TrackedJob> found =
-        store
-            .request(id)
-            .map(request -> foreign.computeIfAbsent(id, _ -> new TrackedJob(id, request, null)));
+    Optional<TrackedJob> found = store.request(id).map(request -> foreignUnlessOurs(id, request));
     found.ifPresent(this::leaveIfAsked);
     return found;
+  }
+
+  /** A takeover may have brought the job here while the store was read. */
+  private synchronized TrackedJob foreignUnlessOurs(JobId id, JobRequest request) {
+    return inMemory(id)
+        .orElseGet(() -> foreign.computeIfAbsent(id, _ -> new TrackedJob(id, request, null)));
   }
 
   /** Looks what became of jobs of other schedulers that somebody waits for. */

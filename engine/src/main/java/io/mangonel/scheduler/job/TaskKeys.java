@@ -8,6 +8,7 @@ import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.objectstore.ObjectUrl;
 import io.mangonel.objectstore.ScopedKeys;
 import io.mangonel.planner.stage.KeyedStage;
+import io.mangonel.planner.stage.StageOutput;
 import io.mangonel.planner.stage.StagePlan;
 import io.mangonel.planner.stage.TableRead;
 import io.mangonel.planner.stage.TaskTerms;
@@ -47,6 +48,9 @@ public final class TaskKeys {
     } catch (DeniedException refused) {
       return Optional.of(new KeyedStage(encoded, List.of(), refused.text()).encode());
     } catch (UnreadableRecordException later) {
+      if (plan.plan().stages().get(stage).output() instanceof StageOutput.Publish) {
+        return Optional.empty(); // A later version can finish what has begun (rule T16).
+      }
       String refusal = "this version cannot read the job's credentials: " + later.getMessage();
       return Optional.of(new KeyedStage(encoded, List.of(), refusal).encode());
     } catch (StateException | IOException unanswered) {

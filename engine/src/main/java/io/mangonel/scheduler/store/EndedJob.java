@@ -77,17 +77,17 @@ record EndedJob(
   }
 
   static EndedJob decode(Bytes bytes) {
-    var in = new RecordReader(bytes);
-    int version = in.version("ended job", VERSION);
-    var job =
-        new EndedJob(
-            new Incarnation(in.text()),
-            in.number(),
-            RecordCodec.decodeTerminalRecord(in.bytes()),
-            version < 2 ? 0 : in.number(),
-            version < 3 ? 0 : in.integer(),
-            version < 3 ? 0 : in.integer());
-    in.end();
-    return job;
+    return RecordReader.decode(
+        bytes,
+        in -> {
+          int version = in.version("ended job", VERSION);
+          return new EndedJob(
+              new Incarnation(in.text()),
+              in.number(),
+              RecordCodec.decodeTerminalRecord(in.bytes()),
+              version < 2 ? 0 : in.number(),
+              version < 3 ? 0 : in.integer(),
+              version < 3 ? 0 : in.integer());
+        });
   }
 }

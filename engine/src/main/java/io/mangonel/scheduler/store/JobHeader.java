@@ -14,10 +14,11 @@ record JobHeader(Incarnation owner, long epoch) {
   }
 
   static JobHeader decode(Bytes bytes) {
-    var in = new RecordReader(bytes);
-    in.version("job header", VERSION);
-    var header = new JobHeader(new Incarnation(in.text()), in.number());
-    in.end();
-    return header;
+    return RecordReader.decode(
+        bytes,
+        in -> {
+          in.version("job header", VERSION);
+          return new JobHeader(new Incarnation(in.text()), in.number());
+        });
   }
 }

@@ -84,7 +84,7 @@ final class JobReader {
     int chunks = snapshot.map(SnapshotRecord::chunks).orElse(0);
     Bytes graph = snapshot.map(found -> graph(job, found)).orElse(null);
     if (graph != null) {
-      SnapshotVersion.check(graph); // The event loop decodes it, where a failure ends the process.
+      SnapshotVersion.check(graph); // The event loop would take a later version for damage.
     }
     List<List<GraphTransition>> transitions = log.stream().map(LogEntry::transitions).toList();
     return new Whole(

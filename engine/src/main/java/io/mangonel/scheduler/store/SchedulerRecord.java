@@ -36,17 +36,17 @@ public record SchedulerRecord(
   }
 
   static SchedulerRecord decode(Bytes bytes) {
-    var in = new RecordReader(bytes);
-    int version = in.version("scheduler", VERSION);
-    var scheduler =
-        new SchedulerRecord(
-            in.text(),
-            in.number(),
-            in.number(),
-            version < 2 ? 0 : in.number(),
-            lineage(in, version));
-    in.end();
-    return scheduler;
+    return RecordReader.decode(
+        bytes,
+        in -> {
+          int version = in.version("scheduler", VERSION);
+          return new SchedulerRecord(
+              in.text(),
+              in.number(),
+              in.number(),
+              version < 2 ? 0 : in.number(),
+              lineage(in, version));
+        });
   }
 
   private static Lineage lineage(RecordReader in, int version) {

@@ -21,14 +21,14 @@ record SnapshotRecord(long sequence, int chunks, @Nullable Bytes inline) {
   }
 
   static SnapshotRecord decode(Bytes bytes) {
-    var in = new RecordReader(bytes);
-    int version = in.version("snapshot", VERSION);
-    long sequence = in.number();
-    SnapshotRecord snapshot =
-        version < 2
-            ? new SnapshotRecord(sequence, 0, in.bytes())
-            : new SnapshotRecord(sequence, in.integer(), null);
-    in.end();
-    return snapshot;
+    return RecordReader.decode(
+        bytes,
+        in -> {
+          int version = in.version("snapshot", VERSION);
+          long sequence = in.number();
+          return version < 2
+              ? new SnapshotRecord(sequence, 0, in.bytes())
+              : new SnapshotRecord(sequence, in.integer(), null);
+        });
   }
 }

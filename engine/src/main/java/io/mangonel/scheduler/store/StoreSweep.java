@@ -160,7 +160,8 @@ public final class StoreSweep {
     if (old.isEmpty() || !commit(deletesOfDetails(old, details))) {
       return;
     }
-    Map<JobId, StoredState.SentUnder> sent = state.sentUnder(old);
+    // A job whose request cannot be read stays, because only that names its idempotency key.
+    Map<JobId, StoredState.SentUnder> sent = state.sentUnder(old, old::remove);
     if (keyspace == Keyspace.COMPLETED_JOBS) {
       spareWrites(old, sent);
     }
@@ -190,7 +191,7 @@ public final class StoreSweep {
       surplus.add(writes.removeFirst());
     }
     if (!surplus.isEmpty()) {
-      sent.putAll(state.sentUnder(surplus));
+      sent.putAll(state.sentUnder(surplus, surplus::remove));
       old.addAll(surplus);
     }
   }

@@ -340,8 +340,12 @@ public final class StoredState {
    */
   record SentUnder(String key, boolean writes) {}
 
-  /** Finds which of these jobs were sent under an idempotency key, in one scan of the requests. */
-  Map<JobId, SentUnder> sentUnder(Set<JobId> jobs) {
+  /**
+   * Finds which of these jobs were sent under an idempotency key, in one scan of the requests.
+   *
+   * @param unreadable takes each job whose request this version cannot read
+   */
+  Map<JobId, SentUnder> sentUnder(Set<JobId> jobs, Consumer<JobId> unreadable) {
     Map<JobId, SentUnder> keys = new HashMap<>();
     reads.forEach(
         Keyspace.QUEUED_JOBS,
@@ -351,8 +355,10 @@ public final class StoredState {
         entry -> {
           JobId job = Keys.jobOfRequest(entry.key());
           if (jobs.contains(job)) {
-            JobRequest request = RecordCodec.decodeRequest(entry.value());
-            if (!request.idempotencyKey().isEmpty()) {
+            JobRequest request = readable(entry, RecordCodec::decodeRequest).orElse(null);
+            if (request == null) {
+              unreadable.accept(job);
+            } else if (!request.idempotencyKey().isEmpty()) {
               String key = Keys.submit(request.principal(), request.idempotencyKey());
               keys.put(job, new SentUnder(key, StatementHead.writes(request.sql())));
             }

@@ -33,11 +33,12 @@ public record SubmitRecord(JobId job, String requestHash, long submittedMs) {
   }
 
   static SubmitRecord decode(Bytes bytes) {
-    var in = new RecordReader(bytes);
-    in.version("submit", VERSION);
-    var submit = new SubmitRecord(new JobId(in.text()), in.text(), in.number());
-    in.end();
-    return submit;
+    return RecordReader.decode(
+        bytes,
+        in -> {
+          in.version("submit", VERSION);
+          return new SubmitRecord(new JobId(in.text()), in.text(), in.number());
+        });
   }
 
   /** Whether {@code request} is the one that was submitted. */

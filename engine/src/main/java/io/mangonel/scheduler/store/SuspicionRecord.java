@@ -18,10 +18,11 @@ public record SuspicionRecord(Incarnation by) {
   }
 
   static SuspicionRecord decode(Bytes bytes) {
-    var in = new RecordReader(bytes);
-    in.version("suspicion", VERSION);
-    var suspicion = new SuspicionRecord(new Incarnation(in.text()));
-    in.end();
-    return suspicion;
+    return RecordReader.decode(
+        bytes,
+        in -> {
+          in.version("suspicion", VERSION);
+          return new SuspicionRecord(new Incarnation(in.text()));
+        });
   }
 }

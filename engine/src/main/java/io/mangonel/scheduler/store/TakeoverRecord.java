@@ -28,12 +28,12 @@ public record TakeoverRecord(Incarnation from, long atMs, int jobs, boolean susp
   }
 
   static TakeoverRecord decode(Bytes bytes) {
-    var in = new RecordReader(bytes);
-    int version = in.version("takeover", VERSION);
-    var takeover =
-        new TakeoverRecord(
-            new Incarnation(in.text()), in.number(), (int) in.number(), version > 1 && in.flag());
-    in.end();
-    return takeover;
+    return RecordReader.decode(
+        bytes,
+        in -> {
+          int version = in.version("takeover", VERSION);
+          return new TakeoverRecord(
+              new Incarnation(in.text()), in.number(), (int) in.number(), version > 1 && in.flag());
+        });
   }
 }

@@ -12,8 +12,10 @@ import io.mangonel.core.task.Failure;
 import io.mangonel.core.task.Incarnation;
 import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.core.task.TaskOutcome;
+import io.mangonel.core.task.TaskOutput;
 import io.mangonel.core.task.TaskStatus;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -100,7 +102,7 @@ final class Stored {
         parts(w.named("ended", ""))
             .map(text -> {
               var ids = Arrays.stream(text.split(">", -1)).map(Words::attempt).toList();
-              var won = new TaskOutcome.Succeeded(Words.output(ids.getFirst()));
+              var won = new TaskOutcome.Succeeded(output(ids.getFirst(), w));
               var inputs = ids.subList(1, ids.size());
               return new TaskStatus(ids.getFirst(), w.executor(1), w.incarnation(1), inputs, won);
             })
@@ -115,6 +117,14 @@ final class Stored {
     return new Event.Received(
         new JobsAdopted(
             w.executor(1), w.incarnation(1), List.of(w.job(2)), List.of(), running, ended));
+  }
+
+  /** {@code files=N}: it lists its file so many times. */
+  private static TaskOutput output(TaskAttemptId id, Words w) {
+    TaskOutput one = Words.output(id);
+    var files =
+        Collections.nCopies(Integer.parseInt(w.named("files", "1")), one.files().getFirst());
+    return new TaskOutput(files, one.inline(), one.rows(), one.bytes());
   }
 
   private static Stream<String> parts(String text) {

@@ -2,9 +2,11 @@ package io.mangonel.scheduler.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.reflect.Reflection;
 import io.mangonel.core.Bytes;
 import io.mangonel.core.RecordWriter;
 import io.mangonel.core.record.JobRequest;
+import io.mangonel.core.record.RecordCodec;
 import io.mangonel.core.record.TerminalRecord;
 import io.mangonel.core.task.JobId;
 import io.mangonel.executor.task.Plans;
@@ -16,7 +18,9 @@ import io.mangonel.state.Keyspace;
 import io.mangonel.state.MemoryStateBackend;
 import io.mangonel.state.StateBackend;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -82,6 +86,28 @@ class JobDirectoryTest {
                 assertThat(failed.retryable()).isFalse();
                 assertThat(failed.message()).contains("check the target");
               });
+    }
+  }
+
+  @Test
+  void aJobThatIsTakenOverWhileItIsLookedUpIsNotForeign() {
+    var id = new JobId("j");
+    var request = new JobRequest("SELECT 1", new TreeMap<>(), "/", "", "tester", "v", 1, "", 0);
+    var directory = new AtomicReference<JobDirectory>();
+    try (StateBackend store = MemoryStateBackend.open()) {
+      store.put(Keyspace.QUEUED_JOBS, "header/j", Bytes.EMPTY);
+      store.put(Keyspace.QUEUED_JOBS, "request/j", RecordCodec.encodeRequest(request));
+      StateBackend overtaken =
+          Reflection.newProxy(
+              StateBackend.class,
+              (_, method, arguments) -> {
+                Objects.requireNonNull(directory.get()).adopt(id, request);
+                return method.invoke(store, arguments);
+              });
+      var jobs = new JobDirectory(new StoredState(overtaken));
+      directory.set(jobs);
+
+      assertThat(jobs.isForeign(jobs.find(id).orElseThrow())).isFalse();
     }
   }
 }

@@ -23,10 +23,12 @@ import io.mangonel.core.task.JobId;
 import io.mangonel.core.task.OutputFile;
 import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.core.task.TaskOutput;
+import io.mangonel.scheduler.limits.ShellLimits;
 import io.mangonel.state.Keyspace;
 import io.mangonel.state.MemoryStateBackend;
 import io.mangonel.state.StateBackend;
 import io.mangonel.state.StateBackend.Operation;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -439,6 +441,26 @@ class FencedStoreTest {
     new StoreSweep(state, store, _ -> Set.of()).run();
     assertThat(backend.scanKeys(Keyspace.ACTIVE_JOBS, "", "", 10)).isEmpty();
     assertThat(state.ended(JOB).orElseThrow().plannedAtMs()).isEqualTo(50);
+  }
+
+  @Test
+  void theSweepPassesOverAJobWhoseRequestItCannotRead() {
+    FencedStore store = register("a");
+    var failed = new TerminalRecord.Failed("no", false, 100);
+    List<JobId> jobs = new ArrayList<>();
+    for (int i = 0; i < ShellLimits.HISTORY_JOBS_PRESSED_MAX + 2; i++) {
+      var job = new JobId("j" + (10_000 + i));
+      done(store, 2L * i, new Change.JobCreated(job, 1, request("key-" + i)));
+      done(store, 2L * i + 1, new Change.JobEnded(job, 1, failed, 0, 0, 0));
+      jobs.add(job);
+    }
+    Bytes later = new io.mangonel.core.RecordWriter().number(99).toBytes();
+    backend.put(Keyspace.QUEUED_JOBS, Keys.request(jobs.getFirst()), later);
+
+    new StoreSweep(state, store, _ -> Set.of()).runPressed();
+
+    assertThat(backend.get(Keyspace.FAILED_JOBS, jobs.get(0).value())).isPresent();
+    assertThat(backend.get(Keyspace.FAILED_JOBS, jobs.get(1).value())).isEmpty();
   }
 
   private static GraphTransition.TaskLaunched launched(int partition) {
