@@ -13,6 +13,12 @@ import java.util.List;
  * that is asked of it (rule T14).
  */
 public final class RehearsedPlan {
+  /**
+   * The line that it prints when planning begins. The exit code does not tell: Java has 1 both
+   * after a crash and when its classes are gone, as after an upgrade of the installation.
+   */
+  public static final String BEGUN = "planning has begun";
+
   private RehearsedPlan() {}
 
   /**
@@ -36,6 +42,7 @@ public final class RehearsedPlan {
   private static void plan(PlanRequest request, String[] arguments) {
     List<Path> directories = Arrays.stream(arguments).skip(1).map(Path::of).toList();
     try (Planner planner = Planner.open(directories, StoreSettings.ofArgument(arguments[0]))) {
+      System.out.println(BEGUN);
       var _ = planner.openPivot(request.sql());
       var _ = planner.plan(request);
     }

@@ -7,6 +7,7 @@ import io.mangonel.scheduler.limits.ShellLimits;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.management.ManagementFactory;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -96,16 +97,13 @@ public final class PlanRehearsal {
 
   private Verdict run(PlanRequest request) throws IOException {
     Process process =
-        new ProcessBuilder(command)
-            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-            .redirectError(ProcessBuilder.Redirect.DISCARD)
-            .start();
+        new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
     try {
       send(request, process);
       if (!process.waitFor(ShellLimits.PLANNING_DEADLINE_MS, TimeUnit.MILLISECONDS)) {
         return new Verdict.Unknown("planning took too long");
       }
-      return verdict(process.exitValue());
+      return verdict(process);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return new Verdict.Unknown("the scheduler is shutting down");
@@ -123,9 +121,17 @@ public final class PlanRehearsal {
     }
   }
 
-  private static Verdict verdict(int exitCode) {
+  private static Verdict verdict(Process ended) throws IOException {
+    int exitCode = ended.exitValue();
     if (exitCode == 0) {
       return new Verdict.Harmless();
+    }
+    String printed = new String(ended.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    if (!printed.contains(RehearsedPlan.BEGUN)) {
+      throw new IOException(
+          "it ended with exit code "
+              + exitCode
+              + "; has the installation changed, or is the temporary directory full?");
     }
     return new Verdict.Deadly(
         exitCode > BY_SIGNAL ? "signal " + (exitCode - BY_SIGNAL) : "exit code " + exitCode);

@@ -2,8 +2,11 @@ package io.mangonel.scheduler.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mangonel.objectstore.StoreSettings;
 import io.mangonel.planner.PlanRequest;
+import io.mangonel.planner.RehearsedPlan;
 import io.mangonel.planner.names.Definition;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -25,7 +28,8 @@ class PlanRehearsalTest {
   }
 
   private static PlanRehearsal.Verdict after(String shell) {
-    return new PlanRehearsal(List.of("sh", "-c", shell)).of(request("SELECT 1"));
+    String script = "echo " + RehearsedPlan.BEGUN + "; " + shell;
+    return new PlanRehearsal(List.of("sh", "-c", script)).of(request("SELECT 1"));
   }
 
   @Test
@@ -48,8 +52,34 @@ class PlanRehearsalTest {
   }
 
   @Test
+  void theRealProcessSaysThatItHasBegun() {
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    var crashingAtTheEnd =
+        new PlanRehearsal(
+            List.of(
+                "sh",
+                "-c",
+                "\"$@\"; exit 1",
+                "sh",
+                java,
+                "-cp",
+                System.getProperty("java.class.path"),
+                RehearsedPlan.class.getName(),
+                StoreSettings.NONE.toArgument()));
+    assertThat(crashingAtTheEnd.of(request("SELECT 1")))
+        .isEqualTo(new PlanRehearsal.Verdict.Deadly("exit code 1"));
+  }
+
+  @Test
   void aRequestSurvivesItsEncoding() {
     PlanRequest request = request("SELECT 'ä;\n'");
     assertThat(PlanRequest.decode(request.encode())).isEqualTo(request);
+  }
+
+  @Test
+  void aProcessWhoseClassesAreGoneSaysNothingAboutTheStatement() {
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    var gone = new PlanRehearsal(List.of(java, "-cp", "gone.jar", RehearsedPlan.class.getName()));
+    assertThat(gone.of(request("SELECT 1"))).isInstanceOf(PlanRehearsal.Verdict.Unknown.class);
   }
 }
