@@ -50,10 +50,13 @@ public final class ScratchDirectory {
     return temporary().resolve(PREFIX + purpose + "-" + UUID.randomUUID());
   }
 
-  /** Creates the directory of such a name, unless this process has it already. */
+  /** Creates the directory of such a name, unless this process has it and it is still there. */
   public static synchronized Path claim(Path directory) throws IOException {
     if (HELD.containsKey(directory)) {
-      return directory;
+      if (Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
+        return directory;
+      }
+      release(directory);
     }
     sweep();
     if (!deletesAtExit) {

@@ -172,6 +172,10 @@ public final class CopyCache {
       link();
     }
     Entry entry = entries.get(id);
+    if (entry != null && entry.users == 0 && !Files.exists(Path.of(entry.path))) {
+      remove(entry); // Systems tidy their temporary directories of old files.
+      entry = null;
+    }
     if (entry == null) {
       if (temporary) {
         ScratchDirectory.claim(root);

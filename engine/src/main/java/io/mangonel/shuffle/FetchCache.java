@@ -197,6 +197,8 @@ public final class FetchCache implements AutoCloseable {
   }
 
   private synchronized Path newFile() {
+    // A cleaner may have removed it while it was empty. If this fails, so does the download.
+    var _ = directory.toFile().mkdir();
     fileNumber++;
     return directory.resolve("file-" + fileNumber);
   }

@@ -27,6 +27,10 @@ public final class InputLinks {
 
   /** Returns a new path for a file. It need not be used. */
   Path add(OutputFile file) {
+    if (paths.isEmpty()) {
+      // A cleaner may have removed it while it was empty. If this fails, so does the link.
+      var _ = directory.toFile().mkdir();
+    }
     String suffix = file.path().endsWith(".parquet") ? ".parquet" : "";
     paths.add(directory.resolve(run + "-" + paths.size() + suffix));
     return paths.getLast();

@@ -3,6 +3,7 @@ package io.mangonel.input;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.io.MoreFiles;
 import com.google.common.primitives.Bytes;
 import io.mangonel.cluster.Rows;
 import io.mangonel.executor.task.SmallDisk;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -167,6 +169,28 @@ class CopiesTest {
       } finally {
         cache.discard();
       }
+    }
+  }
+
+  @Test
+  void aCopyThatACleanerHasRemovedIsMadeAgainInAPrivateDirectory() throws IOException {
+    FilePin pin = write("t.csv", "a\n1\n".getBytes(StandardCharsets.UTF_8));
+    CopyCache cache = CopyCache.temporary(1 << 20, ObjectStores.none());
+    try {
+      try (var copies = new Copies(cache)) {
+        var _ = copies.of(pin, Copies.Extent.WHOLE);
+      }
+      long bytes = cache.bytes();
+      MoreFiles.deleteRecursively(cache.root());
+
+      try (var copies = new Copies(cache)) {
+        assertThat(Path.of(copies.of(pin, Copies.Extent.WHOLE))).hasContent("a\n1\n");
+      }
+      assertThat(cache.bytes()).isEqualTo(bytes);
+      assertThat(Files.getPosixFilePermissions(cache.root()))
+          .isEqualTo(PosixFilePermissions.fromString("rwx------"));
+    } finally {
+      cache.discard();
     }
   }
 }

@@ -286,4 +286,11 @@ final class FetchCacheTest {
         .isInstanceOf(Fetched.Broken.class);
     assertThat(directory.resolve("cache")).isEmptyDirectory();
   }
+
+  @Test
+  void itsDirectoryIsMadeAgainAfterACleanerHasRemovedIt() throws IOException {
+    Files.delete(directory.resolve("cache"));
+
+    assertThat(get("a")).isInstanceOf(Fetched.Here.class);
+  }
 }

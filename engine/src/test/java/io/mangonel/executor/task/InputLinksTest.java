@@ -11,6 +11,7 @@ import io.mangonel.core.task.TaskAttemptId;
 import io.mangonel.core.task.TaskOutcome;
 import io.mangonel.core.task.TaskOutput;
 import io.mangonel.planner.stage.StagePlan;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,6 +64,19 @@ final class InputLinksTest {
               TaskOutcome.Failed.class,
               failed -> assertThat(failed.failure()).isInstanceOf(Failure.FetchFailed.class));
       assertThat(harness.work.inputs()).isEmptyDirectory();
+    }
+  }
+
+  @Test
+  void theirDirectoryIsMadeAgainAfterACleanerHasRemovedIt() throws Exception {
+    try (var harness = new TaskHarness(directory, BYTES, BYTES)) {
+      TaskOutput made = produce(harness);
+      Files.delete(harness.work.inputs());
+      var launch =
+          Plans.launch(Plans.id("j", 1, 0), new InputLocation(PRODUCER, OTHER, made.files(), true));
+
+      assertThat(harness.runner.run(launch, work(harness, made), new TaskStop()))
+          .isInstanceOf(TaskOutcome.Succeeded.class);
     }
   }
 
