@@ -2,7 +2,6 @@ package io.mangonel.cli.options;
 
 import io.mangonel.state.etcd.EtcdAccess;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -63,12 +62,12 @@ public final class EtcdOptions {
       return null;
     }
     try {
-      String password = Files.readString(passwordFile).lines().findFirst().orElse("").strip();
-      if (password.isEmpty()) {
+      var login = EtcdAccess.Login.read(user, passwordFile);
+      if (login.password().isEmpty()) {
         throw CommandFailure.usage(
             "--etcd-password-file " + passwordFile + " has no password in its first line");
       }
-      return new EtcdAccess.Login(user, password);
+      return login;
     } catch (IOException e) {
       throw CommandFailure.usage("--etcd-password-file " + passwordFile + " cannot be read");
     }

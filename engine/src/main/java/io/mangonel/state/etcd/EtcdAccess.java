@@ -1,7 +1,9 @@
 package io.mangonel.state.etcd;
 
+import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,8 +31,31 @@ public record EtcdAccess(List<URI> endpoints, Settings settings) {
     public static final Settings STANDARD = new Settings(STANDARD_PREFIX, null, Tls.NONE);
   }
 
-  /** A user of etcd. */
-  public record Login(String user, String password) {
+  /**
+   * A user of etcd.
+   *
+   * @param file where the password was read, and a changed one is found; null if it cannot change
+   */
+  public record Login(String user, String password, @Nullable Path file) {
+    public Login(String user, String password) {
+      this(user, password, null);
+    }
+
+    /** Takes the password from the first line of a file. */
+    public static Login read(String user, Path file) throws IOException {
+      return new Login(user, Files.readString(file).lines().findFirst().orElse("").strip(), file);
+    }
+
+    /** Returns the file's present password, or this one while the file is being replaced. */
+    Login renewed() {
+      try {
+        Login present = file == null ? this : read(user, file);
+        return present.password.isEmpty() ? this : present;
+      } catch (IOException beingReplaced) {
+        return this;
+      }
+    }
+
     @Override
     public String toString() {
       return user;

@@ -2,6 +2,7 @@ package io.mangonel.state.etcd;
 
 import io.etcd.jetcd.Client;
 import io.grpc.Status;
+import io.mangonel.state.StateException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -66,6 +67,10 @@ final class EtcdConnection implements AutoCloseable {
         client = connected();
       } catch (IllegalStateException ending) {
         LOG.debug("no new connection to etcd, for this process ends: {}", ending.getMessage());
+        return;
+      } catch (StateException beingReplaced) {
+        LOG.warn("the connection to etcd keeps its TLS files: {}", beingReplaced.getMessage());
+        madeNs = System.nanoTime();
         return;
       }
       madeNs = System.nanoTime();

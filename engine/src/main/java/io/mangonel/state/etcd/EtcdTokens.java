@@ -39,7 +39,7 @@ final class EtcdTokens implements ClientInterceptor {
   private static final List<String> REFUSALS =
       List.of("invalid auth token", "revision of auth store is old", "user name is empty");
 
-  private final EtcdAccess.Login login;
+  private volatile EtcdAccess.Login login;
   private @Nullable CompletableFuture<String> token;
 
   EtcdTokens(EtcdAccess.Login login) {
@@ -136,6 +136,7 @@ final class EtcdTokens implements ClientInterceptor {
 
   private CompletableFuture<String> authenticate(Channel channel) {
     CompletableFuture<String> answer = new CompletableFuture<>();
+    login = login.renewed();
     AuthGrpc.newStub(channel)
         .withDeadlineAfter(EtcdLimits.AUTHENTICATE_MS, TimeUnit.MILLISECONDS)
         .authenticate(

@@ -12,7 +12,11 @@ import io.mangonel.cli.demo.Host;
 import io.mangonel.cli.demo.LocalEtcd;
 import io.mangonel.cli.options.ClientOptions.HostAndPort;
 import io.mangonel.cli.options.CommandFailure;
+import io.mangonel.core.Bytes;
 import io.mangonel.flightsql.AdminActions;
+import io.mangonel.state.Keyspace;
+import io.mangonel.state.StateBackend;
+import io.mangonel.state.StateBackend.CommitOutcome;
 import io.mangonel.state.etcd.EtcdAccess;
 import io.mangonel.state.etcd.EtcdStateBackend;
 import io.mangonel.workbench.QuickServers;
@@ -101,6 +105,37 @@ class EtcdAccessTest {
 
   private static String endpoints() {
     return java.util.Objects.requireNonNull(etcd).endpoints();
+  }
+
+  @Test
+  void aTlsFileThatIsMissingWhileEtcdRestartsEndsNothing() throws Exception {
+    Path key = Files.copy(files.key(), directory.resolve("replaced.key"));
+    var tls = new EtcdAccess.Tls(files.authority(), files.certificate(), key);
+    var settings = new EtcdAccess.Settings(EtcdAccess.Settings.STANDARD_PREFIX, null, tls);
+    Bytes value = Bytes.of(new byte[1]);
+    try (EtcdMembers own =
+            EtcdMembers.start(
+                RequiredEtcd.executable(),
+                directory.resolve("restarting"),
+                EtcdMembers.Setup.of(1).withTls(files.etcdOptions()));
+        StateBackend store =
+            EtcdStateBackend.open(
+                new EtcdAccess(EtcdAccess.endpoints(own.endpoints()), settings))) {
+      Files.delete(key);
+      own.kill(0);
+      // Failed commits replace the connection after 3 s.
+      await()
+          .atMost(BOUND)
+          .during(Duration.ofSeconds(4))
+          .until(
+              () -> store.put(Keyspace.ACTIVE_JOBS, "a", value) instanceof CommitOutcome.Unknown);
+
+      Files.copy(files.key(), key);
+      own.startAgain(0);
+      await()
+          .atMost(BOUND)
+          .until(() -> store.put(Keyspace.ACTIVE_JOBS, "a", value) instanceof CommitOutcome.Done);
+    }
   }
 
   private static List<String> login(String password) throws IOException {

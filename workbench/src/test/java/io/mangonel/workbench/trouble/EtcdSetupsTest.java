@@ -224,6 +224,35 @@ class EtcdSetupsTest {
     }
   }
 
+  @Test
+  void aChangedPasswordIsReadFromItsFile() throws Exception {
+    Path file = Files.writeString(directory.resolve("password"), PASSWORD);
+    var settings =
+        new EtcdAccess.Settings(
+            EtcdAccess.Settings.STANDARD_PREFIX,
+            EtcdAccess.Login.read(USER, file),
+            EtcdAccess.Tls.NONE);
+    try (EtcdMembers etcd = start(newer, 0, List.of(QUICK_LOGINS));
+        Client admin = admin(etcd)) {
+      EtcdUsers.closeToOthers(admin, USER, PASSWORD);
+      var access = new EtcdAccess(EtcdAccess.endpoints(etcd.endpoints()), settings);
+      try (StateBackend store = EtcdStateBackend.open(access);
+          Client root = root(etcd)) {
+        var _ =
+            root.getAuthClient()
+                .userChangePassword(EtcdUsers.text(USER), EtcdUsers.text("new"))
+                .get();
+        Bytes value = Bytes.of(new byte[1]);
+        assertThat(store.put(ACTIVE_JOBS, "a", value)).isNotInstanceOf(CommitOutcome.Done.class);
+
+        Files.writeString(file, "new\n");
+        await()
+            .atMost(BOUND)
+            .until(() -> store.put(ACTIVE_JOBS, "a", value) instanceof CommitOutcome.Done);
+      }
+    }
+  }
+
   private static List<String> told(ListAppender<ILoggingEvent> log) {
     synchronized (log) { // Other tests log through the same logger, which appends under this lock.
       return log.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
