@@ -41,12 +41,20 @@ public final class Zones {
     }
   }
 
-  /** As DuckDB writes it behind a time: whole minutes, and only if there are some. */
+  /**
+   * Writes minutes and seconds only if there are some. DuckDB cuts off the seconds of a historic
+   * offset, and its text then names another instant.
+   */
   static String text(ZoneOffset offset) {
     int seconds = Math.abs(offset.getTotalSeconds());
     int minutes = seconds / SECONDS_PER_MINUTE % MINUTES_PER_HOUR;
     String sign = offset.getTotalSeconds() < 0 ? "-" : "+";
     String hours = sign + Notations.padded(seconds / SECONDS_PER_HOUR, 2);
-    return minutes == 0 ? hours : hours + ":" + Notations.padded(minutes, 2);
+    if (seconds % SECONDS_PER_HOUR == 0) {
+      return hours;
+    }
+    String text = hours + ":" + Notations.padded(minutes, 2);
+    int rest = seconds % SECONDS_PER_MINUTE;
+    return rest == 0 ? text : text + ":" + Notations.padded(rest, 2);
   }
 }

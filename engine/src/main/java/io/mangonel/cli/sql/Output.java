@@ -68,7 +68,7 @@ public final class Output implements AutoCloseable {
       return writer();
     }
     return switch (format) {
-      case csv -> Printable.writer(standard, Printable::lines);
+      case csv -> Printable.writer(standard, Printable::values);
       case json, ndjson -> Printable.writer(standard, Printable::json);
       case table, markdown -> standard;
     };

@@ -18,7 +18,12 @@ public final class Printable {
 
   /** The text with its line breaks and tabs. */
   public static String lines(String text) {
-    return escaped(text.replace("\r\n", "\n"), "\n\t", Printable::escape);
+    return values(text.replace("\r\n", "\n"));
+  }
+
+  /** As {@link #lines}, for data, in which a carriage return is part of the value. */
+  public static String values(String text) {
+    return escaped(text, "\n\t", Printable::escape);
   }
 
   /** JSON of the same value. JSON itself only requires escapes for characters below the space. */

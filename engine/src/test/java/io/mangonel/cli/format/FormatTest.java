@@ -338,9 +338,20 @@ class FormatTest {
         String value = "CAST('" + instant + "' AS " + type + ")";
         for (String expression : List.of(value, "[" + value + "]", "{'at': " + value + "}")) {
           String sql = "SELECT " + expression + " AS v";
-          assertThat(formatted(zone, Format.table, TableLayout.WHOLE, sql).lines().toList().get(2))
+          String shown =
+              formatted(zone, Format.table, TableLayout.WHOLE, sql).lines().toList().get(2);
+          // DuckDB cuts off the seconds of a historic offset.
+          assertThat(shown.replaceFirst("([+-]\\d\\d:\\d\\d):\\d\\d", "$1"))
               .isEqualTo(" " + cast(zone, expression));
         }
+        String written =
+            formatted(zone, Format.csv, TableLayout.WHOLE, "SELECT " + value)
+                .lines()
+                .toList()
+                .get(1);
+        assertThat(cast(zone, "CAST('" + written + "' AS " + type + ") = " + value))
+            .as(written)
+            .isEqualTo("true");
       }
     }
   }

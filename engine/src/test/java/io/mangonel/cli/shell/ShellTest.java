@@ -333,12 +333,13 @@ class ShellTest {
       script.append("\\format ").append(format).append("\nFROM \"v\033[9z\";\n");
     }
     script.append("\\d\n\\jobs\n\\o kept.csv\nFROM \"v\033[9z\";\n\\o\n");
+    script.append("\\format csv\nSELECT 'cr' || chr(13) || chr(10) || 'lf' AS v;\n");
     script.append("SELECT error('the' || ' end\033[9z');\n");
     Files.writeString(directory.resolve("controls.sql"), script);
     PseudoTerminal shell = shell(Map.of("TERM", "xterm"), 2 * COLUMNS);
     shell.type("\\i controls.sql\n");
     awaitText(shell, "the end\\x1B[9z");
-    assertThat(shell.raw()).doesNotContain("\033[9z", "\233");
+    assertThat(shell.raw()).doesNotContain("\033[9z", "\233").contains("\"cr\\r");
     assertThat(directory.resolve("kept.csv")).hasContent("c\033[9z\n\033[9z\233\n");
   }
 }
