@@ -18,7 +18,7 @@ public final class Sales {
       client.execute(CREATE_VIEW).readAll();
 
       String byRegion = "SELECT region, sum(amount) FROM sales GROUP BY region ORDER BY region";
-      for (var row : client.execute(byRegion).readAll()) {
+      for (var row : client.execute(byRegion).readValues()) {
         System.out.println(row.get(0) + ": " + row.get(1));
       }
 

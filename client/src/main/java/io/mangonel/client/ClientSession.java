@@ -207,7 +207,7 @@ public final class ClientSession implements AutoCloseable {
         return exchange("", to -> sendCounting(to, statement, key, before));
       } catch (ClientException e) {
         if (e.kind() != Kind.RETRYABLE || refusals.size() + 1 >= setup.addresses.size()) {
-          throw isRead(statement) ? e : withEarlierTries(e, refusals);
+          throw isRead(statement) ? e : withEarlierTries(statement, e, refusals);
         }
         refusals.add(e.getMessage());
         disconnect();
@@ -216,16 +216,20 @@ public final class ClientSession implements AutoCloseable {
   }
 
   /** The last scheduler may not know that an earlier try can still make the change. */
-  private ClientException withEarlierTries(ClientException last, List<String> refusals) {
+  private ClientException withEarlierTries(
+      String statement, ClientException last, List<String> refusals) {
     var message = new StringBuilder(last.getMessage());
-    if (last.kind() == Kind.RETRYABLE && mayHaveArrived) {
+    Kind kind = last.kind();
+    if (kind == Kind.RETRYABLE && mayHaveArrived) {
       message.append(MAY_RUN);
+      // A program that sends what is retryable again would write twice.
+      kind = StatementHead.writes(statement) ? Kind.ABANDONED : kind;
     }
     refusals.stream()
         .distinct()
         .filter(refusal -> !refusal.equals(last.getMessage()))
         .forEach(refusal -> message.append(" (an earlier try: ").append(refusal).append(')'));
-    return new ClientException(last.kind(), message.toString(), last.jobId(), last.getCause());
+    return new ClientException(kind, message.toString(), last.jobId(), last.getCause());
   }
 
   private static boolean isRead(String statement) {

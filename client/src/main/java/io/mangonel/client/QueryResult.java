@@ -4,6 +4,7 @@ import io.mangonel.wire.ResultNotices;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 import org.apache.arrow.flight.FlightInfo;
 import org.apache.arrow.flight.FlightRuntimeException;
 import org.apache.arrow.vector.FieldVector;
@@ -138,14 +139,32 @@ public final class QueryResult implements AutoCloseable {
     return current;
   }
 
-  /** All rows that are left, each a value per column as Arrow gives it. */
+  /**
+   * All rows that are left, each a value per column as Arrow gives it. Arrow gives a large unsigned
+   * integer as a negative one, and a date as a count; {@link #readValues} does not.
+   */
   public List<List<@Nullable Object>> readAll() {
+    return read(FieldVector::getObject);
+  }
+
+  /**
+   * Returns all rows that are left, with the values as the JDK's classes. An unsigned integer has
+   * the next wider class, up to {@code BigInteger}, and {@code TIMESTAMPTZ} is an {@code Instant}.
+   * Infinite dates and timestamps, and the time 24:00, are their class's {@code MAX} or {@code
+   * MIN}. Structs and maps are ordered maps. An interval stays Arrow's {@code PeriodDuration}.
+   */
+  public List<List<@Nullable Object>> readValues() {
+    return read(JavaValues::of);
+  }
+
+  private List<List<@Nullable Object>> read(
+      BiFunction<FieldVector, Integer, @Nullable Object> value) {
     List<List<@Nullable Object>> rows = new ArrayList<>();
     while (next()) {
       for (int row = 0; row < batch().getRowCount(); row++) {
         List<@Nullable Object> values = new ArrayList<>();
         for (FieldVector vector : batch().getFieldVectors()) {
-          values.add(vector.getObject(row));
+          values.add(value.apply(vector, row));
         }
         rows.add(values);
       }

@@ -23,6 +23,8 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * A client tells whether it sent its statement before, and how many schedulers went away with it.
@@ -41,7 +43,7 @@ class BrokenSendsTest {
     InetAddress loopback = InetAddress.getLoopbackAddress();
     Server last =
         NettyServerBuilder.forAddress(new InetSocketAddress(loopback, 0))
-            .fallbackHandlerRegistry(refusing(heard))
+            .fallbackHandlerRegistry(refusing(heard, Status.INVALID_ARGUMENT))
             .build()
             .start();
     try (ServerSocket first = new ServerSocket(0, 1, loopback);
@@ -63,6 +65,31 @@ class BrokenSendsTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({"COPY t TO 'x.csv', ABANDONED", "SELECT 1, RETRYABLE"})
+  void aWriteThatMayHaveArrivedIsNotRetryable(String sql, ClientException.Kind kind)
+      throws Exception {
+    InetAddress loopback = InetAddress.getLoopbackAddress();
+    Server busy =
+        NettyServerBuilder.forAddress(new InetSocketAddress(loopback, 0))
+            .fallbackHandlerRegistry(
+                refusing(Collections.synchronizedList(new ArrayList<>()), Status.UNAVAILABLE))
+            .build()
+            .start();
+    try (ServerSocket first = new ServerSocket(0, 1, loopback)) {
+      Thread.ofPlatform().daemon().start(() -> goAway(first));
+      String addresses =
+          "127.0.0.1:%d,127.0.0.1:%d".formatted(first.getLocalPort(), busy.getPort());
+      try (MangonelClient client = MangonelClient.connect(addresses)) {
+        assertThatThrownBy(() -> client.execute(sql))
+            .isInstanceOfSatisfying(
+                ClientException.class, failure -> assertThat(failure.kind()).isEqualTo(kind));
+      }
+    } finally {
+      busy.shutdownNow();
+    }
+  }
+
   /** Ends each connection once something was sent on it. */
   private static void goAway(ServerSocket server) {
     while (!server.isClosed()) {
@@ -75,7 +102,7 @@ class BrokenSendsTest {
   }
 
   /** Answers every call with an error of the statement, and keeps the header. */
-  private static HandlerRegistry refusing(List<String> heard) {
+  private static HandlerRegistry refusing(List<String> heard, Status status) {
     return new HandlerRegistry() {
       @Override
       public ServerMethodDefinition<?, ?> lookupMethod(String name, @Nullable String authority) {
@@ -95,7 +122,7 @@ class BrokenSendsTest {
               }
               Metadata trailers = new Metadata();
               trailers.put(header(ClientHeaders.ANSWERED), "yes");
-              call.close(Status.INVALID_ARGUMENT.withDescription("not that one"), trailers);
+              call.close(status.withDescription("not that one"), trailers);
               return new ServerCall.Listener<>() {};
             });
       }

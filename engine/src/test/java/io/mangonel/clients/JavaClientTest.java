@@ -85,7 +85,7 @@ class JavaClientTest {
             .start();
     assertThat(example.waitFor(60, TimeUnit.SECONDS)).isTrue();
     String output = Files.readString(directory.resolve("example.txt"), StandardCharsets.UTF_8);
-    assertThat(output).contains("i\tsquare", "3\t9", "4\t16");
+    assertThat(output).contains("[3, 9]", "[4, 16]");
     assertThat(example.exitValue()).as(output).isZero();
   }
 
