@@ -19,6 +19,8 @@ CREATE TEMP VIEW incoming AS
 FROM read_csv('incoming/$day/*.csv', header = true,
               columns = {id: 'BIGINT', country: 'VARCHAR', amount: 'DECIMAL(12, 2)'});
 
+SELECT error('there are no orders') FROM incoming HAVING count(*) = 0;
+SELECT error('an order lacks a value') FROM incoming WHERE id IS NULL OR country IS NULL OR amount IS NULL;
 SELECT error('order ' || id || ' appears more than once') FROM incoming GROUP BY id HAVING count(*) > 1;
 
 COPY (SELECT DATE '$day' AS day, * FROM incoming) TO 'orders/$day.parquet' (COMPRESSION zstd);

@@ -70,6 +70,14 @@ class ExamplesTest {
       assertThat(refused.errors()).contains("order 5 appears more than once");
       assertThat(report).hasContent(expected);
 
+      Files.writeString(late, "id,country,amount\n6,IT,\n");
+      assertThat(Programs.attempt(example, "env", url, "./nightly.sh", "2025-03-01").errors())
+          .contains("an order lacks a value");
+      Path empty = Files.createDirectory(example.resolve("incoming/2025-03-03"));
+      Files.writeString(empty.resolve("none.csv"), "id,country,amount\n");
+      assertThat(Programs.attempt(example, "env", url, "./nightly.sh", "2025-03-03").errors())
+          .contains("there are no orders");
+
       Files.writeString(late, "id,country,amount\n6,IT,1.00\n");
       Programs.run(example, "env", url, "./nightly.sh", "2025-03-01");
       assertThat(report).hasContent(expected + "IT,1,1.00\n");
@@ -119,9 +127,11 @@ class ExamplesTest {
               });
         }
       }
-      String alert = "ALERTS{alertname='MangonelProcessDown'}";
       executor.close();
-      await(alert).atMost(BOUND).until(() -> hasValue(prometheus, alert));
+      for (String name : List.of("MangonelProcessDown", "MangonelHasNoExecutors")) {
+        String alert = "ALERTS{alertname='" + name + "'}";
+        await(alert).atMost(BOUND).until(() -> hasValue(prometheus, alert));
+      }
     }
   }
 

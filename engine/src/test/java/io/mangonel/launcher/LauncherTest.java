@@ -532,4 +532,18 @@ class LauncherTest {
     assertThat(run(ARCHIVE, "sql").out()).containsPattern("AOTCache=\\S+/user/.cache/mangonel/");
     assertThat(takeWork()).containsExactly("unpack", "train");
   }
+
+  @Test
+  void aDistributionThatWasUnpackedOverAnotherIsRefused() throws Exception {
+    fresh();
+    shell("mkdir -p i/bin i/lib; mv checkout/mangonel i/bin; touch i/lib/mangonel-engine-1.jar");
+    script = directory.resolve("i/bin/mangonel");
+    assertThat(run(Map.of(), "sql").code()).isZero();
+
+    shell("touch i/lib/mangonel-engine-2.jar");
+    Outcome mixed = run(Map.of(), "sql");
+    assertThat(mixed.code()).isEqualTo(2);
+    assertThat(mixed.err())
+        .contains("mangonel-engine-1.jar mangonel-engine-2.jar", "empty directory");
+  }
 }
