@@ -17,11 +17,13 @@ public final class GrpcServer implements AutoCloseable {
   private final Server server;
   private final ExecutorService executor;
   private final OpenCalls calls;
+  private final boolean loopback;
 
-  private GrpcServer(Server server, ExecutorService executor, OpenCalls calls) {
-    this.calls = calls;
+  private GrpcServer(Server server, ExecutorService executor, OpenCalls calls, boolean loopback) {
     this.server = server;
     this.executor = executor;
+    this.calls = calls;
+    this.loopback = loopback;
   }
 
   public sealed interface Start {
@@ -78,7 +80,8 @@ public final class GrpcServer implements AutoCloseable {
     }
     services.forEach(builder::addService);
     try {
-      return new Start.Running(new GrpcServer(builder.build().start(), executor, calls));
+      boolean loopback = address.getAddress().isLoopbackAddress();
+      return new Start.Running(new GrpcServer(builder.build().start(), executor, calls, loopback));
     } catch (IOException refused) {
       executor.shutdownNow();
       return new Start.Failed("cannot listen on " + bind + ": " + reason(refused));
@@ -125,10 +128,13 @@ public final class GrpcServer implements AutoCloseable {
   }
 
   /**
-   * Waits for the calls and not for the connections: gRPC keeps an idle one for another second,
-   * which each command and each restart would wait for.
+   * gRPC keeps an idle connection for another second, so that the last bytes of an answer get
+   * across a network. On loopback they have arrived, and each command would wait for nothing.
    */
   private boolean awaitQuiet() throws InterruptedException {
+    if (!loopback) {
+      return server.awaitTermination(WireLimits.CLOSE_GRACE_MS, TimeUnit.MILLISECONDS);
+    }
     for (long ms = 0; ms < WireLimits.CLOSE_GRACE_MS; ms += WireLimits.CLOSE_QUIET_MS) {
       boolean wasQuiet = !calls.any();
       if (server.awaitTermination(WireLimits.CLOSE_QUIET_MS, TimeUnit.MILLISECONDS)

@@ -77,7 +77,9 @@ public final class WireLimits {
   /** Running calls get this long to end when a server closes. */
   public static final long CLOSE_GRACE_MS = 2_000;
 
-  /** A closing server waits this long without a call, for those that are on their way. */
+  /**
+   * A closing server on loopback waits this long without a call, for those that are on their way.
+   */
   static final long CLOSE_QUIET_MS = 10;
 
   /**
