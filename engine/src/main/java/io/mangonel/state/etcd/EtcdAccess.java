@@ -49,7 +49,8 @@ public record EtcdAccess(List<URI> endpoints, Settings settings) {
     /** Returns the file's present password, or this one while the file is being replaced. */
     Login renewed() {
       try {
-        Login present = file == null ? this : read(user, file);
+        // A pipe can be read only once.
+        Login present = file == null || !Files.isRegularFile(file) ? this : read(user, file);
         return present.password.isEmpty() ? this : present;
       } catch (IOException beingReplaced) {
         return this;
