@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mangonel.core.record.JobRequest;
 import io.mangonel.planner.PlanResult;
+import io.mangonel.planner.RehearsedPlan;
 import io.mangonel.scheduler.loop.EventQueue;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -33,7 +34,7 @@ class PlanningTest {
 
   @Test
   void whatEndsTheOtherProcessIsAnErrorOfTheStatement() {
-    assertThat(suspect("kill -SEGV $$"))
+    assertThat(suspect("echo " + RehearsedPlan.BEGUN + "; kill -SEGV $$"))
         .isInstanceOfSatisfying(
             Planning.Outcome.Planned.class,
             planned ->
