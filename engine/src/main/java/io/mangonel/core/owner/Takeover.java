@@ -147,16 +147,18 @@ final class Takeover {
     job.failedWhenClaimed = job.needsNewPlan();
     job.log().resume(stored);
     job.plannedAtMs = plan.plannedAtMs();
-    for (ExecutorId id : graph.executors()) {
-      executors.info(id).ifPresent(info -> job.holders.put(id, info.incarnation()));
-    }
+    noteHolders(job, graph.executors());
     job.awaitsInventories = true;
     adopting.put(job.id, job);
   }
 
   /** Takes every executor for a holder of a job's data, because no graph names them. */
   void mayBeAnywhere(Job job) {
-    for (ExecutorId id : executors.ids()) {
+    noteHolders(job, executors.ids());
+  }
+
+  private void noteHolders(Job job, Iterable<ExecutorId> ids) {
+    for (ExecutorId id : ids) {
       executors.info(id).ifPresent(info -> job.holders.put(id, info.incarnation()));
     }
   }

@@ -41,14 +41,14 @@ public final class TaskKeys {
   public Optional<Bytes> keyed(JobRequest request, PlannedQuery plan, TaskAttemptId task) {
     int stage = task.stage();
     Bytes encoded = plan.stageBytes().get(stage);
+    StagePlan planned = plan.plan().stages().get(stage);
     try {
       return Optional.of(
-          new KeyedStage(encoded, of(request, plan.plan().stages().get(stage), task.attempt()), "")
-              .encode());
+          new KeyedStage(encoded, of(request, planned, task.attempt()), "").encode());
     } catch (DeniedException refused) {
       return Optional.of(new KeyedStage(encoded, List.of(), refused.text()).encode());
     } catch (UnreadableRecordException later) {
-      if (plan.plan().stages().get(stage).output() instanceof StageOutput.Publish) {
+      if (planned.output() instanceof StageOutput.Publish) {
         return Optional.empty(); // A later version can finish what has begun (rule T16).
       }
       String refusal = "this version cannot read the job's credentials: " + later.getMessage();
